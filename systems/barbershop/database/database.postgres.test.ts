@@ -1,4 +1,7 @@
-import { expect, it } from 'vitest';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
+import { expect, it, onTestFinished } from 'vitest';
 import { openPostgres } from './postgres.ts';
 import { databaseAcceptance } from './testing/acceptance.ts';
 import { newPostgres } from './testing/postgres.ts';
@@ -20,3 +23,42 @@ it('a PostgreSQL that is gone is away, and used again when it is back', async ()
     await remove();
   }
 });
+
+/** A new database, whose connections `cut` ends without a word, as the death of its server does. */
+async function behindCable() {
+  const { place, remove } = await newPostgres();
+  const url = new URL((place as { url: string }).url);
+  const { hostname, port } = url;
+  const sockets: Socket[] = [];
+  const cable = createServer((socket) => {
+    sockets.push(socket);
+    pipeline(socket, connect(Number(port), hostname), socket, () => {});
+  }).listen(0, hostname);
+  await once(cable, 'listening');
+  url.port = String((cable.address() as AddressInfo).port);
+  const database = await openPostgres(url.href);
+  onTestFinished(async () => {
+    await database.close();
+    cable.close();
+    await remove();
+  });
+  const cut = (): void => {
+    for (const socket of sockets.splice(0)) socket.destroy();
+  };
+  return { database, cut };
+}
+
+it.each(['before', 'in'])(
+  'a connection that breaks %s a transaction ends that, and no more',
+  async (when) => {
+    const { database, cut } = await behindCable();
+    await database.query('CREATE TABLE notes (id INTEGER)');
+    if (when === 'before') cut();
+    const done = database.exclusively(function* () {
+      yield { sql: 'INSERT INTO notes VALUES (1)' };
+      cut();
+    });
+    await expect(done).rejects.toMatchObject({ code: 'unavailable' });
+    expect(await database.query('SELECT id FROM notes')).toEqual([]);
+  },
+);

@@ -33,6 +33,8 @@ export async function openPostgres(url: string): Promise<Database> {
   });
   // A connection that breaks while nobody uses it is replaced by the next one.
   pool.on('error', () => {});
+  // Of one that is lent out the pool hears nothing: its queries fail, and the event would end the process.
+  pool.on('connect', (client) => client.on('error', () => {}));
   return new PostgresDatabase(pool);
 }
 
@@ -100,12 +102,13 @@ const queryOf = ({ sql, values = [] }: Statement): QueryConfig => ({ text: sql, 
  * between transactions, resources and operators (PostgreSQL, appendix A); without one it never answered.
  */
 function isAway(error: unknown): boolean {
-  const { code } = (error ?? {}) as { code?: unknown };
-  const isOfServer = typeof code === 'string' && /^[0-9A-Z]{5}$/.test(code);
-  return (
-    error instanceof Error && (isOfServer ? /^(08|28|3D|40|53|55|57|58)/.test(code) : isOfNetwork(error))
-  );
+  if (!(error instanceof Error)) return false;
+  // Not by the look of the code: EPIPE has five letters too.
+  const isOfServer = 'severity' in error && 'code' in error;
+  return isOfServer ? /^(08|28|3D|40|53|55|57|58)/.test(String(error.code)) : isOfNetwork(error);
 }
 
 const isOfNetwork = (error: Error): boolean =>
-  'errno' in error || /timeout|terminated|ended/i.test(error.message) || error instanceof AggregateError;
+  'errno' in error ||
+  error instanceof AggregateError ||
+  /timeout|terminated|ended|not queryable/i.test(error.message);
