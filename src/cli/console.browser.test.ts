@@ -145,8 +145,10 @@ it(
 
     await go('Drills');
     await page.getByText('Passed: every promise was kept').waitFor({ timeout: verdictMs });
-    const marks = await page.locator('.chart title').allTextContents();
-    expect(marks).toContain(`kill ${killed}`);
+    const waits = page.getByRole('figure', { name: 'How long clients waited' });
+    expect(await waits.locator('.mark').allTextContents()).toContain(`kill ${killed}`);
+    const stall = await page.locator('dt:text("Longest stall") + dd').innerText();
+    expect(await waits.locator('figcaption').textContent()).toContain(`at most ${stall}`);
     await page.getByRole('link', { name: 'Whole report' }).click();
     await page.getByRole('heading', { name: 'slow-link of toystore: passed' }).waitFor();
     const chartFilter = 'getComputedStyle(document.images[0]).filter';

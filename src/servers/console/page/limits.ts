@@ -8,6 +8,8 @@ export const limits = {
   chartMinMs: 60_000,
   /** What the charts of a drill show at least. */
   courseMinMs: 15_000,
+  /** The map is made no smaller than this to fit its room. */
+  legibleZoomMin: 0.7,
   /** Data older than this is told to be old. */
   oldMs: 5_000,
   noticeMs: 8_000,

@@ -3,9 +3,9 @@ import { limits } from './limits.ts';
 import { useCell } from './live/cell.ts';
 import { beginningOf, figuresOf, shownMs } from './live/past.ts';
 import { connection, now } from './live/stream.ts';
-import { areaOf } from './parts/chart.tsx';
 import { age, clock, rate } from './parts/figures.ts';
-import { useWidth } from './parts/width.ts';
+import { useSize } from './parts/size.ts';
+import { areaOf } from './parts/sparkline.ts';
 
 const height = 36;
 const stepMs = 1_000;
@@ -17,7 +17,7 @@ const stepMs = 1_000;
 export function TideLine({ children }: { readonly children: ReactNode }) {
   const live = useCell(now);
   const atMs = useCell(shownMs);
-  const [box, width] = useWidth<HTMLDivElement>();
+  const [box, { width }] = useSize<HTMLDivElement>();
   const toMs = live?.atMs ?? 0;
   const fromMs = beginningOf(toMs, limits.pastMs);
   const points = figuresOf('*', fromMs, toMs);

@@ -1,63 +1,38 @@
+import uPlot from 'uplot';
 import type { LogCounts } from '../../../collector/query/log-counts.ts';
 import type { Level } from '../../../collector/records.ts';
-import { ticksOf } from '../parts/chart.tsx';
-import { clock } from '../parts/figures.ts';
-import { useWidth } from '../parts/width.ts';
+import { count } from '../parts/figures.ts';
+import { colour, Plot } from '../parts/plot.tsx';
 
-const height = 72;
-const ground = height - 18;
-/** What is worst stands lowest, where it is seen when there is little of it. */
-const tones: readonly (readonly [tone: string, levels: readonly Level[]])[] = [
+/** Each is drawn over the one before: what is worst stands lowest, where little of it is seen too. */
+const layers: readonly (readonly [colour: string, levels: readonly Level[]])[] = [
+  ['shoal', ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'unset']],
+  ['poor', ['fatal', 'error', 'warn']],
   ['bad', ['fatal', 'error']],
-  ['poor', ['warn']],
-  ['well', ['info', 'debug', 'trace', 'unset']],
 ];
 
+const bars = {
+  paths: uPlot.paths.bars?.({ align: 1, size: [1], gap: 1 }),
+  width: 0,
+  points: { show: false },
+};
+const look = {
+  series: layers.map(([name]) => ({ ...bars, fill: colour(name) }) as uPlot.Series),
+  show: count,
+  topMin: 4,
+};
+
 /** How many lines there were over the time, by how bad they are. */
-export function Histogram({
-  counts: { timesMs, stepMs, histogram, total },
-}: {
-  readonly counts: LogCounts;
-}) {
-  const [box, width] = useWidth<HTMLElement>();
-  const sums = timesMs.map((_, index) =>
-    tones.map(([, levels]) => levels.reduce((sum, level) => sum + (histogram[level]?.[index] ?? 0), 0)),
+export function Histogram({ counts }: { readonly counts: LogCounts }) {
+  const { timesMs, stepMs, histogram, total } = counts;
+  const values = layers.map(([, levels]) =>
+    timesMs.map((_, index) => levels.reduce((sum, level) => sum + (histogram[level]?.[index] ?? 0), 0)),
   );
-  const top = Math.max(1, ...sums.map((each) => each.reduce((sum, value) => sum + value, 0)));
-  const startMs = timesMs[0] ?? 0;
-  const endMs = startMs + timesMs.length * stepMs;
-  const barWidth = width / Math.max(1, timesMs.length);
+  const [fromMs = 0] = timesMs;
+  const toMs = fromMs + timesMs.length * stepMs;
   return (
-    <figure className="histogram" ref={box} aria-label={`${total} lines over the time`}>
-      <svg width={width} height={height} aria-hidden="true">
-        {sums.map((values, index) => {
-          let y = ground;
-          return values.map((value, tone) => {
-            const barHeight = (value / top) * (ground - 2);
-            y -= barHeight;
-            return (
-              <rect
-                key={`${timesMs[index]} ${tones[tone]?.[0]}`}
-                data-tone={tones[tone]?.[0]}
-                x={index * barWidth}
-                y={y}
-                width={Math.max(1, barWidth - 1)}
-                height={barHeight}
-              />
-            );
-          });
-        })}
-        {ticksOf(startMs, endMs).map((tickMs) => (
-          <text
-            key={tickMs}
-            x={((tickMs - startMs) / (endMs - startMs)) * width}
-            y={height - 4}
-            textAnchor="middle"
-          >
-            {clock(tickMs, false)}
-          </text>
-        ))}
-      </svg>
+    <figure aria-label={`${total} lines over the time`}>
+      <Plot look={look} timesMs={timesMs} values={values} fromMs={fromMs} toMs={toMs} height={92} />
     </figure>
   );
 }

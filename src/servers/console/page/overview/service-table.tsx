@@ -2,9 +2,9 @@ import { isServant } from '../../core/servants.ts';
 import { limits } from '../limits.ts';
 import { beginningOf, figuresOf } from '../live/past.ts';
 import type { Now } from '../live/stream.ts';
-import { lineOf } from '../parts/chart.tsx';
 import { duration, percent, rate } from '../parts/figures.ts';
 import { Dot, healthOf, wordOf } from '../parts/health.tsx';
+import { lineOf } from '../parts/sparkline.ts';
 import { Way } from '../parts/way.tsx';
 import { withParameter } from '../place.ts';
 
@@ -83,7 +83,7 @@ function Trend({ service, toMs }: { readonly service: string; readonly toMs: num
   );
   return (
     <svg className="trend" width={width} height={height} aria-hidden="true">
-      <path className="line" data-tone="data" d={path} />
+      <path d={path} />
     </svg>
   );
 }

@@ -1,12 +1,12 @@
-import { useId } from 'react';
+import { useMemo, useState } from 'react';
+import type uPlot from 'uplot';
 import type { Mark } from '../../wire.ts';
-import { cell, useCell } from '../live/cell.ts';
 import { clock } from './figures.ts';
-import { useWidth } from './width.ts';
+import { colour, Plot } from './plot.tsx';
 
-export interface Series {
+interface Series {
   readonly name: string;
-  readonly tone: 'data' | 'second' | 'bad';
+  readonly tone: keyof typeof lines;
   readonly values: readonly (number | null)[];
 }
 
@@ -19,199 +19,60 @@ interface ChartProps {
   readonly fromMs: number;
   readonly toMs: number;
   readonly show: (value: number) => string;
-  /** The scale never ends below it: what is small looks small. */
+  /** The scale never ends below it. */
   readonly topMin: number;
   readonly height?: number;
 }
 
-/** Where the pointer is on any chart: all show that moment. */
-const pointedMs = cell<number | undefined>(undefined);
+const line = { width: 1.5, points: { show: false } };
+const lines = {
+  data: { ...line, stroke: colour('depth'), fill: colour('shoal') },
+  second: { ...line, stroke: colour('second') },
+  bad: { ...line, stroke: colour('bad') },
+} satisfies Record<string, uPlot.Series>;
 
-/** Half of what a time takes: none is cut off. */
-const tickRoom = 24;
-
-const edge = { top: 16, right: 8, bottom: 20, left: 52 };
-
-/** Lines over time, with a mark where something was done. */
+/** Lines over time, with a mark where something was done. All charts tell of the moment under the pointer. */
 export function Chart(props: ChartProps) {
-  const { title, timesMs, series, fromMs, toMs, show, topMin, height = 150 } = props;
-  // The words of an earlier one would begin outside.
-  const marks = props.marks.filter(({ atMs }) => atMs >= fromMs);
-  const [box, width] = useWidth<HTMLDivElement>();
-  const clip = useId();
-  const atMs = useCell(pointedMs);
-  const inside = {
-    width: Math.max(0, width - edge.left - edge.right),
-    height: height - edge.top - edge.bottom,
-  };
-  const top = niceTop(
-    Math.max(topMin, ...series.flatMap(({ values }) => values.map((value) => value ?? 0))),
-  );
-  const x = (ms: number): number => edge.left + ((ms - fromMs) / (toMs - fromMs)) * inside.width;
-  const y = (value: number): number => edge.top + inside.height * (1 - value / top);
-  const pointed = atMs === undefined ? undefined : nearest(timesMs, atMs);
+  const { title, timesMs, series, marks, fromMs, toMs, show, topMin, height = 150 } = props;
+  const [pointed, onPoint] = useState<number>();
+  const drawn = useMemo(() => series.map(drawnOf), [series]);
   const at = pointed ?? timesMs.length - 1;
+  const look = { series: series.map(({ tone }) => lines[tone]), show, topMin, onPoint };
   return (
-    <figure className="chart">
+    <figure className="chart" aria-label={title}>
       <figcaption>
         <h2>{title}</h2>
         {series.map(({ name, tone, values }) => (
           <span key={name} className="key" data-tone={tone}>
             {name} <b>{values[at] == null ? '–' : show(values[at])}</b>
+            <span className="unseen">, at most {show(Math.max(0, ...values.map(Number)))}</span>
           </span>
         ))}
         {pointed !== undefined && <time>{clock(timesMs[pointed] ?? 0)}</time>}
       </figcaption>
-      <div
-        ref={box}
-        onPointerMove={({ currentTarget, clientX }) => {
-          const share = (clientX - currentTarget.getBoundingClientRect().left - edge.left) / inside.width;
-          pointedMs.set(share < 0 || share > 1 ? undefined : fromMs + share * (toMs - fromMs));
-        }}
-        onPointerLeave={() => pointedMs.set(undefined)}
-      >
-        <svg width={width} height={height} aria-hidden="true">
-          <clipPath id={clip}>
-            <rect x={edge.left} y={0} width={inside.width} height={height} />
-          </clipPath>
-          {[0, 0.5, 1].map((share) => (
-            <g key={share} className="grid">
-              <path d={`M${edge.left} ${Math.round(y(top * share)) + 0.5}h${inside.width}`} />
-              <text x={edge.left - 8} y={y(top * share) + 4} textAnchor="end">
-                {show(top * share)}
-              </text>
-            </g>
-          ))}
-          {ticksOf(fromMs, toMs)
-            .filter((tickMs) => x(tickMs) < width - edge.right - tickRoom)
-            .map((tickMs) => (
-              <text key={tickMs} className="tick" x={x(tickMs)} y={height - 4} textAnchor="middle">
-                {clock(tickMs, tickStepMs(fromMs, toMs) < 60_000)}
-              </text>
-            ))}
-          <g clipPath={`url(#${clip})`}>
-            {marks.map((mark, index) => (
-              <MarkLine
-                key={`${mark.atMs} ${mark.text}`}
-                mark={mark}
-                x={x(mark.atMs)}
-                room={x(marks[index + 1]?.atMs ?? toMs) - x(mark.atMs)}
-                height={height - edge.bottom}
-              />
-            ))}
-            {series.slice(0, 1).map(({ name, values }) => (
-              <path key={name} className="fill" d={areaOf(timesMs, values, x, y)} />
-            ))}
-            {series.filter(isWorthALine).map(({ name, tone, values }) => (
-              <path key={name} className="line" data-tone={tone} d={lineOf(timesMs, values, x, y)} />
-            ))}
-            {pointed !== undefined && (
-              <path
-                className="pointer"
-                d={`M${Math.round(x(timesMs[pointed] ?? 0)) + 0.5} 0V${height - edge.bottom}`}
-              />
-            )}
-          </g>
-        </svg>
-      </div>
+      <Plot look={look} timesMs={timesMs} values={drawn} fromMs={fromMs} toMs={toMs} height={height}>
+        <Marks marks={marks} fromMs={fromMs} toMs={toMs} />
+      </Plot>
     </figure>
   );
 }
 
-interface MarkLineProps {
-  readonly mark: Mark;
-  readonly x: number;
-  /** Until the next one. */
-  readonly room: number;
-  readonly height: number;
-}
-
-function MarkLine({ mark: { kind, text }, x, room, height }: MarkLineProps) {
-  const left = Math.round(x) + 0.5;
-  return (
-    <g className="mark" data-kind={kind}>
-      <title>{text}</title>
-      <path d={`M${left} 4V${height}`} />
-      <path className="flag" d={`M${left} 2h7l-2 4l2 4h-7z`} />
-      {room > 16 + text.length * letterWidth && (
-        <text x={left + 11} y={10}>
-          {text}
-        </text>
-      )}
-    </g>
-  );
-}
-
-/** Of small letters, on the safe side. */
-const letterWidth = 6;
-
 /** No errors are no line: it would lie on the ground of the chart. */
-const isWorthALine = ({ tone, values }: Series): boolean => tone !== 'bad' || values.some(Boolean);
+const drawnOf = ({ tone, values }: Series): Series['values'] =>
+  tone !== 'bad' || values.some(Boolean) ? values : values.map(() => null);
 
-/** Nothing is drawn where nothing is known. */
-export function lineOf(
-  timesMs: readonly number[],
-  values: readonly (number | null)[],
-  x: (ms: number) => number,
-  y: (value: number) => number,
-): string {
-  let path = '';
-  let isDrawing = false;
-  for (const [index, value] of values.entries()) {
-    if (value !== null)
-      path += `${isDrawing ? 'L' : 'M'}${x(timesMs[index] ?? 0).toFixed(1)} ${y(value).toFixed(1)}`;
-    isDrawing = value !== null;
-  }
-  return path;
-}
-
-/** What lies below a line, each stretch of it closed by itself. */
-export function areaOf(
-  timesMs: readonly number[],
-  values: readonly (number | null)[],
-  x: (ms: number) => number,
-  y: (value: number) => number,
-): string {
-  let path = '';
-  let firstX: string | undefined;
-  for (const [index, value] of [...values, null].entries()) {
-    const atX = x(timesMs[index] ?? 0).toFixed(1);
-    if (value !== null) {
-      path +=
-        firstX === undefined
-          ? `M${atX} ${y(0)}L${atX} ${y(value).toFixed(1)}`
-          : `L${atX} ${y(value).toFixed(1)}`;
-      firstX ??= atX;
-    } else if (firstX !== undefined) {
-      path += `V${y(0)}Z`;
-      firstX = undefined;
-    }
-  }
-  return path;
-}
-
-/** 1, 1.5, 2, 3, 4, 6, 8, 10, 15, ... */
-function niceTop(value: number): number {
-  const power = 10 ** Math.floor(Math.log10(value));
-  return power * ([1, 1.5, 2, 3, 4, 6, 8].find((step) => step * power >= value) ?? 10);
-}
-
-const tickStepMs = (fromMs: number, toMs: number): number =>
-  [5_000, 10_000, 30_000, 60_000, 300_000].find((step) => (toMs - fromMs) / step <= 7) ?? 600_000;
-
-/** Round times between two others. */
-export function ticksOf(fromMs: number, toMs: number): number[] {
-  const stepMs = tickStepMs(fromMs, toMs);
-  const first = Math.ceil(fromMs / stepMs) * stepMs;
-  return Array.from(
-    { length: Math.floor((toMs - first) / stepMs) + 1 },
-    (_, index) => first + index * stepMs,
-  );
-}
-
-function nearest(timesMs: readonly number[], atMs: number): number | undefined {
-  const after = timesMs.findIndex((ms) => ms >= atMs);
-  if (timesMs.length === 0) return undefined;
-  if (after <= 0) return after < 0 ? timesMs.length - 1 : 0;
-  return atMs - (timesMs[after - 1] ?? 0) < (timesMs[after] ?? 0) - atMs ? after - 1 : after;
+/** Each has the room until the next one for its words. */
+function Marks({ marks, fromMs, toMs }: Pick<ChartProps, 'marks' | 'fromMs' | 'toMs'>) {
+  const within = marks.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
+  const share = (ms: number): string => `${(100 * ms) / (toMs - fromMs)}%`;
+  return within.map(({ atMs, kind, text }, index) => (
+    <div
+      key={`${atMs} ${text}`}
+      className="mark"
+      data-kind={kind}
+      style={{ left: share(atMs - fromMs), width: share((within[index + 1]?.atMs ?? toMs) - atMs) }}
+    >
+      <span title={text}>{text}</span>
+    </div>
+  ));
 }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { must } from '../../../../std/index.ts';
 import type { EdgeRow, InstanceRow } from '../../wire.ts';
 import { layOut, nodeWidth } from './layout.ts';
 
@@ -38,9 +39,22 @@ it('ends when services call each other in a circle, and leaves out whom it does 
 });
 
 it('leads past a column below what stands there', () => {
-  const { edges: placed } = layOut(instances('a', 'b', 'c'), edges('a>b', 'b>c', 'a>c'), 1_200);
+  const { nodes, edges: placed } = layOut(instances('a', 'b', 'c'), edges('a>b', 'b>c', 'a>c'), 1_200);
   const [, , past] = placed;
-  expect(past?.below?.y).toBeGreaterThan(past?.toY ?? 0);
-  expect(past?.below?.untilX).toBeGreaterThan((past?.fromX ?? 0) + nodeWidth);
+  const { x, y, height } = must(nodes[1], 'what stands between');
+  expect(past?.below?.y).toBeGreaterThan(y + height);
+  expect(past?.below?.untilX).toBe(x + nodeWidth);
   expect(placed.filter(({ below }) => below !== undefined)).toHaveLength(1);
+});
+
+it('lays out 200 services between which there are more ways than anybody could walk', () => {
+  // Twenty layers of ten, each calling all of the next; the last ones are named first.
+  const layers = Array.from({ length: 20 }, (_, layer) =>
+    Array.from({ length: 10 }, (_, index) => `s${layer}-${index}`),
+  );
+  const pairs = layers.flatMap((callers, layer) =>
+    callers.flatMap((caller) => (layers[layer + 1] ?? []).map((service) => `${caller}>${service}`)),
+  );
+  const at = places(layers.flat().toReversed(), pairs);
+  expect(layers.map(([first = '']) => at[first]?.[0])).toEqual([...layers.keys()]);
 });

@@ -4,6 +4,7 @@ import type { EdgeRow, InstanceRow } from '../../wire.ts';
 export interface Layout {
   readonly nodes: readonly PlacedNode[];
   readonly edges: readonly PlacedEdge[];
+  readonly width: number;
   readonly height: number;
 }
 
@@ -17,11 +18,8 @@ export interface PlacedNode {
 
 export interface PlacedEdge {
   readonly edge: EdgeRow;
-  readonly fromX: number;
-  readonly fromY: number;
-  /** Each ends at a place of its own, so that what is written there can be read. */
-  readonly toX: number;
-  readonly toY: number;
+  /** Each ends at a place of its own, so far below the first: what is written there can be read. */
+  readonly lowerBy: number;
   /** It goes past a column: below what stands there, until it is past. */
   readonly below?: { readonly y: number; readonly untilX: number } | undefined;
 }
@@ -76,6 +74,7 @@ export function layOut(
   return {
     nodes: [...placed.values()],
     edges: known.flatMap((edge) => placeEdge(edge, known, placed, gap)),
+    width: last * (nodeWidth + gap) + nodeWidth,
     height,
   };
 }
@@ -89,11 +88,9 @@ function placeEdge(
   const [from, to] = [nodes.get(edge.caller), nodes.get(edge.service)];
   if (from === undefined || to === undefined) return [];
   const port = edges.filter(({ service }) => service === edge.service).indexOf(edge);
-  const fromY = from.y + Math.min(26, from.height / 2);
-  const fromX = from.x + nodeWidth;
-  const passes = to.x - fromX > gap + 1;
+  const passes = to.x - from.x - nodeWidth > gap + 1;
   const below = passes ? { y: to.y + to.height + rowGap / 2, untilX: to.x - gap } : undefined;
-  return [{ edge, fromX, fromY, toX: to.x, toY: to.y + 26 + port * portStep, below }];
+  return [{ edge, lowerBy: port * portStep, below }];
 }
 
 /** The length of the longest way from anybody whom nobody calls; circles end where they began. */
@@ -108,7 +105,7 @@ function columnsOf(services: readonly string[], edges: readonly EdgeRow[]): Map<
     // Without a caller it stands among those that have the gateway for one.
     const placed =
       callers.length === 0 && service !== 'gateway' && services.includes('gateway') ? 1 : column;
-    if (path.length === 0) columns.set(service, placed);
+    columns.set(service, placed);
     return placed;
   };
   for (const service of services) visit(service, []);

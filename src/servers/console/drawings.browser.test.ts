@@ -1,0 +1,76 @@
+import type { Locator } from 'playwright-core';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { must } from '../../std/index.ts';
+import { type Watched, watchSynthetic } from './testing/watched.ts';
+
+/** The map and the charts, with more services than a window has room for. */
+
+const services = 48;
+const timeout = 30_000;
+
+let watched: Watched;
+beforeAll(async () => {
+  watched = await watchSynthetic(services, 1);
+  await watched.page.setViewportSize({ width: 1280, height: 800 });
+}, timeout);
+afterAll(() => watched?.close());
+
+const soon = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: timeout / 2 });
+
+const boxOf = (service: number): Locator =>
+  watched.page.getByRole('link', { name: new RegExp(`^s${service} `) });
+
+async function isInView(service: number): Promise<boolean> {
+  const map = must(await watched.page.locator('.map').boundingBox(), 'the map');
+  const { x, y, width, height } = must(await boxOf(service).boundingBox(), 'a box');
+  return x >= map.x && y >= map.y && x + width <= map.x + map.width && y + height <= map.y + map.height;
+}
+
+async function openMap(): Promise<void> {
+  await watched.go('/topology');
+  await soon(() => watched.page.locator('.edge').count()).toBe(services - 1);
+  expect([await isInView(0), await isInView(services - 1)]).toEqual([true, false]);
+}
+
+it('the map shows everybody on demand, and stays so while one is chosen', { timeout }, async () => {
+  const { page } = watched;
+  await openMap();
+  await page.getByRole('button', { name: 'Fit View' }).click();
+  await soon(() => isInView(services - 1)).toBe(true);
+  await boxOf(0).click();
+  await page.getByRole('region', { name: 'Instances of s0' }).waitFor();
+  expect([await isInView(0), await isInView(services - 1)]).toEqual([true, true]);
+});
+
+it('the map follows the keyboard', { timeout }, async () => {
+  const { page } = watched;
+  await openMap();
+  await page.getByRole('button', { name: 'Zoom In' }).focus();
+  await page.keyboard.press('Shift+Tab');
+  await soon(() => isInView(services - 1)).toBe(true);
+  await page.keyboard.press('Enter');
+  await page.getByRole('region', { name: `Instances of s${services - 1}` }).waitFor();
+  expect(await isInView(services - 1)).toBe(true);
+});
+
+it('charts follow the pointer together, and the colours of the page', { timeout }, async () => {
+  const { page } = watched;
+  await watched.go('/');
+  /** Whether the first has the colour that the style sheet now gives to what is below a line. */
+  const isFilled = () =>
+    page.evaluate<boolean>(`{
+      const canvas = document.querySelector('.chart canvas');
+      const colour = getComputedStyle(canvas).getPropertyValue('--shoal').slice(1);
+      const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+      new Uint8Array(data.buffer).toHex().includes(colour + 'ff');
+    }`);
+  await soon(isFilled).toBe(true);
+  await page.locator('.plot').first().hover();
+  const moments = page.locator('.chart time');
+  await soon(() => moments.count()).toBe(2);
+  expect(new Set(await moments.allInnerTexts()).size).toBe(1);
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await soon(isFilled).toBe(true);
+  await page.mouse.move(0, 0);
+  await soon(() => moments.count()).toBe(0);
+});

@@ -1,0 +1,114 @@
+import { type ReactNode, useEffect, useEffectEvent, useLayoutEffect, useState } from 'react';
+import { createPortal } from 'react-dom';
+import uPlot from 'uplot';
+import { clock } from './figures.ts';
+import { useSize } from './size.ts';
+
+/** How a plot looks. It is read once. */
+interface Look {
+  /** One for each list of values. */
+  readonly series: readonly uPlot.Series[];
+  readonly show: (value: number) => string;
+  /** The scale never ends below it: what is small looks small. */
+  readonly topMin: number;
+  /** Told at which of the times the pointer is, on this plot or another. Without it there is no pointer. */
+  readonly onPoint?: (index: number | undefined) => void;
+}
+
+interface PlotProps {
+  readonly look: Look;
+  /** Ascending, in milliseconds since the epoch. */
+  readonly timesMs: readonly number[];
+  /** Nothing is drawn where one is null. */
+  readonly values: readonly (readonly (number | null)[])[];
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly height: number;
+  /** Laid over what is between the axes. */
+  readonly children?: ReactNode;
+}
+
+/** Values over time, drawn by uPlot. */
+export function Plot({ look, timesMs, values, fromMs, toMs, height, children }: PlotProps) {
+  const [box, { width }] = useSize<HTMLDivElement>();
+  const [plot, setPlot] = useState<uPlot>();
+  const create = useEffectEvent(() => new uPlot(optionsOf(look), undefined, box.current ?? undefined));
+  useEffect(() => {
+    const made = create();
+    setPlot(made);
+    // A canvas does not follow the style sheet by itself.
+    const ended = new AbortController();
+    const redraw = (): void => made.redraw(false);
+    darkScheme.addEventListener('change', redraw, { signal: ended.signal });
+    document.fonts.addEventListener('loadingdone', redraw, { signal: ended.signal });
+    return () => {
+      ended.abort();
+      made.destroy();
+    };
+  }, []);
+  useLayoutEffect(() => plot?.setSize({ width, height }), [plot, width, height]);
+  useLayoutEffect(() => {
+    plot?.setData([timesMs, ...values] as uPlot.AlignedData, false);
+    plot?.setScale('x', { min: fromMs, max: toMs });
+  }, [plot, timesMs, values, fromMs, toMs]);
+  return (
+    <div className="plot" ref={box} style={{ height }} aria-hidden="true">
+      {plot !== undefined && createPortal(children, plot.over)}
+    </div>
+  );
+}
+
+const darkScheme = matchMedia('(prefers-color-scheme: dark)');
+
+/** One of the style sheet's, as it is when something is drawn. */
+export const colour = (name: string) => (): string =>
+  getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
+
+function optionsOf({ series, show, topMin, onPoint }: Look): uPlot.Options {
+  const axis = { stroke: colour('soft'), font: '12px "Commissioner Variable"', ticks: { show: false } };
+  return {
+    width: 0,
+    height: 0,
+    ms: 1,
+    padding: [16, 24, 0, 0],
+    legend: { show: false },
+    cursor: {
+      show: onPoint !== undefined,
+      y: false,
+      points: { show: false },
+      drag: { x: false },
+      // Which time is shown, the page says.
+      bind: { dblclick: () => null },
+      sync: { key: 'time' },
+    },
+    hooks: { setCursor: [({ cursor }) => onPoint?.(cursor.idx ?? undefined)] },
+    scales: { y: { range: (_, __, max) => [0, roundTop(Math.max(topMin, max))] } },
+    series: [{}, ...series],
+    axes: [
+      {
+        ...axis,
+        size: 20,
+        space: 90,
+        grid: { show: false },
+        values: (_, ticksMs) => {
+          const withSeconds = ticksMs.some((ms) => ms % 60_000 !== 0);
+          return ticksMs.map((ms) => clock(ms, withSeconds));
+        },
+      },
+      {
+        ...axis,
+        size: 52,
+        space: 1,
+        grid: { stroke: colour('line'), width: 1 },
+        splits: (_, __, ground, top) => [ground, top / 2, top],
+        values: (_, ticks) => ticks.map(show),
+      },
+    ],
+  };
+}
+
+/** 1, 2, 3, 4, 6, 8, 10, 20, ...: half of it is round as well. */
+function roundTop(value: number): number {
+  const power = 10 ** Math.floor(Math.log10(value));
+  return power * ([1, 2, 3, 4, 6, 8].find((step) => step * power >= value) ?? 10);
+}

@@ -1,0 +1,104 @@
+import { Controls, MiniMap, ReactFlow, type Viewport } from '@xyflow/react';
+import { type FocusEvent, useMemo, useState } from 'react';
+import { isServant } from '../../core/servants.ts';
+import { limits } from '../limits.ts';
+import type { Now } from '../live/stream.ts';
+import { healthOf } from '../parts/health.tsx';
+import { type Size, useSize } from '../parts/size.ts';
+import { type CallEdge, CallLine } from './call-edge.tsx';
+import { layOut, nodeWidth } from './layout.ts';
+import { ServiceBox, type ServiceNode, stateOf } from './service-node.tsx';
+
+const nodeTypes = { service: ServiceBox };
+const edgeTypes = { call: CallLine };
+const colours = { well: 'var(--second)', hurt: 'var(--poor)', gone: 'var(--bad)' };
+const colourOf = ({ data }: ServiceNode): string => colours[stateOf(data)];
+
+/** Room for the outline of a box at the rim. */
+const margin = 4;
+
+/** React Flow is an editor by default. Here a box is a link, and nothing else. */
+const readOnly = {
+  nodesDraggable: false,
+  nodesConnectable: false,
+  nodesFocusable: false,
+  edgesFocusable: false,
+  elementsSelectable: false,
+  disableKeyboardA11y: true,
+  zoomOnDoubleClick: false,
+  deleteKeyCode: null,
+  panActivationKeyCode: null,
+};
+
+interface ServiceMapProps {
+  readonly shown: Now;
+  readonly chosen: string | undefined;
+}
+
+/** Services and their calls. Until somebody moves it, it fits its room as far as it stays legible. */
+export function ServiceMap({ shown, chosen }: ServiceMapProps) {
+  const [box, room] = useSize<HTMLDivElement>();
+  const [moved, setMoved] = useState<Viewport>();
+  const { nodes, edges, fittingZoom } = useMemo(() => graphOf(shown, chosen, room), [shown, chosen, room]);
+  const viewport = moved ?? { x: margin, y: margin, zoom: Math.max(limits.legibleZoomMin, fittingZoom) };
+  const isLarger = viewport.zoom > fittingZoom;
+  // Who goes from box to box by keyboard has to see where they are.
+  const reveal = ({ target }: FocusEvent): void => {
+    const node = nodes.find(({ id }) => id === target.parentElement?.dataset.id);
+    if (node !== undefined && isLarger && target.matches(':focus-visible'))
+      setMoved(centredOn(node, room, viewport.zoom));
+  };
+  return (
+    <div className="map" ref={box}>
+      <ReactFlow
+        {...readOnly}
+        aria-label="Who calls whom"
+        nodes={nodes}
+        edges={edges}
+        nodeTypes={nodeTypes}
+        edgeTypes={edgeTypes}
+        viewport={viewport}
+        onViewportChange={setMoved}
+        onFocus={reveal}
+        minZoom={fittingZoom / 2}
+        zoomOnScroll={false}
+        // Else the wheel is the page's.
+        panOnScroll={isLarger}
+        preventScrolling={isLarger}
+      >
+        <Controls showInteractive={false} orientation="horizontal" fitViewOptions={{ maxZoom: 1 }} />
+        {isLarger && <MiniMap pannable position="top-right" nodeColor={colourOf} />}
+      </ReactFlow>
+    </div>
+  );
+}
+
+function graphOf({ tables, atMs }: Now, chosen: string | undefined, room: Size) {
+  const [width, height] = [room.width - 2 * margin, room.height - 2 * margin];
+  const calls = Object.values(tables.edges);
+  const callsBy = Map.groupBy(calls, ({ caller }) => caller);
+  const rows = Object.values(tables.instances).filter((row) => !isServant(row));
+  const layout = layOut(rows, calls, width);
+  const nodes = layout.nodes.map(({ service, instances, x, y, height }): ServiceNode => {
+    const size = { width: nodeWidth, height };
+    const data = {
+      healths: instances.map((row) => ({ name: row.instance, health: healthOf(row, atMs) })),
+      row: tables.services[service],
+      isChosen: service === chosen,
+      calls: callsBy.get(service) ?? [],
+    };
+    // Without `measured` every box would be measured again each second, and lose its lines meanwhile.
+    return { id: service, type: 'service', position: { x, y }, ...size, measured: size, data };
+  });
+  const edges = layout.edges.map((placed): CallEdge => {
+    const { caller: source, service: target } = placed.edge;
+    return { id: `${source}>${target}`, type: 'call', source, target, data: { placed } };
+  });
+  const isMeasured = width > 0;
+  const fittingZoom = isMeasured ? Math.min(1, width / layout.width, height / layout.height) : 1;
+  return { nodes, edges, fittingZoom };
+}
+
+function centredOn({ position: { x, y } }: ServiceNode, room: Size, zoom: number): Viewport {
+  return { x: room.width / 2 - (x + nodeWidth / 2) * zoom, y: room.height / 2 - y * zoom, zoom };
+}

@@ -1,0 +1,57 @@
+import { Handle, type Node, type NodeProps, Position } from '@xyflow/react';
+import type { EdgeRow, ServiceRow } from '../../wire.ts';
+import { duration, rate } from '../parts/figures.ts';
+import { Dot, type Health, wordOf } from '../parts/health.tsx';
+import { Way } from '../parts/way.tsx';
+import { withParameter } from '../place.ts';
+
+/** Its id is the name of the service. */
+export type ServiceNode = Node<{
+  readonly healths: readonly { readonly name: string; readonly health: Health }[];
+  readonly row: ServiceRow | undefined;
+  readonly isChosen: boolean;
+  readonly calls: readonly EdgeRow[];
+}>;
+
+const readyOf = ({ healths }: ServiceNode['data']): number =>
+  healths.filter(({ health }) => health === 'ready').length;
+
+export function stateOf(data: ServiceNode['data']): 'well' | 'hurt' | 'gone' {
+  const ready = readyOf(data);
+  return ready === data.healths.length ? 'well' : ready === 0 ? 'gone' : 'hurt';
+}
+
+/** A service on the map, with a dot for each instance. */
+export function ServiceBox({ id: service, data }: NodeProps<ServiceNode>) {
+  const { healths, row, isChosen, calls } = data;
+  return (
+    <Way
+      to={withParameter('service', isChosen ? undefined : service)}
+      className="node"
+      data-state={stateOf(data)}
+      aria-current={isChosen || undefined}
+    >
+      <Handle type="target" position={Position.Left} isConnectable={false} />
+      <Handle type="source" position={Position.Right} isConnectable={false} />
+      <strong>{service}</strong>
+      <span className="load">
+        {row?.perS == null ? '–' : `${rate(row.perS)}/s`}
+        {row?.p99Ms != null && ` · ${duration(row.p99Ms)}`}
+      </span>
+      <span className="dots">
+        {healths.map(({ name, health }) => (
+          <span key={name} title={`${name}: ${wordOf(health)}`}>
+            <Dot health={health} />
+          </span>
+        ))}
+      </span>
+      <span className="unseen">
+        {readyOf(data)} of {healths.length} ready.{' '}
+        {healths.flatMap(({ name, health }) =>
+          health === 'ready' ? [] : `${name} is ${wordOf(health)}. `,
+        )}
+        {calls.map((edge) => `Calls ${edge.service} ${rate(edge.perS)} times a second. `)}
+      </span>
+    </Way>
+  );
+}
