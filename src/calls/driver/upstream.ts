@@ -311,8 +311,9 @@ export class UpstreamDriver implements Upstream {
       error,
       spanId: attempt.spanId,
     };
-    exchange.ended ??= [];
-    exchange.ended.push(event);
+    // An empty list would grow to seventeen places for what is one as a rule.
+    if (exchange.ended === undefined) exchange.ended = [event];
+    else exchange.ended.push(event);
     this.#observeEnds(event);
   }
 }

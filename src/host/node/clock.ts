@@ -1,4 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+// The global of this name is a getter, which would be called for every look at the clock.
+import { performance } from 'node:perf_hooks';
 import { Heap } from '../../std/index.ts';
 import type { Clock, Timer } from '../clock.ts';
 import type { Faults } from '../faults.ts';

@@ -192,14 +192,15 @@ export class Passage implements ForwardingObserver {
   }
 
   ended({ status, isGone }: Forwarding): void {
-    // Else an answer of the gateway's own is due.
-    if (status > 0 || isGone) this.#count(status);
     const nowMs = this.#nowMs;
-    if (status > 0) this.#load.answered((this.#eventsSinceMs ?? nowMs) - this.#sinceMs, nowMs);
+    const waitedUntilMs = this.#eventsSinceMs ?? nowMs;
+    // Else an answer of the gateway's own is due.
+    if (status > 0 || isGone) this.#count(status, waitedUntilMs);
+    if (status > 0) this.#load.answered(waitedUntilMs - this.#sinceMs, nowMs);
     this.#load.end();
   }
 
-  #count(status: number): void {
+  #count(status: number, endedAtMs?: number): void {
     const { method, target } = this.#client.reader;
     this.#requests?.ended({
       context: this.#context,
@@ -208,7 +209,7 @@ export class Passage implements ForwardingObserver {
       target,
       status,
       startedAtMs: this.#beganAtMs,
-      endedAtMs: this.#eventsSinceMs,
+      endedAtMs,
     });
   }
 

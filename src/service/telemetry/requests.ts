@@ -97,7 +97,7 @@ export class RequestTelemetry {
     this.#http.of(method, route, status || undefined, errorType).record(durationMs / 1e3);
     const tracing = this.#tracing;
     if (!tracing?.keeps(context, durationMs, errorType, endedAtMs)) return;
-    const attributes = (): Attributes => httpAttributes(method, request);
+    const attributes = httpAttributes(method, request);
     const name = route === undefined ? method : `${method} ${route}`;
     tracing.add(context, { name, kind: 'server', endedAtMs, durationMs, errorType, attributes });
   }
@@ -113,11 +113,11 @@ export class RequestTelemetry {
     const endedAtMs = this.#nowMs();
     const tracing = this.#tracing;
     if (context === undefined || !tracing?.keeps(context, durationMs, errorType, endedAtMs)) return;
-    const attributes = (): Attributes => ({
+    const attributes = {
       'rpc.system.name': 'grpc',
       'rpc.method': procedure,
       'rpc.response.status_code': grpcStatusName(status),
-    });
+    };
     tracing.add(context, { name: procedure, kind: 'server', endedAtMs, durationMs, errorType, attributes });
   }
 
@@ -128,7 +128,7 @@ export class RequestTelemetry {
     this.#messages.of(name, errorType).record(durationMs / 1e3);
     const tracing = this.#tracing;
     if (!tracing?.keeps(context, durationMs, errorType, endedAtMs)) return;
-    const attributes = (): Attributes => ({ 'holdfast.message': name });
+    const attributes = { 'holdfast.message': name };
     tracing.add(context, { name, kind: 'consumer', endedAtMs, durationMs, errorType, attributes });
   }
 

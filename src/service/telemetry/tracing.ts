@@ -21,7 +21,7 @@ export interface ServedWork {
   readonly durationMs: number;
   /** Undefined when all went well; what is the client's fault did. */
   readonly errorType: string | undefined;
-  readonly attributes: () => Attributes;
+  readonly attributes: Attributes;
 }
 
 /**
@@ -84,8 +84,8 @@ export class Tracing {
     const { context } = call;
     if (context === undefined) return;
     if (context.isOpen && (context.calls?.length ?? 0) < limits.callsPerRequestMax) {
-      context.calls ??= [];
-      context.calls.push(call);
+      if (context.calls === undefined) context.calls = [call];
+      else context.calls.push(call);
     } else {
       // What no request asked for may fail for as long as somebody is away: a share of it is enough.
       const isUsual = isUsualCall(call) || !isOfRequest(context);
@@ -129,7 +129,7 @@ function servedSpan(context: CallContext, work: ServedWork, offsetMs: number): S
     startMs: offsetMs + endedAtMs - durationMs,
     endMs: offsetMs + endedAtMs,
     attributes: {
-      ...attributes(),
+      ...attributes,
       ...(errorType === undefined ? {} : { 'error.type': errorType }),
       ...(context.attempt === 1 ? {} : { 'holdfast.attempt': context.attempt }),
     },

@@ -33,7 +33,28 @@ export class Histogram {
 /** Of an attribute; without one the series does not have it. */
 export type Value = string | number | undefined;
 
-type Branch = Map<Value, unknown>;
+/** Where some values lead. Most attributes have the value that they had last time: that spares the lookup. */
+class Branch<Series> {
+  series: Series | undefined;
+  #all: Map<Value, Branch<Series>> | undefined;
+  #lastValue: Value;
+  #last: Branch<Series> | undefined;
+
+  next(value: Value): Branch<Series> | undefined {
+    if (value !== this.#lastValue || this.#last === undefined) {
+      this.#lastValue = value;
+      this.#last = this.#all?.get(value);
+    }
+    return this.#last;
+  }
+
+  grow(value: Value): Branch<Series> {
+    const branch = new Branch<Series>();
+    this.#all ??= new Map();
+    this.#all.set(value, branch);
+    return branch;
+  }
+}
 
 /**
  * The series of one metric, found by the values of its attributes in their order: a lookup for each value
@@ -42,7 +63,7 @@ type Branch = Map<Value, unknown>;
 export class Family<Series> {
   readonly #attributes: readonly string[];
   readonly #make: () => Series;
-  readonly #root: Branch = new Map();
+  readonly #root = new Branch<Series>();
   readonly #all: (readonly [Attributes, Series])[] = [];
   #overflow: Series | undefined;
 
@@ -53,33 +74,24 @@ export class Family<Series> {
 
   /** Beyond `seriesMax` combinations all further ones share a series, as OpenTelemetry has it. */
   of(...values: readonly Value[]): Series {
-    const last = values.length - 1;
-    let branch = this.#root;
-    for (let index = 0; index < last; index++) {
-      let next = branch.get(values[index]) as Branch | undefined;
-      if (next === undefined) {
-        if (this.#all.length >= limits.seriesMax) return this.#further();
-        next = new Map();
-        branch.set(values[index], next);
-      }
-      branch = next;
-    }
-    const known = branch.get(values[last]) as Series | undefined;
-    if (known !== undefined) return known;
-    if (this.#all.length >= limits.seriesMax) return this.#further();
-    const made = this.#make();
-    branch.set(values[last], made);
-    this.#all.push([attributesOf(this.#attributes, values), made]);
-    return made;
+    let branch: Branch<Series> | undefined = this.#root;
+    for (let index = 0; index < values.length; index++) branch = branch?.next(values[index]);
+    return branch?.series ?? this.#add(...values);
   }
 
   all(): readonly (readonly [Attributes, Series])[] {
     return this.#overflow === undefined ? this.#all : [...this.#all, [overflowing, this.#overflow]];
   }
 
-  #further(): Series {
-    this.#overflow ??= this.#make();
-    return this.#overflow;
+  #add(...values: readonly Value[]): Series {
+    if (this.#all.length >= limits.seriesMax) {
+      this.#overflow ??= this.#make();
+      return this.#overflow;
+    }
+    const end = values.reduce((branch, value) => branch.next(value) ?? branch.grow(value), this.#root);
+    end.series = this.#make();
+    this.#all.push([attributesOf(this.#attributes, values), end.series]);
+    return end.series;
   }
 }
 
