@@ -20,6 +20,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   log: async () => (await import('./log/bench.ts')).benchLog(),
   toystore: async () => (await import('./toystore/bench.ts')).benchToystore(),
   collector: async () => (await import('./collector/bench.ts')).benchCollector(),
+  console: async () => (await import('./console/bench.ts')).benchConsole(),
   telemetry: async () => (await import('./telemetry/bench.ts')).benchTelemetry(),
   chat: async () => (await import('./chat/bench.ts')).benchChat(),
   growth: async () => (await import('./growth/bench.ts')).benchGrowth(),

@@ -4,6 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
 import { type Child, measured } from './child.ts';
 
 /** Programs from the system that benches use. Each says how to get it. */
@@ -30,11 +32,51 @@ export interface WrkOptions {
 }
 
 /** Load from wrk: one thread, keep-alive connections, closed loop. */
-export function wrk(url: string, { connections, seconds, script, headers = [] }: WrkOptions): WrkResult {
+export function wrk(url: string, options: WrkOptions): WrkResult {
+  return wrkResult(execFileSync('wrk', wrkWords(url, options), { encoding: 'utf8' }));
+}
+
+/**
+ * Loads several servers, one at a time, in turns far shorter than the second that wrk runs at least: a shared
+ * machine changes its speed by more from one second to the next than is to be measured. `seconds` are those
+ * that each is loaded. Latencies would include the turns of the others, so there are none.
+ */
+export async function wrkInTurns(
+  urls: readonly string[],
+  { turnMs, ...options }: WrkOptions & { readonly turnMs: number },
+): Promise<Pick<WrkResult, 'perS' | 'requests' | 'errors'>[]> {
+  const secondsMax = 2 * urls.length * options.seconds;
+  const loads = urls.map((url) => {
+    const child = spawn('wrk', wrkWords(url, { ...options, seconds: secondsMax }));
+    child.kill('SIGSTOP');
+    return { child, output: text(child.stdout), loadedMs: 0 };
+  });
+  for (let passedMs = 0; passedMs < options.seconds * 1_000; passedMs += turnMs) {
+    for (const load of loads) {
+      const sinceMs = performance.now();
+      load.child.kill('SIGCONT');
+      await setTimeout(turnMs);
+      load.child.kill('SIGSTOP');
+      load.loadedMs += performance.now() - sinceMs;
+    }
+  }
+  return Promise.all(
+    loads.map(async ({ child, output, loadedMs }) => {
+      child.kill('SIGINT');
+      child.kill('SIGCONT');
+      const { requests, errors } = wrkResult(await output);
+      return { requests, errors, perS: (1_000 * requests) / loadedMs };
+    }),
+  );
+}
+
+function wrkWords(url: string, { connections, seconds, script, headers = [] }: WrkOptions): string[] {
   const args = ['-t1', `-c${connections}`, `-d${seconds}s`, '--latency', '--timeout', '20s'];
   for (const header of headers) args.push('-H', header);
-  const words = script === undefined ? [...args, url] : [...args, '-s', script, url];
-  const output = execFileSync('wrk', words, { encoding: 'utf8' });
+  return script === undefined ? [...args, url] : [...args, '-s', script, url];
+}
+
+function wrkResult(output: string): WrkResult {
   const requests = Number(/(\d+) requests in/.exec(output)?.[1] ?? 0);
   const errors =
     Number(/Non-2xx or 3xx responses: (\d+)/.exec(output)?.[1] ?? 0) +
@@ -104,7 +146,7 @@ async function answering(port: number): Promise<void> {
     );
     socket.destroy();
     if (open) return;
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await setTimeout(50);
   }
   throw new Error(`Nothing answers on port ${port}.`);
 }

@@ -34,11 +34,15 @@ export async function inRounds<Measured extends Sample>(
     for (const name of inOrderOf(round, candidates)) {
       const sample = await run(name);
       samples.get(name)?.push(sample);
-      const perS = Math.round(sample.perS).toLocaleString('en');
-      console.log(`round ${round} ${name.padEnd(32)} ${perS.padStart(9)}/s ${sample.cpuUs.toFixed(1)} us`);
+      printSample(round, name, sample);
     }
   }
   return samples;
+}
+
+export function printSample(round: number, name: string, sample: Sample): void {
+  const perS = Math.round(sample.perS).toLocaleString('en');
+  console.log(`round ${round} ${name.padEnd(32)} ${perS.padStart(9)}/s ${sample.cpuUs.toFixed(1)} us`);
 }
 
 export function rows(samples: ReadonlyMap<string, readonly Sample[]>, reference: string): Row[] {

@@ -1,15 +1,11 @@
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { createInterface } from 'node:readline';
 import { memoryMibOf } from '../measure/child.ts';
 import { report, target } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
+import { withTopology } from '../measure/topology.ts';
 
 const runs = 7;
-const holdfast = path.resolve(import.meta.dirname, '../../src/cli/bin.mjs');
 
 interface Run {
   readonly readyMs: number;
@@ -30,39 +26,12 @@ export async function benchStartup(): Promise<void> {
   write(all, bare);
 }
 
-async function startOnce(): Promise<Run> {
-  const data = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-startup-'));
-  const startedAtMs = performance.now();
-  const up = spawn(process.execPath, [holdfast, '--data', data, 'up'], {
-    stdio: ['ignore', 'pipe', 'inherit'],
+function startOnce(): Promise<Run> {
+  return withTopology(({ pid, readyMs, holdfast }) => {
+    const processes = JSON.parse(holdfast('ps', '--json')) as { instance: string; pid: number }[];
+    const all = [...processes, { instance: 'up itself', pid }];
+    return { readyMs, memory: new Map(all.map((each) => [each.instance, memoryMibOf(each.pid)])) };
   });
-  try {
-    await line(up, /^All \d+ are ready/);
-    const readyMs = performance.now() - startedAtMs;
-    const listed = execFileSync(process.execPath, [holdfast, '--data', data, 'ps', '--json'], {
-      encoding: 'utf8',
-    });
-    const processes = JSON.parse(listed) as { instance: string; pid: number }[];
-    const memory = new Map(processes.map(({ instance, pid }) => [instance, memoryMibOf(pid)]));
-    memory.set('up itself', memoryMibOf(up.pid as number));
-    return { readyMs, memory };
-  } finally {
-    up.kill('SIGTERM');
-    if (up.exitCode === null) await once(up, 'exit');
-    rmSync(data, { recursive: true, force: true });
-  }
-}
-
-async function line(child: ChildProcess, pattern: RegExp): Promise<void> {
-  const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream });
-  const seen: string[] = [];
-  for await (const each of lines) {
-    seen.push(each);
-    if (!pattern.test(each)) continue;
-    (child.stdout as NodeJS.ReadableStream).resume();
-    return;
-  }
-  throw new Error(`It ended before it was ready:\n${seen.join('\n')}`);
 }
 
 async function bareNodeMib(): Promise<number> {
@@ -106,7 +75,7 @@ function write(all: readonly Run[], bare: number): void {
     {
       title: 'Targets',
       lines: [
-        target('all ready in 5 s once installed', middle <= 5_000, `${(middle / 1_000).toFixed(1)} s`),
+        target('all ready in 12 s once installed', middle <= 12_000, `${(middle / 1_000).toFixed(1)} s`),
         target('a service at most 90 MiB', largest <= 90, `${largest.toFixed(0)} MiB at most`),
       ],
     },

@@ -1,14 +1,18 @@
 import path from 'node:path';
+import { must } from 'holdfast/std';
 import { startGateway, unprotected } from '../gateway/proxies/index.ts';
 import { type Child, startChild } from '../measure/child.ts';
 import { freePorts } from '../measure/ports.ts';
-import { requireProgram, startNginx, wrk } from '../measure/programs.ts';
+import { requireProgram, startNginx, wrkInTurns } from '../measure/programs.ts';
 import { report, table, target } from '../measure/report.ts';
-import { inRounds, type Row, rows, type Sample } from '../measure/rounds.ts';
+import { inOrderOf, printSample, type Row, rows, type Sample } from '../measure/rounds.ts';
 
-const rounds = 30;
-const seconds = 1;
-const warmupSeconds = 10;
+const rounds = 5;
+const seconds = 6;
+/** Several: V8 compiles much anew when connections close for the first time. */
+const warmups = 3;
+const warmupSeconds = 3;
+const turnMs = 50;
 const connections = 32;
 const costMax = 0.1;
 
@@ -64,28 +68,44 @@ const startEcho = (which: 'a' | 'b', env: Environment): Promise<Child> =>
   startChild(path.join(import.meta.dirname, 'service.ts'), [which], env);
 
 async function compare(subject: Subject, on: Environment): Promise<Row[]> {
-  const { title, path: target, start, others = {} } = subject;
-  console.log(title);
-  const children: Record<string, Child> = {
-    off: await start({ OTEL_SDK_DISABLED: 'true' }),
-    on: await start(on),
-  };
-  for (const [name, env] of Object.entries(others)) children[name] = await start({ ...on, ...env });
-  const load = (child: Child, forSeconds = seconds): Sample => {
-    const before = child.cpuUs();
-    const result = wrk(`http://127.0.0.1:${child.port}${target}`, { connections, seconds: forSeconds });
-    if (result.errors > 0) throw new Error(`${result.errors} requests failed.`);
-    return { perS: result.perS, cpuUs: (child.cpuUs() - before) / result.requests };
-  };
-  try {
-    // What runs on V8 has to be compiled first.
-    for (const child of Object.values(children)) load(child, warmupSeconds);
-    return rows(
-      await inRounds(Object.keys(children), rounds, async (name) => load(children[name] as Child)),
-      'off',
+  console.log(subject.title);
+  const off = { OTEL_SDK_DISABLED: 'true' };
+  const variants: Record<string, Environment> = { off, on };
+  for (const [name, env] of Object.entries(subject.others ?? {})) variants[name] = { ...on, ...env };
+  variants['off, again'] = off;
+  const samples = new Map<string, Sample[]>(Object.keys(variants).map((name) => [name, []]));
+  for (let round = 1; round <= rounds; round++) {
+    const ordered = inOrderOf(round, Object.entries(variants));
+    const measured = await measure(
+      subject,
+      ordered.map(([, env]) => env),
     );
+    for (const [index, [name]] of ordered.entries()) {
+      const sample = must(measured[index], 'a sample of each');
+      samples.get(name)?.push(sample);
+      printSample(round, name, sample);
+    }
+  }
+  return rows(samples, 'off');
+}
+
+/** With new processes each time: what V8 makes of the same code differs from one to the next. */
+async function measure(subject: Subject, variants: readonly Environment[]): Promise<Sample[]> {
+  const children: Child[] = [];
+  try {
+    for (const env of variants) children.push(await subject.start(env));
+    const urls = children.map(({ port }) => `http://127.0.0.1:${port}${subject.path}`);
+    for (let count = 0; count < warmups; count++)
+      await wrkInTurns(urls, { connections, turnMs, seconds: warmupSeconds });
+    const before = children.map((child) => ({ child, cpuUs: child.cpuUs() }));
+    const results = await wrkInTurns(urls, { connections, turnMs, seconds });
+    return before.map(({ child, cpuUs }, index) => {
+      const { perS, requests, errors } = must(results[index], 'a result of each');
+      if (errors > 0) throw new Error(`${errors} requests failed.`);
+      return { perS, cpuUs: (child.cpuUs() - cpuUs) / requests };
+    });
   } finally {
-    await Promise.all(Object.values(children).map((child) => child.stop()));
+    await Promise.all(children.map((child) => child.stop()));
   }
 }
 
@@ -108,9 +128,12 @@ function write(results: ReadonlyMap<string, readonly Row[]>): void {
       lines: [
         '`npm run bench -- telemetry`. off: `OTEL_SDK_DISABLED=true`, nothing is counted; a service that',
         'logs writes the same lines. on: as it is by default, with traces, metrics and log lines exported to',
-        'a process that only takes them. All run at the same time, and are loaded in turn by wrk,',
-        `${connections} connections, ${rounds} rounds of ${seconds} s; medians, and ratios within a round.`,
-        'CPU is that of the process, the export included.',
+        'a process that only takes them. off, again: the same as off, so its ratios are the error of this',
+        `method. All run at the same time, and wrk loads them in turns of ${turnMs} ms over ${connections}`,
+        `connections: each ${warmups} times for ${warmupSeconds} s to warm up, then for ${seconds} s.`,
+        `${rounds} rounds with new processes; medians, and ratios within a round. CPU is that of the`,
+        'process, the export included, also between its turns: what telemetry does once a second',
+        'whatever the load counts three or four times.',
       ],
     },
   ]);

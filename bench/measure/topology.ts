@@ -1,0 +1,51 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
+
+const bin = path.resolve(import.meta.dirname, '../../src/cli/bin.mjs');
+
+export interface RunningTopology {
+  /** Of `holdfast up`. */
+  readonly pid: number;
+  /** From the start of its process to the line that says all are ready. */
+  readonly readyMs: number;
+  /** Runs a command of `holdfast` against it, and returns what that prints. */
+  holdfast(...words: string[]): string;
+}
+
+/** The default topology at its own ports, with a new data folder, for as long as `use` takes. */
+export async function withTopology<Result>(
+  use: (running: RunningTopology) => Result | Promise<Result>,
+): Promise<Result> {
+  const data = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-topology-'));
+  const command = [bin, '--data', data];
+  const startedAtMs = performance.now();
+  const up = spawn(process.execPath, [...command, 'up'], { stdio: ['ignore', 'pipe', 'inherit'] });
+  try {
+    await untilReady(up.stdout);
+    return await use({
+      pid: up.pid as number,
+      readyMs: performance.now() - startedAtMs,
+      holdfast: (...words) => execFileSync(process.execPath, [...command, ...words], { encoding: 'utf8' }),
+    });
+  } finally {
+    up.kill('SIGTERM');
+    if (up.exitCode === null) await once(up, 'exit');
+    rmSync(data, { recursive: true, force: true });
+  }
+}
+
+async function untilReady(output: Readable): Promise<void> {
+  const seen: string[] = [];
+  for await (const line of createInterface({ input: output })) {
+    seen.push(line);
+    if (!/^All \d+ are ready/.test(line)) continue;
+    output.resume();
+    return;
+  }
+  throw new Error(`It ended before it was ready:\n${seen.join('\n')}`);
+}
