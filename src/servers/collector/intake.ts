@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Clock } from '../../host/index.ts';
 import { HoldfastError } from '../../std/index.ts';
@@ -43,7 +44,7 @@ export class Intake {
   readonly #clock: Clock;
   readonly #forwarder: Forwarder | undefined;
   readonly #bytesMax: number;
-  /** What came of requests, by their keys: one whose answer was lost comes again. */
+  /** What came of requests, by a hash of signal, key and body: one whose answer was lost comes again. */
   readonly #answers = new Map<string, Promise<Stored>>();
   #bytes = 0;
 
@@ -67,8 +68,9 @@ export class Intake {
   }
 
   /**
-   * Resolves once what the request brings is in the file. Throws when nothing of it is. With the `key` of a
-   * request that was stored, or is being stored, it is that one; without a key each is its own.
+   * Resolves once what the request brings is in the file. Throws when nothing of it is. With the `key`,
+   * signal and body of a request that was stored, or is being stored, it is that one; without a key each is
+   * its own.
    */
   async take(head: Omit<Parcel, 'body'>, request: IncomingMessage, key: string): Promise<Stored> {
     let bytes = 0;
@@ -86,12 +88,16 @@ export class Intake {
   }
 
   #passOnce(parcel: Parcel, key: string): Promise<Stored> {
-    if (key === '' || key.length > limits.keyCharactersMax) return this.#pass(parcel);
-    const known = this.#answers.get(key);
+    if (key === '') return this.#pass(parcel);
+    const hash = createHash('sha256')
+      .update(`${parcel.signal}\n${key}\n`)
+      .update(parcel.body)
+      .digest('hex');
+    const known = this.#answers.get(hash);
     if (known !== undefined) return known;
     const answer = this.#pass(parcel);
-    this.#answers.set(key, answer);
-    answer.catch(() => this.#answers.delete(key));
+    this.#answers.set(hash, answer);
+    answer.catch(() => this.#answers.delete(hash));
     const [oldest] = this.#answers.keys();
     if (this.#answers.size > limits.keysKnownMax && oldest !== undefined) this.#answers.delete(oldest);
     return answer;

@@ -12,9 +12,8 @@ export const limits = {
   /** For all of a request to come: what has come of it takes the room of others. Senders wait no longer. */
   requestTimeoutMs: 10_000,
   retryAfterMs: 1_000,
-  /** Requests whose Idempotency-Key is remembered, some minutes' of a fleet; and how long one may be. */
+  /** Requests whose Idempotency-Key is remembered, some minutes' of a fleet. */
   keysKnownMax: 10_000,
-  keyCharactersMax: 64,
   /** Requests that are stored in one transaction, unpacked, or `recordsMax`; the last may lead beyond. */
   transactionBytesMax: 8 * 1024 * 1024,
 

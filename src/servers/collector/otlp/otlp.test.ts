@@ -71,6 +71,24 @@ it('stores a request once that comes again with its key, as its sender had no an
   expect((await collector.get('/v1/logs/counts?text=repeated')).body.total).toBe(2);
 });
 
+it('takes another body or signal under a known key for another request', async () => {
+  const headers = { 'idempotency-key': 'reused' };
+  const bodyOf = (body: string) => logs([{ timeMs: Date.now(), body }]);
+  for (const text of ['reused one', 'reused two']) await collector.send('logs', bodyOf(text), headers);
+  const third = example({ body: { stringValue: 'reused three' } });
+  await collector.send('traces', third, { ...json, ...headers });
+  await collector.send('logs', third, { ...json, ...headers });
+  expect((await collector.get('/v1/logs/counts?text=reused')).body.total).toBe(3);
+});
+
+it('knows a key again, however long it is', async () => {
+  const body = logs([{ timeMs: Date.now(), body: 'lengthy' }]);
+  const headers = { 'idempotency-key': 'k'.repeat(1_000) };
+  await collector.send('logs', body, headers);
+  await collector.send('logs', body, headers);
+  expect((await collector.get('/v1/logs/counts?text=lengthy')).body.total).toBe(1);
+});
+
 it('takes protobuf, packed or not, and answers in kind', async () => {
   const body = logs([{ timeMs: Date.now(), body: 'packed' }]);
   for (const [sent, headers] of [
