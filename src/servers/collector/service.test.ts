@@ -124,6 +124,26 @@ it('finds traces by every respect, and shows one as a whole', async () => {
   expect(body.traces).toMatchObject([{ traceId: '08'.repeat(16), isFailed: true }]);
 });
 
+it('skips no trace from page to page', async () => {
+  const startMs = Date.now() - 10_000;
+  const spans = [0, 1_000, 2_000, 3_000, 5_000].map((afterMs, index) => ({
+    traceId: Buffer.alloc(16, 0xa0 + (index % 4) * 0x10),
+    spanId: Buffer.alloc(8, index + 1),
+    name: 'paged',
+    startTimeUnixNano: nanoseconds(startMs + afterMs),
+    endTimeUnixNano: nanoseconds(startMs + afterMs),
+  }));
+  await collector.send('traces', traces(spans));
+  const pages: string[] = [];
+  let after: string | undefined = '';
+  while (after !== undefined && pages.length < spans.length) {
+    const { body } = await collector.get(`/v1/traces?name=paged&limit=2&after=${after}`);
+    pages.push((body.traces as { traceId: string }[]).map(({ traceId }) => traceId[0]).join(''));
+    after = body.next as string | undefined;
+  }
+  expect(pages).toEqual(['da', 'cb', 'a']);
+});
+
 it('tells who has sent something', async () => {
   await collector.send('logs', logs([{ timeMs: Date.now(), body: 'hello' }]));
   const { instances } = (await collector.get('/v1/instances')).body;

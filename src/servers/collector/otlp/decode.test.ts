@@ -88,7 +88,7 @@ it('and what was stored of it can be asked for', () => {
     ...{ ...who, ...range, name: '', durationMinMs: 0, durationMaxMs: 1e12 },
     ...{ onlyErrors: false, onlyServed: false, onlyFailed: false },
   };
-  const found = findTraces(archive, { ...ofTraces, limit: 200 });
+  const found = findTraces(archive, { ...ofTraces, limit: 200 }).traces;
   for (const { traceId } of found) expect(findTrace(archive, traceId).length).toBeGreaterThan(0);
   const names = findMetrics(archive).map(({ name }) => name);
   const common = {

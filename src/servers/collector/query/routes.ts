@@ -59,7 +59,7 @@ function addLogQueries(app: FastifyInstance, { internal, read, ask }: Asking, ta
     const limit = query.number('limit', 1, limits.pageMax, 100);
     const after = placeIn(query.text('after'));
     const { records, next } = await ask('logs', { ...filterOf(query), ...query.range, limit, after });
-    return { records, next: next === undefined ? undefined : `${next.sliceMs}.${next.id}` };
+    return { records, next: placeText(next) };
   });
 
   app.get('/v1/logs/counts', internal, (request) => {
@@ -77,6 +77,7 @@ function addLogQueries(app: FastifyInstance, { internal, read, ask }: Asking, ta
 function addTraceQueries(app: FastifyInstance, { internal, read, ask }: Asking): void {
   const ofTraces = [
     'limit',
+    'after',
     'name',
     'field',
     'durationMinMs',
@@ -88,9 +89,10 @@ function addTraceQueries(app: FastifyInstance, { internal, read, ask }: Asking):
   const longestMs = 1e12;
   app.get('/v1/traces', internal, async (request) => {
     const query = read(request, [...who, ...range, ...ofTraces]);
-    const traces = await ask('traces', {
+    const { traces, next } = await ask('traces', {
       ...query.range,
       limit: query.number('limit', 1, limits.tracesMax, 20),
+      after: placeIn(query.text('after')),
       services: query.list('service'),
       instances: query.list('instance'),
       name: query.text('name'),
@@ -101,7 +103,7 @@ function addTraceQueries(app: FastifyInstance, { internal, read, ask }: Asking):
       onlyServed: query.choices('served', ['true', 'false']).includes('true'),
       onlyFailed: query.choices('failed', ['true', 'false']).includes('true'),
     });
-    return { traces };
+    return { traces, next: placeText(next) };
   });
 
   app.get<{ Params: { id: string } }>('/v1/traces/:id', internal, async (request) => {
@@ -156,6 +158,10 @@ function filterOf(query: QueryString): LogFilter {
 function traceIdIn(text: string): string {
   if (/^[\da-f]{32}$/i.test(text)) return text.toLowerCase();
   throw invalid(`A trace id has 32 hex digits: ${JSON.stringify(text.slice(0, 80))} is none.`);
+}
+
+function placeText(place: LogPlace | undefined): string | undefined {
+  return place === undefined ? undefined : `${place.sliceMs}.${place.id}`;
 }
 
 function placeIn(text: string): LogPlace | undefined {

@@ -28,7 +28,7 @@ it('answers no more of a trace than it can hold, and counts all of it', () => {
 
   const spans = findTrace(store.archive, traceId.toString('hex'));
   expect(spans.length).toBe(Math.floor(limits.traceCharsMax / JSON.stringify(spans[0]?.fields).length));
-  const [summary] = findTraces(store.archive, all);
+  const [summary] = findTraces(store.archive, all).traces;
   expect(summary?.spans).toBe(count);
 });
 
@@ -40,5 +40,21 @@ it('lists the traces that began last first, however late their steps are', () =>
     endTimeUnixNano: nanoseconds(nowMs + afterMs),
   });
   store.take('traces', traces([span(1, 1, 0), span(2, 2, 100), span(1, 3, 500)]), nowMs);
-  expect(findTraces(store.archive, all).map(({ startMs }) => startMs - nowMs)).toEqual([100, 0]);
+  expect(findTraces(store.archive, all).traces.map(({ startMs }) => startMs - nowMs)).toEqual([100, 0]);
+});
+
+it('pages through traces of one millisecond, and from slice to slice', () => {
+  const span = (trace: number) => ({
+    traceId: Buffer.alloc(16, trace),
+    spanId: Buffer.alloc(8, 1),
+    startTimeUnixNano: nanoseconds(nowMs),
+    endTimeUnixNano: nanoseconds(nowMs),
+  });
+  store.take('traces', traces([1, 2, 3].map(span)), nowMs);
+  store.take('traces', traces([4, 5, 6].map(span)), nowMs + 2 * 3_600_000);
+  const first = findTraces(store.archive, { ...all, limit: 2 });
+  const second = findTraces(store.archive, { ...all, limit: 2, after: first.next });
+  const third = findTraces(store.archive, { ...all, limit: 2, after: second.next });
+  const ids = [first, second, third].flatMap((page) => page.traces.map(({ traceId }) => traceId[1]));
+  expect([ids.join(''), third.next]).toEqual(['654321', undefined]);
 });

@@ -3,13 +3,15 @@ import { type Fields, textOf } from '../otlp/values.ts';
 import { spanKinds } from '../records.ts';
 import { idParts, lowestId, originOf } from '../store/record-id.ts';
 import type { Archive, ReadableSlice, Row } from './archive.ts';
-import { hex } from './logs.ts';
+import { hex, type LogPlace } from './logs.ts';
 import { originCondition } from './origins.ts';
 
 export interface TraceQuery {
   readonly fromMs: number;
   readonly toMs: number;
   readonly limit: number;
+  /** Where the page before ended. */
+  readonly after?: SpanPlace | undefined;
   readonly services: readonly string[];
   readonly instances: readonly string[];
   /** Part of a span's name, in any case. */
@@ -23,6 +25,15 @@ export interface TraceQuery {
   readonly onlyServed: boolean;
   /** Only traces that failed as a whole: whoever asked got no good answer, however often it was tried. */
   readonly onlyFailed: boolean;
+}
+
+/** The place of a span in the search: slice by slice, the latest first. */
+type SpanPlace = LogPlace;
+
+export interface TracePage {
+  readonly traces: readonly TraceSummary[];
+  /** The span with which the next page begins; undefined when there are no more. */
+  readonly next: SpanPlace | undefined;
 }
 
 export interface TraceSummary {
@@ -65,19 +76,22 @@ const served = having(`kind IN (${servedKinds.join()})`);
 const isError = `id % ${idParts.marks} = 1`;
 const failedAsAWhole = having(`parent IS NULL AND ${isError}`);
 
-/** The latest traces with a span that fits in every respect. */
-export function findTraces(archive: Archive, query: TraceQuery): TraceSummary[] {
-  const found = new Map<string, Uint8Array>();
-  for (const ids of archive.ask((slice) => tracesIn(slice, query))) {
-    for (const id of ids) {
-      if (found.size < query.limit) found.set(Buffer.from(id).toString('hex'), id);
+/** The latest traces with a span that fits in every respect. One with several may be on several pages. */
+export function findTraces(archive: Archive, query: TraceQuery): TracePage {
+  const found = new Set<string>();
+  let next: SpanPlace | undefined;
+  for (const some of archive.ask((slice) => tracesIn(slice, query))) {
+    for (const [traceId, place] of some) {
+      if (found.size < query.limit) found.add(traceId);
+      else if (!found.has(traceId)) next ??= place;
     }
-    if (found.size === query.limit) break;
+    if (next !== undefined) break;
   }
   // Those whose steps fit last have not always begun last.
-  return [...found]
-    .map(([traceId, id]) => summaryOf(traceId, spansOf(archive, id, outline)))
+  const traces = [...found]
+    .map((traceId) => summaryOf(traceId, spansOf(archive, Buffer.from(traceId, 'hex'), outline)))
     .toSorted((a, b) => b.startMs - a.startMs);
+  return { traces, next };
 }
 
 /** The spans of a trace by their start, whatever was sent twice once. `traceId`: 32 hex digits. */
@@ -85,7 +99,10 @@ export function findTrace(archive: Archive, traceId: string): FoundSpan[] {
   return spansOf(archive, Buffer.from(traceId, 'hex'), '*');
 }
 
-function tracesIn(slice: ReadableSlice, query: TraceQuery): Uint8Array[] {
+function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, place: SpanPlace][] {
+  const { after } = query;
+  if (after !== undefined && slice.startMs > after.sliceMs) return [];
+  const end = after?.sliceMs === slice.startMs ? after.id + 1 : Number.MAX_SAFE_INTEGER;
   const condition = originCondition(slice, { ...query, levels: [] });
   if (condition === undefined) return [];
   const failed = query.onlyErrors || query.onlyFailed ? ` AND ${isError}` : '';
@@ -93,15 +110,15 @@ function tracesIn(slice: ReadableSlice, query: TraceQuery): Uint8Array[] {
   // They may be large, and are read only for whoever asks for some.
   const fields = query.fields.length === 0 ? `'{}' AS fields` : 'fields';
   const rows = slice.each(
-    `SELECT trace, ${fields} FROM spans WHERE id >= ? AND id < ? ${condition('id')} ${failed}
+    `SELECT id, trace, ${fields} FROM spans WHERE id >= ? AND id < ? ${condition('id')} ${failed}
        AND duration_us BETWEEN ? AND ? AND instr(lower(name), lower(?)) > 0 ORDER BY id DESC`,
-    ...[lowestId(query.fromMs, slice.epochMs), lowestId(query.toMs, slice.epochMs)],
+    ...[lowestId(query.fromMs, slice.epochMs), Math.min(lowestId(query.toMs, slice.epochMs), end)],
     ...[query.durationMinMs * 1_000, query.durationMaxMs * 1_000, query.name],
   );
-  const found = new Map<string, Uint8Array>();
+  const found = new Map<string, SpanPlace>();
   // Each is looked at once, however many spans it has.
   const unfit = new Set<string>();
-  for (const { trace, fields: json } of rows) {
+  for (const { id: rowId, trace, fields: json } of rows) {
     if (!hasFields(String(json), query.fields)) continue;
     const id = trace as Uint8Array;
     const name = Buffer.from(id).toString('hex');
@@ -110,10 +127,11 @@ function tracesIn(slice: ReadableSlice, query: TraceQuery): Uint8Array[] {
       unfit.add(name);
       continue;
     }
-    found.set(name, id);
-    if (found.size === query.limit) break;
+    found.set(name, { sliceMs: slice.startMs, id: Number(rowId) });
+    // One more than asked for says whether there is a next page.
+    if (found.size >= query.limit + 1) break;
   }
-  return [...found.values()];
+  return [...found];
 }
 
 function hasFields(json: string, wanted: TraceQuery['fields']): boolean {
