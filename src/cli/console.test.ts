@@ -129,6 +129,16 @@ describe('what the console does', { timeout: waitMs }, () => {
     expect((await ask('/api/telemetry/..%2f_holdfast/faults', { cookie })).status).toBe(404);
   });
 
+  it.each([
+    { drill: '--help', system: 'pair' },
+    { drill: 'kill', system: '--help' },
+    { drill: 'kill\0', system: 'pair' },
+    { drill: 'stop', system: 'pair' },
+  ])('starts no drill for %j', async (body) => {
+    const { status, text } = await ask('/api/drill', asPage(), body);
+    expect([status, text]).toEqual([400, expect.stringContaining('There is no ')]);
+  });
+
   it('starts a drill, which ends when it is told to stop', async () => {
     expect((await ask('/api/drill', asPage(), { drill: 'pause', system: 'pair' })).status).toBe(200);
     const second = await ask('/api/drill', asPage(), { drill: 'kill', system: 'pair' });

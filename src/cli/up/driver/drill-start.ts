@@ -5,6 +5,8 @@ import { HoldfastError } from '../../../std/index.ts';
 import { Lines } from './lines.ts';
 
 const bin = fileURLToPath(new URL('../../bin.mjs', import.meta.url));
+/** Nothing that the command line would take for an option, or could not carry. */
+const namePattern = /^[a-z][a-z0-9-]*$/;
 
 export interface DrillSurroundings {
   readonly configFile: string;
@@ -14,12 +16,16 @@ export interface DrillSurroundings {
 
 /**
  * Runs a drill as `holdfast drill` does in a terminal: a process of its own, whose clients take nothing from
- * `up`. Resolves once it has begun. Rejects with `failed_precondition` and its own words when it does not.
+ * `up`. Resolves once it has begun. Rejects with `failed_precondition` and its own words when it does not,
+ * and with `invalid_argument` for what cannot name a drill or a system.
  */
-export function startDrill(
+export async function startDrill(
   { drill, system }: DrillRequest,
   { configFile, dataFolder, environment }: DrillSurroundings,
 ): Promise<object> {
+  // `holdfast drill stop` answers too, but begins nothing.
+  if (!namePattern.test(drill) || drill === 'stop') throw noSuch('drill', drill);
+  if (!namePattern.test(system)) throw noSuch('system', system);
   const options = ['--config', configFile, '--data', dataFolder];
   const child = spawn(process.execPath, [bin, ...options, 'drill', drill, system, '--json'], {
     env: environment,
@@ -44,4 +50,9 @@ export function startDrill(
       refuse(complaint || `The drill ${drill} of ${system} ended before it began.`);
     });
   });
+}
+
+function noSuch(what: string, name: string): HoldfastError {
+  const text = `There is no ${what} ${JSON.stringify(name.slice(0, 80))}. See: npx holdfast drill`;
+  return new HoldfastError('invalid_argument', text);
 }
