@@ -24,7 +24,7 @@ it('a PostgreSQL that is gone is away, and used again when it is back', async ()
   }
 });
 
-/** A new database, whose connections `cut` ends without a word, as the death of its server does. */
+/** A new database. `cut` ends its present connections without a word; after `hang` they send nothing. */
 async function behindCable() {
   const { place, remove } = await newPostgres();
   const url = new URL((place as { url: string }).url);
@@ -45,7 +45,10 @@ async function behindCable() {
   const cut = (): void => {
     for (const socket of sockets.splice(0)) socket.destroy();
   };
-  return { database, cut };
+  const hang = (): void => {
+    for (const socket of sockets) socket.pause();
+  };
+  return { database, cut, hang };
 }
 
 it.each(['before', 'in'])(
@@ -62,3 +65,20 @@ it.each(['before', 'in'])(
     expect(await database.query('SELECT id FROM notes')).toEqual([]);
   },
 );
+
+it('who hangs in a transaction loses it, and the others go on', { timeout: 15_000 }, async () => {
+  const { database, hang } = await behindCable();
+  await database.query('CREATE TABLE notes (id INTEGER)');
+  const hangs = Promise.withResolvers<void>();
+  const first = database.exclusively(function* () {
+    yield { sql: 'INSERT INTO notes VALUES (1)' };
+    hang();
+    hangs.resolve();
+  });
+  await hangs.promise;
+  const second = database.exclusively(function* () {
+    yield { sql: 'INSERT INTO notes VALUES (2)' };
+  });
+  await Promise.all([second, expect(first).rejects.toMatchObject({ code: 'unavailable' })]);
+  expect(await database.query('SELECT id FROM notes')).toEqual([{ id: 2 }]);
+});

@@ -9,4 +9,6 @@ export const limits = {
   /** For a connection to PostgreSQL, and for the answer to a statement. */
   connectTimeoutMs: 1_500,
   statementTimeoutMs: 5_000,
+  /** Then PostgreSQL ends the transaction of an instance that hangs: before those who wait for it give up. */
+  idleInTransactionMaxMs: 2_000,
 } as const;

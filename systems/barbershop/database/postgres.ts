@@ -25,6 +25,7 @@ export async function openPostgres(url: string): Promise<Database> {
     max: limits.connectionsMax,
     connectionTimeoutMillis: limits.connectTimeoutMs,
     statement_timeout: limits.statementTimeoutMs,
+    idle_in_transaction_session_timeout: limits.idleInTransactionMaxMs,
     query_timeout: limits.statementTimeoutMs + 1_000,
     types: {
       getTypeParser: ((oid: number, format: 'text') =>
@@ -99,13 +100,14 @@ const queryOf = ({ sql, values = [] }: Statement): QueryConfig => ({ text: sql, 
 
 /**
  * Whether the server is the trouble and not the statement: classes of SQLSTATE for connections, conflicts
- * between transactions, resources and operators (PostgreSQL, appendix A); without one it never answered.
+ * between transactions, resources and operators, and the code for one that was idle for too long (PostgreSQL,
+ * appendix A); without one it never answered.
  */
 function isAway(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   // Not by the look of the code: EPIPE has five letters too.
   const isOfServer = 'severity' in error && 'code' in error;
-  return isOfServer ? /^(08|28|3D|40|53|55|57|58)/.test(String(error.code)) : isOfNetwork(error);
+  return isOfServer ? /^(08|25P03|28|3D|40|53|55|57|58)/.test(String(error.code)) : isOfNetwork(error);
 }
 
 const isOfNetwork = (error: Error): boolean =>

@@ -90,4 +90,19 @@ describe('a commit', () => {
     expect(copy.prepare('SELECT text FROM notes').all()).toEqual([{ text: 'a' }, { text: 'b' }]);
     copy.close();
   });
+
+  it('is taken as before once the disk is well again, though a reader was in the way', async () => {
+    const { file, writer } = await stage();
+    const flushes = await flushesWith(() => Promise.reject(new Error('EIO: i/o error, fdatasync')));
+    const write = () => writer.query("INSERT INTO notes VALUES ('a')");
+    await expect(write()).rejects.toMatchObject({ code: 'unavailable' });
+    flushes.mockResolvedValue();
+    const other = new DatabaseSync(file);
+    other.exec('BEGIN; SELECT * FROM notes');
+    await expect(write()).rejects.toMatchObject({ code: 'unavailable' });
+    other.close();
+    await write();
+    await write();
+    expect(flushes).toHaveBeenCalledTimes(2);
+  });
 });

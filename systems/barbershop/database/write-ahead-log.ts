@@ -49,7 +49,9 @@ export class WriteAheadLog {
   }
 
   #flushOnce(): Promise<void> {
-    this.#flushing ??= this.#flushAll();
+    this.#flushing ??= this.#flushAll().finally(() => {
+      this.#flushing = undefined;
+    });
     return this.#flushing;
   }
 
@@ -62,8 +64,6 @@ export class WriteAheadLog {
     } catch (error) {
       this.#hasFailed = true;
       throw databaseAway(error);
-    } finally {
-      this.#flushing = undefined;
     }
   }
 
@@ -72,8 +72,9 @@ export class WriteAheadLog {
    * it from there, and flushes the copy.
    */
   #copyToTables(): void {
-    const { log, checkpointed } = this.#checkpoint.get() as Record<string, number>;
-    if (log !== checkpointed) throw new Error('The log could not be copied while others read it.');
+    const { busy, log, checkpointed } = this.#checkpoint.get() as Record<string, number>;
+    if (busy !== 0 || log !== checkpointed)
+      throw new Error('The log could not be copied while others use it.');
     this.#hasFailed = false;
   }
 }
