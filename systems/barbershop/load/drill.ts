@@ -8,15 +8,18 @@ const restMs = 60;
 const receiptMs = 1_500;
 /** Whoever waits longer has been let down. */
 const patienceMs = 10_000;
+/** All were ready before: a chat that needs longer has not come back. */
+const finishMaxMs = 20_000;
 const flawsShownMax = 5;
 
 /** Customers and employees who talk to each other, and come back when they are cut off. */
 export async function startClients(context: DrillContext): Promise<Clients> {
   const guests = new Guests(behind(context.addressOf('gateway')));
   const run = Date.now().toString(36);
-  const onSaid = ({ by, id, startMs }: Said): void => {
+  const onSaid = ({ by, id, startMs, isAcknowledged }: Said): void => {
     const tookMs = performance.now() - startMs;
-    const error = tookMs > patienceMs ? `${id} was not there for ${Math.round(tookMs)} ms` : undefined;
+    const isLetDown = !isAcknowledged || tookMs > patienceMs;
+    const error = isLetDown ? `${id} was not there for ${Math.round(tookMs)} ms` : undefined;
     context.record({ client: by, startMs, error });
   };
   const talks = await Promise.all(
@@ -31,7 +34,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
   let flaws: readonly Flaws[] = [];
   return {
     async stop() {
-      flaws = await Promise.all(talks.map((talk) => talk.finish()));
+      flaws = await Promise.all(talks.map((talk) => talk.finish(finishMaxMs)));
     },
     async check() {
       return [

@@ -10,6 +10,7 @@ export class Persistent {
   readonly #next: (seq: number) => Chatter;
   readonly heard: Chatter[] = [];
   #inVain = 0;
+  #givenUp: Error | undefined;
 
   constructor(first: Chatter, next: (seq: number) => Chatter) {
     this.heard.push(first);
@@ -51,11 +52,18 @@ export class Persistent {
     }
   }
 
+  /** Leaves for good: whatever waits for the chat rejects with `why`. */
+  giveUp(why: Error): void {
+    this.#givenUp = why;
+    this.heard.at(-1)?.socket.terminate();
+  }
+
   /** Many who are cut off at once must not keep whoever has to let them in from starting. */
   async #comeBack(): Promise<void> {
     const wasIn = this.heard.at(-1)?.heard.some(({ type }) => type === 'chat_message');
     this.#inVain = wasIn === true ? 0 : this.#inVain + 1;
     await setTimeout(Math.random() * Math.min(comeBackMsMax, comeBackMs * 2 ** this.#inVain));
+    if (this.#givenUp !== undefined) throw this.#givenUp;
     const next = this.#next(this.messages.at(-1)?.seq ?? 0);
     this.heard.push(next);
     await Promise.race([next.opened, next.closed]);

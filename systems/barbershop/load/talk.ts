@@ -4,6 +4,8 @@ import { type Flaws, flawsIn } from './flaws.ts';
 import type { Guest } from './guests.ts';
 import { Persistent } from './persistent.ts';
 
+const finishMaxMs = 120_000;
+
 export interface TalkOptions {
   /** Where the chat is: `ws://...` */
   readonly url: string;
@@ -17,12 +19,13 @@ export interface TalkOptions {
   readonly onSaid: (said: Said) => void;
 }
 
-/** A message that was acknowledged. */
+/** A message that was acknowledged, or given up in the end. */
 export interface Said {
   readonly by: string;
   readonly id: string;
   /** When it was said for the first time, by `performance.now()`. */
   readonly startMs: number;
+  readonly isAcknowledged: boolean;
 }
 
 interface Speaker {
@@ -55,8 +58,22 @@ export class Talk {
     this.#running = Promise.all(this.#speakers.map((speaker) => this.#talk(speaker)));
   }
 
-  /** Resolves when everybody has heard everything, and left. */
-  async finish(): Promise<Flaws> {
+  /** Resolves when everybody has heard everything, and left. Rejects when they have not in time. */
+  async finish(withinMs = finishMaxMs): Promise<Flaws> {
+    const giveUp = (): void => {
+      const why = new Error(`The chat did not answer within ${withinMs / 1_000} s of the end.`);
+      for (const { persistent } of this.#speakers) persistent.giveUp(why);
+    };
+    const timer = globalThis.setTimeout(giveUp, withinMs);
+    try {
+      return await this.#hearOut();
+    } finally {
+      clearTimeout(timer);
+      giveUp();
+    }
+  }
+
+  async #hearOut(): Promise<Flaws> {
     this.#isOver = true;
     await this.#running;
     const members = this.#speakers.map(({ persistent }) => persistent);
@@ -76,8 +93,9 @@ export class Talk {
     for (let count = 0; !this.#isOver; count++) {
       const startMs = performance.now();
       const id = `${name}.${count}`;
-      this.#places.set(id, await persistent.sayOnce(id, receiptMs));
-      onSaid({ by: name, id, startMs });
+      const place = await persistent.sayOnce(id, receiptMs).catch(() => undefined);
+      if (place !== undefined) this.#places.set(id, place);
+      onSaid({ by: name, id, startMs, isAcknowledged: place !== undefined });
       await setTimeout(restMs);
     }
   }

@@ -16,15 +16,17 @@ beforeAll(async () => {
 afterEach(() => void front?.close());
 afterAll(() => replica?.kill());
 
-/** Passes requests on to the replica; loses the answers to writes, and the first deletes. */
-async function lossyFront(deletesLost: number): Promise<string> {
-  let deletes = 0;
+/** Passes requests on to the replica, but for what it `loses` of each. */
+async function lossyFront(
+  loses: (method: string, url: string) => 'request' | 'answer' | false,
+): Promise<string> {
   front = createServer(async (request, response) => {
     const { method = '', url = '' } = request;
     const body = JSON.parse(Buffer.concat(await request.toArray()).toString()) as object;
-    if (method === 'DELETE' && deletes++ < deletesLost) return response.destroy();
+    const lost = loses(method, url);
+    if (lost === 'request') return response.destroy();
     const { status, text } = await replica.ask(method, url, body);
-    return method === 'PUT' ? response.destroy() : response.writeHead(status).end(text);
+    return lost === 'answer' ? response.destroy() : response.writeHead(status).end(text);
   });
   await once(front.listen(0, '127.0.0.1'), 'listening');
   return `127.0.0.1:${(front.address() as AddressInfo).port}`;
@@ -36,7 +38,11 @@ async function keysLeft(prefix: string): Promise<number> {
 
 it('take away also what was written without an answer, and ask again where a delete failed', async () => {
   const prefix = 'unanswered-';
-  const clients = new StoreClients({ addresses: [await lossyFront(20)], sessions: 2, prefix }).start();
+  let deletes = 0;
+  const address = await lossyFront((method) =>
+    method === 'PUT' ? 'answer' : method === 'DELETE' && deletes++ < 20 && 'request',
+  );
+  const clients = new StoreClients({ addresses: [address], sessions: 2, prefix }).start();
   await until(async () => (await keysLeft(prefix)) > 5, 'something is written');
   await clients.stop();
   await clients.clean();
@@ -58,3 +64,22 @@ it('wait for a replica that stays away once for all sessions, and say that it is
   expect(await keysLeft('away-')).toBe(0);
   // One after the other they would need a minute.
 }, 45_000);
+
+it.each([
+  [1, { counterExample: [] }],
+  [Number.POSITIVE_INFINITY, { notJudged: expect.stringMatching(/does not say what it has/) }],
+])('take no key for lost whose read is not answered %d times', async (times, outcome) => {
+  const prefix = `silent-${times}-`;
+  let reads = 0;
+  const address = await lossyFront(
+    (method, url) => method === 'GET' && url.endsWith('s0.0') && reads++ < times && 'request',
+  );
+  const clients = new StoreClients({
+    addresses: [address],
+    sessions: 1,
+    prefix,
+    settleMaxMs: 1_500,
+  }).start();
+  await clients.stop();
+  expect((await clients.check())[1]).toEqual({ name: 'nothing-lost', ...outcome });
+});

@@ -65,8 +65,7 @@ export class StoreClients {
    * as the others; and what the sessions saw on the way was causally consistent.
    */
   async check(): Promise<readonly Check[]> {
-    const lastMs = performance.now() + this.#settleMaxMs;
-    const behind = await this.#behind(lastMs);
+    const behind = await this.#behind(this.#settledByMs());
     if (behind.length > 0) {
       const notJudged = 'Not every replica has got everything: it may come yet.';
       return [
@@ -75,14 +74,10 @@ export class StoreClients {
         this.#causal(),
       ];
     }
-    const lost = await this.#lost();
-    const unequal = (await holdsBy(lastMs, () => this.#isEqual())) ? [] : await this.#states();
+    const nothingLost = await this.#nothingLost(this.#settledByMs());
+    const unequal = (await holdsBy(this.#settledByMs(), () => this.#isEqual())) ? [] : await this.#states();
     await this.#recordFinals();
-    return [
-      { name: 'convergence', counterExample: unequal },
-      { name: 'nothing-lost', counterExample: lost },
-      this.#causal(),
-    ];
+    return [{ name: 'convergence', counterExample: unequal }, nothingLost, this.#causal()];
   }
 
   /**
@@ -90,7 +85,7 @@ export class StoreClients {
    * Throws `unavailable` when a replica does not do it.
    */
   async clean(): Promise<void> {
-    const lastMs = performance.now() + this.#settleMaxMs;
+    const lastMs = this.#settledByMs();
     const cleanAt = (address: string): Promise<void> =>
       eachOf([...this.#tried, ...this.#contested], async (key) => {
         const isGone = async (): Promise<boolean> => {
@@ -105,17 +100,18 @@ export class StoreClients {
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 
+  #settledByMs(): number {
+    return performance.now() + this.#settleMaxMs;
+  }
+
   /** All are asked at once: one that stays away takes the time of one. */
   async #behind(lastMs: number): Promise<readonly string[]> {
     const pairs = this.#addresses.flatMap((address) =>
       this.sessions.map((session) => ({ address, session })),
     );
     const problems = pairs.map(async ({ address, session: { metadata, name } }) => {
-      const covers = async (): Promise<boolean> => {
-        const told = await this.#get(address, this.#contested[0] as string, metadata);
-        return told !== undefined && told.status < 500;
-      };
-      return (await holdsBy(lastMs, covers)) ? [] : [`${address} has never got all that ${name} saw.`];
+      const told = await this.#getBy(lastMs, address, this.#contested[0] as string, metadata);
+      return told === undefined ? [`${address} has never got all that ${name} saw.`] : [];
     });
     return (await Promise.all(problems)).flat();
   }
@@ -125,20 +121,28 @@ export class StoreClients {
     return { name: 'causal', counterExample: verdict.ok ? [] : verdict.violation.lines };
   }
 
-  async #lost(): Promise<readonly string[]> {
+  async #nothingLost(lastMs: number): Promise<Check> {
+    const name = 'nothing-lost';
     const lost: string[] = [];
+    const silent = new Set<string>();
     for (const address of this.#addresses) {
       await eachOf([...this.#kept], async (key) => {
-        const told = await this.#get(address, key);
-        if (told?.body.value === key) return;
-        const found = JSON.stringify(told?.body.value ?? null);
-        lost.push(
-          `${key} was acknowledged, and reads ${found} at ${address} (${told?.status ?? 'silent'}).`,
-        );
+        const told = silent.has(address) ? undefined : await this.#getBy(lastMs, address, key);
+        if (told === undefined) silent.add(address);
+        else if (told.body.value !== key) {
+          const found = JSON.stringify(told.body.value ?? null);
+          lost.push(`${key} was acknowledged, and reads ${found} at ${address} (${told.status}).`);
+        }
       });
     }
+    const [away] = silent;
+    if (lost.length === 0 && away !== undefined)
+      return { name, notJudged: `${away} does not say what it has.` };
     const more = lost.length - limits.shownMax;
-    return more > 0 ? [...lost.slice(0, limits.shownMax), `and ${more} more`] : lost;
+    return {
+      name,
+      counterExample: more > 0 ? [...lost.slice(0, limits.shownMax), `and ${more} more`] : lost,
+    };
   }
 
   async #isEqual(): Promise<boolean> {
@@ -165,6 +169,21 @@ export class StoreClients {
         else if (told?.status === 404) final.absent(key);
       }
     }
+  }
+
+  /** Asks until the replica says what it has; undefined when it has not by then. */
+  async #getBy(
+    lastMs: number,
+    address: string,
+    key: string,
+    metadata?: unknown,
+  ): Promise<Told | undefined> {
+    let told: Told | undefined;
+    const isAnswered = await holdsBy(lastMs, async () => {
+      told = await this.#get(address, key, metadata);
+      return told !== undefined && told.status < 500;
+    });
+    return isAnswered ? told : undefined;
   }
 
   #get(address: string, key: string, metadata?: unknown): Promise<Told | undefined> {

@@ -88,5 +88,6 @@ describe('with customers in the shop', () => {
     onTestFinished(() => store.close());
     const checks = await drillOn(store, 60);
     expect(outcomeOf(checks, 'exactly-once')?.[0]).toMatch(/, which no request explains/);
+    expect(outcomeOf(checks, 'exactly-once')?.at(-1)).toMatch(/^If somebody else bought 3 pieces/);
   });
 });

@@ -64,6 +64,10 @@ async function stockCheck(context: DrillContext, replicas: readonly RunningInsta
 /** Somebody who visits the shop meanwhile has bought that. */
 const isForeign = (content: string): boolean => !content.startsWith(`${limits.drillQuantity} `);
 
+const mayBeForeign =
+  `If somebody else bought ${limits.drillQuantity} pieces at once meanwhile, as the drill does, ` +
+  'it may be that order: run the drill again.';
+
 /** The log is checked up to its first flaw, which says which promise was broken; the rest is not judged. */
 export function logChecks(
   { appends, reads }: Pick<Diary, 'appends' | 'reads'>,
@@ -94,7 +98,7 @@ export function logChecks(
   const notJudged = 'Only a log that has every order exactly once can be held against real time.';
   return [
     kept('convergence'),
-    { name: 'exactly-once', counterExample: lines },
+    { name: 'exactly-once', counterExample: kind === 'unexplained' ? [...lines, mayBeForeign] : lines },
     { name: 'linearizable', notJudged },
   ];
 }

@@ -1,0 +1,18 @@
+import { freePort } from 'holdfast/service/testing';
+import { expect, it } from 'vitest';
+import type { Guest } from './guests.ts';
+import { type Said, Talk } from './talk.ts';
+
+it('ends though its chat never answers, and tells of what was said in vain', async () => {
+  const said: Said[] = [];
+  const talk = new Talk({
+    url: `ws://127.0.0.1:${await freePort()}/chat/none`,
+    guests: [{ name: 'anna', headers: {} } as Guest],
+    connectionsEach: 1,
+    restMs: 1,
+    receiptMs: 50,
+    onSaid: (each) => said.push(each),
+  });
+  await expect(talk.finish(100)).rejects.toThrow('The chat did not answer within 0.1 s of the end.');
+  expect(said).toMatchObject([{ id: 'anna-0.0', isAcknowledged: false }]);
+});
