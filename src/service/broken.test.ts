@@ -64,10 +64,9 @@ it('reads now and then what was there long ago', async () => {
     counts.push(await (await fetch(`${service.address}/count`)).json());
     await post(1);
   }
-  expect(counts.filter((each, round) => (each as { count: number }).count !== round)).toEqual([
-    { count: 0 },
-    { count: 0 },
-  ]);
+  expect(counts.filter((each, round) => (each as { count: number }).count !== round)).toEqual(
+    Array(13).fill({ count: 0 }),
+  );
 });
 
 it('treats other services well', async () => {

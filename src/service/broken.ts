@@ -3,7 +3,9 @@ import type { Breakage } from '../host/index.ts';
 import { keyHeader } from '../std/index.ts';
 
 /** Every so many requests one goes wrong: few enough that the service seems to work. */
-const wrongEvery = 20;
+const wrongWriteEvery = 20;
+/** More often: not each old answer can be proved old, and a process that is killed soon serves few. */
+const wrongReadEvery = 3;
 const answersKeptMax = 1_000;
 
 interface Given {
@@ -19,6 +21,7 @@ interface Given {
  */
 export function breakService(app: FastifyInstance, how: Breakage, ownAddress: () => string): void {
   const isWrite = how !== 'stale-read';
+  const wrongEvery = isWrite ? wrongWriteEvery : wrongReadEvery;
   const methods = {
     'lost-write': ['POST', 'PUT'],
     'stale-read': ['GET'],
