@@ -34,10 +34,8 @@ export function callMetrics(meter: Meter): Observe<CallsEvent> {
     },
     ['holdfast.upstream'],
   );
-  const attemptEnded = (event: AttemptEnded): void => {
-    const { service, instance, operation, status, result, waitedMs } = event;
-    const error = result === 'ok' ? undefined : result;
-    const series = operation.includes('/')
+  const seriesOf = (service: string, operation: string, status?: number, error?: string) =>
+    operation.includes('/')
       ? overGrpc.of(
           'grpc',
           operation,
@@ -46,11 +44,14 @@ export function callMetrics(meter: Meter): Observe<CallsEvent> {
           error,
         )
       : overHttp.of(operation, service, status, error);
-    series.record(waitedMs / 1e3);
+  const attemptEnded = ({ service, instance, operation, status, result, waitedMs }: AttemptEnded): void => {
+    seriesOf(service, operation, status, result === 'ok' ? undefined : result).record(waitedMs / 1e3);
     attempts.of(service, instance, result).add();
   };
-  const callEnded = ({ service, attempts: count, latencyMs, error }: CallEnded): void => {
+  const callEnded = ({ service, operation, attempts: count, latencyMs, error }: CallEnded): void => {
     calls.of(service, error?.code).record(latencyMs / 1e3);
+    // Else a service without instances would look like one that nobody wants.
+    if (count === 0) seriesOf(service, operation, undefined, error?.code).record(latencyMs / 1e3);
     if (count > 1) retries.of(service).add(count - 1);
   };
   return (event) => {

@@ -128,6 +128,15 @@ describe('GET /metrics', () => {
     expect(await answer.text()).toContain('http_route="/internal",http_response_status_code="401"');
   });
 
+  it('counts a call that found no instance among the failed ones to its service', async () => {
+    const caller = await start({
+      http: (app, { calls }) => void app.get('/x', () => calls.request('nobody', { path: '/' })),
+    });
+    expect((await fetch(caller.url('/x'))).status).toBe(503);
+    const name = 'http_client_request_duration_seconds_count';
+    expect(await read(caller, name, '"nobody"', 'error_type="unavailable"')).toBe(1);
+  });
+
   it('counts calls of others, attempt by attempt, and shows what their instances are like', async () => {
     const upstream = await start({ http: (app) => void app.get('/x', () => ({})) });
     const caller = await start({

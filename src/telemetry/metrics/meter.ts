@@ -5,10 +5,11 @@ import { attributesOf, Counter, Family, Histogram, type Value } from './series.t
 
 /**
  * Seconds. What OpenTelemetry advises for the durations of requests, and finer below: most answers here take
- * less than its first bucket.
+ * less than its first bucket. Above a second too: what ends at the usual deadline would look like 2.5 s.
  */
 export const durationBounds: readonly number[] = [
-  0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10,
+  0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 1.1, 1.5, 2.5, 5, 7.5,
+  10,
 ];
 
 /** Tells one value, with those of the metric's attributes in their order. */

@@ -18,6 +18,11 @@ export interface ExporterOptions {
   readonly resource: () => Attributes;
 }
 
+interface Batch {
+  readonly key: string;
+  readonly resource: Attributes;
+}
+
 type Wire = typeof import('./wire.ts');
 
 /**
@@ -100,20 +105,29 @@ export class Exporter {
   }
 
   #outlet<Item>(path: Path, textOf: (record: Item) => string): Outlet<Item> {
+    // A batch that comes again is known by its bytes, whatever was learnt of the service in between.
+    let batch: Batch | undefined;
     return new Outlet({
       ...this.#options.host,
       textOf,
-      send: (rows, key) => this.#post(path, () => rows, key),
+      send: (rows, key) => {
+        if (batch?.key !== key) batch = { key, resource: { ...this.#options.resource() } };
+        return this.#post(path, () => rows, batch);
+      },
     });
   }
 
-  async #post(path: Path, make: (wire: Wire) => readonly string[], key?: string): Promise<Sent> {
+  async #post(path: Path, make: (wire: Wire) => readonly string[], batch?: Batch): Promise<Sent> {
     const { settings, resource } = this.#options;
     this.#wire ??= import('./wire.ts').then((wire) => ({
       wire,
       endpoint: new wire.Endpoint(settings.endpoint, settings.headers),
     }));
     const { wire, endpoint } = await this.#wire;
-    return endpoint.post(path, wire.requestPieces(path, resource(), make(wire)), key);
+    return endpoint.post(
+      path,
+      wire.requestPieces(path, batch?.resource ?? resource(), make(wire)),
+      batch?.key,
+    );
   }
 }
