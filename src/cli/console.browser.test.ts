@@ -104,6 +104,7 @@ it(
   async () => {
     await page.getByText(/^All \d+ are ready$/).waitFor();
     expect(page.url()).not.toContain('token');
+    expect(await page.locator('a[href*="token"]').count()).toBe(0);
     for (const screen of screens) {
       await go(screen);
       for (const scheme of ['light', 'dark'] as const)

@@ -32,14 +32,18 @@ async function openMap(): Promise<void> {
   expect([await isInView(0), await isInView(services - 1)]).toEqual([true, false]);
 }
 
-it('the map shows everybody on demand, and stays so while one is chosen', { timeout }, async () => {
+it('the map shows everybody on demand, and keeps the chosen one in view', { timeout }, async () => {
   const { page } = watched;
   await openMap();
   await page.getByRole('button', { name: 'Fit View' }).click();
   await soon(() => isInView(services - 1)).toBe(true);
-  await boxOf(0).click();
-  await page.getByRole('region', { name: 'Instances of s0' }).waitFor();
-  expect([await isInView(0), await isInView(services - 1)]).toEqual([true, true]);
+  await boxOf(services - 1).click();
+  const drawer = must(
+    await page.getByRole('region', { name: /^Instances of/ }).boundingBox(),
+    'its instances',
+  );
+  await soon(() => isInView(services - 1)).toBe(true);
+  expect((await boxOf(services - 1).boundingBox())?.y).toBeLessThan(drawer.y);
 });
 
 it('the map follows the keyboard', { timeout }, async () => {
@@ -50,7 +54,7 @@ it('the map follows the keyboard', { timeout }, async () => {
   await soon(() => isInView(services - 1)).toBe(true);
   await page.keyboard.press('Enter');
   await page.getByRole('region', { name: `Instances of s${services - 1}` }).waitFor();
-  expect(await isInView(services - 1)).toBe(true);
+  await soon(() => isInView(services - 1)).toBe(true);
 });
 
 it('charts follow the pointer together, and the colours of the page', { timeout }, async () => {

@@ -1,5 +1,8 @@
 import { cell } from './live/cell.ts';
 
+// The token has done its work: the cookie has it now, and no link or screenshot shows it.
+if (new URLSearchParams(location.search).has('token')) history.replaceState(null, '', location.pathname);
+
 /** Where in the page somebody is, with what narrows it: `/logs?service=toystore`. */
 export const place = cell(location.pathname + location.search);
 

@@ -1,7 +1,7 @@
 import { type ReactNode, useEffect, useState } from 'react';
 import { limits } from './limits.ts';
 import { useCell } from './live/cell.ts';
-import { beginningOf, figuresOf, shownMs } from './live/past.ts';
+import { beginningOf, figuresOf, freeze, shownMs } from './live/past.ts';
 import { connection, now } from './live/stream.ts';
 import { age, clock, rate } from './parts/figures.ts';
 import { useSize } from './parts/size.ts';
@@ -32,7 +32,7 @@ export function TideLine({ children }: { readonly children: ReactNode }) {
     <section className="tide" aria-label="The last 15 minutes">
       <button
         type="button"
-        onClick={() => shownMs.set(atMs === undefined ? toMs : undefined)}
+        onClick={() => (live && atMs === undefined ? freeze(live) : shownMs.set(undefined))}
         disabled={!live}
       >
         {atMs === undefined ? 'Freeze view' : 'Go live'}

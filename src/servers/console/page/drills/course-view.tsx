@@ -57,7 +57,8 @@ export function CourseView({ course, others }: CourseProps) {
         title="How long clients waited"
         show={duration}
         topMin={100}
-        series={[{ name: 'slowest answer', tone: 'data', values: course.slowestMs }]}
+        showsPeak
+        series={[{ name: 'wait', tone: 'data', values: course.slowestMs }]}
       />
       <Chart
         {...shape}

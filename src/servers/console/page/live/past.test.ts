@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { noTables } from '../../core/difference.ts';
 import type { ServiceRow, Tables } from '../../wire.ts';
-import { figuresOf, fillIn, remember } from './past.ts';
+import { figuresOf, fillIn, freeze, momentsBetween, remember } from './past.ts';
 
 const tablesAt = (perS: number): Tables => ({
   ...noTables,
@@ -22,4 +22,11 @@ it('fills in what happened while nobody saw the page, and forgets nothing that t
   // One that knows nothing yet takes nothing away.
   fillIn({});
   expect(known()).toHaveLength(5);
+});
+
+it('has the very moment at which the view was frozen', () => {
+  const live = { atMs: 101_000, tables: tablesAt(2) };
+  for (const moment of [{ atMs: 100_000, tables: tablesAt(1) }, live]) remember(moment);
+  freeze(live);
+  expect(momentsBetween(0, live.atMs).at(-1)).toEqual(live);
 });

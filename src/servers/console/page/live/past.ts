@@ -32,6 +32,12 @@ export function remember({ atMs, tables }: Now): void {
   while ((moments[1]?.atMs ?? atMs) < oldestMs) moments.shift();
 }
 
+/** Stays at the newest moment, which is kept whole for that: the last one that was may be seconds older. */
+export function freeze(live: Now): void {
+  moments.push(live);
+  shownMs.set(live.atMs);
+}
+
 /** What happened before the page was opened, and while nobody saw it. */
 export async function loadPast(): Promise<void> {
   fillIn(await request<Partial<Past>>('/api/past').catch(() => ({})));

@@ -22,6 +22,8 @@ interface ChartProps {
   /** The scale never ends below it. */
   readonly topMin: number;
   readonly height?: number;
+  /** Its highest figure is what it is about. Who hears the page is always told. */
+  readonly showsPeak?: boolean;
 }
 
 const line = { width: 1.5, points: { show: false } };
@@ -33,7 +35,7 @@ const lines = {
 
 /** Lines over time, with a mark where something was done. All charts tell of the moment under the pointer. */
 export function Chart(props: ChartProps) {
-  const { title, timesMs, series, marks, fromMs, toMs, show, topMin, height = 150 } = props;
+  const { title, timesMs, series, marks, fromMs, toMs, show, topMin, height = 150, showsPeak } = props;
   const [pointed, onPoint] = useState<number>();
   const drawn = useMemo(() => series.map(drawnOf), [series]);
   const at = pointed ?? timesMs.length - 1;
@@ -45,7 +47,9 @@ export function Chart(props: ChartProps) {
         {series.map(({ name, tone, values }) => (
           <span key={name} className="key" data-tone={tone}>
             {name} <b>{values[at] == null ? '–' : show(values[at])}</b>
-            <span className="unseen">, at most {show(Math.max(0, ...values.map(Number)))}</span>
+            <span className={showsPeak ? undefined : 'unseen'}>
+              , at most {show(Math.max(0, ...values.map(Number)))}
+            </span>
           </span>
         ))}
         {pointed !== undefined && <time>{clock(timesMs[pointed] ?? 0)}</time>}

@@ -1,5 +1,5 @@
 import { Controls, MiniMap, ReactFlow, type Viewport } from '@xyflow/react';
-import { type FocusEvent, useMemo, useState } from 'react';
+import { type FocusEvent, useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { isServant } from '../../core/servants.ts';
 import { limits } from '../limits.ts';
 import type { Now } from '../live/stream.ts';
@@ -40,13 +40,19 @@ export function ServiceMap({ shown, chosen }: ServiceMapProps) {
   const [box, room] = useSize<HTMLDivElement>();
   const [moved, setMoved] = useState<Viewport>();
   const { nodes, edges, fittingZoom } = useMemo(() => graphOf(shown, chosen, room), [shown, chosen, room]);
-  const viewport = moved ?? { x: margin, y: margin, zoom: Math.max(limits.legibleZoomMin, fittingZoom) };
+  const nodeOf = (service: string | undefined) => nodes.find(({ id }) => id === service);
+  const fitted = { x: margin, y: margin, zoom: Math.max(limits.legibleZoomMin, fittingZoom) };
+  const viewport = moved ?? showing(nodeOf(chosen), fitted, room);
   const isLarger = viewport.zoom > fittingZoom;
+  // The instances of the chosen one take room from the map.
+  const keepChosen = useEffectEvent((within: Size) =>
+    setMoved(moved && showing(nodeOf(chosen), moved, within)),
+  );
+  useEffect(() => keepChosen(room), [room]);
   // Who goes from box to box by keyboard has to see where they are.
   const reveal = ({ target }: FocusEvent): void => {
-    const node = nodes.find(({ id }) => id === target.parentElement?.dataset.id);
-    if (node !== undefined && isLarger && target.matches(':focus-visible'))
-      setMoved(centredOn(node, room, viewport.zoom));
+    const next = showing(nodeOf(target.parentElement?.dataset.id), viewport, room);
+    if (next !== viewport && target.matches(':focus-visible')) setMoved(next);
   };
   return (
     <div className="map" ref={box}>
@@ -79,17 +85,20 @@ function graphOf({ tables, atMs }: Now, chosen: string | undefined, room: Size) 
   const callsBy = Map.groupBy(calls, ({ caller }) => caller);
   const rows = Object.values(tables.instances).filter((row) => !isServant(row));
   const layout = layOut(rows, calls, width);
-  const nodes = layout.nodes.map(({ service, instances, x, y, height }): ServiceNode => {
-    const size = { width: nodeWidth, height };
-    const data = {
-      healths: instances.map((row) => ({ name: row.instance, health: healthOf(row, atMs) })),
-      row: tables.services[service],
-      isChosen: service === chosen,
-      calls: callsBy.get(service) ?? [],
-    };
-    // Without `measured` every box would be measured again each second, and lose its lines meanwhile.
-    return { id: service, type: 'service', position: { x, y }, ...size, measured: size, data };
-  });
+  // The keyboard goes through them as one reads.
+  const nodes = layout.nodes
+    .toSorted((a, b) => a.y - b.y || a.x - b.x)
+    .map(({ service, instances, x, y, height }): ServiceNode => {
+      const size = { width: nodeWidth, height };
+      const data = {
+        healths: instances.map((row) => ({ name: row.instance, health: healthOf(row, atMs) })),
+        row: tables.services[service],
+        isChosen: service === chosen,
+        calls: callsBy.get(service) ?? [],
+      };
+      // Without `measured` every box would be measured again each second, and lose its lines meanwhile.
+      return { id: service, type: 'service', position: { x, y }, ...size, measured: size, data };
+    });
   const edges = layout.edges.map((placed): CallEdge => {
     const { caller: source, service: target } = placed.edge;
     return { id: `${source}>${target}`, type: 'call', source, target, data: { placed } };
@@ -99,6 +108,17 @@ function graphOf({ tables, atMs }: Now, chosen: string | undefined, room: Size) 
   return { nodes, edges, fittingZoom };
 }
 
-function centredOn({ position: { x, y } }: ServiceNode, room: Size, zoom: number): Viewport {
-  return { x: room.width / 2 - (x + nodeWidth / 2) * zoom, y: room.height / 2 - y * zoom, zoom };
+/** The viewport, moved no further than it takes to have the box in it. */
+function showing(node: ServiceNode | undefined, viewport: Viewport, room: Size): Viewport {
+  if (node === undefined) return viewport;
+  const { zoom } = viewport;
+  const along = (axis: 'x' | 'y', side: keyof Size): number => {
+    const [start, length = 0] = [node.position[axis], node[side]];
+    return Math.max(
+      margin - start * zoom,
+      Math.min(viewport[axis], room[side] - margin - (start + length) * zoom),
+    );
+  };
+  const [x, y] = [along('x', 'width'), along('y', 'height')];
+  return x === viewport.x && y === viewport.y ? viewport : { x, y, zoom };
 }

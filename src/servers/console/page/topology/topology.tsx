@@ -61,7 +61,7 @@ function Legend() {
           <Dot health={health} /> {wordOf(health)}
         </span>
       ))}
-      <span>on lines: calls a second, 99 % take up to, failed</span>
+      <span>figures: calls a second, 99 % take up to, failed</span>
     </p>
   );
 }
