@@ -91,15 +91,16 @@ async function shownAtMs(page: Page, selector: string): Promise<number> {
 function write(all: readonly Run[]): void {
   const most = (name: keyof Run): number => Math.round(Math.max(...all.map((run) => run[name])));
   const row = (text: string, name: keyof Run): string =>
-    `| ${text} | ${median(all.map((run) => run[name])).toFixed(0)} | ${most(name)} |`;
+    `| ${text} | ${median(all.map((run) => run[name])).toFixed(0)} | ${most(name)} ` +
+    `| ${all[0]?.[name].toFixed(0)} |`;
   const below = (text: string, name: keyof Run, bound: number, unit: string): string =>
     target(`${text} below ${bound} ${unit}`, most(name) < bound, `${most(name)} ${unit} at most`);
   report('console', [
     {
       title: 'In a browser',
       lines: [
-        '| | median, ms | most, ms |',
-        '|---|---:|---:|',
+        '| | median, ms | most, ms | first visit, ms |',
+        '|---|---:|---:|---:|',
         row('first contentful paint', 'paintMs'),
         row('figures and charts are there', 'figuresMs'),
         row('from a click on Kill to the change of the map', 'deathMs'),
@@ -119,7 +120,8 @@ function write(all: readonly Run[]): void {
         `\`npm run bench -- console\`. The default topology, in which ${customers} customers order with`,
         `rests of ${restMs} ms, and headless Chromium on the same machine. ${runs} visits with an empty`,
         'cache; in each the leader of the order service is killed from the map. Times are by the clock of',
-        'the page. [What it costs to watch 200 instances](../../docs/reference/console.md#what-it-costs).',
+        'the page. The first visit comes as soon as all are ready, in a browser that has just started.',
+        '[What it costs to watch 200 instances](../../docs/reference/console.md#what-it-costs).',
       ],
     },
   ]);
