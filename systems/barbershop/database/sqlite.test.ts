@@ -1,6 +1,6 @@
 import { copyFileSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { DatabaseSync } from 'node:sqlite';
+import { DatabaseSync, StatementSync } from 'node:sqlite';
 import { nodeHost } from 'holdfast/host/node';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openSqlite } from './sqlite.ts';
@@ -75,6 +75,20 @@ describe('a commit', () => {
     expect(heard.sort()).toEqual(['settled', 'written']);
     await reader.settled();
     expect(flushes).toHaveBeenCalledTimes(2);
+  });
+
+  it('waits while another process recovers the log, and is refused when it cannot be read', async () => {
+    const { writer, reader } = await stage();
+    const failsOnceWith = (errcode: number) =>
+      vi.spyOn(StatementSync.prototype, 'get').mockImplementationOnce(() => {
+        throw Object.assign(new Error(`SQLite says ${errcode}`), { errcode });
+      });
+    const [busyRecovery, cannotRead] = [261, 266];
+    failsOnceWith(busyRecovery);
+    await writer.query("INSERT INTO notes VALUES ('a')");
+    expect(await reader.query('SELECT text FROM notes')).toEqual([{ text: 'a' }]);
+    failsOnceWith(cannotRead);
+    await expect(reader.settled()).rejects.toMatchObject({ code: 'unavailable' });
   });
 
   it('that the disk did not take is refused, and written again with the next', async () => {

@@ -53,7 +53,7 @@ class SqliteDatabase implements Database {
 
   async query(sql: string, ...values: readonly Value[]): Promise<readonly Row[]> {
     const rows = await this.#guarded(() => this.#run({ sql, values }));
-    await this.#log?.flush();
+    await this.#guarded(() => this.#log?.flush());
     return rows;
   }
 
@@ -77,7 +77,7 @@ class SqliteDatabase implements Database {
   }
 
   async settled(): Promise<void> {
-    await this.#log?.flushRead();
+    await this.#guarded(() => this.#log?.flushRead());
   }
 
   async close(): Promise<void> {
@@ -95,7 +95,7 @@ class SqliteDatabase implements Database {
     return statement.all(...values) as Row[];
   }
 
-  async #guarded<T>(work: () => T): Promise<T> {
+  async #guarded<T>(work: () => T | Promise<T>): Promise<T> {
     try {
       return await whenFree(this.#clock, work);
     } catch (error) {
@@ -108,11 +108,11 @@ class SqliteDatabase implements Database {
  * Tries again while another process writes, for `busyMs` at most. SQLite can wait by itself, but nothing else
  * of this process would go on meanwhile: an instance that is paused in a write would take the others with it.
  */
-async function whenFree<T>(clock: Clock, work: () => T): Promise<T> {
+async function whenFree<T>(clock: Clock, work: () => T | Promise<T>): Promise<T> {
   const endMs = clock.nowMs() + limits.busyMs;
   for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, limits.busyRetryMaxMs)) {
     try {
-      return work();
+      return await work();
     } catch (error) {
       if (resultCode(error) !== busy || clock.nowMs() >= endMs) throw error;
     }
