@@ -1,5 +1,6 @@
 import { memo } from 'react';
 import { clock } from '../parts/figures.ts';
+import { senderOf } from '../parts/sender.ts';
 import { Way } from '../parts/way.tsx';
 import type { Line } from './use-lines.ts';
 
@@ -21,14 +22,14 @@ export function LogList({ lines, onRead }: LogListProps) {
 
 const LogLine = memo(
   function LogLine({ line, onRead }: { readonly line: Line; readonly onRead: (() => void) | undefined }) {
-    const { timeMs, level, instance, body, traceId, fields } = line;
+    const { timeMs, level, body, traceId, fields } = line;
     return (
       <li data-level={level}>
         <details onToggle={({ currentTarget }) => currentTarget.open && onRead?.()}>
           <summary>
             <time>{`${clock(timeMs)}.${String(Math.floor(timeMs) % 1_000).padStart(3, '0')}`}</time>
             <b>{level}</b>
-            <span className="who">{instance}</span>
+            <span className="who">{senderOf(line)}</span>
             <code>{body}</code>
           </summary>
           <dl>

@@ -4,6 +4,7 @@ import { LogList } from '../logs/log-list.tsx';
 import { useLines } from '../logs/use-lines.ts';
 import { clock, duration } from '../parts/figures.ts';
 import { Heading, Nothing } from '../parts/heading.tsx';
+import { senderOf } from '../parts/sender.ts';
 import { Way } from '../parts/way.tsx';
 import { useTrace } from './use-trace.ts';
 import { choiceText, curlOf, type Fall, waterfallOf } from './waterfall.ts';
@@ -53,13 +54,13 @@ function Step({
   readonly fall: Fall;
   readonly durationMs: number;
 }) {
-  const { name, instance, isError, statusText, kind } = span;
+  const { name, isError, statusText, kind } = span;
   const choice = choiceText(span);
   const left = (afterMs / durationMs) * 100;
   return (
     <li data-bad={isError || undefined} data-kind={kind}>
       <div className="what" style={{ paddingLeft: `${Math.min(depth, indentMax)}rem` }}>
-        <b>{name}</b> <span className="where">{instance}</span>
+        <b>{name}</b> <span className="where">{senderOf(span)}</span>
         {choice !== undefined && <small className="note">{choice}</small>}
         {isError && <small className="note wrong">{statusText || 'failed'}</small>}
       </div>
