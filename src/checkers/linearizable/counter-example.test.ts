@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { type CounterExample, counterExample } from './counter-example.ts';
 import { type RegisterInput, type RegisterOutput, registerModel } from './models/register.ts';
+import { ticketModel } from './models/tickets.ts';
 import type { TimedOperation } from './operation.ts';
 import { Search } from './search.ts';
 import { drawn, ofRegister } from './testing/drawn.ts';
@@ -85,6 +86,22 @@ it('is a list when a diagram would be too wide', () => {
     '  a cas 1 to 2 -> done, 10 to 15 ms',
   ]);
   expect(lines.at(-1)).toBe('a cas 11 to 12 -> done cannot be placed.');
+});
+
+it('gives no answer a place where it does not fit', () => {
+  const buy = (client: string, callMs: number, returnMs: number, output: number) => ({
+    client,
+    callMs,
+    input: 'buy',
+    answer: { returnMs, output },
+  });
+  const history = [buy('a', 0, 5, 1), buy('b', 1, 2, 0), buy('c', 6, 7, 2), buy('d', 8, 9, 2)];
+  const search = new Search(ticketModel(), history);
+  search.run(Number.POSITIVE_INFINITY);
+  expect(counterExample(ticketModel(), history, search.best).lines.slice(-2)).toEqual([
+    'The longest order that fits: a buy, b buy, c buy -> 2. Then the next number is 3.',
+    'd buy -> 2 cannot be placed.',
+  ]);
 });
 
 it('is wrong by itself', () => {

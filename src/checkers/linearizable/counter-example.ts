@@ -2,7 +2,7 @@ import { cut, draw } from './diagram.ts';
 import { limits } from './limits.ts';
 import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
-import { Shrink, stuckOf } from './shrink.ts';
+import { type Core, letOff, Shrink, stuckOf } from './shrink.ts';
 
 export interface CounterExample<Input, Output> {
   /** A few operations that are not linearizable, in the order of their calls. */
@@ -29,14 +29,12 @@ export function counterExample<State, Input, Output>(
   const nameOf = ({ client, input, answer }: TimedOperation<Input, Output>): string =>
     `${cut(client)} ${cut(model.describe(input, answer))}`;
   const drawn = operations.slice(-limits.drawnMax);
+  const { order, state } = replay(model, core);
   const lines = [
     headline(operations.length, part.length - operations.length),
     ...(drawn.length < operations.length ? [`  The last ${drawn.length}:`] : []),
     ...draw(drawn, ({ input, answer }) => model.describe(input, answer)).map((line) => `  ${line}`),
-    fits(
-      core.best.slice(-limits.namedMax - 1).map(nameOf),
-      cut(model.describeState(stateAfter(model, core.best, core.kept))),
-    ),
+    fits(order.slice(-limits.namedMax - 1).map(nameOf), cut(model.describeState(state))),
     `${nameOf(stuck)} cannot be placed.`,
   ];
   return { operations, prefix: core.best, stuck, lines };
@@ -54,13 +52,17 @@ function fits(names: readonly string[], state: string): string {
   return `The longest order that fits: ${dots}${names.slice(-limits.namedMax).join(', ')}. Then ${state}.`;
 }
 
-function stateAfter<State, Input, Output>(
+/** The longest order, and what it leads to. Who was let off may stand where its answer would be wrong. */
+function replay<State, Input, Output>(
   model: Model<State, Input, Output>,
-  order: readonly TimedOperation<Input, Output>[],
-  kept: ReadonlySet<TimedOperation<Input, Output>>,
-): State {
-  return order.reduce((state, operation) => {
-    const answered = kept.has(operation) ? operation.answer : undefined;
-    return model.step(state, operation.input, answered) as State;
-  }, model.initial());
+  { best, kept }: Core<Input, Output>,
+): { readonly order: readonly TimedOperation<Input, Output>[]; readonly state: State } {
+  const order: TimedOperation<Input, Output>[] = [];
+  let state = model.initial();
+  for (const operation of best) {
+    const { input, answer } = operation;
+    order.push(model.step(state, input, answer) === undefined ? letOff(operation) : operation);
+    state = model.step(state, input, kept.has(operation) ? answer : undefined) as State;
+  }
+  return { order, state };
 }
