@@ -102,7 +102,8 @@ function configText(via: 'http' | 'grpc'): string {
     import { defineConfig } from ${url('src/topology/index.ts')};
     import echo from ${url('systems/echo/system.ts')};
     export default defineConfig({
-      systems: [echo],
+      // All clients have one address, and together ask for more than the gateway allows one.
+      systems: [{ ...echo, routes: echo.routes.map((route) => ({ ...route, rateLimit: false })) }],
       services: {
         'echo-a': { instances: 2, port: 0 },
         'echo-b': { instances: 2, port: 0, env: { CALL_VIA: '${via}' } },
