@@ -75,7 +75,8 @@ it('a leader whose disk is full: purchases wait until it has handed over', async
   expect((await bought).map(({ status }) => status)).toEqual(ok(5));
 });
 
-it('says that the disk is full when nobody has room', async () => {
+it.each([0, 150])('says that the disk is full when nobody has room and says so in %i ms', async (ms) => {
+  store.orders.fullAfterMs = ms;
   store.orders.full.add(3);
   expect(await store.frontEnd.ask('POST', '/orders', purchase, impatient)).toMatchObject({
     status: 503,

@@ -17,6 +17,8 @@ export const limits = {
   orderQueryMs: 5_000,
   /** Of that, for another leader when the disk of the one there is has no room. */
   diskFullWaitMs: 4_000,
+  /** With less of that left, a purchase that was refused is not sent again. */
+  diskFullRetryMsMin: 400,
   /** Requests for the order service under way or waiting for its leader. */
   ordersMax: 4_096,
 

@@ -40,8 +40,8 @@ interface Waiting {
   sending: AbortController | undefined;
   /** A replica may have got it and not said what became of it. */
   isOpen: boolean;
-  /** The disk of the replica that led was full. */
-  isDiskFull: boolean;
+  /** The disk of the replica that led was full: until when another leader is waited for. */
+  roomDeadlineMs: number | undefined;
 }
 
 /** What a replica answers that does not lead, or not any more. */
@@ -87,7 +87,7 @@ export class Orders {
       const deadlineMs = Math.min(ownMs, context?.deadlineMs ?? ownMs);
       const waiting: Waiting = {
         ...{ request, context, deadlineMs, resolve, reject },
-        ...{ timer: undefined, sending: undefined, isOpen: false, isDiskFull: false },
+        ...{ timer: undefined, sending: undefined, isOpen: false, roomDeadlineMs: undefined },
       };
       waiting.timer = clock.setTimer(deadlineMs - clock.nowMs(), () => this.#late(waiting));
       this.#underWay += 1;
@@ -156,14 +156,14 @@ export class Orders {
 
   /** It hands the lead over soon, if another replica has room: that is waited for, but not for long. */
   #diskFull(waiting: Waiting, replica: string): void {
-    if (!waiting.isDiskFull) {
-      const { clock } = this.#options.host;
-      const leftMs = Math.min(limits.diskFullWaitMs, waiting.deadlineMs - clock.nowMs());
-      waiting.isDiskFull = true;
-      waiting.timer?.cancel();
-      waiting.timer = clock.setTimer(leftMs, () => this.#late(waiting));
-    }
-    this.#step({ type: 'turned-away', request: waiting, replica });
+    const { clock } = this.#options.host;
+    waiting.roomDeadlineMs ??= Math.min(clock.nowMs() + limits.diskFullWaitMs, waiting.deadlineMs);
+    const leftMs = waiting.roomDeadlineMs - clock.nowMs();
+    waiting.timer?.cancel();
+    waiting.timer = clock.setTimer(leftMs, () => this.#late(waiting));
+    // A sending that the deadline cuts off would turn "nothing was bought" into "nobody knows".
+    if (leftMs < limits.diskFullRetryMsMin) this.#late(waiting);
+    else this.#step({ type: 'turned-away', request: waiting, replica });
   }
 
   #failed(waiting: Waiting, replica: string, error: HoldfastError): void {
@@ -177,11 +177,12 @@ export class Orders {
   #late(waiting: Waiting): void {
     waiting.isOpen ||= waiting.sending !== undefined;
     const isUnknown = waiting.isOpen && waiting.request.method === 'POST';
+    const isDiskFull = waiting.roomDeadlineMs !== undefined;
     const error = isUnknown
       ? new HoldfastError('deadline_exceeded', unknown)
-      : new HoldfastError('unavailable', waiting.isDiskFull ? diskFull : nobodyLeads, {
+      : new HoldfastError('unavailable', isDiskFull ? diskFull : nobodyLeads, {
           mayHaveExecuted: false,
-          retryAfterMs: waiting.isDiskFull ? 5_000 : 1_000,
+          retryAfterMs: isDiskFull ? 5_000 : 1_000,
         });
     this.#settle(waiting, () => waiting.reject(error));
   }

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { nodeHost } from 'holdfast/host/node';
 import { defineService, type RunningService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
@@ -33,6 +34,8 @@ export class OrdersStandIn {
   isUnsure = false;
   /** Replicas whose disks take no purchase. */
   readonly full = new Set<number>();
+  /** How long they need to find that out. */
+  fullAfterMs = 0;
   readonly #byKey = new Map<string | undefined, Order>();
   readonly #services = new Map<number, RunningService>();
 
@@ -70,8 +73,9 @@ export class OrdersStandIn {
           }
           if (this.hanging.has(id)) return new Promise(() => {});
           if (this.leader !== id) return reply.code(421).send(this.#elsewhere());
-          if (request.method === 'POST' && this.full.has(id)) return reply.code(507).send({});
-          return undefined;
+          if (request.method !== 'POST' || !this.full.has(id)) return undefined;
+          await setTimeout(this.fullAfterMs);
+          return reply.code(507).send({});
         });
         app.get<{ Params: { number: string } }>('/orders/:number', ({ params }) => {
           const order = this.orders[Number(params.number)];
@@ -108,6 +112,7 @@ export class OrdersStandIn {
   async heal(): Promise<void> {
     this.hanging.clear();
     this.full.clear();
+    this.fullAfterMs = 0;
     this.leader = 3;
     this.successor = undefined;
     this.isUnsure = false;
