@@ -157,12 +157,14 @@ export class Orders {
   /** It hands the lead over soon, if another replica has room: that is waited for, but not for long. */
   #diskFull(waiting: Waiting, replica: string): void {
     const { clock } = this.#options.host;
-    waiting.roomDeadlineMs ??= Math.min(clock.nowMs() + limits.diskFullWaitMs, waiting.deadlineMs);
-    const leftMs = waiting.roomDeadlineMs - clock.nowMs();
-    waiting.timer?.cancel();
-    waiting.timer = clock.setTimer(leftMs, () => this.#late(waiting));
+    const nowMs = clock.nowMs();
+    if (waiting.roomDeadlineMs === undefined) {
+      waiting.roomDeadlineMs = Math.min(nowMs + limits.diskFullWaitMs, waiting.deadlineMs);
+      waiting.timer?.cancel();
+      waiting.timer = clock.setTimer(waiting.roomDeadlineMs - nowMs, () => this.#late(waiting));
+    }
     // A sending that the deadline cuts off would turn "nothing was bought" into "nobody knows".
-    if (leftMs < limits.diskFullRetryMsMin) this.#late(waiting);
+    if (waiting.roomDeadlineMs - nowMs < limits.diskFullRetryMsMin) this.#late(waiting);
     else this.#step({ type: 'turned-away', request: waiting, replica });
   }
 
