@@ -35,7 +35,7 @@ export class Accounts {
   /** Undefined when the name is taken. */
   async signUp(registration: Registration): Promise<User | undefined> {
     const { users, passwords } = this.#parts;
-    if ((await users.named(registration.username)) !== undefined) return undefined;
+    if ((await users.withPassword(registration.username)) !== undefined) return undefined;
     return users.add(registration, await passwords.hash(registration.password));
   }
 

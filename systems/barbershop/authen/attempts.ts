@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Clock } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
 import type { Database, Row } from '../database/database.ts';
+import { usernameKey } from './core/fields.ts';
 import { limits } from './limits.ts';
 
 interface Subject {
@@ -78,10 +79,12 @@ export class Attempts {
 
 /** In one order for all, so that PostgreSQL never has two wait for each other. */
 function subjectsOf(username: string, address: string): readonly Subject[] {
+  // Every spelling of a username reaches the same account, so all share one count.
+  const account = usernameKey(username);
   const subjects = [
-    { key: digest('both', address, username), countMax: limits.attemptsAtAccountMax },
+    { key: digest('both', address, account), countMax: limits.attemptsAtAccountMax },
     { key: digest('address', address), countMax: limits.attemptsOfAddressMax },
-    { key: digest('account', username), countMax: limits.attemptsOnAccountMax },
+    { key: digest('account', account), countMax: limits.attemptsOnAccountMax },
   ];
   return subjects.sort((a, b) => (a.key < b.key ? -1 : 1));
 }

@@ -1,4 +1,6 @@
 import { newSqlite } from '../database/testing/place.ts';
 import { authenAcceptance } from './testing/acceptance.ts';
+import { usernameAcceptance } from './testing/username-acceptance.ts';
 
 authenAcceptance('SQLite', newSqlite);
+usernameAcceptance('SQLite', newSqlite);

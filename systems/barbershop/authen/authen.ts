@@ -36,6 +36,7 @@ export async function openAuthen(
     const keys = await SigningKeys.open(database, clock);
     const changes = new Changes(database, clock);
     const users = new Users(database, changes);
+    await users.fillKeys();
     const attempts = new Attempts(database, clock);
     const gateways = new Gateways(addresses, context);
     const passwords = new Passwords(random);
@@ -44,6 +45,7 @@ export async function openAuthen(
     const endUpkeep = keepUp(context, async () => {
       await keys.refresh();
       await attempts.removeOld();
+      await users.fillKeys();
     });
     return {
       users,

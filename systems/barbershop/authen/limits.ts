@@ -11,6 +11,8 @@ export const limits = {
   /** Users in one answer; `?after=<id>` has those that follow. */
   usersListedMax: 10_000,
   ratingMax: 5,
+  /** Rows that get their username key in one statement. */
+  keysFilledMax: 200,
 
   /**
    * What a password costs to try (RFC 9106; OWASP's choice of 2026: 19 MiB, two passes). Changing it is

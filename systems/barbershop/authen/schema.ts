@@ -31,4 +31,10 @@ export const migrations: readonly Migration[] = [
     'ALTER TABLE changes ADD COLUMN until_ms {wide} NOT NULL DEFAULT 0',
     'UPDATE changes SET until_ms = at_ms',
   ],
+  [
+    // `usernameKey(username)`. Not unique: accounts from before this column may share a key. Null until
+    // `Users.fillKeys` has seen a row that a program without the column inserted.
+    'ALTER TABLE users ADD COLUMN username_key TEXT',
+    'CREATE INDEX users_by_username_key ON users (username_key)',
+  ],
 ];

@@ -37,7 +37,7 @@ export function userRoutes(app: FastifyInstance, { users, accounts, callers }: A
   });
 
   app.patch<RatingQuery>('/users/patch/rating', async ({ headers, query }) => {
-    await callers.requireUser(headers);
+    const caller = callers.isLab ? undefined : (await callers.identify(headers)).user;
     const [id, rating] = [firstOf(query.user_id), firstOf(query.new_rating)];
     if (id === '' || rating === '') {
       throw new HoldfastError('invalid_argument', 'Both user_id and new_rating are required.');
@@ -46,6 +46,9 @@ export function userRoutes(app: FastifyInstance, { users, accounts, callers }: A
     if (typeof tenths === 'string') throw new HoldfastError('invalid_argument', tenths);
     const user = await users.find(idIn(id) ?? 0);
     if (user === undefined) throw notFound();
+    if (user.id === caller?.id && user.userType === 'employee') {
+      throw new HoldfastError('permission_denied', 'You cannot rate yourself.');
+    }
     const rated = await users.rate(user.id, tenths);
     if (rated === undefined) throw new HoldfastError('permission_denied', 'This is invalid transaction.');
     return { message: 'Rating updated successfully.', new_rating: rated.ratingTenths / 10 };

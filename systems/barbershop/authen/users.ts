@@ -1,6 +1,6 @@
 import type { Database, Row, Value } from '../database/database.ts';
 import type { Changes } from './changes.ts';
-import type { Registration, UserType } from './core/fields.ts';
+import { type Registration, type UserType, usernameKey } from './core/fields.ts';
 import { limits } from './limits.ts';
 
 export interface User {
@@ -32,27 +32,50 @@ export class Users {
     this.#changes = changes;
   }
 
-  /** Undefined when the name is taken, whoever was quicker. */
+  /** Returns undefined if an account has the same username key, also when sign-ups are concurrent. */
   async add(user: Registration, passwordHash: string): Promise<User | undefined> {
     const insert =
-      'INSERT INTO users (username, password, first_name, last_name, user_type) ' +
-      `VALUES ($1, $2, $3, $4, $5) ON CONFLICT (username) DO NOTHING RETURNING ${columns}`;
+      'INSERT INTO users (username, username_key, password, first_name, last_name, user_type) ' +
+      `VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (username) DO NOTHING RETURNING ${columns}`;
     const { username, firstName, lastName, userType } = user;
-    return this.#one(insert, username, passwordHash, firstName, lastName, userType);
+    const key = usernameKey(username);
+    await this.fillKeys();
+    // The key has no unique index, so the check and the insert run under the exclusive lock.
+    return this.#database.exclusively(function* () {
+      const taken = yield { sql: 'SELECT id FROM users WHERE username_key = $1', values: [key] };
+      if (taken.length > 0) return undefined;
+      const values = [username, key, passwordHash, firstName, lastName, userType];
+      const [row] = yield { sql: insert, values };
+      return row && userIn(row);
+    });
+  }
+
+  /** Computes the missing username keys. SQL cannot: its case folding differs between databases. */
+  async fillKeys(): Promise<void> {
+    const select = 'SELECT id, username FROM users WHERE username_key IS NULL LIMIT $1';
+    for (;;) {
+      const rows = await this.#database.query(select, limits.keysFilledMax);
+      if (rows.length === 0) return;
+      const cases = rows.map((_, index) => `WHEN $${2 * index + 1} THEN $${2 * index + 2}`).join(' ');
+      const ids = rows.map((_, index) => `$${2 * index + 1}`).join(', ');
+      const sql = `UPDATE users SET username_key = CASE id ${cases} END WHERE id IN (${ids})`;
+      const values = rows.flatMap(({ id, username }) => [Number(id), usernameKey(String(username))]);
+      // Exclusive, so that instances that start together do not deadlock on these rows.
+      await this.#database.exclusively(function* () {
+        yield { sql, values };
+      });
+    }
   }
 
   find(id: number): Promise<User | undefined> {
     return this.#one(`SELECT ${columns} FROM users WHERE id = $1`, id);
   }
 
-  named(username: string): Promise<User | undefined> {
-    return this.#one(`SELECT ${columns} FROM users WHERE username = $1`, username);
-  }
-
-  /** With the password's hash, both as they were at one moment. */
+  /** Finds the account with exactly this username, or else the only account with the same key. */
   async withPassword(username: string): Promise<Account | undefined> {
-    const select = `SELECT ${columns}, password FROM users WHERE username = $1`;
-    const [row] = await this.#database.query(select, username);
+    const select = `SELECT ${columns}, password FROM users WHERE username = $1 OR username_key = $2`;
+    const rows = await this.#database.query(select, username, usernameKey(username));
+    const row = rows.length === 1 ? rows[0] : rows.find((each) => each.username === username);
     return row && { user: userIn(row), password: String(row.password) };
   }
 
@@ -73,9 +96,10 @@ export class Users {
   }
 
   /** Sessions that began before do not know of it: they end. */
-  makeAdmin(username: string): Promise<User | undefined> {
-    const update = "UPDATE users SET user_type = 'admin', session = session + 1 WHERE username = $1";
-    return this.#change(update, username);
+  async makeAdmin(username: string): Promise<User | undefined> {
+    const account = await this.withPassword(username);
+    const update = "UPDATE users SET user_type = 'admin', session = session + 1 WHERE id = $1";
+    return account && this.#change(update, account.user.id);
   }
 
   /** Only of an employee. */

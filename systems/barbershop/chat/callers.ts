@@ -53,9 +53,9 @@ export class Callers {
     }
   }
 
-  /** In a lab everybody is. */
-  isAdmin({ userType }: Person): boolean {
-    return this.isLab || userType === 'admin';
+  /** For a route that is open to all in lab mode, where it returns undefined. */
+  async requireUserOutsideLab(headers: IncomingHttpHeaders): Promise<Person | undefined> {
+    return this.isLab ? undefined : this.identify(headers);
   }
 
   async #claimed(header: string | string[] | undefined): Promise<Person | undefined> {

@@ -5,6 +5,7 @@ import { firstOf, idIn, placeOf } from '../requests.ts';
 import { notAllowed } from './callers.ts';
 import type { ChatParts } from './chat.ts';
 import { type Chat, isMember } from './chats.ts';
+import type { Person } from './people.ts';
 
 interface IdQuery {
   readonly Querystring: { readonly id?: string | readonly string[] };
@@ -42,14 +43,14 @@ export function chatRoutes(app: FastifyInstance, parts: ChatParts): void {
   });
 
   app.get<ListQuery>('/chats/list/all', async ({ headers, query }) => {
-    if (!callers.isAdmin(await callers.requireUser(headers))) throw notAllowed();
+    if (!isAdmin(await callers.requireUserOutsideLab(headers))) throw notAllowed();
     return (await chats.list(afterIn(query.after))).map(shownAs);
   });
 
   app.get<IdQuery>('/chats/connect', async ({ headers, query, raw }) => {
-    const { id: userId } = await callers.requireUser(headers);
+    const caller = await callers.requireUserOutsideLab(headers);
     const chat = await chats.find(idIn(firstOf(query.id)) ?? 0);
-    if (chat === undefined || !isMember(chat, userId)) return [];
+    if (chat === undefined || (caller !== undefined && !isMember(chat, caller.id))) return [];
     return [{ connect_url: connectUrl(raw, chat.identifier) }];
   });
 
@@ -62,10 +63,10 @@ export function chatRoutes(app: FastifyInstance, parts: ChatParts): void {
   });
 
   app.delete<{ Params: { id: string } }>('/chats/delete/:id', async ({ headers, params }, reply) => {
-    const caller = await callers.requireUser(headers);
+    const caller = await callers.requireUserOutsideLab(headers);
     const chat = await chats.find(idIn(params.id) ?? 0);
     // Whoever has nothing to do with it is not told that it exists.
-    const isTheirs = chat !== undefined && (isMember(chat, caller.id) || callers.isAdmin(caller));
+    const isTheirs = chat !== undefined && (isAdmin(caller) || isMember(chat, caller?.id ?? 0));
     if (!isTheirs || !(await chats.remove(chat.id))) throw notFound('Chat not found.');
     peers.chatDeleted(chat.id);
     return reply.code(204).send();
@@ -76,6 +77,10 @@ export function chatRoutes(app: FastifyInstance, parts: ChatParts): void {
     return reply.code(202).send({ message });
   });
 }
+
+/** Lab mode has no caller and allows everything. */
+const isAdmin = (caller: Person | undefined): boolean =>
+  caller === undefined || caller.userType === 'admin';
 
 const shownAs = ({ id, customerId, employeeId, identifier }: Chat) => ({
   id,

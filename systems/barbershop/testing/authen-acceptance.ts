@@ -84,7 +84,11 @@ async function answersUsers(stage: Stage): Promise<void> {
       ['DELETE', `/users/delete/${emil.id}`, ...notAllowed],
     ]);
   }
+  const ownRating = isLab
+    ? ([200, expect.any(Object)] as const)
+    : ([403, because('You cannot rate yourself.')] as const);
   await expectRows(stage, '/authen', emil.headers, [
+    ['PATCH', rate(emil.id, 5), ...ownRating],
     ['DELETE', `/users/delete/${emil.id}`, 204, undefined],
     ['DELETE', `/users/delete/${emil.id}`, ...(isLab ? ([404, unknown] as const) : badCredentials)],
     // Where none is needed, a token that counts no more is no obstacle.

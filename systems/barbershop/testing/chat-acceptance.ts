@@ -94,25 +94,26 @@ async function keepsOthersOut(stage: Stage): Promise<void> {
   await expectRows(stage, '/chat', carl.headers, [
     ['GET', '/chats/list/my', 200, []],
     ['GET', '/chats/overview', 200, []],
-    ['GET', `/chats/connect?id=${id}`, 200, []],
+    ['GET', `/chats/connect?id=${id}`, 200, isLab ? [{ connect_url: url }] : []],
     ['GET', `/chats/messages?id=${id}`, ...gone],
     ['PUT', `/chats/read?id=${id}&seq=1`, ...gone],
     ['POST', `/chats/ticket?id=${id}`, ...gone],
   ]);
   expect(await refusal(url, carl.headers)).toBe(unauthorized);
   const refused = isLab ? notAllowed : noCredentials;
+  const open = (body: unknown) => (isLab ? ([200, body] as const) : refused);
   for (const nobody of nobodies(stage)) {
     expect(await refusal(url, nobody)).toBe('error: No auth. credentials provided.');
     await expectRows(stage, '/chat', nobody, [
       ['POST', '/chats/start?employee_id=1', ...refused],
       ['GET', '/chats/list/my', ...refused],
-      ['GET', '/chats/list/all', ...refused],
+      ['GET', '/chats/list/all', ...open(expect.arrayContaining([expect.objectContaining({ id })]))],
       ['GET', '/chats/overview', ...refused],
-      ['GET', `/chats/connect?id=${id}`, ...refused],
+      ['GET', `/chats/connect?id=${id}`, ...open([{ connect_url: url }])],
       ['GET', `/chats/messages?id=${id}`, ...refused],
       ['PUT', `/chats/read?id=${id}&seq=1`, ...refused],
       ['POST', `/chats/ticket?id=${id}`, ...refused],
-      ['DELETE', `/chats/delete/${id}`, ...refused],
+      ['DELETE', `/chats/delete/${isLab ? 999_999 : id}`, ...(isLab ? gone : refused)],
     ]);
   }
   if (!isLab) await expectRows(stage, '/chat', carl.headers, [['DELETE', `/chats/delete/${id}`, ...gone]]);
@@ -120,8 +121,7 @@ async function keepsOthersOut(stage: Stage): Promise<void> {
     ['GET', `/chats/connect?id=${id}`, 200, [{ connect_url: url }]],
   ]);
   // There everybody is an admin.
-  if (isLab)
-    await expectRows(stage, '/chat', carl.headers, [['DELETE', `/chats/delete/${id}`, 204, undefined]]);
+  if (isLab) await expectRows(stage, '/chat', {}, [['DELETE', `/chats/delete/${id}`, 204, undefined]]);
 }
 
 async function takesTickets(stage: Stage): Promise<void> {

@@ -26,9 +26,11 @@ export function checkRegistration(body: unknown): Checked<Registration> {
   const given = fieldsOf(body);
   const problems: Record<string, [string]> = {};
   const text = (name: string, lengthMax: number): string => {
-    const problem = textProblem(given[name], lengthMax);
+    const typed = given[name];
+    const value = typeof typed === 'string' && name !== 'password' ? trimmedName(typed) : typed;
+    const problem = textProblem(value, lengthMax);
     if (problem !== undefined) problems[name] = [problem];
-    return problem === undefined ? normalized(given[name] as string) : '';
+    return problem === undefined ? normalized(value as string) : '';
   };
   const typeField = given.user_type === undefined && given.type !== undefined ? 'type' : 'user_type';
   const userType = given[typeField] ?? 'customer';
@@ -62,6 +64,21 @@ export function fieldsOf(body: unknown): Readonly<Record<string, unknown>> {
 export function normalized(text: string): string {
   return text.normalize('NFC');
 }
+
+/**
+ * Maps usernames that people read as the same name to one key: case, white space, invisible characters and
+ * compatibility forms (such as full-width letters) do not count. Keys are stored, so a change needs a
+ * migration that clears them.
+ */
+export function usernameKey(username: string): string {
+  const visible = username.replace(/\p{Default_Ignorable_Code_Point}/gu, '').normalize('NFKC');
+  // The round trip through upper case folds ß and final sigma. Turkish İ leaves a combining dot behind.
+  const folded = visible.toLowerCase().toUpperCase().toLowerCase().replaceAll('i\u0307', 'i');
+  return folded.normalize('NFKC').replace(/\s+/g, ' ').trim();
+}
+
+/** A name made of invisible characters counts as blank. */
+const trimmedName = (name: string): string => (usernameKey(name) === '' ? '' : name.trim());
 
 function textProblem(given: unknown, lengthMax: number): string | undefined {
   if (given === undefined || given === null) return 'This field is required.';

@@ -1,0 +1,82 @@
+import { nodeHost } from 'holdfast/host/node';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Database } from '../../database/database.ts';
+import { openTables } from '../../database/open.ts';
+import type { TestPlace } from '../../database/testing/place.ts';
+import { limits } from '../limits.ts';
+import { Passwords } from '../passwords.ts';
+import { migrations } from '../schema.ts';
+import { Instances } from './instances.ts';
+
+const password = 'secret';
+const taken = { username: ['A user with this username already exists.'] };
+const oldSpellings = ['Olga', 'olga', 'olga '];
+
+/** Checks that the spellings of a username are one account, on a database that began at schema version 3. */
+export function usernameAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
+  const { clock, random } = nodeHost({ faultsAllowed: false });
+  let authen: Instances;
+  let old: Database;
+  let hash: string;
+
+  const insertAsVersion3 = (username: string) =>
+    old.query(
+      `INSERT INTO users (username, password, first_name, last_name, user_type)
+        VALUES ($1, $2, 'A', 'B', 'customer') ON CONFLICT (username) DO NOTHING`,
+      username,
+      hash,
+    );
+  const signUp = (username: string) =>
+    authen.ask('POST', '/authen/signup', { body: { username, password, first_name: 'A', last_name: 'B' } });
+  const signIn = async (username: string) => {
+    const { body } = await authen.ask('POST', '/authen/signin', { body: { username, password } });
+    return (body as { user_id?: number }).user_id;
+  };
+
+  describe(`usernames on ${name}`, () => {
+    beforeAll(async () => {
+      const place = await newPlace();
+      old = await openTables(place.place, clock, { service: 'authen', migrations: migrations.slice(0, 3) });
+      hash = await new Passwords(random).hash(password);
+      const fillers = Array.from({ length: limits.keysFilledMax }, (_, index) => `filler ${index}`);
+      await Promise.all(fillers.map(insertAsVersion3));
+      for (const username of [...oldSpellings, 'Émile']) await insertAsVersion3(username);
+      authen = await Instances.start(place);
+    });
+    afterAll(async () => {
+      await old?.close();
+      await authen?.stop();
+    });
+
+    it.each([
+      ['Anna', 'anna', 'anna ', ' ANNA\n', 'anna\u00a0', 'an\u200bna', 'ａｎｎａ'],
+      ['Jürgen Groß', 'JU\u0308RGEN  GROSS'],
+      ['Οδυσσεύς', 'ΟΔΥΣΣΕΎΣ'],
+      ['İpek', 'ipek'],
+    ])('gives one account to concurrent sign-ups as %j', async (...spellings) => {
+      const refused = (await Promise.all(spellings.map(signUp))).filter(({ status }) => status !== 201);
+      expect(refused.map(({ body }) => body)).toEqual(spellings.slice(1).map(() => taken));
+      const ids = new Set(await Promise.all(spellings.map(signIn)));
+      expect([...ids]).toEqual([expect.any(Number)]);
+    });
+
+    it('keeps accents apart, and refuses a name that is invisible', async () => {
+      expect([(await signUp('rene')).status, (await signUp('rené')).status]).toEqual([201, 201]);
+      expect((await signUp('\u200b')).body).toEqual({ username: ['This field may not be blank.'] });
+    });
+
+    it('signs in every existing account under its own spelling, and adds no further one', async () => {
+      const ids = await Promise.all(oldSpellings.map(signIn));
+      expect([...new Set(ids)]).toEqual(oldSpellings.map(() => expect.any(Number)));
+      expect(await signIn('OLGA')).toBeUndefined();
+      expect(await signIn('émile')).toEqual(expect.any(Number));
+      for (const username of ['OLGA', 'ÉMILE']) expect((await signUp(username)).body).toEqual(taken);
+    });
+
+    it('sees an account that an instance of the previous version adds meanwhile', async () => {
+      await insertAsVersion3('Late');
+      expect(await signIn('Late')).toEqual(expect.any(Number));
+      expect((await signUp('late')).body).toEqual(taken);
+    });
+  });
+}
