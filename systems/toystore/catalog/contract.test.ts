@@ -64,6 +64,16 @@ describe('products', () => {
 });
 
 describe('a purchase', () => {
+  it('shows in GET /catalog.csv, which has the form of the catalog file', async () => {
+    await catalog.take('csv', 'Clue', 3);
+    const response = await fetch(`http://127.0.0.1:${catalog.port}/catalog.csv`);
+    expect(response.headers.get('content-type')).toBe('text/csv; charset=utf-8');
+    const text = await response.text();
+    expect(text).toMatch(/^name,price,quantity\nTux,15.99,100\n.*\nClue,[\d.]+,97\n/);
+    expect(text.trimEnd().split('\n')).toHaveLength(16);
+    await catalog.release('csv');
+  });
+
   it('takes stock once per request id; the same id has the same answer', async () => {
     for (const id of [1, 'one', 0, Number.MAX_SAFE_INTEGER, 'ü"/\\ 🎈', 'x'.repeat(100)]) {
       const before = (await catalog.left('Uno')) as number;

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { HoldfastError } from 'holdfast/std';
+import { csvField, unescapeFormula } from '../csv.ts';
 import type { Product } from './core/entries.ts';
 import { limits } from './limits.ts';
 
@@ -24,7 +25,7 @@ export function productsIn(text: string, file: string): Product[] {
   const names = new Set<string>();
   return lines.map((line, index) => {
     const [, plain, quoted = '', price, quantity] = row.exec(line) ?? [];
-    const name = plain ?? quoted.replaceAll('""', '"');
+    const name = unescapeFormula(plain ?? quoted.replaceAll('""', '"'));
     if (price === undefined || name === '' || name.length > limits.nameCharactersMax) {
       throw wrong(`line ${index + 2} must look like Tux,15.99,100.`);
     }
@@ -32,6 +33,12 @@ export function productsIn(text: string, file: string): Product[] {
     names.add(name);
     return { name, price: Number(price), quantity: Number(quantity) };
   });
+}
+
+/** Writes the products in the form that `productsIn` reads. */
+export function csvOf(products: readonly Product[]): string {
+  const lines = products.map(({ name, price, quantity }) => `${csvField(name)},${price},${quantity}\n`);
+  return `name,price,quantity\n${lines.join('')}`;
 }
 
 /** Throws `invalid_argument`, also when it cannot be read. */

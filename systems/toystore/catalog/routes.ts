@@ -6,6 +6,7 @@ import type { Answer, Catalog } from './catalog.ts';
 import type { Refusal } from './core/entries.ts';
 import { type Holding, leftOf, type Stock } from './core/stock.ts';
 import { limits } from './limits.ts';
+import { csvOf } from './products-file.ts';
 
 const refusals: Readonly<Record<Refusal, readonly [status: number, message: string]>> = {
   'unknown-product': [404, 'product not found'],
@@ -27,6 +28,10 @@ export function addProductRoutes(app: FastifyInstance, catalog: Catalog): void {
   for (const end of ends) {
     app.get(`/products${end}`, async () => {
       return { data: await read(catalog, (stock) => stock.holdings.map(productOf)) };
+    });
+    app.get(`/catalog.csv${end}`, async (_request, reply) => {
+      const products = await read(catalog, (stock) => stock.holdings.map(productOf));
+      return reply.type('text/csv; charset=utf-8').send(csvOf(products));
     });
     app.get<{ Params: { name: string } }>(`/products/:name${end}`, async ({ params }, reply) => {
       const holding = await read(catalog, (stock) => stock.of(params.name));

@@ -13,12 +13,12 @@ export function plainQuery(url: string): string {
   return decoded(queryOf(url)?.split('&', 1)[0] ?? '');
 }
 
-/** Of `?name=Tux`, else of `?Tux`. Empty when there is none. */
-export function nameInQuery(url: string): string {
+/** Of `?<parameter>=Tux`, else of `?Tux`. Empty when there is none. */
+export function nameInQuery(url: string, parameter = 'name'): string {
   const named = queryOf(url)
     ?.split('&')
-    .find((part) => part.startsWith('name='));
-  return named === undefined ? plainQuery(url) : decoded(named.slice('name='.length));
+    .find((part) => part.startsWith(`${parameter}=`));
+  return named === undefined ? plainQuery(url) : decoded(named.slice(parameter.length + 1));
 }
 
 /** The whole address was found to be valid percent-encoding before. */
@@ -52,15 +52,20 @@ export interface Purchase {
   readonly quantity: number;
 }
 
-/** Of the body of POST /orders. */
-export function purchaseIn(body: unknown): Purchase {
-  if (typeof body !== 'object' || body === null || Array.isArray(body)) {
-    throw new HoldfastError(
-      'invalid_argument',
-      'the body must be a JSON object such as {"name":"Tux","quantity":1}',
-    );
-  }
-  const { name, quantity } = body as { readonly name?: unknown; readonly quantity?: unknown };
-  if (typeof name !== 'string') throw new HoldfastError('invalid_argument', 'name must be a text');
+/** Reads a body that has the product's name under `key`. */
+export function purchaseIn(body: unknown, key: 'name' | 'toy' = 'name'): Purchase {
+  const { [key]: name, quantity } = fieldsIn(body, `{"${key}":"Tux","quantity":1}`);
+  if (typeof name !== 'string') throw new HoldfastError('invalid_argument', `${key} must be a text`);
   return { name, quantity: quantityOf(quantity) };
+}
+
+/** Reads a body that has only the quantity. */
+export const quantityInBody = (body: unknown): number =>
+  quantityOf(fieldsIn(body, '{"quantity":1}').quantity);
+
+function fieldsIn(body: unknown, example: string): Readonly<Record<string, unknown>> {
+  if (typeof body !== 'object' || body === null || Array.isArray(body)) {
+    throw new HoldfastError('invalid_argument', `the body must be a JSON object such as ${example}`);
+  }
+  return body as Readonly<Record<string, unknown>>;
 }

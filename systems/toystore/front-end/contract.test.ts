@@ -35,6 +35,8 @@ describe('a product', () => {
     '/product?Tux/',
     '/product/?Tux',
     '/product?T%75x&x=1',
+    '/lookup?toy_name=Tux',
+    '/lookup/?x=1&toy_name=T%75x',
   ])('GET %s', async (target) => {
     expect(await ask('GET', target)).toMatchObject({ status: 200, body: tux });
     expect((await ask('GET', target, 'no JSON')).text).toBe(JSON.stringify(tux));
@@ -75,7 +77,9 @@ it.each([
   ...['GET /orders', 'GET /nothing', 'GET /products/Tux/more', 'GET /products///', 'GET /Products/Tux'],
   ...['POST /products', 'PUT /orders', 'DELETE /products/Tux', 'PATCH /orders/0', 'PROPFIND /'],
   ...[
-    'POST /orders/Tux',
+    'POST /orders//',
+    'GET /lookup',
+    'GET /lookup?toy_name=Nope',
     'POST /orders/Tux/1/2',
     'GET /invalidation/Tux',
     'POST /invalidation',
@@ -91,6 +95,10 @@ describe('a purchase', () => {
     ['/orders', { name: 'Tux', quantity: 2 }],
     ['/orders/', { name: 'Tux', quantity: 2 }],
     ['/orders', { quantity: 2, name: 'Tux', more: true }],
+    ['/order', { toy: 'Tux', quantity: 2 }],
+    ['/order/', { toy: 'Tux', quantity: 2 }],
+    ['/orders/Tux', { quantity: 2 }],
+    ['/orders/T%75x/', { quantity: 2 }],
     ['/orders/Tux/2', undefined],
     ['/orders/Tux/2/', undefined],
     ['/orders/Tux/2', { name: 'Lego', quantity: 1 }],
@@ -151,6 +159,15 @@ describe('a purchase', () => {
       expect(await ask('POST', '/orders', { name: 'Tux', quantity })).toMatchObject(scarce);
     }
     expect(await ask('POST', `/orders/Tux/${'9'.repeat(400)}`)).toMatchObject(scarce);
+  });
+
+  it.each([
+    ['/orders/Tux', undefined],
+    ['/orders/Tux', { quantity: 0 }],
+    ['/order', { toy: 'Tux' }],
+    ['/order', { quantity: 1 }],
+  ])('POST %s %j is 400', async (target, body) => {
+    expect(await ask('POST', target, body)).toMatchObject(refused(400));
   });
 
   it('that was given up is 503', async () => {

@@ -1,7 +1,14 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Random } from 'holdfast/host';
 import { passOn, sendError } from './answers.ts';
-import { orderNumberIn, type Purchase, plainQuery, purchaseIn, quantityIn } from './asked.ts';
+import {
+  orderNumberIn,
+  type Purchase,
+  plainQuery,
+  purchaseIn,
+  quantityIn,
+  quantityInBody,
+} from './asked.ts';
 import { limits } from './limits.ts';
 import type { Orders } from './orders.ts';
 
@@ -39,6 +46,14 @@ export function addPurchaseRoute(app: FastifyInstance, orders: Orders, random: R
     app.post(`/orders${end}`, (request, reply) =>
       buy(purchaseIn(request.body), request, reply, { orders, random }),
     );
+    app.post(`/order${end}`, (request, reply) =>
+      buy(purchaseIn(request.body, 'toy'), request, reply, { orders, random }),
+    );
+    app.post<{ Params: { name: string } }>(`/orders/:name${end}`, (request, reply) => {
+      const { name } = request.params;
+      if (name === '') return sendError(reply, 404, 'product not found');
+      return buy({ name, quantity: quantityInBody(request.body) }, request, reply, { orders, random });
+    });
   }
 }
 

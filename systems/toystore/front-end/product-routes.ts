@@ -23,6 +23,7 @@ export function addProductRoutes(app: FastifyInstance, products: Products): void
     app.get<Named>(`/products/:name${end}`, ({ params }, reply) => answer(params.name, reply));
     app.get<Named>(`/product/:name${end}`, ({ params }, reply) => answer(params.name, reply));
     app.get(`/product${end}`, ({ raw }, reply) => answer(nameInQuery(raw.url as string), reply));
+    app.get(`/lookup${end}`, ({ raw }, reply) => answer(nameInQuery(raw.url as string, 'toy_name'), reply));
   }
 }
 

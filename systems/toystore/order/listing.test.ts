@@ -29,6 +29,23 @@ it('a line an order, fields quoted where they have to be (RFC 4180)', () => {
   );
 });
 
+it.each([
+  ['=1+1', "'=1+1"],
+  ['+1', "'+1"],
+  ['-1', "'-1"],
+  ['@SUM(A1)', "'@SUM(A1)"],
+  ['\t=1', `"'\t=1"`],
+  [' =1', "' =1"],
+  ['=A("b",1)', `"'=A(""b"",1)"`],
+  ["'=1", "''=1"],
+  ['a;=1', '"a;=1"'],
+  ['Yo-yo', 'Yo-yo'],
+])('a name that a spreadsheet would evaluate stays text: %j', (name, field) => {
+  const orders = new Orders();
+  orders.add(name, 1);
+  expect(textOf(csvOf(orders.list()))).toBe(`number,name,quantity\n0,${field},1\n`);
+});
+
 it('nothing is missing between the parts, and nothing that comes later is in them', () => {
   const count = 2 * limits.partOrders + 1;
   const orders = listOf(count);

@@ -1,3 +1,4 @@
+import { csvField } from '../csv.ts';
 import type { OrderList } from './core/orders.ts';
 import { limits } from './limits.ts';
 
@@ -37,8 +38,4 @@ function textOf(orders: OrderList, from: number, textFor: (number: number) => st
   let text = '';
   for (let number = from; number < end; number++) text += textFor(number);
   return text;
-}
-
-function csvField(text: string): string {
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
