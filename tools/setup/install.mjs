@@ -35,9 +35,9 @@ function prepareStaging() {
   // The project's own npm scripts are left out: they belong to the folder, not to this copy.
   const { scripts: _, ...description } = JSON.parse(read(places.root, 'package.json'));
   fs.writeFileSync(path.join(places.staging, 'package.json'), JSON.stringify(description));
-  for (const name of ['package-lock.json', '.npmrc']) {
+  for (const name of ['package-lock.json', '.npmrc', 'tools/runtime']) {
     const file = path.join(places.root, name);
-    if (fs.existsSync(file)) fs.copyFileSync(file, path.join(places.staging, name));
+    if (fs.existsSync(file)) fs.cpSync(file, path.join(places.staging, name), { recursive: true });
   }
 }
 

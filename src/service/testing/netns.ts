@@ -1,11 +1,12 @@
 import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { limits } from './limits.ts';
 
 const run = promisify(execFile);
-const relay = path.resolve(import.meta.dirname, 'relay-process.ts');
+const relay = fileURLToPath(new URL('./relay-process.ts', import.meta.url));
 const subnet = '10.77.0';
 
 /** A machine of the network, as far as the test has to do with it. */

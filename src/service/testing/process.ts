@@ -38,9 +38,9 @@ export class ServiceProcess {
   #port: number;
   #child: ChildProcess | undefined;
 
-  /** `main`: its file, from the root of the repository. */
+  /** `main`: its file, as an absolute path or relative to the root of the holdfast package. */
   constructor(main: string, options: ServiceProcessOptions = {}) {
-    this.#main = path.join(root, main);
+    this.#main = path.resolve(root, main);
     this.#options = options;
     const { machine } = options;
     this.#port = machine?.port ?? options.port ?? 0;

@@ -4,7 +4,8 @@ import type { DrillRequest } from '../../../control/index.ts';
 import { HoldfastError } from '../../../std/index.ts';
 import { Lines } from './lines.ts';
 
-const bin = fileURLToPath(new URL('../../bin.mjs', import.meta.url));
+// By way of the package root: the compiled package has this file in dist, and the executable in src.
+const bin = fileURLToPath(new URL('../../../../src/cli/bin.mjs', import.meta.url));
 /** Nothing that the command line would take for an option, or could not carry. */
 const namePattern = /^[a-z][a-z0-9-]*$/;
 
