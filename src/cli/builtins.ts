@@ -10,11 +10,16 @@ export interface Builtin {
   readonly summary: string;
   readonly group: string;
   readonly options?: readonly (readonly [flags: string, summary: string])[];
+  /** Set for every command that is not in `reservedSystems`: a system of its name takes precedence. */
+  readonly yieldsToSystem?: boolean;
+  /** Unknown options are arguments, to be passed on to another program. */
+  readonly passThrough?: boolean;
   /** Shown below its help. */
   readonly examples: readonly (readonly [command: string, meaning: string])[];
   readonly load: () => Promise<RunCommand>;
 }
 
+const developing = 'Develop:';
 const running = 'Run a topology:';
 const looking = 'Look at it:';
 const testing = 'Put it to the test:';
@@ -31,11 +36,35 @@ const action = (name: Action, summary: string, examples: Builtin['examples']): B
 
 export const builtins: readonly Builtin[] = [
   {
+    name: 'init',
+    args: '[folder]',
+    summary: 'write a new project; existing files are never changed',
+    group: developing,
+    yieldsToSystem: true,
+    options: [['--example <name>', 'start from an example: echo, kvs, toystore or barbershop']],
+    examples: [
+      ['npx holdfast init', 'two small services, a config, a test and a drill, in this folder'],
+      ['npx holdfast init shop --example toystore', 'the toy store as source, in the folder shop'],
+    ],
+    load: async () => (await import('./commands/init.ts')).run,
+  },
+  {
+    name: 'node',
+    args: '[argument...]',
+    summary: 'run a script or tests on the Node that Holdfast uses',
+    group: developing,
+    yieldsToSystem: true,
+    passThrough: true,
+    examples: [['npx holdfast node --test', "the project's tests, also on a machine with Node 20"]],
+    load: async () => (await import('./commands/node.ts')).run,
+  },
+  {
     name: 'up',
     args: '[system...]',
     summary: 'start what the config describes and keep it running, until Ctrl-C',
     group: running,
     options: [
+      ['--watch', 'restart the services that a changed file affects, one instance at a time'],
       ['--no-demo', 'leave fresh systems empty, without people and things to look at'],
       [
         '--break <how>',

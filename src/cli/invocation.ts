@@ -6,6 +6,8 @@ export interface Invocation {
   readonly args: readonly string[];
   readonly options: WorkspaceOptions & {
     readonly demo?: boolean | undefined;
+    readonly watch?: boolean | undefined;
+    readonly example?: string | undefined;
     readonly json?: boolean | undefined;
     readonly follow?: boolean | undefined;
     readonly lines?: string | undefined;

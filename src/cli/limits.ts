@@ -5,6 +5,14 @@ export const limits = {
   backoffMaxMs: 1000,
   /** A process that lived this long is no longer crashing: the next pause is the first one again. */
   steadyMs: 5000,
+  /** How much longer than its crashed predecessor a process has to stay up before it counts as ready. */
+  probationMarginMs: 1000,
+  /** How long all processes have to stay ready before `up` says that they are. */
+  readyHoldMs: 300,
+  /** File changes this close together are one change for `up --watch`. */
+  watchDebounceMs: 100,
+  /** How long `up --watch` may take to check a service's files. */
+  watchCheckMaxMs: 30_000,
   /** How long a process may drain before it is killed. */
   drainMaxMs: 12_000,
   /** How long `up` waits for its last words to leave for where logs go. */

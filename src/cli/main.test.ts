@@ -126,6 +126,7 @@ describe('bin.mjs', () => {
 
   it('knows which names systems cannot have', () => {
     folder = new TestFolder();
-    expect(reservedSystems).toEqual(expect.arrayContaining(builtins.map(({ name }) => name)));
+    const fixed = builtins.filter(({ yieldsToSystem }) => !yieldsToSystem).map(({ name }) => name);
+    expect([...fixed, 'load', 'help'].toSorted()).toEqual(reservedSystems.toSorted());
   });
 });

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { builtins } from './builtins.ts';
+import { EnvFileError } from './env-file.ts';
 import { exitCodes } from './invocation.ts';
 import { limits } from './limits.ts';
-import { buildProgram, loadCommand } from './program.ts';
+import { buildProgram, builtinPrefix, isSystem, loadCommand } from './program.ts';
 import type { LoadedSystems } from './systems.ts';
 import { standardOutputs } from './terminal/output.ts';
 import type { WorkspaceOptions } from './workspace.ts';
@@ -12,7 +13,11 @@ const word = firstWord(typed);
 // What supervises must not wait for a slow terminal; what answers must not lose a line of its answer.
 const outputs = standardOutputs(process.env, { lossy: word.text === 'up' });
 
-const code = await run();
+const code = await run().catch((error: unknown) => {
+  if (!(error instanceof EnvFileError)) throw error;
+  outputs.err.line(error.message);
+  return exitCodes.failed;
+});
 const waitMs = word.text === 'up' ? limits.killWaitMaxMs : undefined;
 await Promise.all([outputs.out.flushed(waitMs), outputs.err.flushed(waitMs)]);
 // A config may have left a timer or a socket open: the command is done all the same.
@@ -20,9 +25,14 @@ process.exit(code);
 
 async function run(): Promise<number> {
   const folder = process.cwd();
-  const known = builtins.some(({ name }) => name === word.text);
+  const builtin = builtins.find(({ name }) => [name, builtinPrefix + name].includes(word.text ?? ''));
+  const known = builtin !== undefined && !builtin.yieldsToSystem;
   let systems: LoadedSystems = {};
-  if (!known && !word.strange && !typed.some((each) => each === '-V' || each === '--version')) {
+  if (
+    !known &&
+    !word.strange &&
+    (builtin || !typed.some((each) => each === '-V' || each === '--version'))
+  ) {
     const { loadSystems } = await import('./systems.ts');
     systems = await loadSystems(word.options, folder);
     const isHelp = typed.some((each) => each === '-h' || each === '--help');
@@ -32,7 +42,7 @@ async function run(): Promise<number> {
         outputs.err.line(why);
         return exitCodes.failed;
       }
-    } else if (word.text !== undefined && !isSystem(word.text, systems)) {
+    } else if (word.text !== undefined && builtin === undefined && !isSystem(word.text, systems)) {
       return unknownCommand(word.text, systems);
     }
   }
@@ -58,10 +68,6 @@ async function run(): Promise<number> {
     return shown === 0 || reason === 'commander.help' ? exitCodes.fine : exitCodes.usage;
   }
   return exitCode;
-}
-
-function isSystem(name: string, { topology }: LoadedSystems): boolean {
-  return topology?.systems.some((system) => system.name === name && system.commands.length > 0) ?? false;
 }
 
 /** Why no system can be put under load; undefined when one can. */

@@ -1,5 +1,6 @@
 import { Command, Help, Option } from 'commander';
 import { type Builtin, builtins } from './builtins.ts';
+import { loadEnvFile } from './env-file.ts';
 import type { Invocation } from './invocation.ts';
 import type { LoadedSystems } from './systems.ts';
 import type { Output } from './terminal/output.ts';
@@ -7,6 +8,13 @@ import type { WorkspaceOptions } from './workspace.ts';
 
 /** Its options are those of the systems: it cannot be known without the config. */
 export const loadCommand = 'load';
+
+export const builtinPrefix = 'holdfast:';
+
+/** Whether `holdfast <name>` means a system of the config. */
+export function isSystem(name: string, { topology }: LoadedSystems): boolean {
+  return topology?.systems.some((system) => system.name === name && system.commands.length > 0) ?? false;
+}
 
 type Surroundings = Pick<Invocation, 'folder' | 'environment' | 'out' | 'err'>;
 
@@ -27,7 +35,11 @@ export function buildProgram(
     .addHelpText('after', () => helpTail(surroundings.out, systems));
   configure(program, surroundings);
   addPlaces(program);
-  for (const builtin of builtins) addBuiltin(program, builtin, surroundings, finish);
+  for (const builtin of builtins) {
+    // A system keeps a name that a command has taken since: the command is then `holdfast:<name>`.
+    const name = isSystem(builtin.name, systems) ? `${builtinPrefix}${builtin.name}` : builtin.name;
+    addBuiltin(program, { ...builtin, name }, surroundings, finish);
+  }
   addSystems(program, systems, surroundings, finish);
   addLoads(program, systems, surroundings, finish);
   return program;
@@ -53,11 +65,14 @@ function addBuiltin(
     .helpOption('-h, --help', 'print this')
     .addHelpText('after', `\n${exampleLines('Examples:', examples).join('\n')}`);
   for (const [flags, meaning] of options ?? []) command.option(flags, meaning);
-  addPlaces(command);
+  if (builtin.passThrough) command.allowUnknownOption().passThroughOptions();
+  else addPlaces(command);
   command.configureOutput({ outputError: (text, write) => write(errorText(text, `${name} `)) });
   command.action(async () => {
+    const options = command.optsWithGlobals<Invocation['options']>();
+    loadEnvFile(options, surroundings.folder);
     const run = await load();
-    finish(await run({ ...surroundings, args: command.args, options: command.optsWithGlobals() }));
+    finish(await run({ ...surroundings, args: command.args, options }));
   });
 }
 

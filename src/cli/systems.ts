@@ -1,4 +1,5 @@
 import { loadTopology, type Topology } from '../topology/index.ts';
+import { loadEnvFile } from './env-file.ts';
 import { limits } from './limits.ts';
 import { findWorkspace, type WorkspaceOptions } from './workspace.ts';
 
@@ -12,6 +13,7 @@ export interface LoadedSystems {
 export async function loadSystems(options: WorkspaceOptions, folder: string): Promise<LoadedSystems> {
   const { configFile } = findWorkspace(options, folder);
   if (configFile === undefined) return {};
+  loadEnvFile(options, folder);
   // Help must come whatever a config does, also when it never finishes loading.
   let timeout: NodeJS.Timeout | undefined;
   const late = new Promise<LoadedSystems>((resolve) => {

@@ -15,7 +15,12 @@ export interface WorkspaceOptions {
   readonly data?: string | undefined;
 }
 
-const names = ['holdfast.config.ts', 'holdfast.config.mts', 'holdfast.config.js', 'holdfast.config.mjs'];
+export const configNames = [
+  'holdfast.config.ts',
+  'holdfast.config.mts',
+  'holdfast.config.js',
+  'holdfast.config.mjs',
+];
 
 /** The config given, or the nearest one from here upwards; its data beside it unless told otherwise. */
 export function findWorkspace(options: WorkspaceOptions, from: string): Workspace {
@@ -23,7 +28,7 @@ export function findWorkspace(options: WorkspaceOptions, from: string): Workspac
   const home = configFile === undefined ? from : dirname(configFile);
   return {
     configFile: configFile !== undefined && existsSync(configFile) ? configFile : undefined,
-    config: configFile === undefined ? (names[0] ?? '') : shown(configFile, from),
+    config: configFile === undefined ? (configNames[0] ?? '') : shown(configFile, from),
     dataFolder: options.data === undefined ? join(home, '.holdfast') : resolve(from, options.data),
   };
 }
@@ -36,7 +41,7 @@ export function noConfigText(workspace: Workspace, options: WorkspaceOptions): s
 
 function nearestConfig(from: string): string | undefined {
   for (let folder = from; ; folder = dirname(folder)) {
-    const found = names.map((name) => join(folder, name)).find((file) => existsSync(file));
+    const found = configNames.map((name) => join(folder, name)).find((file) => existsSync(file));
     if (found !== undefined) return found;
     if (dirname(folder) === folder) return undefined;
   }

@@ -26,6 +26,8 @@ export interface ProcessRow {
   readonly since: string;
   /** Why it does not run, or ran into trouble before; null when there is nothing to say. */
   readonly problem: string | null;
+  /** Set for a `command` service, which has none of Holdfast's endpoints. */
+  readonly external?: boolean;
 }
 
 export interface ProcessList {

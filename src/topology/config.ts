@@ -171,12 +171,5 @@ export function defineSystem<const Name extends string>(system: System<Name>): S
   return system;
 }
 
-/** Describes the topology of `holdfast.config.ts`. It is returned as it is and checked when it is read. */
-export function defineConfig<const Systems extends readonly System[]>(
-  config: Config<Systems>,
-): Config<Systems> {
-  return config;
-}
-
 /** The names of a system's services; of a union of systems, those of all. */
-type ServiceOf<Each> = Each extends System<infer Name> ? Name : never;
+export type ServiceOf<Each> = Each extends System<infer Name> ? Name : never;

@@ -1,8 +1,14 @@
 export {
+  type AppConfig,
+  type AppService,
+  type CommandService,
+  defineConfig,
+  type ModuleService,
+} from './app.ts';
+export {
   type CommandContext,
   type Config,
   type DemoContext,
-  defineConfig,
   defineSystem,
   type GatewayOptions,
   type LoadContext,

@@ -1,5 +1,6 @@
 import { must } from '../std/index.ts';
-import type { Config, Service, ServiceOverride } from './config.ts';
+import type { PlannedService } from './app.ts';
+import type { Config, ServiceOverride } from './config.ts';
 import { defaultPorts, limits } from './limits.ts';
 import type { DataPath, Problem } from './problem.ts';
 import type { ProcessSpec } from './topology.ts';
@@ -42,7 +43,7 @@ export function layOut(config: Config): Laid[] {
   return laid;
 }
 
-function layOutService(name: string, base: Service, override: ServiceOverride, path: DataPath) {
+function layOutService(name: string, base: PlannedService, override: ServiceOverride, path: DataPath) {
   const mine: DataPath = ['services', name];
   const overridden = override.port !== undefined || override.ports !== undefined;
   const { port, ports } = overridden ? override : base;
@@ -76,6 +77,7 @@ function layOutService(name: string, base: Service, override: ServiceOverride, p
     role: 'service' as const,
     service: name,
     main: base.main,
+    ...(base.program && { program: base.program }),
     weight: override.weight ?? base.weight,
     env: { ...base.env, ...override.env },
     args: override.args ?? base.args ?? [],

@@ -22,6 +22,9 @@ export const limits = {
   queueLengthMax: 16_384,
   /** How many files an error's place is followed through: config, system, a file it takes its data from. */
   filesFollowedMax: 20,
+  /** Between two requests of a default drill client, and the timeout of each. */
+  probePeriodMs: 20,
+  probeTimeoutMs: 10_000,
 } as const;
 
 export const defaultPorts = { registry: 8500, gateway: 8000, collector: 4318, console: 8600 } as const;
@@ -29,7 +32,10 @@ export const defaultPorts = { registry: 8500, gateway: 8000, collector: 4318, co
 /** Names a service cannot have: they are instances of every topology, or lines of `up` itself. */
 export const reservedServices: readonly string[] = [...Object.keys(defaultPorts), 'holdfast'];
 
-/** Names a system cannot have: they are commands of `holdfast`. */
+/**
+ * Names a system cannot have: they are commands of `holdfast`. The list never grows, as that would break
+ * configs: a newer command gives way to a system of its name.
+ */
 export const reservedSystems: readonly string[] = [
   'up',
   'down',

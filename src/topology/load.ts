@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describeError } from '../std/index.ts';
 import type { Problem } from './problem.ts';
@@ -31,14 +31,19 @@ export async function loadTopology(
     }
     return { ok: false, lines: await describeProblems(file, problems, from) };
   }
-  const missing = resolution.topology.processes.filter(({ main }) => !existsSync(main));
-  if (missing.length === 0) return resolution;
-  const problems = missing.map(({ service, main }): Problem => {
-    const index = resolution.topology.systems.findIndex(({ services }) => services.includes(service));
-    const path = index < 0 ? [service, 'main'] : ['systems', index, 'services', service, 'main'];
-    return { path, message: `there is no file ${shown(fileURLToPath(main), from)}` };
-  });
-  return { ok: false, lines: await describeProblems(file, problems, from) };
+  const { systems, processes } = resolution.topology;
+  const missing = new Map<string, Problem>();
+  for (const { service, main, program } of processes) {
+    const module = program?.module;
+    const entry = module === undefined ? fileURLToPath(main) : resolve(dirname(file), module);
+    if (existsSync(entry)) continue;
+    const index = systems.findIndex(({ services }) => services.includes(service));
+    const inSystem = index < 0 ? [service, 'main'] : ['systems', index, 'services', service, 'main'];
+    const path = module === undefined ? inSystem : ['services', service, 'module'];
+    missing.set(service, { path, message: `there is no file ${shown(entry, from)}` });
+  }
+  if (missing.size === 0) return resolution;
+  return { ok: false, lines: await describeProblems(file, [...missing.values()], from) };
 }
 
 /** One line for each problem, with its place in the source as far as it can be found. */

@@ -1,4 +1,5 @@
 import { HoldfastError } from '../std/index.ts';
+import { type AnyConfig, expandApp } from './app.ts';
 import type { Config } from './config.ts';
 import type { GatewayConfig, GatewaySettings, Route, ServicePolicy } from './gateway.ts';
 import { layOut, portClashes } from './layout.ts';
@@ -18,7 +19,7 @@ export type Resolution =
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /** Works a config out. Throws `invalid_argument` with everything that is wrong, one problem a line. */
-export function resolveTopology(config: Config, options: ResolveOptions = {}): Topology {
+export function resolveTopology(config: AnyConfig, options: ResolveOptions = {}): Topology {
   const resolution = checkTopology(config, options);
   if (resolution.ok) return resolution.topology;
   const lines = resolution.problems.map(({ path, message }) => `${pathText(path)}: ${message}`);
@@ -29,7 +30,16 @@ export function resolveTopology(config: Config, options: ResolveOptions = {}): T
 export function checkTopology(value: unknown, options: ResolveOptions = {}): Resolution {
   const checked = checkShape(value);
   if (!checked.ok) return checked;
-  const { config } = checked;
+  const { config, writtenPath } = expandApp(checked.config);
+  const resolution = resolve(config, options);
+  if (resolution.ok) return resolution;
+  return {
+    ok: false,
+    problems: resolution.problems.map((each) => ({ ...each, path: writtenPath(each.path) })),
+  };
+}
+
+function resolve(config: Config, options: ResolveOptions): Resolution {
   const problems = [
     ...unknownChoices(config, options.systems ?? []),
     ...nameProblems(config),

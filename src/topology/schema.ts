@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Config } from './config.ts';
+import { type AnyConfig, isAppService } from './app.ts';
 import { pages, route, settings, trustedPeers } from './gateway-schema.ts';
 import {
   limits,
@@ -8,8 +8,18 @@ import {
   reservedServices,
   reservedSystems,
 } from './limits.ts';
-import { type Problem, show } from './problem.ts';
-import { type Failure, leaf, list, object, problemsOf, record, wholeNumber, yesOrNo } from './shape.ts';
+import { type DataPath, type Problem, show } from './problem.ts';
+import {
+  type Failure,
+  leaf,
+  list,
+  object,
+  problemsOf,
+  record,
+  textLike,
+  wholeNumber,
+  yesOrNo,
+} from './shape.ts';
 
 /** The shape of a config, key by key. What only shows across keys (clashes, references) is resolve.ts's. */
 
@@ -102,6 +112,8 @@ const drill = object('a drill { clients }', {
   leader: aFunction.optional(),
 });
 
+const tries = list('texts', line, 20);
+
 const system = object('a system made by defineSystem', {
   name: systemName,
   summary: line.optional(),
@@ -113,7 +125,7 @@ const system = object('a system made by defineSystem', {
   load: load.optional(),
   drill: drill.optional(),
   demo: aFunction.optional(),
-  try: list('texts', line, 20).optional(),
+  try: tries.optional(),
 });
 
 const serverShape = {
@@ -129,9 +141,31 @@ const gateway = object('an object { port } or false', {
   trustedPeers,
 });
 
+const moduleService = object('a service { module }', {
+  module: leaf<string | URL>("a file such as './orders.ts'", (value) => {
+    return line.safeParse(value).success || file.safeParse(value).success;
+  }),
+  ...runtime,
+});
+const commandService = object('a service { command }', {
+  command: line,
+  health: textLike('a path such as "/health"', /^\/[\x21-\x7e]*$/).optional(),
+  watch: list('globs', line, limits.listLengthMax).optional(),
+  ...runtime,
+});
+/** `module` and `command` are listed only to be suggested after a typo. */
+const override = object('an object of service options', {
+  ...runtime,
+  module: line.optional(),
+  command: line.optional(),
+});
+
 const config = object('an object made by defineConfig', {
   systems: list('systems', system, limits.systemsMax),
-  services: record('services', text, object('an object of service options', runtime)).optional(),
+  services: record('services', text, z.unknown()).optional(),
+  routes: list('routes', route, limits.routesMax).optional(),
+  drill: drill.optional(),
+  try: tries.optional(),
   registry: server.or(z.literal(false)).optional(),
   gateway: gateway.or(z.literal(false)).optional(),
   collector: server.or(z.literal(false)).optional(),
@@ -141,13 +175,38 @@ const config = object('an object made by defineConfig', {
 });
 
 export type Checked =
-  | { readonly ok: true; readonly config: Config }
+  | { readonly ok: true; readonly config: AnyConfig }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /** Whether a value has the shape of a config; if not, everything that is wrong with it. */
 export function checkShape(value: unknown): Checked {
-  const result = config.safeParse(value);
+  const { services, routes, drill, try: tries } = (value ?? {}) as AnyConfig;
+  const entries = typeof services === 'object' && services !== null ? Object.entries(services) : [];
+  const hasApp = entries.some(([, service]) => isAppService(service));
+  const problems = [
+    ...problemsIn(entries.length > 0 ? config.partial({ systems: true }) : config, value, []),
+    ...entries.flatMap(([name, service]) => serviceProblems(name, service)),
+    ...Object.entries(hasApp ? {} : { routes, drill, try: tries }).flatMap(([key, given]) => {
+      const message = 'is for services with a module or a command, and the config lists none';
+      return given === undefined ? [] : { path: [key], atKey: true, message };
+    }),
+  ];
   // The value itself, not zod's copy: a copy would lose the identity of functions and URLs.
-  if (result.success) return { ok: true, config: value as Config };
-  return { ok: false, problems: result.error.issues.flatMap((issue) => problemsOf(issue)) };
+  return problems.length === 0 ? { ok: true, config: value as AnyConfig } : { ok: false, problems };
+}
+
+function serviceProblems(name: string, service: object | undefined): Problem[] {
+  const path = ['services', name];
+  if (!isAppService(service)) return problemsIn(override, service, path);
+  if (service.module !== undefined && service.command !== undefined) {
+    return [{ path, atKey: true, message: 'has both a module and a command: keep one of them' }];
+  }
+  return [
+    ...problemsIn(serviceName, name, path).map((problem) => ({ ...problem, atKey: true })),
+    ...problemsIn(service.module === undefined ? commandService : moduleService, service, path),
+  ];
+}
+
+function problemsIn(schema: z.ZodType, value: unknown, path: DataPath): Problem[] {
+  return schema.safeParse(value).error?.issues.flatMap((issue) => problemsOf(issue, path)) ?? [];
 }

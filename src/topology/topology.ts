@@ -1,3 +1,4 @@
+import type { Program } from './app.ts';
 import type { System, SystemCommand, SystemLoad } from './config.ts';
 import type { SystemDrill } from './drill.ts';
 import type { GatewayConfig } from './gateway.ts';
@@ -32,6 +33,8 @@ export interface ProcessSpec {
   /** Stable across restarts: `echo-a-1`; servers such as `registry` are their own instance. */
   readonly instance: string;
   readonly main: URL;
+  /** What `main` runs, for a service that the config lists directly. */
+  readonly program?: Program | undefined;
   /** 0: a free port, chosen when it is started. */
   readonly port: number;
   /** Undefined when the config does not say. */

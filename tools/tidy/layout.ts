@@ -54,7 +54,7 @@ export function areaOf(file: string): string | undefined {
 
 /** A test, or what only tests use: a folder called testing. */
 export function isTest(file: string): boolean {
-  return /\.(test|fuzz|bench|soak)\.ts$|\/testing\//.test(file);
+  return /\.(test|fuzz|bench|soak)\.ts$|\/testing\/|^templates\/.*-test\.ts$/.test(file);
 }
 
 /** Clients that put a system under load and judge what it did: a proof that users run themselves. */

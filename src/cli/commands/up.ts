@@ -23,14 +23,14 @@ export const run: RunCommand = async ({ args, options, folder, environment, out,
     return loaded.asked === true ? exitCodes.usage : exitCodes.failed;
   }
   if (loaded.topology.processes.every(({ role }) => role !== 'service')) {
-    err.line(`${workspace.config} has no services: add a system to its list of systems.`);
+    err.line(`${workspace.config} has no services: add a service, or a system to its list of systems.`);
     return exitCodes.failed;
   }
   try {
     const { topology } = loaded;
     const { config, dataFolder } = workspace;
     const demo = options.demo !== false && !topology.production;
-    const given = { topology, demo, broken, config, configFile, dataFolder };
+    const given = { topology, demo, watch: options.watch, broken, config, configFile, dataFolder };
     return await up({ ...given, out, err, environment });
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;

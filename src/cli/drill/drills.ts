@@ -188,7 +188,13 @@ export function drillsFor(system: ResolvedSystem, topology: Topology): readonly 
       },
     }),
   );
-  return [...processes, ...machines, ...outages].filter((each) => each.isFor(system, topology));
+  // Network, disk and clock faults are injected inside a service, which a `command` service cannot do.
+  const hasCommand = topology.processes.some(({ service, program }) => {
+    return program?.command !== undefined && system.services.includes(service);
+  });
+  return [...processes, ...(hasCommand ? [] : machines), ...outages].filter((each) =>
+    each.isFor(system, topology),
+  );
 }
 
 /** Some service of it has more than one instance. */

@@ -9,6 +9,8 @@ export interface UpOptions {
   readonly topology: Topology;
   /** Whether fresh systems are filled with something to look at. */
   readonly demo: boolean;
+  /** `--watch`: services are restarted when their files change. */
+  readonly watch?: boolean | undefined;
   /** The config's file, as it is shown. */
   readonly config: string;
   readonly configFile: string;

@@ -137,6 +137,7 @@ export class Run {
     if (!this.#draining) {
       this.#showTable();
       this.#log.export(this.#telemetry);
+      if (this.#options.watch) await this.#watch();
     }
     flushCompileCache();
 
@@ -148,6 +149,12 @@ export class Run {
     await this.#log.close();
     if (this.#killed) return 130;
     return this.#failed ? 1 : 0;
+  }
+
+  async #watch(): Promise<void> {
+    const { Watcher } = await import('./watch/watcher.ts');
+    const say = (text: string): void => this.#log.own(text);
+    new Watcher(this.#fleet, this.#options.configFile, say, () => this.#draining).start();
   }
 
   /** Opens the control server once the first process is on its way: nobody can need it before. */

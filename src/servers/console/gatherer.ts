@@ -163,13 +163,12 @@ export class Gatherer {
     });
   }
 
-  async #look({ instance, pid, port }: ProcessRow): Promise<void> {
+  async #look({ instance, pid, port, external }: ProcessRow): Promise<void> {
     this.#looking.add(instance);
     try {
-      const [metrics, calls] = await Promise.all([
-        this.#get(port, '/metrics'),
-        this.#get(port, '/_holdfast/calls'),
-      ]);
+      const [metrics, calls] = external
+        ? []
+        : await Promise.all([this.#get(port, '/metrics'), this.#get(port, '/_holdfast/calls')]);
       const { clock } = this.#options;
       const atMs = clock.wallMs();
       const earlier = this.#looks.get(instance);

@@ -299,3 +299,21 @@ function keepsInvariants(kinds: readonly string[]): void {
   }
   expect(supervisor.view().state).toBe('stopped');
 }
+
+it('believes a process that follows a crash only once it has outlived the crashed one', () => {
+  transcript(`
+    0 start -> no timer, spawn [starting]
+    1 spawned 7 -> [starting]
+    100 said ready -> "ready" [ready]
+    300 exited 1 -> "ended", timer 50 [backing-off]
+    350 timer -> spawn [starting]
+    351 spawned 8 -> [starting]
+    450 said ready -> timer 1200 [starting]
+    460 said ready -> [starting]
+    650 exited 1 -> no timer, "ended", timer 100 [backing-off]
+    750 timer -> spawn [starting]
+    751 spawned 9 -> [starting]
+    850 said ready -> timer 1200 [starting]
+    2050 timer -> "ready" [ready]
+  `);
+});

@@ -5,9 +5,10 @@ import { limits } from '../../limits.ts';
 /**
  * The life of one supervised process. It runs until it is asked to stop; when it ends by itself it is started
  * again after a pause that doubles from 50 ms to 1 s, and starts from 50 ms again once it has lived for 5 s.
+ * After such a crash the next process is on probation: it counts as ready only once it has outlived the last.
  *
  * Invariants: at most one life at a time, a new one only after `exited` of the last; at most one timer: the
- * backoff's while there is no life and one is wanted, the drain's while a life drains.
+ * backoff's while there is no life and one is wanted, the drain's while a life drains, else the probation's.
  */
 export type SupervisorEvent = { readonly atMs: number } & (
   | { readonly kind: Command }
@@ -78,6 +79,10 @@ interface Life {
   draining: boolean;
   /** Its end was asked for. */
   asked: boolean;
+  /** When it first said that it is ready. */
+  readyMs: number | undefined;
+  /** It says that it is ready, but so did the one before it, which then crashed. */
+  onProbation: boolean;
 }
 
 export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
@@ -87,6 +92,8 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
   #lives = 0;
   #failures = 0;
   #sinceMs = 0;
+  /** How long the next life has to stay ready before it is believed; 0 after no crash. */
+  #probationMs = 0;
   #lastExit: Exit | undefined;
 
   view(): SupervisorView {
@@ -112,7 +119,8 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     const life = this.#life;
     if (life === undefined) return this.#wanted ? 'backing-off' : 'stopped';
     if (life.draining) return 'draining';
-    return life.paused ? 'paused' : life.said;
+    if (life.paused) return 'paused';
+    return life.onProbation ? 'starting' : life.said;
   }
 
   #apply(event: SupervisorEvent): SupervisorEffect[] {
@@ -174,6 +182,8 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
       paused: false,
       draining: false,
       asked: false,
+      readyMs: undefined,
+      onProbation: false,
     };
     return [{ kind: 'spawn' }];
   }
@@ -213,8 +223,16 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
       life.draining = true;
       return [{ kind: 'set-timer', delayMs: limits.drainMaxMs }];
     }
-    if (!newlyReady || life.pid === undefined) return [];
-    const { pid, startedMs } = life;
+    if (!newlyReady) return [];
+    const isFirst = life.readyMs === undefined;
+    life.readyMs ??= atMs;
+    life.onProbation ||= isFirst && !life.draining && this.#failures > 0 && this.#probationMs > 0;
+    if (!life.onProbation) return this.#reportReady(life, atMs);
+    return isFirst ? [{ kind: 'set-timer', delayMs: this.#probationMs }] : [];
+  }
+
+  #reportReady({ pid, startedMs }: Life, atMs: number): SupervisorEffect[] {
+    if (pid === undefined) return [];
     const report = { kind: 'ready', pid, restarts: this.#lives - 1, tookMs: atMs - startedMs } as const;
     return [{ kind: 'report', report }];
   }
@@ -225,7 +243,11 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     const exit: Exit = { pid: life.pid, code, signal, asked: life.asked };
     this.#lastExit = exit;
     const effects: SupervisorEffect[] = [];
-    if (life.draining) effects.push({ kind: 'cancel-timer' });
+    if (life.draining || life.onProbation) effects.push({ kind: 'cancel-timer' });
+    // SIGKILL comes from outside, and says nothing about the program.
+    const servedMs = life.readyMs === undefined || signal === 'SIGKILL' ? undefined : atMs - life.readyMs;
+    const isCrash = servedMs !== undefined && atMs - life.startedMs < limits.steadyMs;
+    this.#probationMs = isCrash ? servedMs + limits.probationMarginMs : 0;
     if (life.incarnation !== undefined) {
       effects.push({ kind: 'deregister', incarnation: life.incarnation });
     }
@@ -251,7 +273,11 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
 
   #timer(atMs: number): SupervisorEffect[] {
     if (this.#life === undefined) return this.#wanted ? this.#spawn(atMs) : [];
-    if (!this.#life.draining) return [];
+    if (!this.#life.draining) {
+      if (!this.#life.onProbation) return [];
+      this.#life.onProbation = false;
+      return this.#reportReady(this.#life, atMs);
+    }
     this.#life.asked = true;
     return [
       { kind: 'report', report: { kind: 'drain-timeout', afterMs: limits.drainMaxMs } },

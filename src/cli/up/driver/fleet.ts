@@ -1,8 +1,10 @@
+import { setTimeout } from 'node:timers/promises';
 import type { ProcessRow } from '../../../control/index.ts';
 import { HoldfastError } from '../../../std/index.ts';
 import { didYouMean, type ProcessSpec } from '../../../topology/index.ts';
 import { limits } from '../../limits.ts';
 import { problemText } from '../core/describe.ts';
+import type { SupervisorView } from '../core/supervisor.ts';
 import { Member, type MemberSurroundings } from './member.ts';
 
 /**
@@ -33,6 +35,7 @@ export class Fleet {
       restarts: view.restarts,
       since: new Date(performance.timeOrigin + view.sinceMs).toISOString(),
       problem: problemText(view, reason) ?? null,
+      ...(spec.program?.command !== undefined && { external: true }),
     }));
   }
 
@@ -72,8 +75,15 @@ export class Fleet {
   }
 
   /** Resolves when all are ready, or were not within the time. */
-  settled(waitMs: number): Promise<void> {
-    return settled(this.members, waitMs);
+  async settled(waitMs: number): Promise<void> {
+    const endMs = performance.now() + waitMs;
+    // A process that crashes right after its start has said "ready" first.
+    while (!this.#ending && (await settled(this.members, endMs - performance.now()))) {
+      const newestMs = Math.max(...this.members.map(({ view }) => view.sinceMs));
+      const holdMs = Math.min(newestMs + limits.readyHoldMs, endMs) - performance.now();
+      if (holdMs <= 0) return;
+      await setTimeout(holdMs);
+    }
   }
 
   /**
@@ -94,6 +104,7 @@ export class Fleet {
 
   async drain(): Promise<void> {
     this.#ending = true;
+    for (const member of this.members) member.retire();
     for (const role of stopOrder) {
       const group = this.#of(role);
       for (const member of group) member.tell('stop');
@@ -119,9 +130,10 @@ export class Fleet {
 }
 
 /** Ready, or taken out of the start by somebody: stopped or paused by hand. */
-async function settled(members: readonly Member[], waitMs: number): Promise<void> {
-  const calm = ['ready', 'paused', 'stopped'];
-  await Promise.all(members.map((member) => member.until(({ state }) => calm.includes(state), waitMs)));
+async function settled(members: readonly Member[], waitMs: number): Promise<boolean> {
+  const isCalm = ({ state }: SupervisorView): boolean => ['ready', 'paused', 'stopped'].includes(state);
+  const calm = await Promise.all(members.map((member) => member.until(isCalm, Math.max(0, waitMs))));
+  return calm.every(Boolean);
 }
 
 function stopped(member: Member): Promise<boolean> {

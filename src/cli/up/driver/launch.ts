@@ -47,6 +47,7 @@ export function environmentOf(
     PORT: String(spec.port),
     HOST: settings.host,
     HOLDFAST_INSTANCE: spec.instance,
+    ...programVariables(spec),
     // Undefined takes away what `up` itself was started with: `ps` tells the truth.
     HOLDFAST_WEIGHT: spec.weight?.toString(),
     HOLDFAST_ZONE: spec.zone,
@@ -60,6 +61,13 @@ export function environmentOf(
     ...(spec.role === 'console' ? consoleVariables(settings) : {}),
     ...(spec.role === 'gateway' ? { HOLDFAST_ROUTES: gatewayText(settings.gateway) } : {}),
   };
+}
+
+/** What the runners in `src/servers/module` and `src/servers/command` read. */
+function programVariables({ service, program }: ProcessSpec): Record<string, string | undefined> {
+  if (program === undefined) return {};
+  if (program.command === undefined) return { HOLDFAST_SERVICE: service, HOLDFAST_MODULE: program.module };
+  return { HOLDFAST_SERVICE: service, HOLDFAST_COMMAND: program.command, HOLDFAST_HEALTH: program.health };
 }
 
 /** Telemetry goes to the collector, unless somebody has said where to. */

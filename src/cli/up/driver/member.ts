@@ -36,6 +36,7 @@ export class Member {
   readonly #give: (event: SupervisorEvent) => void;
   readonly #watchers = new Set<() => void>();
   #child: ChildProcess | undefined;
+  #isRetired = false;
   #timer: NodeJS.Timeout | undefined;
   #words = new LastWords();
   /** The words of the life that ended last. */
@@ -64,7 +65,13 @@ export class Member {
     return this.#reported;
   }
 
+  /** Everything is stopping: a rolling restart that is still in progress must not start it again. */
+  retire(): void {
+    this.#isRetired = true;
+  }
+
   tell(command: Command): void {
+    if (this.#isRetired && (command === 'start' || command === 'restart')) return;
     this.#happened({ kind: command, atMs: performance.now() });
   }
 
@@ -190,7 +197,7 @@ export class Member {
   }
 
   #exited(child: ChildProcess, pid: number, code: number | null, signal: string | null): void {
-    killGroup(pid);
+    signalGroup(pid, 'SIGKILL');
     this.#surroundings.gone(pid);
     // A grandchild may hold the pipes open: then they are not waited for.
     this.#silence = new Promise((resolve) => {
@@ -208,7 +215,10 @@ export class Member {
   #signal(signal: NodeJS.Signals): void {
     const child = this.#child;
     if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    child.kill(signal);
+    // A pause freezes the whole instance, with the programs it has started.
+    const isForGroup = process.platform !== 'win32' && (signal === 'SIGSTOP' || signal === 'SIGCONT');
+    if (isForGroup) signalGroup(child.pid, signal);
+    else child.kill(signal);
   }
 }
 
@@ -216,10 +226,10 @@ export class Member {
  * Each leads a process group: what it started itself must not outlive it and hold its port. The group keeps
  * the dead leader's id to itself as long as it has members (POSIX 4.14), so that no other is hit.
  */
-function killGroup(leaderPid: number): void {
+function signalGroup(leaderPid: number, signal: NodeJS.Signals): void {
   if (process.platform === 'win32') return;
   try {
-    process.kill(-leaderPid, 'SIGKILL');
+    process.kill(-leaderPid, signal);
   } catch {
     // It was alone in its group.
   }

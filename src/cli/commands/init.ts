@@ -1,0 +1,83 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { describeError } from '../../std/index.ts';
+import { didYouMean } from '../../topology/index.ts';
+import { type Manifest, manifestFor } from '../init/manifest.ts';
+import { exampleNames, type Files, projectFiles } from '../init/project.ts';
+import { exitCodes, type RunCommand } from '../invocation.ts';
+import { configNames } from '../workspace.ts';
+
+/** A project may have its own of these: they are kept, where any other existing file stops `init`. */
+const keepable = ['package.json', 'tsconfig.json', '.gitignore'];
+
+export const run: RunCommand = async ({ args: [name = '.'], options: { example }, folder, out, err }) => {
+  const examples = exampleNames();
+  if (example !== undefined && !examples.includes(example)) {
+    const hint = didYouMean(example, examples) || ` There are: ${examples.join(', ')}.`;
+    err.line(`There is no example ${example}.${hint}`);
+    return exitCodes.usage;
+  }
+  const target = resolve(folder, name);
+  const exists = (file: string): boolean => existsSync(join(target, file));
+  try {
+    const existing = exists('package.json') ? readManifest(join(target, 'package.json')) : undefined;
+    const files = projectFiles(example, existing === undefined || existing.type === 'module');
+    const manifest = manifestFor(basename(target), files);
+    files.set('package.json', `${JSON.stringify(manifest, null, 2)}\n`);
+    const kept = keepable.filter(exists);
+    for (const file of kept) files.delete(file);
+    const conflicts = [...new Set([...configNames, ...files.keys()])].filter(exists);
+    if (conflicts.length > 0) {
+      const names = conflicts.slice(0, 5).join(', ');
+      err.line(`Nothing was written, because ${target} already has ${names}. Choose another folder.`);
+      return exitCodes.failed;
+    }
+    write(target, files);
+    out.line(
+      `Wrote ${files.size} files to ${target}.${kept.length > 0 ? ` Kept: ${kept.join(', ')}.` : ''}`,
+    );
+    out.line('Next:');
+    if (target !== folder) out.exact(`  cd ${/^[\w./-]+$/.test(name) ? name : JSON.stringify(name)}`);
+    for (const step of nextSteps(manifest, existing)) out.exact(`  ${step}`);
+    if (kept.includes('.gitignore')) out.line('Add .holdfast/ and .env to .gitignore: they hold secrets.');
+    return exitCodes.fine;
+  } catch (error) {
+    err.line(`The project cannot be written to ${target}: ${describeError(error)}`);
+    return exitCodes.failed;
+  }
+};
+
+function readManifest(file: string): Partial<Manifest> {
+  try {
+    return JSON.parse(new TextDecoder().decode(readFileSync(file))) as Partial<Manifest>;
+  } catch (error) {
+    throw new Error(`its package.json is not valid JSON (${describeError(error)}).`);
+  }
+}
+
+function write(target: string, files: Files): void {
+  for (const [name, content] of files) {
+    const file = join(target, name);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, content, { flag: 'wx' });
+  }
+}
+
+/** An existing package.json is left alone, so the user is told what to add to it. */
+function nextSteps(wanted: Manifest, existing: Partial<Manifest> | undefined): string[] {
+  const drill = 'npx holdfast drill kill      # in a second terminal';
+  if (existing === undefined) return ['npm install', 'npm start', drill];
+  const has = { ...existing.dependencies, ...existing.devDependencies };
+  const install = (command: string, packages: Manifest['dependencies']): string[] => {
+    const missing = Object.entries(packages).filter(([name]) => !(name in has));
+    return missing.length === 0
+      ? []
+      : [`${command} ${missing.map((each) => `"${each.join('@')}"`).join(' ')}`];
+  };
+  return [
+    ...install('npm install', wanted.dependencies),
+    ...install('npm install --save-dev', wanted.devDependencies),
+    'npx holdfast up --watch',
+    drill,
+  ];
+}

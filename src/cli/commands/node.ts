@@ -1,0 +1,13 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import type { RunCommand } from '../invocation.ts';
+
+export const run: RunCommand = async ({ args, environment }) => {
+  const child = spawn(process.execPath, args, { stdio: 'inherit', env: environment });
+  // The terminal sends Ctrl-C to the child itself.
+  process.on('SIGINT', () => {});
+  for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
+  const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
+  return code ?? 128 + constants.signals[signal];
+};

@@ -1,0 +1,73 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
+import { type Files, packageFolder } from './project.ts';
+
+/** The parts of a package.json that `init` reads and writes. */
+export interface Manifest {
+  readonly name: string;
+  readonly private: boolean;
+  readonly type: string;
+  readonly scripts: Readonly<Record<string, string>>;
+  readonly dependencies: Readonly<Record<string, string>>;
+  readonly devDependencies: Readonly<Record<string, string>>;
+}
+
+/** The package.json of a new project: what its files import, at the versions that Holdfast is tested with. */
+export function manifestFor(folderName: string, files: Files): Manifest {
+  const versions = dependenciesIn(packageFolder);
+  const pinned = (names: readonly string[]): Record<string, string> =>
+    Object.fromEntries(Object.entries(versions).filter(([name]) => names.includes(name)));
+  const names = [...files.keys()];
+  const page = names.find((name) => name.endsWith('/page/tsconfig.json'))?.replace('/tsconfig.json', '');
+  const isOfPage = (name: string): boolean => page !== undefined && name.startsWith(`${page}/`);
+  const runtime = importsOf(files, (name) => !isOfPage(name));
+  const ofPage = page === undefined ? [] : ['vite', ...importsOf(files, isOfPage)];
+  const types = ['node', ...runtime, ...ofPage].map((name) => `@types/${name}`);
+  return {
+    name:
+      folderName
+        .toLowerCase()
+        .replace(/[^a-z0-9]+/g, '-')
+        .replace(/^-|-$/g, '') || 'app',
+    private: true,
+    type: 'module',
+    scripts: {
+      start: 'holdfast up --watch',
+      test: 'holdfast node --test',
+      check: page === undefined ? 'tsc' : `tsc && tsc -p ${page}`,
+      ...(page !== undefined && { build: buildCommand(page) }),
+    },
+    dependencies: { holdfast: ownSource(), ...pinned(runtime) },
+    devDependencies: pinned(['typescript', ...types, ...ofPage]),
+  };
+}
+
+/** The gateway serves the page under the example's name, and allows no inlined assets. */
+function buildCommand(page: string): string {
+  const options = `--base=/${page.split('/')[0]}/ --assetsInlineLimit=0`;
+  return `holdfast node node_modules/vite/bin/vite.js build ${page} ${options}`;
+}
+
+function importsOf(files: Files, isChosen: (name: string) => boolean): string[] {
+  const packageName = /(?:from |import[ (]|url\()['"]((?:@[\w-]+\/)?[\w-]+)[/'"]/g;
+  return [...files]
+    .filter(([name]) => /\.(tsx?|js|css)$/.test(name) && !name.includes('/dist/') && isChosen(name))
+    .flatMap(([, content]) => [...String(content).matchAll(packageName)].map(([, name = '']) => name));
+}
+
+/**
+ * Where this copy of Holdfast was installed from. Never a bare version: the package is on no registry, and
+ * npm would fetch another package of that name.
+ */
+function ownSource(): string {
+  const [installer = '', isInstalled] = packageFolder.split(`${sep}node_modules${sep}`);
+  const source = isInstalled === undefined ? undefined : dependenciesIn(installer).holdfast;
+  if (source === undefined || !/[:/]/.test(source)) return `file:${resolve(packageFolder)}`;
+  return source.startsWith('file:') ? `file:${resolve(installer, source.slice('file:'.length))}` : source;
+}
+
+function dependenciesIn(folder: string): Readonly<Record<string, string>> {
+  const file = join(folder, 'package.json');
+  const manifest = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Partial<Manifest>) : {};
+  return { ...manifest.devDependencies, ...manifest.dependencies };
+}

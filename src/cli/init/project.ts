@@ -1,0 +1,58 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The contents of a project's files, by path with forward slashes. */
+export type Files = Map<string, string | Buffer>;
+
+export const packageFolder = fileURLToPath(new URL('../../..', import.meta.url));
+
+/** The systems that come with the package. */
+export function exampleNames(): string[] {
+  const systems = join(packageFolder, 'systems');
+  return readdirSync(systems).filter((name) => existsSync(join(systems, name, 'system.ts')));
+}
+
+/**
+ * The files of a new project, except its package.json. `isModule` is false inside a CommonJS package, where
+ * the new files have to be marked as ES modules.
+ */
+export function projectFiles(example: string | undefined, isModule: boolean): Files {
+  const files: Files = new Map();
+  const templates = join(packageFolder, 'templates');
+  // npm packs neither .gitignore nor tests, so they are stored under other names.
+  for (const [name, content] of read(templates)) {
+    const isForApp = name.startsWith('app/') || name === 'holdfast.config.ts';
+    if (example !== undefined && isForApp) continue;
+    files.set(name.replace(/^gitignore$/, '.gitignore').replace(/-test\.ts$/, '.test.ts'), content);
+  }
+  if (example !== undefined) {
+    for (const [name, content] of read(join(packageFolder, 'systems', example))) {
+      if (!isForTests.test(name)) files.set(`${example}/${name}`, content);
+    }
+    files.set('holdfast.config.ts', exampleConfig(example));
+  }
+  if (!isModule) {
+    files.set(`${example ?? 'app'}/package.json`, '{ "type": "module" }\n');
+    files.set('holdfast.config.mts', files.get('holdfast.config.ts') ?? '');
+    files.delete('holdfast.config.ts');
+  }
+  return files;
+}
+
+const isForTests = /\.(test|soak)\.ts$|(^|\/)(testing|testdata|survival)\//;
+
+function read(folder: string): [string, Buffer][] {
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name))
+    .map((file) => [relative(folder, file).replaceAll(sep, '/'), readFileSync(file)]);
+}
+
+function exampleConfig(name: string): string {
+  return `import { defineConfig } from 'holdfast/topology';
+import ${name} from './${name}/system.ts';
+
+export default defineConfig({ systems: [${name}] });
+`;
+}

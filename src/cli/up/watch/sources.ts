@@ -1,0 +1,79 @@
+import { spawn } from 'node:child_process';
+import { globSync, statSync } from 'node:fs';
+import { dirname, extname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { ProcessSpec } from '../../../topology/index.ts';
+import { limits } from '../../limits.ts';
+
+/** The files that a service consists of, and why they cannot run, if they cannot. */
+export interface Sources {
+  readonly files: readonly string[];
+  readonly error: string | undefined;
+}
+
+const link = fileURLToPath(new URL('./link.ts', import.meta.url));
+
+/** The command that checks a file's syntax without running it, by extension. */
+const syntaxChecks: Readonly<Record<string, readonly string[]>> = {
+  '.js': [process.execPath, '--check'],
+  '.cjs': [process.execPath, '--check'],
+  '.mjs': [process.execPath, '--check'],
+  '.ts': [process.execPath, link],
+  '.py': ['python3', '-c', 'import ast, sys; ast.parse(open(sys.argv[1], "rb").read(), sys.argv[1])'],
+};
+
+/** Finds and checks a service's files. Of a `command` service only the `changed` ones are checked. */
+export async function inspect(
+  { main, program }: ProcessSpec,
+  folder: string,
+  changed: ReadonlySet<string>,
+): Promise<Sources> {
+  if (program?.command === undefined) {
+    return run([process.execPath, link, resolve(folder, program?.module ?? fileURLToPath(main))]);
+  }
+  const files = commandFiles(program.command, program.watch, folder);
+  for (const file of files.filter((each) => changed.has(each))) {
+    const check = syntaxChecks[extname(file)];
+    const { error } = check === undefined ? { error: undefined } : await run([...check, file]);
+    if (error !== undefined) return { files, error };
+  }
+  return { files, error: undefined };
+}
+
+/** Without globs: for each file that the command names, those of the same type in its folder and below. */
+function commandFiles(command: string, globs: readonly string[] | undefined, folder: string): string[] {
+  const isFile = (name: string): boolean => {
+    return statSync(resolve(folder, name), { throwIfNoEntry: false })?.isFile() === true;
+  };
+  const named = command.split(/[\s'"]+/).filter((word) => /^[^/].{0,200}\.\w+$/.test(word) && isFile(word));
+  const patterns = globs ?? named.map((name) => join(dirname(name), '**', `*${extname(name)}`));
+  const exclude = (name: string): boolean => /(^|[\\/])(node_modules|venv)$/.test(name);
+  return globSync([...patterns], { cwd: folder, exclude })
+    .filter(isFile)
+    .map((name) => resolve(folder, name));
+}
+
+function run([program = '', ...args]: readonly string[]): Promise<Sources> {
+  const child = spawn(program, args, {
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    env: { ...process.env, NODE_NO_WARNINGS: '1' },
+    timeout: limits.watchCheckMaxMs,
+  });
+  let files: readonly string[] = [];
+  let output = '';
+  child.on('message', (message) => {
+    files = message as readonly string[];
+  });
+  child.stderr?.on('data', (chunk) => {
+    output += String(chunk);
+  });
+  return new Promise((resolve) => {
+    // Without the checker the restart itself shows what is wrong.
+    child.on('error', () => resolve({ files, error: undefined }));
+    child.on('close', (code) => {
+      const [message = ''] = output.split(/\n\s+at |\nNode\.js v/);
+      const error = message.replace(/^node:.*\n.*\n.*\n/, '').trim() || 'The check did not finish.';
+      resolve({ files, error: code === 0 ? undefined : error });
+    });
+  });
+}

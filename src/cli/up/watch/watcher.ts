@@ -1,0 +1,119 @@
+import { type FSWatcher, watch } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { describeError, must } from '../../../std/index.ts';
+import { limits } from '../../limits.ts';
+import { shown } from '../../workspace.ts';
+import { actOnAll } from '../driver/act.ts';
+import type { Fleet } from '../driver/fleet.ts';
+import type { Member } from '../driver/member.ts';
+import { inspect, type Sources } from './sources.ts';
+
+/**
+ * `up --watch`: restarts the services that a changed file belongs to, one instance at a time. A service whose
+ * files fail their check is not restarted, so its old instances keep serving.
+ */
+export class Watcher {
+  readonly #fleet: Fleet;
+  readonly #configFile: string;
+  readonly #folder: string;
+  readonly #say: (text: string) => void;
+  readonly #isStopping: () => boolean;
+  readonly #services: ReadonlyMap<string, readonly Member[]>;
+  readonly #sources = new Map<string, Sources>();
+  /** By folder: editors replace a file when they save it, which ends a watch on the file itself. */
+  readonly #watches = new Map<string, FSWatcher>();
+  #changed = new Set<string>();
+  #debounce: NodeJS.Timeout | undefined;
+  /** Changes are handled one batch after the other. */
+  #work: Promise<void> = Promise.resolve();
+
+  constructor(fleet: Fleet, configFile: string, say: (text: string) => void, isStopping: () => boolean) {
+    this.#fleet = fleet;
+    this.#configFile = configFile;
+    this.#folder = dirname(configFile);
+    this.#say = say;
+    this.#isStopping = isStopping;
+    const services = fleet.members.filter(({ spec }) => spec.role === 'service');
+    this.#services = Map.groupBy(services, ({ spec }) => spec.service);
+  }
+
+  start(): void {
+    this.#watch([this.#configFile]);
+    this.#enqueue(async () => {
+      for (const service of this.#services.keys()) {
+        const { files } = await this.#inspect(service, new Set());
+        if (files.length === 0) this.#say(`${service} is not watched: list its files in \`watch\`.`);
+      }
+      this.#say('Watching for changes.');
+    });
+  }
+
+  #enqueue(work: () => Promise<void>): void {
+    this.#work = this.#work.then(work).catch((error) => this.#say(`--watch: ${describeError(error)}`));
+  }
+
+  async #inspect(service: string, changed: ReadonlySet<string>): Promise<Sources> {
+    const { spec } = must(this.#services.get(service)?.[0], 'an instance');
+    const { files, error } = await inspect(spec, this.#folder, changed);
+    // A failed check may not have reached all files.
+    const earlier = error === undefined ? [] : (this.#sources.get(service)?.files ?? []);
+    const sources = { files: [...new Set([...files, ...earlier])], error };
+    this.#sources.set(service, sources);
+    this.#watch(sources.files);
+    return sources;
+  }
+
+  #watch(files: readonly string[]): void {
+    for (const folder of new Set(files.map((file) => dirname(file)))) {
+      // A build may have removed the folder and made it again.
+      const earlier = this.#watches.get(folder);
+      try {
+        const watcher = watch(folder, { persistent: false }, (_, name) => this.#noteChange(folder, name));
+        this.#watches.set(
+          folder,
+          watcher.on('error', () => {}),
+        );
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+      }
+      earlier?.close();
+    }
+  }
+
+  #noteChange(folder: string, name: string | null): void {
+    if (name === null) return;
+    this.#changed.add(join(folder, name));
+    clearTimeout(this.#debounce);
+    this.#debounce = setTimeout(() => this.#enqueue(() => this.#apply()), limits.watchDebounceMs);
+  }
+
+  async #apply(): Promise<void> {
+    const changed = this.#changed;
+    this.#changed = new Set();
+    for (const file of [this.#configFile, join(this.#folder, '.env')]) {
+      if (changed.has(file)) this.#say(`${basename(file)} has changed: restart holdfast up to apply it.`);
+    }
+    for (const [service, { files, error }] of [...this.#sources]) {
+      // A new file may be the import that was missing.
+      const isCandidate = (file: string): boolean => error !== undefined && /\.[cm]?[jt]s$/.test(file);
+      const cause = files.find((file) => changed.has(file)) ?? [...changed].find(isCandidate);
+      if (cause === undefined || this.#isStopping()) continue;
+      // A file that failed before has to pass now, whichever file has changed.
+      const checked = await this.#inspect(service, error === undefined ? changed : new Set(files));
+      if (checked.error === undefined) await this.#restart(service, shown(cause, this.#folder));
+      else for (const line of `${service} is not restarted:\n${checked.error}`.split('\n')) this.#say(line);
+    }
+  }
+
+  async #restart(service: string, file: string): Promise<void> {
+    this.#say(`${file} has changed: restarting ${service}.`);
+    const registry = this.#fleet.members.find(({ spec }) => spec.role === 'registry');
+    const members = (this.#services.get(service) ?? []).filter(({ view }) => view.state !== 'stopped');
+    // Broken instances first, so that the last one that serves is never stopped before them.
+    const isReady = ({ view }: Member): number => Number(view.state === 'ready');
+    const ordered = members.toSorted((one, other) => isReady(one) - isReady(other));
+    const failed = (await actOnAll(ordered, 'restart', registry)).filter(({ ok }) => !ok);
+    for (const { text } of failed) this.#say(text);
+    if (failed.length === 0) this.#say(`${service} runs the new code.`);
+  }
+}

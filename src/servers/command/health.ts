@@ -1,0 +1,19 @@
+import { request } from 'node:http';
+import { describeError } from '../../std/index.ts';
+import { limits } from './limits.ts';
+
+/**
+ * Checks a program once. Resolves to the reason it is unhealthy, or to undefined. Without a health path any
+ * response below 500 counts, since the program need not serve `/`.
+ */
+export function checkHealth(host: string, port: number, path?: string): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    const signal = AbortSignal.timeout(limits.checkTimeoutMs);
+    request({ host, port, path: path ?? '/', agent: false, signal }, (response) => {
+      const { statusCode = 0 } = response.on('error', () => {}).resume();
+      resolve(statusCode < (path === undefined ? 500 : 400) ? undefined : `status ${statusCode}`);
+    })
+      .on('error', (error) => resolve(signal.aborted ? 'no response in time' : describeError(error)))
+      .end();
+  });
+}

@@ -1,0 +1,13 @@
+/** Periods and bounds of the health checks and the shutdown of a command service. */
+export const limits = {
+  /** Between health checks while the program starts, and once it has been healthy. */
+  startingPeriodMs: 100,
+  checkPeriodMs: 2_000,
+  checkTimeoutMs: 2_000,
+  /** Consecutive failed checks that take an instance out of the registry. */
+  failuresMax: 3,
+  /** After this time without a passed check, a starting program is told what is expected of it. */
+  hintAfterMs: 10_000,
+  /** From the deregistration until callers have heard of it and SIGTERM is sent. */
+  drainNoticeMs: 300,
+} as const;

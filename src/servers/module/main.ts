@@ -1,0 +1,17 @@
+// Runs a service that a config lists as `{ module: './orders.ts' }`, in place of a main.ts of its own.
+
+import { pathToFileURL } from 'node:url';
+import { faultsAllowedBy, nodeHost } from '../../host/node/index.ts';
+import { runService, type ServiceDefinition } from '../../service/index.ts';
+
+const { HOLDFAST_MODULE: file = '', HOLDFAST_SERVICE: name } = process.env;
+const { default: definition } = (await import(pathToFileURL(file).href)) as { default?: ServiceDefinition };
+if (typeof definition !== 'object' || typeof definition?.name !== 'string') {
+  process.stderr.write(`${file} exports no service. Write: export default defineService({ ... })\n`);
+  process.exit(2);
+}
+// Routes and callers use the name in the config.
+await runService(
+  { ...definition, name: name ?? definition.name },
+  { host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }) },
+);
