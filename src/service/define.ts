@@ -1,5 +1,6 @@
 import type { FastifyInstance, onRequestHookHandler } from 'fastify';
 import type { Calls, Discovery } from '../calls/index.ts';
+import type { AnyTables, Database, DatabaseDefinition } from '../database/index.ts';
 import type { GrpcService } from '../grpc/index.ts';
 import type { Accept, Host } from '../host/index.ts';
 import { HoldfastError } from '../std/index.ts';
@@ -15,9 +16,11 @@ import type { AcceptWebSocket } from './listener.ts';
 import type { HandleMessage } from './telemetry/messages.ts';
 
 /** What handlers work with. */
-export interface ServiceContext {
+export interface ServiceContext<Tables = AnyTables> {
   /** Calls of other services, by name. */
   readonly calls: Calls;
+  /** The service's database, open and migrated. Throws if the service declares none. */
+  readonly database: Database<Tables>;
   readonly host: Host;
   readonly log: Logger;
   readonly env: ServiceEnvironment;
@@ -53,19 +56,21 @@ export interface ServiceContext {
   serveWith(make: MakeFront): void;
 }
 
-export interface ServiceDefinition {
+export interface ServiceDefinition<Tables = AnyTables> {
   /** What callers call it by: lower-case letters, digits and dashes. */
   readonly name: string;
   /** Its version, for whoever looks at what it tells of itself. */
   readonly version?: string | undefined;
   /** What log lines call it; the name by default. */
   readonly label?: string | undefined;
+  /** Gives the service tables: in a SQLite file that its instances share, or at `DATABASE_URL`. */
+  readonly database?: DatabaseDefinition<Tables> | undefined;
   /** Adds the routes. Bodies are read as JSON; what a handler returns is answered as JSON. */
-  http?(app: FastifyInstance, context: ServiceContext): void | Promise<void>;
+  http?(app: FastifyInstance, context: ServiceContext<Tables>): void | Promise<void>;
   /** The gRPC services on the same port; health and reflection come by themselves. */
-  grpc?(context: ServiceContext): readonly GrpcService[] | Promise<readonly GrpcService[]>;
+  grpc?(context: ServiceContext<Tables>): readonly GrpcService[] | Promise<readonly GrpcService[]>;
   /** Takes gRPC calls of all other services, for one that passes them on, such as a gateway. */
-  forwardGrpc?(context: ServiceContext): ForwardGrpc | Promise<ForwardGrpc>;
+  forwardGrpc?(context: ServiceContext<Tables>): ForwardGrpc | Promise<ForwardGrpc>;
   /**
    * The services it calls: looked up at its start, not at its first call. A list of names, or an object with
    * a policy for each: `{ 'echo-a': { balance: 'round-robin' } }`.
@@ -81,7 +86,9 @@ export interface ServiceDefinition {
 }
 
 /** A service, ready for `runService` in its own process and for `startService` in a test. */
-export function defineService(definition: ServiceDefinition): ServiceDefinition {
+export function defineService<Tables = AnyTables>(
+  definition: ServiceDefinition<Tables>,
+): ServiceDefinition {
   if (!/^[a-z][a-z0-9-]{0,62}$/.test(definition.name)) {
     const text = `A service's name is lower-case letters, digits and dashes, not "${definition.name}".`;
     throw new HoldfastError('invalid_argument', text);

@@ -2,11 +2,15 @@ import type { FastifyInstance } from 'fastify';
 import type { InstanceState } from '../calls/index.ts';
 
 /** `/health`: the process lives. `/ready`: it wants traffic. */
-export function addHealthRoutes(app: FastifyInstance, state: () => InstanceState): void {
+export function addHealthRoutes(
+  app: FastifyInstance,
+  state: () => InstanceState,
+  database: { readonly isReady: boolean },
+): void {
   const alive = { status: 'ok' };
   app.get('/health', () => alive);
   app.get('/ready', (_request, reply) => {
-    const now = state();
+    const now = state() === 'ready' && !database.isReady ? 'database unavailable' : state();
     return reply.code(now === 'ready' ? 200 : 503).send({ status: now });
   });
 }

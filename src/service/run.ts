@@ -19,8 +19,12 @@ export type RunOptions = Omit<StartOptions, 'env' | 'log' | 'onState' | 'onBug'>
  * - Its parent is gone (the channel that `holdfast up` holds has closed): drain within a second, exit 0.
  * - A bug (an uncaught error, an unhandled rejection, a broken assertion): a FATAL line, exit 1.
  * - It cannot start: one clear line, exit 1.
+ * - Started by `holdfast db`: reports on its database or migrates it, without serving, and exits.
  */
 export async function runService(definition: ServiceDefinition, options: RunOptions): Promise<void> {
+  const command = process.env.HOLDFAST_DATABASE_COMMAND;
+  if (command)
+    return (await import('./database-command.ts')).runDatabaseCommand(command, definition, options.host);
   const life = new ProcessLife(definition, options);
   await life.start();
 }

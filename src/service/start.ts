@@ -13,6 +13,7 @@ import { createLogger, type Logger } from '../telemetry/index.ts';
 import { RegistrySide } from './announce.ts';
 import { addCallsRoute, namesOf, policiesOf } from './calls.ts';
 import { ClientErrors } from './client-errors.ts';
+import { ServiceDatabase } from './database.ts';
 import type { ServiceContext, ServiceDefinition } from './define.ts';
 import { type DrainParts, drainService } from './drain.ts';
 import { addEjectionRoutes, setEjected } from './ejection.ts';
@@ -131,6 +132,7 @@ class Service implements RunningService {
   readonly #intake: Intake;
   readonly #clientErrors: ClientErrors;
   readonly #telemetry: ServiceTelemetry;
+  readonly #database = new ServiceDatabase();
   readonly #enders: (() => void)[] = [];
   #listener: PortListener | undefined;
   #app: FastifyInstance | undefined;
@@ -233,7 +235,7 @@ class Service implements RunningService {
   async #build(): Promise<void> {
     const { host } = this.#options;
     const requireKey = keyGuard(this.#env.clusterKey);
-    const context: ServiceContext = {
+    const provided: Omit<ServiceContext, 'database'> = {
       calls: this.#calls,
       callsBy: (discovery) => this.#callsBy(discovery),
       host,
@@ -248,6 +250,7 @@ class Service implements RunningService {
       handleMessage: messageHandler(host, this.#telemetry.requests),
       serveWith: (make) => must(this.#listener, 'a front is set up by `http`').serveWith(make),
     };
+    const context = await this.#database.open(this.#definition, provided, this.#telemetry);
     const listener = await this.#createListener(context);
     const app = createApp({
       listener,
@@ -260,7 +263,8 @@ class Service implements RunningService {
       onBug: (error) => this.#onBug(error),
     });
     this.#app = app;
-    addHealthRoutes(app, () => this.#state);
+    addHealthRoutes(app, () => this.#state, this.#database);
+    this.#database.addTo(app, context);
     this.#telemetry.addRoute(app);
     addFaultRoutes(app, host.faults, requireKey);
     addEjectionRoutes(app, (isEjected) => setEjected(this, this.#parts(), isEjected), requireKey);
@@ -328,6 +332,7 @@ class Service implements RunningService {
   /** Starting failed: nothing may stay open. */
   async #abandon(): Promise<void> {
     await Promise.allSettled([this.#app?.close(), this.#calls.close(), this.#registry.close()]);
+    await this.#database.close();
     this.#intake.close();
     void this.#telemetry.close(0);
   }

@@ -1,5 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type { Calls, CallsEvent, CallsOptions } from '../../calls/index.ts';
+import type { QueryEnded } from '../../database/index.ts';
 import type { Host } from '../../host/index.ts';
 import {
   Exporter,
@@ -87,6 +88,9 @@ export class ServiceTelemetry {
     };
     return { observe, detail: 'all', startTrace: tracing?.startOwnTrace };
   }
+
+  /** Receives the queries of this service's database. */
+  readonly onQuery = (query: QueryEnded): void => this.#tracing?.queryEnded(query);
 
   /** GET `/metrics`, in the format of Prometheus. */
   addRoute(app: FastifyInstance): void {

@@ -1,4 +1,11 @@
-import { type CallContext, type CallEnded, NewTrace, type StartTrace } from '../../calls/index.ts';
+import {
+  type CallContext,
+  type CallEnded,
+  currentContext,
+  NewTrace,
+  type StartTrace,
+} from '../../calls/index.ts';
+import type { QueryEnded } from '../../database/index.ts';
 import type { Clock } from '../../host/index.ts';
 import {
   type Attributes,
@@ -93,6 +100,25 @@ export class Tracing {
         this.#addCall(call, context, this.#wall.offsetMs());
       }
     }
+  }
+
+  /** A query becomes a span of the current request if the trace is sampled, or if it failed or was slow. */
+  queryEnded({ name, endedAtMs, durationMs, errorType, attributes }: QueryEnded): void {
+    const context = currentContext();
+    if (context?.isServed !== true) return;
+    if (!this.#keeps(context, errorType === undefined && durationMs < limits.slowMs, endedAtMs)) return;
+    const endMs = this.#wall.offsetMs() + endedAtMs;
+    this.#addSpan(() => ({
+      traceId: context.traceId,
+      spanId: context.newSpanId(),
+      parentSpanId: context.spanId,
+      name,
+      kind: 'client',
+      startMs: endMs - durationMs,
+      endMs,
+      attributes: { ...attributes(), ...(errorType === undefined ? {} : { 'error.type': errorType }) },
+      error: errorType === undefined ? undefined : '',
+    }));
   }
 
   #keeps({ trace }: CallContext, isUsual: boolean, nowMs: number): boolean {

@@ -58,6 +58,7 @@ export function environmentOf(
     HOLDFAST_VARIABLES: Object.keys(spec.env).join(',') || undefined,
     HOLDFAST_DATA: data,
     DATA_DIR: data,
+    HOLDFAST_SERVICE_DATA: join(settings.dataFolder, 'data', spec.service),
     ...(spec.role === 'console' ? consoleVariables(settings) : {}),
     ...(spec.role === 'gateway' ? { HOLDFAST_ROUTES: gatewayText(settings.gateway) } : {}),
   };

@@ -1,0 +1,54 @@
+import type { QueryResult, TransactionSettings } from 'kysely';
+
+export interface Statement {
+  readonly sql: string;
+  readonly parameters: readonly unknown[];
+}
+
+export interface Result extends QueryResult<unknown> {
+  /** The name of the server that ran the statement. */
+  readonly server: string;
+}
+
+export interface BeginOptions extends TransactionSettings {
+  /** `exclusive` takes the database-wide lock. `migration` also lifts the usual timeouts. */
+  readonly kind?: 'exclusive' | 'migration' | undefined;
+}
+
+/** An open transaction. It ends with one call of `commit` or `rollback`, even if that call rejects. */
+export interface Session {
+  query(statement: Statement): Promise<Result>;
+  /** Resolves when the transaction is durable. */
+  commit(): Promise<void>;
+  rollback(): Promise<void>;
+}
+
+/**
+ * What SQLite and PostgreSQL each provide. Every method makes one attempt. It rejects with
+ * `DatabaseUnavailable`, with `OutcomeUnknown`, or with the engine's own error for a faulty statement.
+ */
+export interface Engine {
+  readonly system: 'sqlite' | 'postgresql';
+  /** Reads from the primary, or from a replica that is at most `stalenessMsMax` behind if that is given. */
+  read(statement: Statement, stalenessMsMax?: number): Promise<Result>;
+  /** Runs a statement that may be forbidden inside a transaction, such as VACUUM. */
+  run(statement: Statement): Promise<Result>;
+  begin(options: BeginOptions): Promise<Session>;
+  settled(): Promise<void>;
+  /** Whether writes are accepted, as far as is known. */
+  isReady(): boolean;
+  servers(): readonly ServerState[];
+  close(): Promise<void>;
+}
+
+export interface ServerState {
+  /** `host:port`, or the name of the SQLite file. */
+  readonly name: string;
+  /** `read-only` is a primary that refuses writes; `stale` is a server that a failover has left behind. */
+  readonly role: 'primary' | 'replica' | 'read-only' | 'stale' | 'down';
+  /** For a replica, the age of the oldest observed WAL position that it has not replayed. */
+  readonly lagMs?: number | undefined;
+  readonly lagBytes?: number | undefined;
+  /** Why the server is down. */
+  readonly error?: string | undefined;
+}

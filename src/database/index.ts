@@ -1,0 +1,23 @@
+/**
+ * Tables for a service, on SQLite by default and on PostgreSQL with `DATABASE_URL`.
+ *
+ * ```ts
+ * const migrations: Migrations<{ notes: { id: Generated<number>; text: string } }> = [
+ *   'CREATE TABLE notes (id {id}, text TEXT NOT NULL)',
+ * ];
+ * defineService({
+ *   name: 'notes',
+ *   database: { migrations },
+ *   http(app, { database }) {
+ *     app.get('/notes', () => database.replica().selectFrom('notes').selectAll().execute());
+ *   },
+ * });
+ * ```
+ */
+export { type Generated, type Insertable, type Selectable, sql, type Transaction } from 'kysely';
+export type { Database } from './database.ts';
+export { isOutcomeUnknown } from './errors.ts';
+export type { AnyTables, Migration, Migrations } from './migrate.ts';
+export { type DatabaseDefinition, type OpenOptions, openDatabase } from './open.ts';
+export { type DatabasePlace, databasePlace } from './place.ts';
+export type { DatabaseStatus, QueryEnded, ServerStatus } from './telemetry.ts';

@@ -1,0 +1,42 @@
+/** Bounds of a service's database. */
+export const limits = {
+  /** How long an operation is retried when the request that it serves has no deadline. */
+  retryMs: 5_000,
+  /** The same for a request with a distant deadline. */
+  retryMsMax: 30_000,
+  /** Retries end this long before the request's deadline, so that the caller still receives the 503. */
+  deadlineMarginMs: 50,
+  /** The pause between attempts starts at 1 ms and doubles up to this. */
+  backoffMsMax: 64,
+  /** A transaction that runs no statement for this long is rolled back, which releases its locks. */
+  idleInTransactionMsMax: 2_000,
+  /** How long a migration may run, or wait for the migration of another instance. */
+  migrationMsMax: 3_600_000,
+  /** Characters of a statement that a span records. */
+  spanStatementLengthMax: 2_000,
+
+  /** SQLite: how long a write waits for the write lock. */
+  busyMs: 2_000,
+  /** SQLite: prepared statements that a connection keeps. */
+  preparedMax: 500,
+  /** SQLite: how long a storage error makes the service unready, unless a write succeeds sooner. */
+  storageErrorMs: 5_000,
+
+  /** Hosts in `DATABASE_URL`. */
+  serversMax: 16,
+  /** Pooled connections from one instance to one server. Health checks use one more. */
+  connectionsMax: 10,
+  /** How long to wait for a new connection, for a pooled one, and for the response to a health check. */
+  connectTimeoutMs: 1_500,
+  /** The server cancels a statement after this long, by default. */
+  statementTimeoutMs: 5_000,
+  /** The client waits this much longer for the response before it closes the connection. */
+  responseGraceMs: 1_000,
+  /** Between health checks of a server, with and without a writable primary. */
+  probeMs: 500,
+  probeWithoutPrimaryMs: 100,
+  /** How long a read waits for replicas to catch up before it goes to the primary. */
+  replicaWaitMs: 50,
+  /** WAL positions that are kept to measure lag and to serve stale reads: ten minutes of health checks. */
+  positionsMax: 1_200,
+} as const;

@@ -1,0 +1,27 @@
+/** What a statement does, judged by its text. */
+export interface Operation {
+  /** The first keyword in upper case, or `OTHER`. Metrics and spans are labelled with it. */
+  readonly name: string;
+  /** Outside a transaction a `read` is simply repeated, and a `write` gets a transaction of its own. */
+  readonly kind: 'read' | 'write' | 'other';
+}
+
+const kinds: Readonly<Record<Operation['kind'], readonly string[]>> = {
+  read: ['SELECT', 'VALUES', 'WITH'],
+  write: ['INSERT', 'UPDATE', 'DELETE', 'MERGE', 'REPLACE'],
+  other: ['CREATE', 'ALTER', 'DROP', 'BEGIN', 'START', 'SAVEPOINT', 'ROLLBACK', 'RELEASE'],
+};
+
+const operations = new Map<string, Operation>(
+  (['read', 'write', 'other'] as const).flatMap((kind) =>
+    kinds[kind].map((name) => [name, { name, kind }]),
+  ),
+);
+
+export function operationOf(sql: string): Operation {
+  const keyword = /^(?:[\s(]|--.*\n|\/\*[^*]*\*\/)*([a-z]+)/i.exec(sql)?.[1]?.toUpperCase() ?? '';
+  if (keyword === 'WITH' && /\b(?<!")(insert|update|delete|merge)\s/i.test(sql)) {
+    return { name: keyword, kind: 'write' };
+  }
+  return operations.get(keyword) ?? { name: 'OTHER', kind: 'other' };
+}

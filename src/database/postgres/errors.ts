@@ -1,0 +1,28 @@
+/**
+ * Why a statement failed, by its SQLSTATE (PostgreSQL manual, appendix A).
+ * - `conflict`: the transaction lost against another and was rolled back.
+ * - `read-only`: the server refuses writes.
+ * - `connection`: the connection is lost, so the response may be too.
+ * - `refused`: the server is out of time or resources, and an immediate retry would make that worse.
+ * - `statement`: the statement itself is at fault.
+ */
+export type Failure = 'conflict' | 'read-only' | 'connection' | 'refused' | 'statement';
+
+export function failureOf(error: unknown): Failure {
+  if (!(error instanceof Error)) return 'statement';
+  // The form of the code is no evidence: EPIPE has five letters too.
+  if (!('severity' in error && 'code' in error)) return isNetworkError(error) ? 'connection' : 'statement';
+  const code = String(error.code);
+  if (code === '40001' || code === '40P01') return 'conflict';
+  if (code === '25006') return 'read-only';
+  // A wrong number of parameters is a protocol violation too, but does not end the session.
+  if (code === '08P01' && error.severity === 'ERROR') return 'statement';
+  if (/^(08|40003|53300|57P)/.test(code)) return 'connection';
+  return /^(25P03|28|3D|53|55P03|57|58)/.test(code) ? 'refused' : 'statement';
+}
+
+/** `pg` gives its own errors no codes. */
+const isNetworkError = (error: Error): boolean =>
+  'syscall' in error ||
+  error instanceof AggregateError ||
+  /^(Connection terminated|Query read timeout|Client .* not queryable)/.test(error.message);

@@ -1,0 +1,77 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { isOutcomeUnknown, sql } from '../index.ts';
+import { add, openNotes, removing, textsIn } from '../testing/open.ts';
+import { FaultyProxy, PostgresCluster } from '../testing/postgres/index.ts';
+
+it('writes follow a promoted replica: none is lost or doubled, and reads return to replicas', async () => {
+  const cluster = await removing(PostgresCluster.start({ replicas: 2 }));
+  const db = await openNotes(cluster.place);
+  // Without the constraint a repeated write would show.
+  await sql`ALTER TABLE notes DROP CONSTRAINT notes_text_key`.execute(db);
+  const outcomes = new Map<string, 'stored' | 'refused' | 'unknown'>();
+  const stored = () => [...outcomes].flatMap(([text, outcome]) => (outcome === 'stored' ? [text] : []));
+  let isRunning = true;
+  const writers = [1, 2, 3, 4].map(async (writer) => {
+    for (let index = 0; isRunning; index++) {
+      const text = `${writer}-${index}`;
+      const onError = (error: unknown) => {
+        if (isOutcomeUnknown(error)) return 'unknown' as const;
+        expect(error).toMatchObject({ code: 'unavailable' });
+        return 'refused' as const;
+      };
+      outcomes.set(text, await add(db, text).then(() => 'stored' as const, onError));
+    }
+  });
+  const storesMore = () => expect.poll(() => stored().length).toBeGreaterThan(stored().length + 50);
+  try {
+    await storesMore();
+    const old = cluster.primary;
+    await old.kill();
+    await expect.poll(() => db.status().isReady).toBe(false);
+    await cluster.promote();
+    await storesMore();
+    // The old primary restarts unfenced, and is then rebuilt as a replica.
+    await old.start();
+    await expect.poll(() => db.status().servers.at(-1)?.role).toBe('stale');
+    await storesMore();
+    await old.stop();
+    await old.cloneFrom(cluster.primary);
+  } finally {
+    isRunning = false;
+    await Promise.all(writers);
+  }
+  const texts = await textsIn(db);
+  expect(texts.filter((text) => outcomes.get(text) !== 'unknown').sort()).toEqual(stored().sort());
+  expect(new Set(texts).size).toBe(texts.length);
+  const select = db.replica().selectNoFrom(sql<number>`inet_server_port()`.as('port'));
+  for (const { port } of cluster.replicas) await expect.poll(() => select.execute()).toEqual([{ port }]);
+}, 40_000);
+
+it('a lost response to COMMIT is unknown after a crash or a failover, which reuse ids', async () => {
+  const cluster = await removing(PostgresCluster.start({ replicas: 2 }));
+  const { primary } = cluster;
+  const proxy = await FaultyProxy.start(primary.url);
+  onTestFinished(() => proxy.close());
+  const db = await openNotes({ url: cluster.place.url.replace(primary.name, proxy.name) });
+  const crashBackend = async () => {
+    const select = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'";
+    const [row] = await primary.ask(select);
+    process.kill(Number(row?.pid), 'SIGKILL');
+    const restarted = `${select} AND pid <> ${row?.pid}`;
+    await expect.poll(() => primary.ask(restarted)).toHaveLength(1);
+  };
+  const crashed = proxy.loseNextCommit('response', crashBackend);
+  await expect(add(db, 'a')).rejects.toSatisfy(isOutcomeUnknown);
+  await crashed;
+
+  // The old primary goes silent, without closing a connection.
+  const promoted = proxy.loseNextCommit('response', async () => {
+    proxy.freeze();
+    await primary.kill();
+    await cluster.promote();
+  });
+  await expect(add(db, 'b')).rejects.toSatisfy(isOutcomeUnknown);
+  await promoted;
+  await add(db, 'c');
+  expect(await textsIn(db)).toEqual(['a', 'b', 'c']);
+}, 40_000);

@@ -1,0 +1,97 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { type Database, sql } from '../index.ts';
+import { add, openNotes, type Tables } from '../testing/open.ts';
+import { FaultyProxy, PostgresCluster, type PostgresServer } from '../testing/postgres/index.ts';
+
+let cluster: PostgresCluster;
+let one: PostgresServer;
+let two: PostgresServer;
+beforeAll(async () => {
+  cluster = await PostgresCluster.start({ replicas: 2 });
+  [one, two] = cluster.replicas as [PostgresServer, PostgresServer];
+});
+afterAll(() => cluster.remove());
+
+type Notes = Database<Tables>;
+
+async function increment(db: Notes, text: string): Promise<number> {
+  const update = db.updateTable('notes').set({ count: sql`count + 1` }).where('text', '=', text);
+  return (await update.returning('count').executeTakeFirstOrThrow()).count;
+}
+
+/** The server itself says which one it is. */
+const read = (db: Notes, text: string, stalenessMsMax = 0) =>
+  db
+    .replica({ stalenessMsMax })
+    .selectFrom('notes')
+    .select(['count', sql<number>`inet_server_port()`.as('port')])
+    .where('text', '=', text)
+    .executeTakeFirstOrThrow();
+
+/** Four clients write on one instance and read on another. Returns the ports that served the reads. */
+async function readAfterWrite(writer: Notes, reader: Notes, prefix: string): Promise<Set<number>> {
+  const ports = new Set<number>();
+  const client = async (text: string) => {
+    await add(writer, text);
+    for (let round = 0; round < 25; round++) {
+      const written = await increment(writer, text);
+      const { count, port } = await read(round % 2 === 0 ? reader : writer, text);
+      expect(count).toBe(written);
+      ports.add(port);
+    }
+  };
+  await Promise.all([1, 2, 3, 4].map((index) => client(`${prefix}${index}`)));
+  return ports;
+}
+
+const stateOf = (db: Notes, { name }: { name: string }) =>
+  db.status().servers.find((each) => each.name === name);
+
+it('a read never returns an older value while replay is paused on one replica, then on both', async () => {
+  const [writer, reader] = [await openNotes(cluster.place), await openNotes(cluster.place)];
+  onTestFinished(async () => void (await Promise.all([one.resumeReplay(), two.resumeReplay()])));
+  await one.pauseReplay();
+  const ports = await readAfterWrite(writer, reader, 'one');
+  expect([ports.has(one.port), ports.has(two.port)]).toEqual([false, true]);
+  await two.pauseReplay();
+  expect(await readAfterWrite(writer, reader, 'both')).toEqual(new Set([cluster.primary.port]));
+  await expect.poll(() => stateOf(reader, one)?.lagMs).toBeGreaterThan(400);
+  expect(stateOf(reader, one)?.lagBytes).toBeGreaterThan(1_000);
+
+  await Promise.all([one.resumeReplay(), two.resumeReplay()]);
+  for (const { port } of [one, two])
+    await expect.poll(() => read(reader, 'both1')).toEqual({ count: 25, port });
+  await expect.poll(() => stateOf(reader, one)).toMatchObject({ role: 'replica', lagMs: 0, lagBytes: 0 });
+});
+
+it('bounded staleness reads from a lagging replica, but only within its bound', async () => {
+  const writer = await openNotes(cluster.place);
+  await add(writer, 'stale');
+  const db = await openNotes(cluster.place);
+  const lsn = (await cluster.primary.ask('SELECT pg_current_wal_lsn() AS lsn'))[0]?.lsn;
+  for (const replica of [one, two]) {
+    await replica.until(`pg_last_wal_replay_lsn() >= '${lsn}'`);
+    await replica.pauseReplay();
+    onTestFinished(() => replica.resumeReplay());
+  }
+  await increment(db, 'stale');
+  await sleep(100);
+  expect(await read(db, 'stale', 50)).toEqual({ count: 1, port: cluster.primary.port });
+  expect((await read(db, 'stale', 60_000)).count).toBe(0);
+});
+
+it('a replica that hangs or dies costs no read', async () => {
+  const proxy = await FaultyProxy.start(one.url);
+  onTestFinished(() => proxy.close());
+  const db = await openNotes({ url: cluster.place.url.replace(one.name, proxy.name) });
+  await add(db, 'dead');
+  await expect.poll(() => read(db, 'dead')).toEqual({ count: 0, port: one.port });
+  proxy.freeze();
+  await Promise.all(Array.from({ length: 10 }, () => read(db, 'dead')));
+  await two.kill();
+  expect(await read(db, 'dead')).toEqual({ count: 0, port: cluster.primary.port });
+  await expect.poll(() => db.status().servers.map(({ role }) => role)).toEqual(['down', 'down', 'primary']);
+  await two.start();
+  await expect.poll(() => read(db, 'dead')).toEqual({ count: 0, port: two.port });
+});

@@ -1,0 +1,45 @@
+import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
+import type { QueryResult } from 'kysely';
+import type { Statement } from '../engine.ts';
+import { limits } from '../limits.ts';
+
+interface Prepared {
+  readonly statement: StatementSync;
+  readonly returnsRows: boolean;
+}
+
+/** A `node:sqlite` connection with a cache of prepared statements. */
+export class SqliteConnection {
+  readonly native: DatabaseSync;
+  readonly #prepared = new Map<string, Prepared>();
+
+  constructor(file: string) {
+    this.native = new DatabaseSync(file);
+  }
+
+  query({ sql, parameters }: Statement): QueryResult<unknown> {
+    const { statement, returnsRows } = this.#prepared.get(sql) ?? this.#prepare(sql);
+    const values = parameters as readonly SQLInputValue[];
+    if (returnsRows) return { rows: statement.all(...values) };
+    return { rows: [], numAffectedRows: BigInt(statement.run(...values).changes) };
+  }
+
+  exec(sql: string): void {
+    this.query({ sql, parameters: [] });
+  }
+
+  close(): void {
+    if (this.native.isOpen) this.native.close();
+  }
+
+  #prepare(sql: string): Prepared {
+    const statement = this.native.prepare(sql);
+    // SQLite would silently ignore everything after the first statement.
+    const rest = sql.slice(statement.sourceSQL.length).replaceAll(/--.*|\/\*[\s\S]*?\*\/|[\s;]/g, '');
+    if (rest !== '') throw new Error('A query cannot contain multiple commands: send them one by one.');
+    const prepared = { statement, returnsRows: statement.columns().length > 0 };
+    if (this.#prepared.size >= limits.preparedMax) this.#prepared.clear();
+    this.#prepared.set(sql, prepared);
+    return prepared;
+  }
+}

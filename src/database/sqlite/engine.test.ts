@@ -1,0 +1,100 @@
+import { copyFileSync, statSync } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { DatabaseSync, StatementSync } from 'node:sqlite';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { isOutcomeUnknown } from '../errors.ts';
+import { databaseAcceptance } from '../testing/acceptance.ts';
+import { add, openNotes, removing, textsIn } from '../testing/open.ts';
+import { newSqlite } from '../testing/place.ts';
+
+databaseAcceptance('SQLite', newSqlite);
+
+async function stage() {
+  const { file } = (await removing(newSqlite())).place as { file: string };
+  const [writer, reader] = [await openNotes({ file }), await openNotes({ file })];
+  onTestFinished(() => void vi.restoreAllMocks());
+  return { file, writer, reader };
+}
+
+/** Replaces `datasync` of all open files. */
+async function flushesWith(fake: () => Promise<void>) {
+  const handle = await open(import.meta.filename);
+  const spy = vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, 'datasync').mockImplementation(fake);
+  await handle.close();
+  return spy;
+}
+
+it('only its owner may read the file; while it is locked, reads go on and writes wait', async () => {
+  const { file, writer } = await stage();
+  for (const each of [file, `${file}-wal`]) expect(statSync(each).mode & 0o777).toBe(0o600);
+  const other = new DatabaseSync(file);
+  other.exec('BEGIN IMMEDIATE');
+  const write = add(writer, 'a');
+  expect(await textsIn(writer)).toEqual([]);
+  other.close();
+  await write;
+  expect(await textsIn(writer)).toEqual(['a']);
+});
+
+it('a database in memory shows no uncommitted row', async () => {
+  const db = await openNotes({ file: ':memory:' });
+  let read: Promise<string[]> | undefined;
+  const failing = db.exclusively(async (tx) => {
+    await add(tx, 'a');
+    read = textsIn(db);
+    await add(tx, 'a');
+  });
+  await expect(failing).rejects.toThrow(/unique/i);
+  expect(await read).toEqual([]);
+});
+
+describe('a commit', () => {
+  it('is acknowledged after its flush, which blocks no writer and is shared', async () => {
+    const { writer, reader } = await stage();
+    const disk = Promise.withResolvers<void>();
+    const flushes = await flushesWith(() => disk.promise);
+    let acknowledged = 0;
+    const writes = [...'abcdefgh'].map((text) => add(writer, text).then(() => acknowledged++));
+    await expect.poll(() => textsIn(reader)).toHaveLength(8);
+    const settled = reader.settled().then(() => acknowledged++);
+    await vi.waitFor(() => expect(flushes).toHaveBeenCalledTimes(2));
+    expect(acknowledged).toBe(0);
+    disk.resolve();
+    await Promise.all([...writes, settled]);
+    await reader.settled();
+    // The first commit, the seven others, and the reader.
+    expect(flushes).toHaveBeenCalledTimes(3);
+  });
+
+  it('waits while another process recovers the log', async () => {
+    const { writer, reader } = await stage();
+    const failsOnceWith = (errcode: number) =>
+      vi.spyOn(StatementSync.prototype, 'get').mockImplementationOnce(() => {
+        throw Object.assign(new Error(`SQLite error ${errcode}`), { errcode });
+      });
+    const [busyRecovery, cannotRead] = [261, 266];
+    failsOnceWith(busyRecovery);
+    await add(writer, 'a');
+    failsOnceWith(cannotRead);
+    await expect(reader.settled()).rejects.toMatchObject({ code: 'unavailable' });
+  });
+
+  it('whose flush fails has an unknown outcome, and is written again with the next', async () => {
+    const { file, writer } = await stage();
+    const flushes = await flushesWith(() => Promise.reject(new Error('EIO: i/o error, fdatasync')));
+    await expect(add(writer, 'a')).rejects.toSatisfy(isOutcomeUnknown);
+    expect(writer.status()).toMatchObject({ isReady: false, servers: [{ role: 'down' }] });
+    flushes.mockResolvedValue();
+    // An open read blocks the checkpoint.
+    const other = new DatabaseSync(file);
+    other.exec('BEGIN; SELECT * FROM notes');
+    await expect(add(writer, 'b')).rejects.toSatisfy(isOutcomeUnknown);
+    other.close();
+    await add(writer, 'c');
+    expect(writer.status().isReady).toBe(true);
+    // The main file alone is what remains if the log never reached the disk.
+    copyFileSync(file, `${file}-copy`);
+    expect(flushes).toHaveBeenCalledTimes(1);
+    expect(await textsIn(await openNotes({ file: `${file}-copy` }))).toEqual(['a', 'b', 'c']);
+  });
+});

@@ -1,0 +1,158 @@
+import { CamelCasePlugin } from 'kysely';
+import { describe, expect, it } from 'vitest';
+import { type Migrations, sql, type Transaction } from '../index.ts';
+import { add, migrations, openNotes, removing, type Tables, textsIn } from './open.ts';
+import type { TestPlace } from './place.ts';
+
+/** What every engine does alike. */
+export function databaseAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
+  const place = async () => (await removing(newPlace())).place;
+  const open = async () => openNotes(await place());
+
+  describe(`${name}: statements`, () => {
+    it('keep any text and large numbers, and never reuse an id', async () => {
+      const db = await open();
+      const texts = ["'; DROP TABLE notes; --", '🎈 größe', '$1', '?', '\\'];
+      const count = Number.MAX_SAFE_INTEGER;
+      for (const text of texts) await db.insertInto('notes').values({ text, count }).execute();
+      const rows = await db.replica().selectFrom('notes').selectAll().orderBy('id').execute();
+      expect(rows).toEqual(texts.map((text, index) => ({ id: index + 1, text, count })));
+      expect((await db.deleteFrom('notes').executeTakeFirst()).numDeletedRows).toBe(5n);
+      const next = db.insertInto('notes').values({ text: 'a' }).returning('id');
+      expect(await next.executeTakeFirst()).toEqual({ id: 6 });
+      await sql`UPDATE notes SET count = 9007199254740993`.execute(db);
+      await expect(db.selectFrom('notes').selectAll().execute()).rejects.toThrow('too large');
+    });
+
+    it('are refused where they would misbehave', async () => {
+      const db = await open();
+      await expect(sql`SELECT nothing FROM notes`.execute(db)).rejects.toThrow(/nothing/);
+      await expect(sql`SELECT 1; DELETE FROM notes`.execute(db)).rejects.toThrow('multiple commands');
+      await expect(sql`BEGIN`.execute(db)).rejects.toThrow('use transaction()');
+      await expect(add(db.replica() as never, 'a')).rejects.toThrow('only reads');
+      expect(() => db.replica({ stalenessMsMax: Number.NaN })).toThrow('0 or more');
+      await sql`VACUUM`.execute(db);
+      await db.destroy();
+      await expect(textsIn(db)).rejects.toThrow();
+    });
+
+    it('pass through plugins', async () => {
+      const db = await openNotes(await place(), { plugins: [new CamelCasePlugin()] });
+      const select = sql`SELECT 1 AS first_one`;
+      expect((await db.exclusively((tx) => select.execute(tx))).rows).toEqual([{ firstOne: 1 }]);
+    });
+  });
+
+  describe(`${name}: transactions`, () => transactions(place));
+  describe(`${name}: migrations`, () => migrating(place));
+}
+
+type NewPlace = () => Promise<TestPlace['place']>;
+
+function transactions(place: NewPlace): void {
+  const open = async () => openNotes(await place());
+
+  it('take effect whole or not at all, even if the error is caught', async () => {
+    const db = await open();
+    const run = (work: (tx: Transaction<Tables>) => Promise<unknown>) =>
+      db.transaction().execute((tx) => add(tx, 'a').then(() => work(tx)));
+    await expect(run(() => Promise.reject(new Error('given up')))).rejects.toThrow('given up');
+    await expect(run((tx) => add(tx, 'a'))).rejects.toThrow(/unique/i);
+    await expect(run((tx) => add(tx, 'a').catch(() => {}))).rejects.toThrow(/unique/i);
+    const readOnly = db.transaction().setAccessMode('read only');
+    await expect(readOnly.execute((tx) => add(tx, 'a'))).rejects.toThrow(/read-?only/);
+    expect(await textsIn(db)).toEqual([]);
+    await run(async (tx) => {
+      expect([await textsIn(tx), await textsIn(db)]).toEqual([['a'], []]);
+    });
+    expect(await readOnly.execute(textsIn)).toEqual(['a']);
+  });
+
+  it('continue after a rollback to a savepoint', async () => {
+    const db = await open();
+    const tx = await db.startTransaction().execute();
+    await add(tx, 'a');
+    const saved = await tx.savepoint('before').execute();
+    await expect(add(saved, 'a')).rejects.toThrow(/unique/i);
+    await saved.rollbackToSavepoint('before').execute();
+    await add(tx, 'b');
+    await tx.commit().execute();
+    expect(await textsIn(db)).toEqual(['a', 'b']);
+  });
+
+  it.each(['transaction', 'exclusively'])('lose no update across instances: %s', async (how) => {
+    const shared = await place();
+    const [first, second] = [await openNotes(shared), await openNotes(shared)];
+    await add(first, 'a');
+    const increment = async (tx: Transaction<Tables>) => {
+      const { count } = await tx.selectFrom('notes').select('count').executeTakeFirstOrThrow();
+      await tx
+        .updateTable('notes')
+        .set({ count: count + 1 })
+        .execute();
+    };
+    const all = Array.from({ length: 20 }, (_, index) => (index % 2 === 0 ? first : second));
+    await Promise.all(
+      all.map((db) =>
+        how === 'exclusively' ? db.exclusively(increment) : db.transaction().execute(increment),
+      ),
+    );
+    expect(await first.selectFrom('notes').select('count').execute()).toEqual([{ count: 20 }]);
+  });
+}
+
+function migrating(place: NewPlace): void {
+  const later: Migrations<Tables> = [
+    ...migrations,
+    ["INSERT INTO notes (text) VALUES ('a')"],
+    (tx) => add(tx, 'b'),
+  ];
+
+  it('run once when instances start together, and leave older instances working', async () => {
+    const shared = await place();
+    const startAll = (list: Migrations<Tables>) =>
+      Promise.all(
+        [1, 2, 3, 4].map(() => openNotes(shared, { schema: { owner: 'test', migrations: list } })),
+      );
+    const [older] = await startAll(migrations);
+    await startAll(later);
+    expect(await textsIn(older as NonNullable<typeof older>)).toEqual(['a', 'b']);
+    await expect(openNotes(shared)).rejects.toThrow('has version 3, and this program knows 1');
+  });
+
+  it('change nothing if one fails, and have a version for each owner', async () => {
+    const db = await openNotes(await place());
+    const failing = db.migrate('test', [...later, 'CREATE TABEL x']);
+    await expect(failing).rejects.toThrow(/^Migration 4 of test failed.*syntax error/);
+    await db.migrate('library', ['CREATE TABLE a (id {id})', 'CREATE TABLE b (id {id})']);
+    expect(await textsIn(db)).toEqual([]);
+    expect(await Promise.all(['test', 'library', 'none'].map((each) => db.schemaVersion(each)))).toEqual([
+      1, 2, 0,
+    ]);
+  });
+}
+
+/** The part that takes seconds. */
+export function idleAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
+  it(`${name}: a transaction that hangs is rolled back, and the others go on`, async () => {
+    const db = await openNotes((await removing(newPlace())).place);
+    const [started, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const hanging = db.exclusively(async (tx) => {
+      await add(tx, 'lost');
+      started.resolve();
+      await resumed.promise;
+    });
+    await started.promise;
+    const next = () =>
+      db
+        .exclusively((tx) => add(tx, 'kept'))
+        .then(
+          () => true,
+          () => false,
+        );
+    await expect.poll(next).toBe(true);
+    resumed.resolve();
+    await expect(hanging).rejects.toMatchObject({ code: 'unavailable' });
+    expect(await textsIn(db)).toEqual(['kept']);
+  });
+}

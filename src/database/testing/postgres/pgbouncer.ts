@@ -1,0 +1,33 @@
+import { rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import type { TestPlace } from '../place.ts';
+import { programFolder, startProgram, stopProgram, unusedPort } from './programs.ts';
+
+/** Starts PgBouncer in front of a database. Apart from addresses and `settings`, it keeps its defaults. */
+export async function startPgBouncer(
+  databaseUrl: string,
+  settings: readonly string[] = [],
+): Promise<TestPlace> {
+  const [folder, port, url] = [await programFolder(), await unusedPort(), new URL(databaseUrl)];
+  const [config, users] = [path.join(folder, 'pgbouncer.ini'), path.join(folder, 'users.txt')];
+  await writeFile(users, `"${url.username}" "${url.password || (process.env.PGPASSWORD ?? '')}"\n`);
+  const lines = [
+    '[databases]',
+    `* = host=${url.hostname} port=${url.port}`,
+    '[pgbouncer]',
+    ...['listen_addr = 127.0.0.1', `listen_port = ${port}`, 'unix_socket_dir ='],
+    ...['auth_type = trust', `auth_file = ${users}`],
+    ...settings,
+  ];
+  await writeFile(config, `${lines.join('\n')}\n`);
+  const child = await startProgram('pgbouncer', [config], /process up/);
+  url.host = `127.0.0.1:${port}`;
+  return {
+    place: { url: url.href },
+    env: { DATABASE_URL: url.href },
+    async remove() {
+      await stopProgram(child, 'SIGKILL');
+      await rm(folder, { recursive: true, force: true });
+    },
+  };
+}

@@ -1,0 +1,79 @@
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readdirSync } from 'node:fs';
+import { chown, mkdtemp } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
+
+/** The servers refuse to run as root, so root runs them as `nobody`. */
+const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
+const options = { ...user, cwd: '/', env: { PATH: process.env.PATH, LC_ALL: 'C' } };
+
+/** Debian keeps these programs outside PATH. */
+function locate(program: string): string {
+  const root = '/usr/lib/postgresql';
+  const versions = existsSync(root) ? readdirSync(root).sort((a, b) => Number(b) - Number(a)) : [];
+  const folders = [
+    ...versions.map((version) => path.join(root, version, 'bin')),
+    ...(process.env.PATH ?? '').split(path.delimiter),
+    '/usr/sbin',
+  ];
+  const found = folders.map((folder) => path.join(folder, program)).find((file) => existsSync(file));
+  if (found !== undefined) return found;
+  throw new Error(`This test needs ${program} (Debian: apt-get install postgresql pgbouncer).`);
+}
+
+/** Creates a temporary folder that the programs may write to. */
+export async function programFolder(): Promise<string> {
+  const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-postgres-'));
+  if (user !== undefined) await chown(folder, user.uid, user.gid);
+  return folder;
+}
+
+export async function runProgram(program: string, args: readonly string[]): Promise<void> {
+  await promisify(execFile)(locate(program), args, options);
+}
+
+/** Starts a server, and resolves when it logs a line that matches `ready`. */
+export async function startProgram(
+  program: string,
+  args: readonly string[],
+  ready: RegExp,
+): Promise<ChildProcess> {
+  const child = spawn(locate(program), args, { ...options, stdio: ['ignore', 'ignore', 'pipe'] });
+  const onExit = (): void => void child.kill('SIGQUIT');
+  process.once('exit', onExit);
+  let lastLines: string[] = [];
+  await new Promise<void>((resolve, reject) => {
+    createInterface({ input: child.stderr }).on('line', (line) => {
+      lastLines = [...lastLines.slice(-4), line];
+      if (ready.test(line)) resolve();
+    });
+    child.once('error', reject).once('close', () => {
+      process.off('exit', onExit);
+      reject(new Error(`${program} exited before it was ready:\n${lastLines.join('\n')}`));
+    });
+  });
+  return child;
+}
+
+/** Resolves when the program and its children have exited. */
+export async function stopProgram(child: ChildProcess | undefined, signal: NodeJS.Signals): Promise<void> {
+  if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
+  child.kill(signal);
+  await once(child, 'close');
+}
+
+/** A free port below the range of outgoing connections, so that it is still free for a restart. */
+export async function unusedPort(): Promise<number> {
+  for (;;) {
+    const server = createServer().listen(10_000 + Math.floor(Math.random() * 10_000), '127.0.0.1');
+    if (!(await once(server, 'listening').catch(() => false))) continue;
+    const { port } = server.address() as AddressInfo;
+    await once(server.close(), 'close');
+    return port;
+  }
+}
