@@ -28,7 +28,13 @@ export interface CallPreferences {
   readonly hedge?: boolean | undefined;
 }
 
-export interface RequestOptions extends CallPreferences {
+/** What a caller may want of a call through `request` or `fetch`. */
+export interface ResponsePreferences extends CallPreferences {
+  /** Limits a response body that is buffered or decompressed, in bytes; 16 MiB by default. */
+  readonly responseBytesMax?: number | undefined;
+}
+
+export interface RequestOptions extends ResponsePreferences {
   /** GET by default. Any method may carry a body. */
   readonly method?: string | undefined;
   /** Path and query, percent-encoded: `/echo?msg=a%20b`. */
@@ -43,12 +49,18 @@ export interface RequestOptions extends CallPreferences {
 }
 
 /** For all calls through one gRPC transport. What is idempotent the method's description says. */
-export type TransportOptions = Pick<CallPreferences, 'attemptTimeoutMs' | 'key' | 'hedge'>;
+export type TransportOptions = Pick<CallPreferences, 'attemptTimeoutMs' | 'key' | 'hedge'> & {
+  /** Compresses request messages of 1 KiB or more. Compressed responses are always accepted. */
+  readonly compression?: 'gzip' | 'deflate' | undefined;
+};
 
 export interface Calls {
   /** Calls `service` over HTTP. Any status is an answer; rejects with a HoldfastError when there is none. */
   request(service: string, options: RequestOptions): Promise<Answer>;
-  /** `fetch` for code that has it: the URL's host is the service, `http://echo-a/echo?msg=hi`. */
+  /**
+   * `fetch` for code that has it: the URL's host is the service, `http://echo-a/echo?msg=hi`. It follows
+   * redirects within the service, decompresses, and streams long responses. Failures are HoldfastErrors.
+   */
   fetch(input: string | URL | Request, init?: FetchInit): Promise<Response>;
   /**
    * For code that has undici: `undici.request('http://echo-a/echo', { dispatcher: calls.dispatcher() })`,

@@ -23,7 +23,8 @@ import type { GrpcConnections } from './grpc/connections.ts';
 import { LazyGrpc } from './grpc/lazy.ts';
 import type { Answer } from './http/answer.ts';
 import { ServiceDispatcher } from './http/dispatcher.ts';
-import { HttpExchange } from './http/exchange.ts';
+import { HttpExchange, type OutgoingRequest } from './http/exchange.ts';
+import { FetchedExchange } from './http/fetched.ts';
 import { listHeaders } from './http/outgoing.ts';
 import { Pools } from './http/pools.ts';
 import { limits } from './limits.ts';
@@ -69,36 +70,50 @@ class ProcessCalls implements Calls, Caller {
 
   request(service: string, options: RequestOptions): Promise<Answer> {
     return new Promise((resolve, reject) => {
-      const method = (options.method ?? 'GET').toUpperCase();
-      const context = this.contextOf(options.context);
-      const idempotent = this.isIdempotent(service, method, options.path);
-      const terms = this.terms(service, options, context, idempotent);
-      const request = {
-        method: method as Dispatcher.HttpMethod,
-        path: options.path,
-        body: options.json === undefined ? options.body : JSON.stringify(options.json),
-        isRepeatable: this.mayRepeat(service, terms),
-        headers: (target: Target) => {
-          const headers = this.travelling(context, target);
-          if (options.json !== undefined) headers['content-type'] = 'application/json';
-          // As it is when the caller gives none: every call comes through here.
-          if (options.headers === undefined) return headers;
-          return mergeHeaders(listHeaders(options.headers), headers, attemptNames);
-        },
-      };
-      const { signal } = options;
-      const timeoutMs = this.timeoutMs(options.timeoutMs, context);
-      this.start(service, new HttpExchange(this.#pools, request, resolve, reject), {
-        ...terms,
-        timeoutMs,
-        signal,
-        context,
-      });
+      const { request, call } = this.#prepareHttp(service, options);
+      this.start(service, new HttpExchange(this.#pools, request, resolve, reject), call);
     });
   }
 
   fetch(input: string | URL | Request, init?: FetchInit): Promise<Response> {
-    return fetchShaped(this, input, init);
+    return fetchShaped(this, input, init, (service, options, { mayLast, silenceMs }) => {
+      return new Promise((resolve, reject) => {
+        const { request, call } = this.#prepareHttp(service, options);
+        const { clock } = this;
+        const exchange = new FetchedExchange({
+          pools: this.#pools,
+          clock,
+          request,
+          silenceMs,
+          resolve,
+          reject,
+        });
+        this.start(service, exchange, { ...call, mayLast, becomesStream: true });
+      });
+    });
+  }
+
+  #prepareHttp(service: string, options: RequestOptions): { request: OutgoingRequest; call: CallOptions } {
+    const method = (options.method ?? 'GET').toUpperCase();
+    const context = this.contextOf(options.context);
+    const idempotent = this.isIdempotent(service, method, options.path);
+    const terms = this.terms(service, options, context, idempotent);
+    const request = {
+      method: method as Dispatcher.HttpMethod,
+      path: options.path,
+      body: options.json === undefined ? options.body : JSON.stringify(options.json),
+      isRepeatable: this.mayRepeat(service, terms),
+      responseBytesMax: options.responseBytesMax ?? limits.answerBytesMax,
+      headers: (target: Target) => {
+        const headers = this.travelling(context, target);
+        if (options.json !== undefined) headers['content-type'] = 'application/json';
+        // As it is when the caller gives none: every call comes through here.
+        if (options.headers === undefined) return headers;
+        return mergeHeaders(listHeaders(options.headers), headers, attemptNames);
+      },
+    };
+    const timeoutMs = this.timeoutMs(options.timeoutMs, context);
+    return { request, call: { ...terms, timeoutMs, signal: options.signal, context } };
   }
 
   dispatcher(service?: string, preferences: CallPreferences = {}): Dispatcher {
@@ -125,7 +140,7 @@ class ProcessCalls implements Calls, Caller {
     const policy = this.#policyOf(service);
     return {
       idempotent: preferences.idempotent ?? idempotent,
-      isWithinRetry: context !== undefined && context.attempt > 1,
+      isWithinRetry: context !== undefined && context.inheritedAttempt > 1,
       key: preferences.key,
       attemptTimeoutMs: preferences.attemptTimeoutMs ?? policy?.attemptTimeoutMs,
       hedge: preferences.hedge ?? policy?.hedge,
@@ -207,12 +222,12 @@ class ProcessCalls implements Calls, Caller {
     return given ?? currentContext() ?? new CallContext({ random: host.random, startTrace });
   }
 
-  travelling({ trace, attempt: ofRequest }: CallContext, target: Target): Record<string, string> {
+  travelling({ trace, inheritedAttempt }: CallContext, target: Target): Record<string, string> {
     const headers: Record<string, string> = {
       traceparent: formatTraceparent(trace, target.spanId),
       [timeoutHeader]: String(Math.max(1, Math.floor(target.remainingMs))),
     };
-    const overall = target.attempt + ofRequest - 1;
+    const overall = target.attempt + inheritedAttempt - 1;
     if (overall > 1) headers[attemptHeader] = String(overall);
     if (trace.state !== undefined) headers.tracestate = trace.state;
     return headers;

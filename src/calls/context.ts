@@ -16,10 +16,13 @@ export const attemptHeader = 'x-holdfast-attempt';
 /** gRPC's form of it: how many attempts came before (proposal A6, "Exposed Retry Metadata"). */
 export const previousAttemptsHeader = 'grpc-previous-rpc-attempts';
 
+/** The response to a request, over any protocol. A `ServerResponse` of node:http is one. */
+export interface ResponseState {
+  readonly headersSent: boolean;
+}
+
 /** What a request carries from hop to hop. Calls made while it is handled inherit it. */
 export class CallContext {
-  /** Monotonic milliseconds on this host's clock; undefined when the caller set none. */
-  readonly deadlineMs: number | undefined;
   /** 1 unless the request is a retry. */
   readonly attempt: number;
   /** There is to be a span for it, the parent of those of its calls. */
@@ -27,6 +30,8 @@ export class CallContext {
   /** That span may still get parts: calls that end are kept until it is known whether anybody wants them. */
   isOpen = false;
   calls: CallEnded[] | undefined;
+  readonly #deadlineMs: number | undefined;
+  #response: ResponseState | undefined;
   readonly #random: Random;
   readonly #startTrace: StartTrace;
   readonly #traceparent: unknown;
@@ -45,12 +50,31 @@ export class CallContext {
     /** By default the trace that was sent, or a new one that nobody has chosen to keep. */
     readonly startTrace?: StartTrace | undefined;
   }) {
-    this.deadlineMs = options.deadlineMs;
+    this.#deadlineMs = options.deadlineMs;
     this.attempt = options.attempt ?? 1;
     this.#random = options.random;
     this.#startTrace = options.startTrace ?? sentOrNew;
     this.#traceparent = options.traceparent;
     this.#tracestate = options.tracestate;
+  }
+
+  /**
+   * Monotonic milliseconds on this host's clock. Undefined when the caller set none, and from the moment the
+   * response begins: the caller does not wait for work that continues after that.
+   */
+  get deadlineMs(): number | undefined {
+    return this.#response?.headersSent === true ? undefined : this.#deadlineMs;
+  }
+
+  /** The attempt number that calls inherit: as `attempt` until the response begins, then 1. */
+  get inheritedAttempt(): number {
+    return this.#response?.headersSent === true ? 1 : this.attempt;
+  }
+
+  /** Ends the deadline and the inherited attempt number when `response` begins. */
+  endsWith(response: ResponseState): void {
+    // A context can outlive its request, so it keeps the response alive only if something depends on it.
+    if (this.#deadlineMs !== undefined || this.attempt > 1) this.#response = response;
   }
 
   /** The caller's trace, or a new one. Worked out when first asked for: without telemetry few do. */

@@ -1,4 +1,11 @@
-export type { CallPreferences, Calls, CallsOptions, RequestOptions, TransportOptions } from './caller.ts';
+export type {
+  CallPreferences,
+  Calls,
+  CallsOptions,
+  RequestOptions,
+  ResponsePreferences,
+  TransportOptions,
+} from './caller.ts';
 export { createCalls } from './calls.ts';
 export {
   attemptHeader,
@@ -39,6 +46,7 @@ export type { FetchInit } from './fetch.ts';
 export type { GrpcConnections } from './grpc/connections.ts';
 export { verdictOf as grpcVerdictOf } from './grpc/verdict.ts';
 export { Answer, type AnswerHeaders } from './http/answer.ts';
+export { codingsOf, contentCodings, decodeWhole } from './http/content-coding.ts';
 export { endToEndHeaders } from './http/end-to-end.ts';
 export { limits } from './limits.ts';
 export type { UpstreamPolicy } from './policy.ts';

@@ -134,8 +134,18 @@ export const limits = {
   connectTimeoutMs: 500,
   /** Services that one process calls: names come from its code, not from its callers. */
   upstreamsMax: 1_000,
-  /** An answer is read whole. A larger one fails the call. */
+  /** A response body that is buffered or decompressed, unless the call sets `responseBytesMax`. */
   answerBytesMax: 16 * 1024 * 1024,
+  /** All headers of a response: twice what the gateway passes. */
+  responseHeaderBytesMax: 64 * 1024,
+  /** Content codings applied to one body. Each one costs a decoder and its window. */
+  contentCodingsMax: 5,
+  /** Redirects that `fetch` follows, as the Fetch standard has it. */
+  redirectsMax: 20,
+  /** `fetch` buffers a body of unknown length for this long, so that it can retry, and then streams it. */
+  fetchBufferMs: 50,
+  /** Silence after which `fetch` gives up on an event stream; the same as in Node's fetch. */
+  eventStreamSilenceMs: 300_000,
   /** Messages of a streamed answer that wait for their reader before the peer is asked to stop. */
   messagesUnreadMax: 16,
 } as const;

@@ -1,5 +1,5 @@
 import { HoldfastError } from '../std/index.ts';
-import type { CallPreferences } from './caller.ts';
+import type { ResponsePreferences } from './caller.ts';
 import { DeclaredRoutes } from './declared-routes.ts';
 import { limits } from './limits.ts';
 import type { UpstreamPolicy } from './policy.ts';
@@ -57,7 +57,13 @@ export function checkPolicies(policies: Readonly<Record<string, UpstreamPolicy>>
 }
 
 /** The same for what a caller wants of one call. */
-export function checkPreferences({ attemptTimeoutMs }: CallPreferences): void {
+export function checkPreferences({ attemptTimeoutMs, responseBytesMax }: ResponsePreferences): void {
+  if (responseBytesMax !== undefined && !(responseBytesMax >= 1)) {
+    throw new HoldfastError(
+      'invalid_argument',
+      `responseBytesMax must be at least 1, not ${responseBytesMax}.`,
+    );
+  }
   if (attemptTimeoutMs === undefined || attemptTimeoutMs > 0) return;
   const text = `attemptTimeoutMs must be more than 0, not ${attemptTimeoutMs}.`;
   throw new HoldfastError('invalid_argument', text);

@@ -5,13 +5,17 @@ import { codeOfHttpStatus, errorOf, type MessageReader, type Status, statusIn } 
 /** Where the events of one call go. `ended` comes once and last, unless the call was cancelled. */
 export interface CallSink {
   /** What comes before the first message; an answer that is a status alone has none. */
-  header?(headers: http2.IncomingHttpHeaders): void;
+  header?(headers: http2.IncomingHttpHeaders, raw?: readonly string[]): void;
   message(bytes: Buffer): void;
   /**
    * Undefined: status OK. An error with `answered` is the peer's own status; one with
-   * `mayHaveExecuted: false` provably never left.
+   * `mayHaveExecuted: false` provably never left. `raw` has names and values in turn, repeated ones apart.
    */
-  ended(error: HoldfastError | undefined, trailers: http2.IncomingHttpHeaders): void;
+  ended(
+    error: HoldfastError | undefined,
+    trailers: http2.IncomingHttpHeaders,
+    raw?: readonly string[],
+  ): void;
 }
 
 /** A call under way. */
@@ -51,6 +55,7 @@ export class StreamedCall implements ClientCall {
   #httpStatus = 0;
   #status: Status | undefined;
   #trailers: http2.IncomingHttpHeaders = {};
+  #rawTrailers: readonly string[] = [];
   #cause: Error | undefined;
   /** It waited for one of the streams that its peer allows at once when the connection broke. */
   #wasQueued = false;
@@ -62,13 +67,16 @@ export class StreamedCall implements ClientCall {
     this.#sink = sink;
     this.#reader = reader;
     this.#bytesHeardBefore = line.bytesHeard;
-    stream.on('response', (headers) => {
+    stream.on('response', (headers, _flags, raw: readonly string[] = []) => {
+      reader.encoding = headers['grpc-encoding'];
       this.#httpStatus = headers[':status'] ?? 0;
-      this.#noteStatus(headers);
+      this.#noteStatus(headers, raw);
       const hasBegun = this.#httpStatus === 200 && this.#status === undefined;
-      if (hasBegun && !this.#ended) sink.header?.(headers);
+      if (hasBegun && !this.#ended) sink.header?.(headers, raw);
     });
-    stream.on('trailers', (trailers) => this.#noteStatus(trailers));
+    stream.on('trailers', (trailers, _flags, raw: readonly string[] = []) =>
+      this.#noteStatus(trailers, raw),
+    );
     stream.on('data', (chunk: Buffer) => this.#received(chunk));
     stream.on('end', () => {
       if (this.#status !== undefined) this.#end(this.#verdict(this.#status));
@@ -112,11 +120,12 @@ export class StreamedCall implements ClientCall {
   }
 
   /** In the trailers, or in the header of an answer that has nothing else. */
-  #noteStatus(headers: http2.IncomingHttpHeaders): void {
+  #noteStatus(headers: http2.IncomingHttpHeaders, raw: readonly string[]): void {
     const status = statusIn(headers);
     if (status === undefined) return;
     this.#status = status;
     this.#trailers = headers;
+    this.#rawTrailers = raw;
   }
 
   #received(chunk: Buffer): void {
@@ -163,7 +172,7 @@ export class StreamedCall implements ClientCall {
   #end(error: HoldfastError | undefined): void {
     if (this.#ended) return;
     this.#ended = true;
-    this.#sink.ended(error, this.#trailers);
+    this.#sink.ended(error, this.#trailers, this.#rawTrailers);
     // The peer has said its last word: nobody reads what is still to be sent.
     if (!this.#stream.writableFinished) this.#reset();
   }

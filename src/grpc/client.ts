@@ -1,5 +1,6 @@
 import * as http2 from 'node:http2';
 import * as net from 'node:net';
+import { authorityOf } from '../std/index.ts';
 import { type CallSink, type ClientCall, type Line, StreamedCall } from './client-call.ts';
 import { limits } from './limits.ts';
 import { contentType, FrameReader, type MessageReader } from './wire.ts';
@@ -26,7 +27,7 @@ export class GrpcConnection implements Line {
   constructor(address: { readonly host: string; readonly port: number }, where: string) {
     this.where = where;
     const { host, port } = address;
-    this.#authority = `${host.includes(':') ? `[${host}]` : host}:${port}`;
+    this.#authority = authorityOf(address);
     this.#socket = net.connect({ host, port });
     // Before the session's own listeners: with them all it knows of its streams is gone.
     this.#socket.on('error', (error) => this.#lost(error));
@@ -78,8 +79,9 @@ export class GrpcConnection implements Line {
       this.#authority,
       'te',
       'trailers',
-      'content-type',
-      contentType,
+      ...(headers.some((name, at) => at % 2 === 0 && name === 'content-type')
+        ? []
+        : ['content-type', contentType]),
       ...headers,
     ]);
     const call = new StreamedCall(stream, this, sink, reader);

@@ -274,7 +274,7 @@ describe('bad input', () => {
     ['half a message', Buffer.from([0, 0, 0, 0, 9, 1]), '3', 'in the middle of its message'],
     ['two messages', Buffer.concat([frameOf(check('')), frameOf(check(''))]), '3', 'takes one message'],
     ['an unknown flag', Buffer.from([7, 0, 0, 0, 0]), '13', 'compressed'],
-    ['a compressed message', Buffer.from([1, 0, 0, 0, 0]), '12', 'compressed'],
+    ['a compressed message without grpc-encoding', Buffer.from([1, 0, 0, 0, 0]), '13', 'compressed'],
     ['a length of 4 GiB', Buffer.from([0, 0xff, 0xff, 0xff, 0xff]), '8', 'over the limit'],
   ])('%s: a clear status, and the next call is fine', async (_, body, status, words) => {
     const { headers } = await raw({}, body);

@@ -1,5 +1,6 @@
 export { GrpcConnection } from './client.ts';
 export type { CallSink, ClientCall } from './client-call.ts';
+export { acceptedEncodings, type Compression, isCompression } from './compression.ts';
 export { Health } from './gen/health_pb.js';
 export { ServerReflection } from './gen/reflection_v1_pb.js';
 export { HealthSwitch, healthService } from './health.ts';
@@ -14,6 +15,7 @@ export {
   grpcService,
 } from './service.ts';
 export {
+  compressedFrameOf,
   contentType,
   errorOf,
   FrameReader,

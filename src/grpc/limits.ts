@@ -1,7 +1,11 @@
 /** Bounds of gRPC connections, both sides. */
 export const limits = {
-  /** One message; gRPC's own default. */
+  /** One message, before and after decompression; gRPC's own default. */
   messageBytesMax: 4 * 1024 * 1024,
+  /** A smaller message is sent uncompressed. */
+  compressedBytesMin: 1024,
+  /** Compressed input that a stream decodes in one turn of the event loop; it can expand a thousandfold. */
+  compressedBytesPerTurn: 16 * 1024,
   /** Unfinished messages that one server holds, all calls together; a call that brings more is refused. */
   heldBytesMax: 64 * 1024 * 1024,
   /** Calls under way on one connection. */
@@ -14,8 +18,8 @@ export const limits = {
   streamResetsPerS: 4_096,
   /** What Node may hold for one connection, in MB; beyond it streams are reset. 1,000 calls of 1 MB fit. */
   sessionMemoryMb: 1_024,
-  /** All header fields of one request, names and values. */
-  headerBytesMax: 16 * 1024,
+  /** All header fields of one request, names and values. A large token and its signed identity fit. */
+  headerBytesMax: 64 * 1024,
   headerPairsMax: 100,
   /** Bytes a peer may send ahead on one connection, and on one stream. */
   connectionWindowBytes: 4 * 1024 * 1024,

@@ -1,6 +1,7 @@
-import { type DescFile, type DescService, toBinary } from '@bufbuild/protobuf';
+import { type DescFile, type DescMessage, type DescService, toBinary } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
 import { errorCodes } from '../std/index.ts';
+import { Health } from './gen/health_pb.js';
 import { ServerReflection as ReflectionV1 } from './gen/reflection_v1_pb.js';
 import { ServerReflection as ReflectionV1Alpha } from './gen/reflection_v1alpha_pb.js';
 import { type GrpcService, grpcService } from './service.ts';
@@ -27,8 +28,10 @@ class Answers {
   readonly #symbols = new Map<string, DescFile>();
 
   constructor(services: readonly DescService[]) {
-    this.#services = services;
-    for (const service of services) this.#add(service.file);
+    this.#services = services.filter(
+      ({ typeName }, at) => services.findIndex((each) => each.typeName === typeName) === at,
+    );
+    for (const service of this.#services) this.#add(service.file);
   }
 
   async *to<Request extends Question>(requests: AsyncIterable<Request>) {
@@ -58,21 +61,37 @@ class Answers {
       return { case: 'errorResponse' as const, value: { errorCode, errorMessage } };
     }
     const fileDescriptorProto = withDependencies(file).map((each) =>
-      toBinary(FileDescriptorProtoSchema, each.proto),
+      toBinary(FileDescriptorProtoSchema, { ...each.proto, name: this.#nameOf(each) }),
     );
     return { case: 'fileDescriptorResponse' as const, value: { fileDescriptorProto } };
   }
 
+  /** Health moves to its standard path if a service has a `health.proto` of its own. */
+  #nameOf(file: DescFile): string {
+    const { name } = file.proto;
+    const isTaken = (this.#files.get(name) ?? file) !== file;
+    return file === Health.file && isTaken ? 'grpc/health/v1/health.proto' : name;
+  }
+
   #add(file: DescFile): void {
-    if (this.#files.has(file.proto.name)) return;
-    this.#files.set(file.proto.name, file);
+    if (this.#files.has(this.#nameOf(file))) return;
+    this.#files.set(this.#nameOf(file), file);
     for (const service of file.services) {
       this.#symbols.set(service.typeName, file);
       for (const method of service.methods) this.#symbols.set(`${service.typeName}.${method.name}`, file);
     }
-    for (const type of [...file.messages, ...file.enums]) this.#symbols.set(type.typeName, file);
+    for (const name of typeNames(file.messages)) this.#symbols.set(name, file);
+    for (const { typeName } of file.enums) this.#symbols.set(typeName, file);
     for (const dependency of file.dependencies) this.#add(dependency);
   }
+}
+
+function typeNames(messages: readonly DescMessage[]): string[] {
+  return messages.flatMap(({ typeName, nestedEnums, nestedMessages }) => [
+    typeName,
+    ...nestedEnums.map((nested) => nested.typeName),
+    ...typeNames(nestedMessages),
+  ]);
 }
 
 function withDependencies(file: DescFile): DescFile[] {

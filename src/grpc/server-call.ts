@@ -1,6 +1,7 @@
 import * as http2 from 'node:http2';
 import type { Clock, Timer } from '../host/index.ts';
 import { HoldfastError, type Observe } from '../std/index.ts';
+import { acceptedEncodings, type Compression, responseCompression } from './compression.ts';
 import type { HeldBytes } from './held-bytes.ts';
 import { limits } from './limits.ts';
 import type { GrpcCall } from './service.ts';
@@ -26,7 +27,12 @@ export interface CallTerms {
 }
 
 const { NGHTTP2_NO_ERROR, NGHTTP2_CANCEL } = http2.constants;
-const okHeaders = { ':status': 200, 'content-type': contentType };
+const bareHeaders = { ':status': 200, 'content-type': contentType };
+const acceptEncoding = { 'grpc-accept-encoding': acceptedEncodings };
+const okHeaders = { ...bareHeaders, ...acceptEncoding };
+/** Node would add a Date header, which clients show as metadata that the service never sent. */
+const withTrailers = { waitForTrailers: true, sendDate: false };
+const trailersOnly = { endStream: true, sendDate: false };
 const okTrailers = { 'grpc-status': '0' };
 
 /**
@@ -39,6 +45,12 @@ export class ServerCall implements GrpcCall {
   readonly headers: http2.IncomingHttpHeaders;
   readonly deadlineMs: number | undefined;
   readonly stream: http2.ServerHttp2Stream;
+  /** The request headers as names and values in turn, with repeated headers kept apart. */
+  rawHeaders: readonly string[] = [];
+  /** How response messages are compressed. */
+  readonly compression: Compression | undefined;
+  /** The handler has begun its response, or failed. The server's own status on a timeout is neither. */
+  headersSent = false;
   readonly #terms: CallTerms;
   readonly #held: HeldBytes;
   readonly #startedAtMs: number;
@@ -59,6 +71,7 @@ export class ServerCall implements GrpcCall {
     this.procedure = procedure;
     this.stream = stream;
     this.headers = headers;
+    this.compression = responseCompression(headers);
     this.#terms = terms;
     this.#held = held;
     this.#startedAtMs = terms.clock.nowMs();
@@ -113,14 +126,18 @@ export class ServerCall implements GrpcCall {
   }
 
   /** Sends the header that goes before the first message. */
-  begin(headers: http2.OutgoingHttpHeaders = okHeaders): void {
-    const { stream } = this;
-    if (!stream.headersSent && !stream.closed) stream.respond(headers, { waitForTrailers: true });
+  begin(headers?: http2.OutgoingHttpHeaders): void {
+    const { stream, compression } = this;
+    this.headersSent = true;
+    if (stream.headersSent || stream.closed) return;
+    const own = compression === undefined ? okHeaders : { ...okHeaders, 'grpc-encoding': compression };
+    stream.respond(headers ?? own, withTrailers);
   }
 
   /** Ends with status OK, after `frame` where there is one. */
   finish(frame?: Buffer): void {
     const { stream } = this;
+    this.headersSent = true;
     if (this.#ended || stream.closed) return;
     this.begin();
     stream.once('wantTrailers', () => this.#sendTrailers(okTrailers));
@@ -136,7 +153,8 @@ export class ServerCall implements GrpcCall {
       this.#terms.observe?.({ type: 'handler-threw', procedure: this.procedure, error });
     }
     const answer = known ? error : new HoldfastError('internal', 'The service failed to answer.');
-    this.endWith(statusFields(answer));
+    this.headersSent = true;
+    this.endWith({ ...(this.stream.headersSent ? {} : acceptEncoding), ...statusFields(answer) });
   }
 
   /**
@@ -154,14 +172,14 @@ export class ServerCall implements GrpcCall {
       stream.end();
       return;
     }
-    stream.respond({ ...okHeaders, ...fields }, { endStream: true });
+    stream.respond({ ...bareHeaders, ...fields }, trailersOnly);
     this.#stopReading();
   }
 
   /** Ends because its time is over. */
   expire(text: string): void {
     const begun = this.stream.headersSent;
-    this.fail(new HoldfastError('deadline_exceeded', text));
+    this.endWith(statusFields(new HoldfastError('deadline_exceeded', text)));
     // Trailers would wait for a reader who takes no more; its own deadline tells it as much.
     if (begun) this.stream.close(NGHTTP2_CANCEL);
   }

@@ -4,18 +4,20 @@ import { HoldfastError } from '../std/index.ts';
 import { HeldBytes } from './held-bytes.ts';
 import { limits } from './limits.ts';
 import { type CallTerms, ServerCall } from './server-call.ts';
-import type { GrpcCall, GrpcService } from './service.ts';
+import type { GrpcService } from './service.ts';
 import { answerStream, type StreamHandler } from './streaming.ts';
 import { answerOne, readOne, type UnaryHandler } from './unary.ts';
 
 export interface GrpcServerOptions extends CallTerms {
   readonly services: readonly GrpcService[];
   /** Runs each call's handler, for example inside the context its headers give. */
-  readonly around?: ((call: GrpcCall, handle: () => void) => void) | undefined;
+  readonly around?: ((call: ServerCall, handle: () => void) => void) | undefined;
   /** Asked before each call, but not for exempt services; an error turns it away. */
   readonly admit?: (() => HoldfastError | undefined) | undefined;
   /** Takes the calls of all other procedures, to pass them on; by default they are refused. */
   readonly forward?: ((call: ServerCall) => void) | undefined;
+  /** Whether `forward` takes the calls of a path although one of `services` has it. */
+  readonly prefersForward?: ((path: string) => boolean) | undefined;
   /** Told once when a call that was admitted has ended. */
   readonly leave?: (() => void) | undefined;
 }
@@ -75,16 +77,24 @@ export class GrpcServer {
     else this.#idle.push(done);
   }
 
-  readonly onStream = (stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders): void => {
+  readonly onStream = (
+    stream: http2.ServerHttp2Stream,
+    headers: http2.IncomingHttpHeaders,
+    _flags?: number,
+    rawHeaders: readonly string[] = [],
+  ): void => {
     // A reset by the caller is an ordinary end of a call; `close` follows and is acted on.
     stream.on('error', () => {});
-    if (headers[':method'] !== 'POST' || !isGrpc(headers['content-type'])) {
+    const { forward, prefersForward } = this.#options;
+    const path = headers[':path'] ?? '';
+    const procedure = forward && prefersForward?.(path) ? undefined : this.#procedures.get(path);
+    const contentTypes = forward !== undefined && procedure === undefined ? anyGrpc : protobufGrpc;
+    if (headers[':method'] !== 'POST' || !contentTypes.test(headers['content-type'] ?? '')) {
       this.#refuseHttp(stream);
       return;
     }
-    const procedure = this.#procedures.get(headers[':path'] ?? '');
     const call = new ServerCall(procedure?.name ?? 'unknown', stream, headers, this.#options, this.#held);
-    const { forward } = this.#options;
+    call.rawHeaders = rawHeaders;
     if (procedure === undefined && forward === undefined) {
       call.fail(new HoldfastError('unimplemented', `There is no procedure ${headers[':path']}.`));
       return;
@@ -141,6 +151,7 @@ export class GrpcServer {
 }
 
 /** gRPC-Web and gRPC with JSON are other protocols, whatever their names begin with. */
-function isGrpc(contentType: string | undefined): boolean {
-  return contentType !== undefined && /^application\/grpc(\+proto)?(;|$)/.test(contentType);
-}
+const protobufGrpc = /^application\/grpc(\+proto)?(;|$)/;
+
+/** Forwarded messages are not parsed, so they may have any format. */
+const anyGrpc = /^application\/grpc(\+[\w.-]+)?(;|$)/;

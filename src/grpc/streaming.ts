@@ -2,9 +2,11 @@ import type { ServerHttp2Stream } from 'node:http2';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { create, type DescMessage, type DescMethod, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { HoldfastError } from '../std/index.ts';
+import { isCompression } from './compression.ts';
+import { limits } from './limits.ts';
 import type { ServerCall } from './server-call.ts';
 import type { GrpcCall } from './service.ts';
-import { FrameReader, frameOf } from './wire.ts';
+import { compressedFrameOf, FrameReader } from './wire.ts';
 
 export type StreamHandler = (input: unknown, call: GrpcCall) => AsyncIterable<object> | Promise<object>;
 
@@ -23,8 +25,9 @@ export async function answerStream(
   for await (const answer of answers) {
     if (call.ended || stream.destroyed) return;
     call.begin();
-    const frame = frameOf(
+    const frame = compressedFrameOf(
       toBinary(method.output, create(method.output, answer as Record<string, unknown>)),
+      call.compression,
     );
     if (!stream.write(frame)) await whenWritable(stream);
   }
@@ -35,12 +38,18 @@ export async function answerStream(
 async function* messagesOf<I extends DescMessage>(call: ServerCall, desc: I): AsyncGenerator<object> {
   const { stream } = call;
   const reader = new FrameReader();
+  reader.encoding = call.headers['grpc-encoding'];
+  const isCompressed = isCompression(reader.encoding);
   try {
     // A handler that has read enough may still answer.
     for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
-      const messages = reader.push(chunk as Buffer);
-      call.holds(reader.unfinishedBytes);
-      for (const bytes of messages) yield parse(desc, bytes);
+      const step = isCompressed ? limits.compressedBytesPerTurn : chunk.length;
+      for (let at = 0; at < chunk.length; at += step) {
+        if (at > 0) await nextTurn();
+        const messages = reader.push((chunk as Buffer).subarray(at, at + step));
+        call.holds(reader.unfinishedBytes);
+        for (const bytes of messages) yield parse(desc, bytes);
+      }
     }
   } catch (error) {
     throw error instanceof HoldfastError ? error : brokenOff(error);

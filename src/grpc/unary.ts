@@ -2,7 +2,7 @@ import { create, type DescMethodUnary, fromBinary, toBinary } from '@bufbuild/pr
 import { HoldfastError, must } from '../std/index.ts';
 import type { ServerCall } from './server-call.ts';
 import type { GrpcCall } from './service.ts';
-import { FrameReader, frameOf } from './wire.ts';
+import { compressedFrameOf, FrameReader } from './wire.ts';
 
 export type UnaryHandler = (request: unknown, call: GrpcCall) => unknown;
 
@@ -10,9 +10,12 @@ export type UnaryHandler = (request: unknown, call: GrpcCall) => unknown;
 export function readOne(call: ServerCall, take: (message: Buffer) => void): void {
   const { stream } = call;
   const reader = new FrameReader();
+  reader.encoding = call.headers['grpc-encoding'];
   let message: Buffer | undefined;
+  let wireBytes = 0;
   stream.on('data', (chunk: Buffer) => {
     if (call.ended) return;
+    wireBytes += chunk.length;
     try {
       for (const next of reader.push(chunk)) {
         if (message !== undefined)
@@ -27,7 +30,8 @@ export function readOne(call: ServerCall, take: (message: Buffer) => void): void
   stream.on('end', () => {
     if (call.ended || stream.aborted) return;
     call.received();
-    call.holds(0);
+    // What decompression added stays counted until the call ends: it cost the sender nothing.
+    call.holds(Math.max(0, (message?.length ?? 0) - wireBytes));
     if (message !== undefined && reader.unfinishedBytes === 0) take(message);
     else call.fail(new HoldfastError('invalid_argument', 'The call ended in the middle of its message.'));
   });
@@ -44,7 +48,7 @@ export function answerOne(
   const reply = (result: unknown): void => {
     const { output } = method;
     const message = create(output, must(result, 'the answer') as Record<string, unknown>);
-    call.finish(frameOf(toBinary(output, message)));
+    call.finish(compressedFrameOf(toBinary(output, message), call.compression));
   };
   const fail = (error: unknown): void => call.fail(error);
   try {

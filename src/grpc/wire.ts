@@ -1,4 +1,5 @@
 import { codeOfGrpcStatus, type ErrorCode, HoldfastError } from '../std/index.ts';
+import { type Compression, compress, decompress } from './compression.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -9,10 +10,21 @@ export const contentType = 'application/grpc+proto';
 
 const prefixBytes = 5;
 
-/** One message with its prefix: a flag byte (0: not compressed) and its length in four bytes, big endian. */
+/** One message with its prefix: a flag byte (1: compressed) and its length in four bytes, big endian. */
 export function frameOf(message: Uint8Array): Buffer {
+  return framed(0, message);
+}
+
+/** As `frameOf`, for a call whose `grpc-encoding` is `compression`. */
+export function compressedFrameOf(message: Uint8Array, compression: Compression | undefined): Buffer {
+  if (compression === undefined || message.length < limits.compressedBytesMin) return framed(0, message);
+  const compressed = compress(message, compression);
+  return compressed.length < message.length ? framed(1, compressed) : framed(0, message);
+}
+
+function framed(flag: 0 | 1, message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(prefixBytes + message.length);
-  frame[0] = 0;
+  frame[0] = flag;
   frame.writeUInt32BE(message.length, 1);
   frame.set(message, prefixBytes);
   return frame;
@@ -20,6 +32,8 @@ export function frameOf(message: Uint8Array): Buffer {
 
 /** Makes messages of the bytes of a call. */
 export interface MessageReader {
+  /** The sender's `grpc-encoding`; set before the first chunk. */
+  encoding?: unknown;
   push(chunk: Buffer): readonly Buffer[];
   /** Bytes of a message that has not ended. */
   readonly unfinishedBytes: number;
@@ -33,6 +47,7 @@ export const uncut: MessageReader = { push: (chunk) => [chunk], unfinishedBytes:
  * so that the work is linear however small they are. Throws a HoldfastError on a frame that is not allowed.
  */
 export class FrameReader implements MessageReader {
+  encoding: unknown;
   #chunks: Buffer[] = [];
   #bytes = 0;
   /** With fewer bytes than this there is nothing to do: the next prefix, or all of the next message. */
@@ -52,7 +67,8 @@ export class FrameReader implements MessageReader {
         this.#wantedBytes = end;
         break;
       }
-      messages.push(pending.subarray(prefixBytes, end));
+      const message = pending.subarray(prefixBytes, end);
+      messages.push(pending[0] === 0 ? message : decompress(message, this.encoding));
       pending = pending.subarray(end);
     }
     this.#chunks = pending.length === 0 ? [] : [pending];
@@ -67,9 +83,8 @@ export class FrameReader implements MessageReader {
 
 function lengthIn(frame: Buffer): number {
   const flag = frame[0];
-  if (flag !== 0) {
-    const text = 'The message is compressed, and no compression was agreed on.';
-    throw new HoldfastError(flag === 1 ? 'unimplemented' : 'internal', text, { retryable: false });
+  if (flag !== 0 && flag !== 1) {
+    throw new HoldfastError('internal', `The compressed flag of a message must be 0 or 1, not ${flag}.`);
   }
   const length = frame.readUInt32BE(1);
   if (length > limits.messageBytesMax) {

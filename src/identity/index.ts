@@ -9,4 +9,5 @@ export {
   type SigningKey,
 } from './keys.ts';
 export { identityHeader, Passes } from './passes.ts';
+export type { Rejection } from './rejection.ts';
 export { type Identity, TokenVerifier, type VerifierOptions } from './verifier.ts';

@@ -51,9 +51,23 @@ export class KeySource {
   async #ask(): Promise<void> {
     this.#askedAtMs = this.#clock.nowMs();
     try {
-      this.#find = createLocalJWKSet((await this.#fetch()) as JSONWebKeySet);
+      this.#find = keySetOf(await this.#fetch());
     } catch (error) {
       this.#failure = error;
     }
+  }
+}
+
+/** Throws a plain error: a JOSEError would be taken for a fault of the token. */
+function keySetOf(document: unknown): JWTVerifyGetKey {
+  try {
+    return createLocalJWKSet(document as JSONWebKeySet);
+  } catch {
+    const { jwks_uri: url } = Object(document) as { readonly jwks_uri?: unknown };
+    if (typeof url !== 'string')
+      throw new Error('The response is not a JSON Web Key Set: it has no list "keys".');
+    throw new Error(
+      `The response is an OpenID discovery document, not a key set: set jwksUrl to its jwks_uri, ${url}`,
+    );
   }
 }

@@ -1,8 +1,10 @@
 /** Bounds of tokens and of what is remembered about them. */
 export const limits = {
-  tokenCharactersMax: 8 * 1024,
+  /** As much as the gateway's header limit lets through: a token that lists groups can be large. */
+  tokenCharactersMax: 32 * 1024,
   /** Good tokens that are remembered; those verified longest ago go first. */
   tokensKept: 65_536,
+  tokenCharactersKept: 64 * 1024 * 1024,
   /** Bad ones, and for how long: the key of one may have been fetched meanwhile. */
   refusedKept: 1_024,
   refusedKeptMs: 10_000,

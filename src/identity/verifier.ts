@@ -1,12 +1,14 @@
-import { errors, jwtVerify } from 'jose';
+import { errors, type JWTPayload, type JWTVerifyOptions, jwtVerify } from 'jose';
 import type { Clock } from '../host/index.ts';
 import { HoldfastError } from '../std/index.ts';
 import type { KeySource } from './key-source.ts';
 import { limits } from './limits.ts';
+import { type Rejection, rejectionOf } from './rejection.ts';
 
 /** Who somebody is, by a token that was verified. */
 export interface Identity {
   readonly user: string;
+  /** From `iat`, else from `nbf`; 0 if the token has neither. */
   readonly issuedAtMs: number;
   readonly expiresAtMs: number;
   readonly claims: Readonly<Record<string, unknown>>;
@@ -17,10 +19,22 @@ export interface VerifierOptions {
   readonly audience: string;
   readonly keys: KeySource;
   readonly clock: Clock;
+  /** Told why a token was rejected. The error of `verify` is for the client and does not say. */
+  readonly onRejected?: ((rejection: Rejection) => void) | undefined;
 }
 
 /** Signatures that only the issuer can make: with `none` or a shared secret anybody could. */
-const algorithms = ['EdDSA', 'Ed25519', 'ES256', 'ES384', 'PS256', 'RS256'];
+const algorithms = [
+  'EdDSA',
+  'Ed25519',
+  ...['ES', 'PS', 'RS'].flatMap((name) => [256, 384, 512].map((bits) => name + bits)),
+];
+
+const requiredClaims = ['exp', 'sub'];
+
+const notSigned = 'The credentials are not a signed JWT; opaque and encrypted tokens cannot be verified.';
+const revoked = "The token was issued before its user's tokens were revoked.";
+const undated = "The user's tokens were revoked, and this one has no iat or nbf to show that it is newer.";
 
 /**
  * Verifies tokens, each once: a signature costs a hundred times what all else about a request does. A
@@ -30,6 +44,7 @@ const algorithms = ['EdDSA', 'Ed25519', 'ES256', 'ES384', 'PS256', 'RS256'];
 export class TokenVerifier {
   readonly #options: VerifierOptions;
   readonly #good = new Map<string, Identity>();
+  #goodCharacters = 0;
   /** Until when each counts as bad. Apart from the good ones: anybody can make too many. */
   readonly #bad = new Map<string, number>();
   /** Tokens of these users count only if they were issued after that. */
@@ -45,7 +60,7 @@ export class TokenVerifier {
     const untilMs = identity?.expiresAtMs ?? this.#bad.get(token);
     if (untilMs === undefined) return undefined;
     if (this.#options.clock.wallMs() < untilMs) return identity ?? null;
-    this.#good.delete(token);
+    this.#forget(token);
     this.#bad.delete(token);
     return undefined;
   }
@@ -55,25 +70,34 @@ export class TokenVerifier {
     const known = this.known(token);
     if (known !== undefined) return known ?? refuse();
     const { issuer, audience, keys, clock } = this.#options;
-    if (token.length > limits.tokenCharactersMax || !form.test(token)) return refuse();
+    if (token.length > limits.tokenCharactersMax) {
+      const reason = `The token has ${token.length} characters; the limit is ${limits.tokenCharactersMax}.`;
+      return this.#reject({ kind: 'size', reason });
+    }
+    if (!form.test(token)) return this.#reject({ kind: 'malformed', reason: notSigned });
     const currentDate = new Date(clock.wallMs());
     const clockTolerance = limits.clockToleranceS;
+    const options = { issuer, audience, algorithms, clockTolerance, currentDate, requiredClaims };
     try {
-      const options = { issuer, audience, algorithms, clockTolerance, currentDate };
-      const required = { requiredClaims: ['exp', 'iat', 'sub'] };
-      const { payload } = await jwtVerify(token, keys.keyOf, { ...options, ...required });
-      const { sub: user = '', iat = 0, exp = 0 } = payload;
-      const identity = { user, issuedAtMs: iat * 1_000, expiresAtMs: exp * 1_000, claims: payload };
-      if (this.#isRevoked(identity)) return refuse();
-      this.#good.set(token, identity);
-      dropFirst(this.#good, limits.tokensKept);
+      const payload = await claimsOf(token, keys, options);
+      // A token that does not say when it was issued must be assumed to predate any revocation.
+      const { sub, nbf = 0, iat = nbf, exp = 0 } = payload;
+      const identity = {
+        user: String(sub),
+        issuedAtMs: iat * 1_000,
+        expiresAtMs: exp * 1_000,
+        claims: payload,
+      };
+      if (this.#isRevoked(identity))
+        return this.#reject({ kind: 'revoked', reason: iat === 0 ? undated : revoked });
+      this.#remember(token, identity);
       return identity;
     } catch (error) {
       if (error instanceof HoldfastError) throw error;
       if (!(error instanceof errors.JOSEError)) throw withoutKeys(error);
       this.#bad.set(token, clock.wallMs() + limits.refusedKeptMs);
       dropFirst(this.#bad, limits.refusedKept);
-      return refuse();
+      return this.#reject(rejectionOf(error, token, options));
     }
   }
 
@@ -83,13 +107,50 @@ export class TokenVerifier {
     this.#revoked.set(user, Math.max(untilMs, this.#revoked.get(user) ?? 0));
     dropFirst(this.#revoked, limits.revocationsKept);
     for (const [token, identity] of this.#good) {
-      if (this.#isRevoked(identity)) this.#good.delete(token);
+      if (this.#isRevoked(identity)) this.#forget(token);
     }
+  }
+
+  #reject(rejection: Rejection): never {
+    this.#options.onRejected?.(rejection);
+    return refuse();
+  }
+
+  #remember(token: string, identity: Identity): void {
+    this.#forget(token);
+    this.#good.set(token, identity);
+    this.#goodCharacters += token.length;
+    for (const oldest of this.#good.keys()) {
+      if (this.#good.size <= limits.tokensKept && this.#goodCharacters <= limits.tokenCharactersKept)
+        return;
+      this.#forget(oldest);
+    }
+  }
+
+  #forget(token: string): void {
+    if (this.#good.delete(token)) this.#goodCharacters -= token.length;
   }
 
   #isRevoked({ user, issuedAtMs }: Identity): boolean {
     const revokedMs = this.#revoked.get(user);
     return revokedMs !== undefined && issuedAtMs <= revokedMs;
+  }
+}
+
+/** A token without `kid` matches every key of its type, as during a key rotation: each one is tried. */
+async function claimsOf(token: string, keys: KeySource, options: JWTVerifyOptions): Promise<JWTPayload> {
+  try {
+    return (await jwtVerify(token, keys.keyOf, options)).payload;
+  } catch (error) {
+    if (!(error instanceof errors.JWKSMultipleMatchingKeys)) throw error;
+    for await (const key of error) {
+      try {
+        return (await jwtVerify(token, key, options)).payload;
+      } catch (failure) {
+        if (!(failure instanceof errors.JWSSignatureVerificationFailed)) throw failure;
+      }
+    }
+    throw new errors.JWSSignatureVerificationFailed();
   }
 }
 

@@ -123,9 +123,10 @@ describe('calls', () => {
   it('run in the context their headers give', async () => {
     await start();
     const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
-    await ask('x', { traceparent: `00-${traceId}-00f067aa0ba902b7-01` }, 700);
+    handle = async () => String(currentContext()?.deadlineMs);
+    const deadlineMs = await ask('x', { traceparent: `00-${traceId}-00f067aa0ba902b7-01` }, 700);
     expect(context?.trace.traceId).toBe(traceId);
-    const remainingMs = (context?.deadlineMs ?? 0) - performance.now();
+    const remainingMs = Number(deadlineMs) - performance.now();
     expect(remainingMs).toBeGreaterThan(0);
     expect(remainingMs).toBeLessThanOrEqual(700);
   });

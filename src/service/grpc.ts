@@ -16,7 +16,10 @@ import type { ServiceLimits } from './limits.ts';
 import type { RequestTelemetry } from './telemetry/requests.ts';
 
 /** Takes a call to pass it on, with the bytes of its messages as they come. */
-export type ForwardGrpc = (call: ServerCall) => void;
+export type ForwardGrpc = ((call: ServerCall) => void) & {
+  /** Whether it has a route for a path. If it has none for reflection, the server describes itself. */
+  readonly routes?: ((path: string) => boolean) | undefined;
+};
 
 export interface GrpcOptions {
   readonly services: readonly GrpcService[];
@@ -53,9 +56,11 @@ export class GrpcSide {
       services: [
         ...options.services,
         library.healthService(this.#health, names),
-        // Who passes calls on knows nothing of their messages: whom it is asked about may tell itself.
-        ...(options.forward === undefined ? library.reflectionServices(descs) : []),
+        ...library.reflectionServices([...descs, library.Health]),
       ],
+      // A proxy has no descriptors of the services behind it, so a route for reflection takes precedence.
+      prefersForward: (path) =>
+        path.startsWith('/grpc.reflection.') && (options.forward?.routes?.(path) ?? true),
       forward: options.forward,
       clock: options.host.clock,
       requestTimeoutMs: options.limits.requestTimeoutMs,
@@ -132,7 +137,7 @@ export class GrpcSide {
     return new HoldfastError('unavailable', tooBusy, { retryAfterMs, mayHaveExecuted: false });
   }
 
-  #around(call: GrpcCall, handle: () => void): void {
+  #around(call: ServerCall, handle: () => void): void {
     const { headers, deadlineMs } = call;
     const { host, forward, requests } = this.#options;
     // Who passes calls on gets them from outside, where a trace proves nothing.
@@ -145,6 +150,7 @@ export class GrpcSide {
       tracestate,
       startTrace: requests?.startTrace,
     });
+    context.endsWith(call);
     if (requests !== undefined) {
       requests.begins(context);
       this.#contexts.set(call, context);

@@ -88,7 +88,7 @@ export class Intake {
     }
     response.on('close', this.#onEnd);
     if (isExempt && refused === undefined) {
-      this.#start(request, response, this.#contextOf(request));
+      this.#start(request, response, this.#contextOf(request, response));
       return;
     }
     if (refused === undefined) this.#options.requests?.shed();
@@ -107,7 +107,7 @@ export class Intake {
 
   #admitted(request: IncomingMessage, response: ServerResponse): void {
     // Its deadline counts from now on, held back or not.
-    const context = this.#contextOf(request);
+    const context = this.#contextOf(request, response);
     if (this.#options.requests !== undefined) {
       this.#options.requests.begins(context);
       noteServed(response, new Served(context, this.#options.host.clock.nowMs()));
@@ -129,9 +129,11 @@ export class Intake {
     response.on('close', onLeft);
   }
 
-  #contextOf({ headers }: IncomingMessage): CallContext {
+  #contextOf({ headers }: IncomingMessage, response: ServerResponse): CallContext {
     const { host, requests } = this.#options;
-    return contextFromHeaders(headers, host.clock, host.random, requests?.startTrace);
+    const context = contextFromHeaders(headers, host.clock, host.random, requests?.startTrace);
+    context.endsWith(response);
+    return context;
   }
 
   #start(request: IncomingMessage, response: ServerResponse, context: CallContext): void {

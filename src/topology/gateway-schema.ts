@@ -91,6 +91,12 @@ const terms = {
   ),
   cors: may('which pages of other origins may use it', cors.or(z.literal(false))),
   priority: may('who is refused first when there is no room', oneOf('critical', 'normal', 'sheddable')),
+  rewriteLocation: may('false: Location, Content-Location and Refresh are passed on unchanged', yesOrNo),
+  rewriteCookies: may('false: the Path and Domain of cookies are passed on unchanged', yesOrNo),
+  forwardToken: may(
+    'whether the service gets a verified token too; by default if it is at most 7 KiB',
+    yesOrNo,
+  ),
 };
 
 export const route = object('a route { prefix, service }', {

@@ -58,6 +58,15 @@ export interface RouteTerms {
   readonly cors?: Cors | false | undefined;
   /** When a service has not room for all, sheddable requests are refused first and critical ones last. */
   readonly priority?: 'critical' | 'normal' | 'sheddable' | undefined;
+  /** False: `Location`, `Content-Location` and `Refresh` reach the client as the service wrote them. */
+  readonly rewriteLocation?: boolean | undefined;
+  /** False: the `Path` and `Domain` of cookies reach the client as the service wrote them. */
+  readonly rewriteCookies?: boolean | undefined;
+  /**
+   * Whether the service gets a verified token in `Authorization`, besides the signed identity with the same
+   * claims. By default it does unless the token is over 7 KiB: most servers limit headers to 16 KiB.
+   */
+  readonly forwardToken?: boolean | undefined;
 }
 
 export interface RateLimit {

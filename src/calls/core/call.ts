@@ -41,6 +41,8 @@ export class Call<Token> {
   readonly token: Token;
   readonly startedAtMs: number;
   deadlineMs: number;
+  /** The deadline of the request being handled, if that is what limits this call. Set by the driver. */
+  inheritedDeadlineMs: number | undefined;
   readonly terms: CallTerms;
   /** looking-up: where the service is; queued: until an instance has room. */
   state: 'new' | 'looking-up' | 'queued' | 'sending' | 'backing-off' | 'ended' = 'new';

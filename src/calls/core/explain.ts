@@ -1,3 +1,4 @@
+import { authorityOf } from '../../std/index.ts';
 import type { InstanceState } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import type { ChosenBy, PassedOver } from './attempt.ts';
@@ -87,7 +88,7 @@ function explainEndpoint(core: UpstreamCore<unknown>, endpoint: Endpoint, nowMs:
   const probeAtMs = Math.max(breaker.probeAtMs, endpoint.avoidUntilMs);
   return {
     id: instance.id,
-    address: `${instance.host}:${instance.port}`,
+    address: authorityOf(instance),
     state: instance.state,
     ...(instance.zone === undefined ? {} : { zone: instance.zone }),
     weight: instance.weight,

@@ -1,4 +1,4 @@
-import { HoldfastError } from '../../std/index.ts';
+import { authorityOf, HoldfastError } from '../../std/index.ts';
 import type { DiscoveryView } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import type { Attempt } from './attempt.ts';
@@ -28,7 +28,7 @@ export function tooBusy(service: string, endpoints: readonly Endpoint[]): Holdfa
   const [only] = endpoints;
   const where =
     endpoints.length === 1 && only !== undefined
-      ? `${service} at ${only.instance.host}:${only.instance.port} is too busy`
+      ? `${service} at ${authorityOf(only.instance)} is too busy`
       : `All ${endpoints.length} instances of ${service} are too busy`;
   return new HoldfastError('unavailable', `${where}: too many calls are under way. Try again later.`, {
     mayHaveExecuted: false,
@@ -41,13 +41,22 @@ export function cancelled<Token>(call: Call<Token>, why: string): HoldfastError 
 }
 
 export function pastDeadline<Token>(service: string, call: Call<Token>): HoldfastError {
-  const allowedMs = Math.max(1, Math.round(call.deadlineMs - call.startedAtMs));
+  const options = { cause: call.lastError, mayHaveExecuted: call.attempts > 0 };
+  return new HoldfastError('deadline_exceeded', whyLate(service, call), options);
+}
+
+function whyLate<Token>(service: string, call: Call<Token>): string {
+  const { inheritedDeadlineMs, startedAtMs } = call;
+  const inherited = 'the deadline inherited from the incoming request';
+  if (inheritedDeadlineMs !== undefined && inheritedDeadlineMs <= startedAtMs) {
+    const agoMs = Math.round(startedAtMs - inheritedDeadlineMs);
+    return `${service} was not called: ${inherited} expired ${agoMs} ms earlier.`;
+  }
+  const allowedMs = Math.max(1, Math.round(call.deadlineMs - startedAtMs));
   const where = call.first === undefined ? service : placeOf(call.first.endpoint);
   const what = call.state === 'looking-up' ? 'could not be looked up' : 'did not answer';
-  return new HoldfastError('deadline_exceeded', `${where} ${what} within ${allowedMs} ms.`, {
-    cause: call.lastError,
-    mayHaveExecuted: call.attempts > 0,
-  });
+  const cause = inheritedDeadlineMs === undefined ? '' : `, when ${inherited} expired`;
+  return `${where} ${what} within ${allowedMs} ms${cause}.`;
 }
 
 export function attemptTimedOut<Token>(attempt: Attempt<Token>, nowMs: number): HoldfastError {
@@ -67,4 +76,4 @@ export function perhapsExecuted(error: HoldfastError): HoldfastError {
   });
 }
 
-const placeOf = ({ instance: { id, host, port } }: Endpoint): string => `${id} at ${host}:${port}`;
+const placeOf = ({ instance }: Endpoint): string => `${instance.id} at ${authorityOf(instance)}`;

@@ -1,4 +1,4 @@
-import { must, type Prng } from '../../std/index.ts';
+import { authorityOf, must, type Prng } from '../../std/index.ts';
 import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import type { ChosenBy, PassedOver } from './attempt.ts';
@@ -283,7 +283,7 @@ export class Fleet {
     const forMs = endpoint.breaker.open(why, nowMs, this.#prng.fraction());
     this.#sort();
     const { id: instance, host, port } = endpoint.instance;
-    this.#report({ type: 'ejected', instance, address: `${host}:${port}`, why, forMs });
+    this.#report({ type: 'ejected', instance, address: authorityOf({ host, port }), why, forMs });
   }
 
   get #ejectedMax(): number {

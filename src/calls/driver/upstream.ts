@@ -90,6 +90,10 @@ export class UpstreamDriver implements Upstream {
     const nowMs = this.#options.host.clock.nowMs();
     const call = new Call(exchange, nowMs, nowMs + options.timeoutMs, options);
     exchange.context = options.context;
+    const inheritedMs = options.context?.deadlineMs;
+    // The timeout was derived from an earlier reading of the clock, so the two are not exactly equal.
+    if (inheritedMs !== undefined && call.deadlineMs > inheritedMs - 1)
+      call.inheritedDeadlineMs = inheritedMs;
     if (options.signal !== undefined && !this.#obey(options.signal, exchange, call)) return call;
     this.#step({ type: 'call', call, nowMs });
     return call;

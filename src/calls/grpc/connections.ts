@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { GrpcConnection } from '../../grpc/index.ts';
+import { authorityOf } from '../../std/index.ts';
 import type { Instance } from '../discovery.ts';
 
 /** One HTTP/2 connection to each instance this process calls over gRPC, made anew when it broke. */
@@ -15,7 +16,7 @@ export class GrpcConnections {
     const known = this.#connections.get(key);
     if (known?.usable) return known;
     if (known !== undefined) this.#leave(known);
-    const where = `${instance.id} at ${instance.host}:${instance.port}`;
+    const where = `${instance.id} at ${authorityOf(instance)}`;
     const made = this.#outside(() => new GrpcConnection(instance, where));
     this.#connections.set(key, made);
     return made;

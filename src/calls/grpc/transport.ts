@@ -11,7 +11,13 @@ import {
 } from '@bufbuild/protobuf';
 import { MethodOptions_IdempotencyLevel as Idempotency } from '@bufbuild/protobuf/wkt';
 import type { StreamResponse, Transport, UnaryResponse } from '@connectrpc/connect';
-import { formatTimeout, frameOf } from '../../grpc/index.ts';
+import {
+  acceptedEncodings,
+  type Compression,
+  compressedFrameOf,
+  formatTimeout,
+  isCompression,
+} from '../../grpc/index.ts';
 import { HoldfastError } from '../../std/index.ts';
 import type { Caller, TransportOptions } from '../caller.ts';
 import { type CallContext, previousAttemptsHeader } from '../context.ts';
@@ -61,7 +67,7 @@ function unary<I extends DescMessage, O extends DescMessage>(
     const context = caller.contextOf();
     const request = {
       path: pathOf(method),
-      frame: frameOf(toBinary(method.input, create(method.input, input))),
+      frame: compressedFrameOf(toBinary(method.input, create(method.input, input)), compressionOf(options)),
       headers: travellingHeaders(options, context),
     };
     const exchange = new UnaryExchange(
@@ -125,7 +131,7 @@ async function stream<I extends DescMessage, O extends DescMessage>(
   const context = caller.contextOf();
   const exchange = new StreamExchange(connections, {
     path: pathOf(method),
-    frames: framesOf(method.input, input),
+    frames: framesOf(method.input, input, compressionOf(options)),
     headers: travellingHeaders(options, context),
   });
   const abandoned = new AbortController();
@@ -153,8 +159,11 @@ async function stream<I extends DescMessage, O extends DescMessage>(
 async function* framesOf<I extends DescMessage>(
   desc: I,
   messages: AsyncIterable<MessageInitShape<I>>,
+  compression: Compression | undefined,
 ): AsyncGenerator<Buffer> {
-  for await (const message of messages) yield frameOf(toBinary(desc, create(desc, message)));
+  for await (const message of messages) {
+    yield compressedFrameOf(toBinary(desc, create(desc, message)), compression);
+  }
 }
 
 async function* decoded<O extends DescMessage>(
@@ -181,7 +190,7 @@ function parse<O extends DescMessage>(desc: O, bytes: Buffer, service: string): 
 
 /** As over HTTP, but for the names that gRPC has of its own. */
 function travellingHeaders(
-  { caller, header }: GrpcOptions,
+  { caller, header, preferences }: GrpcOptions,
   context: CallContext,
 ): (target: Target) => readonly string[] {
   const own = header === undefined ? [] : [...new Headers(header)].flat();
@@ -189,13 +198,23 @@ function travellingHeaders(
     const { traceparent = '', tracestate } = caller.travelling(context, target);
     const headers: Record<string, string> = {
       'grpc-timeout': formatTimeout(target.remainingMs),
+      'grpc-accept-encoding': acceptedEncodings,
       traceparent,
     };
-    const previous = target.attempt + context.attempt - 2;
+    if (preferences.compression !== undefined) headers['grpc-encoding'] = preferences.compression;
+    const previous = target.attempt + context.inheritedAttempt - 2;
     if (previous > 0) headers[previousAttemptsHeader] = String(previous);
     if (tracestate !== undefined) headers.tracestate = tracestate;
     return mergeHeaders(own, headers, grpcAttemptNames);
   };
+}
+
+function compressionOf({ preferences: { compression } }: GrpcOptions): Compression | undefined {
+  if (compression === undefined || isCompression(compression)) return compression;
+  throw new HoldfastError(
+    'invalid_argument',
+    `compression must be "gzip" or "deflate", not "${compression}".`,
+  );
 }
 
 function pathOf(method: DescMethod): string {

@@ -1,4 +1,6 @@
 import { HoldfastError } from '../../std/index.ts';
+import { limits } from '../limits.ts';
+import { codingsOf, decodeWhole, responseTerms } from './content-coding.ts';
 
 export type AnswerHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;
 
@@ -7,24 +9,40 @@ export class Answer {
   readonly status: number;
   /** Names in lower case. */
   readonly headers: AnswerHeaders;
+  /** The body as it was sent, so that it matches `headers`: compressed if Content-Encoding says so. */
   readonly bytes: Uint8Array;
+  readonly #bytesMax: number;
 
-  constructor(status: number, headers: AnswerHeaders, bytes: Uint8Array) {
+  constructor(
+    status: number,
+    headers: AnswerHeaders,
+    bytes: Uint8Array,
+    bytesMax: number = limits.answerBytesMax,
+  ) {
+    this.#bytesMax = bytesMax;
     this.status = status;
     this.headers = headers;
     this.bytes = bytes;
   }
 
-  /** The body as UTF-8. */
+  /** The decompressed body. Throws `resource_exhausted` if it is too large, `internal` if corrupt. */
+  decompressed(): Uint8Array {
+    const encoding = this.headers['content-encoding'];
+    if (encoding === undefined) return this.bytes;
+    return decodeWhole(this.bytes, codingsOf(encoding) ?? [], responseTerms(this.#bytesMax));
+  }
+
+  /** The decompressed body as UTF-8. */
   text(): string {
-    return Buffer.from(this.bytes.buffer, this.bytes.byteOffset, this.bytes.byteLength).toString('utf8');
+    const { buffer, byteOffset, byteLength } = this.decompressed();
+    return Buffer.from(buffer, byteOffset, byteLength).toString('utf8');
   }
 
   /** The body as JSON. Throws `internal` when it is none. */
   json(): unknown {
     const text = this.text();
     try {
-      return JSON.parse(text);
+      return JSON.parse(text.charCodeAt(0) === 0xfeff ? text.slice(1) : text);
     } catch (cause) {
       const start = JSON.stringify(text.slice(0, 80));
       throw new HoldfastError('internal', `The answer is no JSON: it begins with ${start}.`, { cause });

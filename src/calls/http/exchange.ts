@@ -1,9 +1,9 @@
 import type { Dispatcher } from 'undici';
-import { HoldfastError } from '../../std/index.ts';
+import type { HoldfastError } from '../../std/index.ts';
 import { Exchange, type Target } from '../driver/exchange.ts';
-import { limits } from '../limits.ts';
 import { Answer, type AnswerHeaders } from './answer.ts';
-import { HttpAttempt } from './attempt.ts';
+import { HttpAttempt, type OutgoingMessage } from './attempt.ts';
+import { responseTooLarge } from './content-coding.ts';
 import type { Pools } from './pools.ts';
 import { readRetryAfterMs, verdictOfStatus } from './verdict.ts';
 
@@ -13,6 +13,8 @@ export interface OutgoingRequest {
   readonly body: string | Uint8Array | undefined;
   /** Sending it twice does no more than once, and nobody repeats what it belongs to. */
   readonly isRepeatable: boolean;
+  /** Limits the response body where it is buffered or decompressed. */
+  readonly responseBytesMax: number;
   /** The headers of one attempt, in either of undici's forms: by name, or names and values in turn. */
   headers(target: Target): Record<string, string> | string[];
 }
@@ -46,16 +48,15 @@ export class HttpExchange extends Exchange<WholeAttempt> {
   }
 
   override send(target: Target): WholeAttempt {
-    const { method, path, body, isRepeatable } = this.#request;
-    const headers = this.#request.headers(target);
-    const message = { method, path, body: body ?? null, headers, isRepeatable };
-    const attempt = new WholeAttempt(this.#pools, target, message);
+    const attempt = new WholeAttempt(this.#pools, target, this.#request);
     attempt.begin();
     return attempt;
   }
 
   override deliver(attempt: WholeAttempt): void {
-    this.#resolve(new Answer(attempt.status, attempt.headers, attempt.body()));
+    this.#resolve(
+      new Answer(attempt.status, attempt.headers, attempt.body(), this.#request.responseBytesMax),
+    );
   }
 
   override fail(error: HoldfastError): void {
@@ -64,15 +65,29 @@ export class HttpExchange extends Exchange<WholeAttempt> {
 }
 
 /** Reads its answer whole. */
-class WholeAttempt extends HttpAttempt {
+export class WholeAttempt extends HttpAttempt {
   status = 0;
   headers: AnswerHeaders = {};
   #chunks: Buffer[] | undefined;
   #only: Buffer | undefined;
-  #bytes = 0;
+  protected bytes = 0;
+  protected readonly bytesMax: number;
+
+  constructor(pools: Pools, target: Target, request: OutgoingRequest) {
+    const { method, path, body, isRepeatable } = request;
+    const message: OutgoingMessage = {
+      method,
+      path,
+      body: body ?? null,
+      headers: request.headers(target),
+      isRepeatable,
+    };
+    super(pools, target, message);
+    this.bytesMax = request.responseBytesMax;
+  }
 
   body(): Buffer {
-    if (this.#chunks !== undefined) return Buffer.concat(this.#chunks, this.#bytes);
+    if (this.#chunks !== undefined) return Buffer.concat(this.#chunks, this.bytes);
     return this.#only ?? Buffer.alloc(0);
   }
 
@@ -83,11 +98,10 @@ class WholeAttempt extends HttpAttempt {
   }
 
   override onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
-    this.#bytes += chunk.length;
-    if (this.#bytes > limits.answerBytesMax) {
-      const text = `The answer of ${this.target.instance.id} is larger than ${limits.answerBytesMax} bytes.`;
-      const options = { retryable: false, mayHaveExecuted: true };
-      this.settle({ type: 'failed', error: new HoldfastError('resource_exhausted', text, options) });
+    this.bytes += chunk.length;
+    if (this.bytes > this.bytesMax) {
+      const error = responseTooLarge(`The response of ${this.target.instance.id}`, this.bytesMax);
+      this.settle({ type: 'failed', error });
       controller.abort(new Error('aborted'));
       return;
     }

@@ -1,5 +1,6 @@
-import { describeError, HoldfastError } from '../../std/index.ts';
+import { authorityOf, describeError, HoldfastError } from '../../std/index.ts';
 import type { Instance } from '../discovery.ts';
+import { limits } from '../limits.ts';
 
 /** undici's codes for a request that is at fault itself, wherever it goes. */
 const requestFaults = new Set([
@@ -16,10 +17,18 @@ export function requestFailure(cause: Error): HoldfastError {
 
 /** What undici or the socket reported, as an error of ours. `sent`: the request had begun to leave. */
 export function transportFailure(cause: Error, instance: Instance, sent: boolean): HoldfastError {
-  const where = `${instance.id} at ${instance.host}:${instance.port}`;
+  const where = `${instance.id} at ${authorityOf(instance)}`;
   const code = (cause as NodeJS.ErrnoException).code ?? '';
   if (requestFaults.has(code)) return requestFailure(cause);
-  if (cause.name === 'HTTPParserError' || code === 'UND_ERR_HEADERS_OVERFLOW') {
+  if (code === 'UND_ERR_HEADERS_OVERFLOW') {
+    const text = `${where} sent headers over the limit of ${limits.responseHeaderBytesMax} bytes.`;
+    return new HoldfastError('resource_exhausted', text, {
+      cause,
+      retryable: false,
+      mayHaveExecuted: true,
+    });
+  }
+  if (cause.name === 'HTTPParserError') {
     const text = `${where} answered with something that is not HTTP.`;
     return new HoldfastError('internal', text, { cause, retryable: true });
   }

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { buildConnector, type Dispatcher, Pool } from 'undici';
-import { HoldfastError } from '../../std/index.ts';
+import { authorityOf, HoldfastError } from '../../std/index.ts';
 import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
 
@@ -45,6 +45,7 @@ export class Pools {
       keepAliveMaxTimeout: limits.connectionIdleMs,
       connect: this.#connectAndWatch,
       allowH2: false,
+      maxHeaderSize: limits.responseHeaderBytesMax,
       // The call's own deadline bounds these: one timer a call.
       headersTimeout: 0,
       bodyTimeout: 0,
@@ -82,6 +83,6 @@ export class Pools {
   }
 }
 
-function originOf({ host, port }: Instance): string {
-  return host.includes(':') ? `http://[${host}]:${port}` : `http://${host}:${port}`;
+function originOf(instance: Instance): string {
+  return `http://${authorityOf(instance)}`;
 }

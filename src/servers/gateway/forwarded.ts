@@ -10,10 +10,21 @@ export interface Origin {
   readonly lines: string;
 }
 
-/** What clients say of themselves counts only behind a proxy that is trusted: anybody can write it. */
-export function originOf({ address, reader }: ClientConnection, isTrusted: boolean): Origin {
+/**
+ * What clients say of themselves counts only behind a proxy that is trusted: anybody can write it. `prefix`
+ * is what the route took off the path.
+ */
+export function originOf(
+  { address, reader }: ClientConnection,
+  isTrusted: boolean,
+  prefix: string,
+): Origin {
   const said = isTrusted ? (name: string) => valuesOf(reader.head, name) : undefined;
-  return originFrom(address, reader.host, said);
+  const origin = originFrom(address, reader.host, said);
+  const whole = (said?.('x-forwarded-prefix')[0]?.replace(/\/$/, '') ?? '') + prefix;
+  return whole === ''
+    ? origin
+    : { address: origin.address, lines: `${origin.lines}x-forwarded-prefix: ${whole}\r\n` };
 }
 
 /** `said` gives the values of a field that is believed. */

@@ -1,7 +1,7 @@
 import type { Calls, Instance, UpstreamPolicy } from '../../calls/index.ts';
 import type { Host } from '../../host/index.ts';
 import type { KeySet } from '../../identity/index.ts';
-import { must } from '../../std/index.ts';
+import { authorityOf, must } from '../../std/index.ts';
 import type { Logger } from '../../telemetry/index.ts';
 import {
   type GatewayRules,
@@ -59,7 +59,7 @@ export class InForce {
   }
 
   adopt(rules: GatewayRules): void {
-    const { calls, keys, host, sharing } = this.options;
+    const { calls, keys, host, log, sharing } = this.options;
     calls.adopt(partOf(rules.upstreams, sharing.workers));
     for (const [name, service] of rules.services) {
       const known = this.#loads.get(name);
@@ -69,7 +69,7 @@ export class InForce {
     const auth = JSON.stringify(rules.auth) ?? '';
     if (auth !== this.#auth) {
       this.#auth = auth;
-      this.users = rules.auth && new Users(rules.auth, { keys, calls, clock: host.clock });
+      this.users = rules.auth && new Users(rules.auth, { keys, calls, log, clock: host.clock });
     }
     this.#limiters = new Map(
       rules.routes.flatMap(({ rateLimit }) =>
@@ -100,7 +100,7 @@ export class InForce {
     const { host, log } = this.options;
     const exceeded = this.loadOf(route).exceeded(instance, host.clock.nowMs());
     if (exceeded === undefined) return;
-    const place = `${route.service} [${instance.host}:${instance.port}]`;
+    const place = `${route.service} [${authorityOf(instance)}]`;
     log.warn(`ALERT: Load on ${place} has exceeded ${exceeded} req/s`);
   }
 

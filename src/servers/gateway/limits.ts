@@ -3,6 +3,12 @@ export const limits = {
   /** A body up to this is kept until the answer is there, so that it can go to another instance. */
   repeatedBodyBytesMax: 64 * 1024,
 
+  /** A longer token is not forwarded by default: with the signed identity it would near 16 KiB. */
+  forwardedTokenCharactersMax: 7 * 1024,
+  /** Each kind of rejected token is logged at most once in this time. */
+  rejectionLogMs: 10_000,
+  keysTimeoutMs: 5_000,
+
   /** Between two looks at all connections. */
   checkEveryMs: 1_000,
   /** From the first byte of a header to its end. */

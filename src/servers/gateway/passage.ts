@@ -1,7 +1,7 @@
 import { CallContext, type Instance, runInContext } from '../../calls/index.ts';
 import { identityHeader } from '../../identity/index.ts';
 import type { RequestTelemetry } from '../../service/index.ts';
-import { addressKey, type HoldfastError, must } from '../../std/index.ts';
+import { addressKey, authorityOf, type HoldfastError, must } from '../../std/index.ts';
 import type { Logger } from '../../telemetry/index.ts';
 import { admit } from './admission.ts';
 import type { RouteRules } from './config/index.ts';
@@ -11,13 +11,13 @@ import type { FoundRoute } from './core/route-table.ts';
 import { linesOf } from './forward/answer.ts';
 import type { ForwardedAttempt } from './forward/attempt.ts';
 import { bodyTooLarge, type ClientConnection } from './forward/client.ts';
-import { droppedFromRequests } from './forward/fields.ts';
+import { droppedFromRequests, droppedWithToken } from './forward/fields.ts';
 import { Forwarding, type ForwardingObserver } from './forward/forwarding.ts';
 import { originOf } from './forwarded.ts';
 import type { InForce } from './in-force.ts';
 import { answerOf, badCredentials, callFailed, noCredentials, type Refusal } from './refusals.ts';
 import type { ServiceLoad } from './service-load.ts';
-import { bearerToken, type Recognised } from './users.ts';
+import { bearerToken, dropsToken, type Recognised } from './users.ts';
 
 const idempotentMethods = new Set(['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS']);
 
@@ -92,10 +92,7 @@ export class Passage implements ForwardingObserver {
     }
     users.recognise(token, service).then(
       (user) => this.#recognised(user),
-      (error: HoldfastError) => {
-        this.#log((log) => log.error({ endpoint: pathOf(this.#client), status: 'error', error }));
-        this.#refuse({ status: 503, message: error.message, retryAfterS: 1 });
-      },
+      (error: HoldfastError) => this.#refuse({ status: 503, message: error.message, retryAfterS: 1 }),
     );
   }
 
@@ -107,7 +104,7 @@ export class Passage implements ForwardingObserver {
 
   #admit(user: Recognised | undefined): void {
     const client = this.#client;
-    const origin = originOf(client, this.#inForce.isTrusted(client.address));
+    const origin = originOf(client, this.#inForce.isTrusted(client.address), this.#found.prefix);
     const who = { address: addressKey(origin.address), user: user?.identity.user };
     const admitted = admit(this.#inForce, this.#route, who, client.reader.head);
     if (typeof admitted !== 'string') {
@@ -115,10 +112,11 @@ export class Passage implements ForwardingObserver {
       return;
     }
     const pass = user === undefined ? '' : `${identityHeader}: ${user.pass}\r\n`;
-    this.#forward(who, origin.lines + pass, admitted);
+    const dropped = dropsToken(this.#route, user) ? droppedWithToken : droppedFromRequests;
+    this.#forward(who, client.reader.head.linesWithout(dropped) + origin.lines + pass, admitted);
   }
 
-  #forward(who: Client, ownLines: string, answerLines: string): void {
+  #forward(who: Client, lines: string, answerLines: string): void {
     const client = this.#client;
     const { reader } = client;
     const { head, method } = reader;
@@ -128,16 +126,22 @@ export class Passage implements ForwardingObserver {
     const isUpgrade = upgrade !== undefined;
     const switching = isUpgrade ? `connection: upgrade\r\nupgrade: ${upgrade}\r\n` : '';
     const claimed = this.#inForce.options.isLab ? claimedUser(head.valueOf('x-user')) : '';
+    const corsLines = this.#corsLines();
     const request = {
       method,
       path: this.#found.path,
-      lines: head.linesWithout(droppedFromRequests) + ownLines + claimed + switching,
+      prefix: this.#found.prefix,
+      isBare: this.#found.isBare,
+      rewriteLocation: route.rewriteLocation,
+      rewriteCookies: route.rewriteCookies,
+      lines: lines + claimed + switching,
       bodyLength: reader.bodyLength,
       upgrade,
       // Also one that asks for a WebSocket: nothing has begun before it is answered.
       isIdempotent: route.idempotent ?? idempotentMethods.has(method),
       trace: this.#context.trace,
-      answerLines: answerLines + this.#corsLines(),
+      answerLines: answerLines + corsLines,
+      hasCors: corsLines.includes('access-control-allow-origin'),
     };
     const forwarding = new Forwarding(client, request, this.#inForce.options.pool, this);
     this.#sinceMs = this.#nowMs;
@@ -174,8 +178,7 @@ export class Passage implements ForwardingObserver {
   }
 
   attemptFailed({ method, target }: ForwardedAttempt, why: string): void {
-    const { host, port } = target.instance;
-    const url = `http://${host}:${port}${this.#found.path.split('?', 1)[0]}`;
+    const url = `http://${authorityOf(target.instance)}${this.#found.path.split('?', 1)[0]}`;
     const text = `Attempt ${target.attempt} - Error on requesting ${method} ${url}: ${why}`;
     this.#log((log) => log.warn(text));
   }

@@ -1,6 +1,6 @@
 import type { Instance } from '../../calls/index.ts';
 import { answerTo, refusal } from '../../service/index.ts';
-import type { HoldfastError } from '../../std/index.ts';
+import { authorityOf, type HoldfastError } from '../../std/index.ts';
 import { asGatewayError } from './errors.ts';
 import type { OwnAnswer } from './forward/answer.ts';
 
@@ -57,7 +57,7 @@ export interface FailedCall {
 
 export function callFailed(error: HoldfastError, { label, instance, wasSent }: FailedCall): Refusal {
   const { status, code, message, retryAfterS } = answerTo(asGatewayError(error));
-  const address = instance === undefined ? label : `${instance.host}:${instance.port}`;
+  const address = instance === undefined ? label : authorityOf(instance);
   const told = { status, code, message, retryAfterS };
   if (error.code === 'deadline_exceeded') {
     return { ...told, detail: `Request passed to ${address} has timed out.` };

@@ -1,3 +1,4 @@
+import type { ServerCall } from '../../grpc/index.ts';
 import type { Clock } from '../../host/index.ts';
 import { KeySet } from '../../identity/index.ts';
 import { defineService, isLabMode, type ServiceDefinition } from '../../service/index.ts';
@@ -6,7 +7,7 @@ import type { GatewaySource } from './config/index.ts';
 import { ConnectionPool } from './forward/pool.ts';
 import { GatewayFront } from './front.ts';
 import { forwardGrpc } from './grpc/forward.ts';
-import { InForce } from './in-force.ts';
+import { InForce, leadsToService } from './in-force.ts';
 import { gatewayState } from './state.ts';
 import { keysPath } from './users.ts';
 import { createSharing, type Sharing } from './workers/sharing.ts';
@@ -35,7 +36,10 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
     upstreams: rules.upstreams,
     async forwardGrpc({ calls }) {
       const connections = await calls.grpcConnections();
-      return (call) => forwardGrpc(call, must(current, 'rules, once the port is open'), connections);
+      const inForce = (): InForce => must(current, 'rules, once the port is open');
+      return Object.assign((call: ServerCall) => forwardGrpc(call, inForce(), connections), {
+        routes: (path: string) => leadsToService(inForce().table.find('POST', path)),
+      });
     },
     async http(app, { calls, host, log, env, meter, requireKey, serveWith }) {
       const sharing = options.sharing ?? (await createSharing(1, host.random));

@@ -7,18 +7,22 @@ import {
   KeySource,
   Passes,
   type PublicKeys,
+  type Rejection,
   TokenIssuer,
   TokenVerifier,
 } from '../../identity/index.ts';
 import { HoldfastError } from '../../std/index.ts';
-import type { AuthRules } from './config/index.ts';
+import type { Logger } from '../../telemetry/index.ts';
+import type { AuthRules, RouteRules } from './config/index.ts';
 import { gatewayField } from './forward/fields.ts';
+import { limits } from './limits.ts';
 
 /** Who sent a request, and what the service is told of it. */
 export interface Recognised {
   readonly identity: Identity;
   /** Signed for the service. */
   readonly pass: string;
+  readonly tokenCharacters: number;
 }
 
 /** Where services find the keys of the gateway's word about users. */
@@ -28,12 +32,23 @@ export const keysPath = '/_holdfast/identity-keys';
 export class Users {
   readonly #verifier: TokenVerifier;
   readonly #passes: Passes;
+  readonly #log: Logger;
+  readonly #clock: Clock;
+  /** Where the issuer's keys are, for the log. */
+  readonly #keysAt: string;
+  /** For each kind of failure: when it was last logged, and how often it has occurred since. */
+  readonly #logged = new Map<string, { atMs: number; suppressed: number }>();
 
-  constructor(rules: AuthRules, options: { keys: KeySet; calls: Calls; clock: Clock }) {
-    const { keys, calls, clock } = options;
+  constructor(rules: AuthRules, options: { keys: KeySet; calls: Calls; log: Logger; clock: Clock }) {
+    const { keys, calls, log, clock } = options;
     const { issuer, audience, keysAt } = rules;
     const source = new KeySource(() => fetchKeys(keysAt, calls), clock);
-    this.#verifier = new TokenVerifier({ issuer, audience, keys: source, clock });
+    this.#log = log;
+    this.#clock = clock;
+    this.#keysAt = 'url' in keysAt ? keysAt.url : keysAt.service;
+    const onRejected = ({ kind, reason }: Rejection): void =>
+      this.#report('warn', kind, { status: 'token rejected', error: reason });
+    this.#verifier = new TokenVerifier({ issuer, audience, keys: source, clock, onRejected });
     this.#passes = new Passes(new TokenIssuer('gateway', keys, clock), clock);
   }
 
@@ -42,22 +57,35 @@ export class Users {
     const identity = this.#verifier.known(token);
     if (identity === null || identity === undefined) return identity;
     const pass = this.#passes.known(identity, service);
-    return pass === undefined ? undefined : { identity, pass };
+    return pass === undefined ? undefined : { identity, pass, tokenCharacters: token.length };
   }
 
   /** Null for a bad token. Rejects with `unavailable` when nobody can say. */
   async recognise(token: string, service: string): Promise<Recognised | null> {
     try {
       const identity = await this.#verifier.verify(token);
-      return { identity, pass: await this.#passes.make(identity, service) };
+      return { identity, pass: await this.#passes.make(identity, service), tokenCharacters: token.length };
     } catch (error) {
       if (error instanceof HoldfastError && error.code === 'unauthenticated') return null;
+      this.#report('error', 'keys', { status: 'keys unavailable', keys: this.#keysAt, error });
       throw error;
     }
   }
 
   revoke(user: string, untilMs: number): void {
     this.#verifier.revoke(user, untilMs);
+  }
+
+  /** Rate-limited by kind, so that a flood of expired tokens neither fills the log nor hides other causes. */
+  #report(level: 'warn' | 'error', kind: string, fields: Readonly<Record<string, unknown>>): void {
+    const atMs = this.#clock.nowMs();
+    const last = this.#logged.get(kind);
+    if (last !== undefined && atMs - last.atMs < limits.rejectionLogMs) {
+      last.suppressed += 1;
+      return;
+    }
+    this.#logged.set(kind, { atMs, suppressed: 0 });
+    this.#log[level]({ ...fields, suppressed: last?.suppressed || undefined });
   }
 }
 
@@ -74,13 +102,24 @@ export function tokenIn(credentials: string): string {
   return /^bearer /i.test(credentials) ? credentials.slice('bearer '.length).trim() : '';
 }
 
+/** Whether the service gets only the signed identity, which has all the claims of the token. */
+export function dropsToken({ forwardToken }: RouteRules, user: Recognised | undefined): boolean {
+  if (user === undefined) return false;
+  return !(forwardToken ?? user.tokenCharacters <= limits.forwardedTokenCharactersMax);
+}
+
 async function fetchKeys(at: AuthRules['keysAt'], calls: Calls): Promise<PublicKeys> {
-  if ('url' in at) {
-    const answer = await fetch(at.url, { signal: AbortSignal.timeout(5_000) });
-    if (answer.ok) return (await answer.json()) as PublicKeys;
-    throw new HoldfastError('unavailable', `${at.url} answered with status ${answer.status}.`);
+  if ('service' in at) {
+    const answer = await calls.request(at.service, { path: '/.well-known/jwks.json' });
+    if (answer.status === 200) return answer.json() as PublicKeys;
+    throw new HoldfastError('unavailable', `${at.service} answered with status ${answer.status}.`);
   }
-  const answer = await calls.request(at.service, { path: '/.well-known/jwks.json' });
-  if (answer.status === 200) return answer.json() as PublicKeys;
-  throw new HoldfastError('unavailable', `${at.service} answered with status ${answer.status}.`);
+  const answer = await fetch(at.url, { signal: AbortSignal.timeout(limits.keysTimeoutMs) });
+  const text = await answer.text();
+  if (!answer.ok) throw new Error(`The response has status ${answer.status}.`);
+  try {
+    return JSON.parse(text) as PublicKeys;
+  } catch {
+    throw new Error(`The response is not JSON; its content type is ${answer.headers.get('content-type')}.`);
+  }
 }

@@ -29,6 +29,8 @@ describe('rules of the gateway', () => {
         bodyBytesMax: 16_777_216,
         errors: 'envelope',
         priority: 'normal',
+        rewriteLocation: true,
+        rewriteCookies: true,
         roomShare: 1,
       },
     ]);

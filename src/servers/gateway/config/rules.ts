@@ -54,6 +54,10 @@ export interface RouteRules extends Routed {
   readonly hashBy: HashBy | undefined;
   readonly errors: 'envelope' | 'detail';
   readonly cors: Cors | undefined;
+  readonly rewriteLocation: boolean;
+  readonly rewriteCookies: boolean;
+  /** Undefined: unless the token is large. */
+  readonly forwardToken: boolean | undefined;
   readonly priority: 'critical' | 'normal' | 'sheddable';
   /** Of the requests that the service may have under way, the share up to which this route may add one. */
   readonly roomShare: number;
@@ -149,6 +153,9 @@ function routeRules(
     bodyBytesMax: route.bodyBytesMax ?? general.bodyBytesMax ?? defaults.bodyBytesMax,
     errors: route.errors ?? general.errors ?? 'envelope',
     cors: cors === false ? undefined : cors,
+    rewriteLocation: route.rewriteLocation ?? general.rewriteLocation ?? true,
+    rewriteCookies: route.rewriteCookies ?? general.rewriteCookies ?? true,
+    forwardToken: route.forwardToken ?? general.forwardToken,
     roomShare: isBesideCritical || priority === 'sheddable' ? roomShares[priority] : 1,
   };
 }

@@ -20,6 +20,8 @@ export interface FoundRoute<Route> {
   readonly route: Route;
   /** Path and query for the service. */
   readonly path: string;
+  /** What was taken off the path: `/shop`, or the empty string. */
+  readonly prefix: string;
   /** What stands for each `:name` of the route, as it came; undefined when it has none. */
   readonly params: Readonly<Record<string, string>> | undefined;
   /** Nothing but the prefix that is taken off was asked for, not even a slash after it. */
@@ -96,6 +98,7 @@ export class RouteTable<Route extends Routed> {
       kind: 'route',
       route,
       path: cut === 0 ? target : rest(target, cut),
+      prefix: target.slice(0, cut),
       params,
       isBare: cut > 0 && cut === end,
     };

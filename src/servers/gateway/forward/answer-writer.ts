@@ -23,7 +23,11 @@ export class AnswerWriter {
   }
 
   /** The status line and fields of an answer as they go to the client. `ownLines`: what the gateway adds. */
-  headOf({ head, status, bodyLength }: ResponseReader, ownLines: string): string {
+  headOf(
+    { head, status, bodyLength }: ResponseReader,
+    ownLines: string,
+    translate: (lines: string) => string,
+  ): string {
     const { isHttp10 } = this.#client;
     const isUnchunked = bodyLength === chunked && isHttp10;
     this.#isChunkedAnew = bodyLength === untilClose && !isHttp10;
@@ -31,7 +35,7 @@ export class AnswerWriter {
     const line = head.text.slice('HTTP/1.x'.length, head.lineLength + 2);
     // A client that believed a 204 with framing would wait for a body (RFC 9112, 6.1).
     const isFramed = !isUnchunked && status !== 204;
-    const lines = head.linesWithout(isFramed ? droppedFromAnswers : droppedWithFraming);
+    const lines = translate(head.linesWithout(isFramed ? droppedFromAnswers : droppedWithFraming));
     const framing = this.#isChunkedAnew ? 'transfer-encoding: chunked\r\n' : '';
     const connection = this.#client.connectionLine(bodyLength >= 0 || !isHttp10);
     return `HTTP/1.1${line}${lines}${ownLines}${framing}${connection}\r\n`;

@@ -7,6 +7,7 @@ import {
   refused,
   untilClose,
 } from '../../../http1/index.ts';
+import { authorityOf } from '../../../std/index.ts';
 import { limits } from '../limits.ts';
 import { BodyEnd } from './body-end.ts';
 import { fieldNames } from './fields.ts';
@@ -43,6 +44,8 @@ export interface ConnectionUser {
  */
 export class InstanceConnection {
   readonly socket: Socket;
+  /** The instance's `host:port`. */
+  readonly authority: string;
   readonly reader: ResponseReader = new ResponseReader(fieldNames, http1Limits);
   readonly bodyEnd: BodyEnd = new BodyEnd();
   /** Answers that it has brought. */
@@ -68,6 +71,7 @@ export class InstanceConnection {
     released: (connection: InstanceConnection, isUsable: boolean) => void,
   ) {
     this.#released = released;
+    this.authority = authorityOf({ host, port });
     const onread = { buffer: () => this.#nextBuffer(), callback: (length: number) => this.#read(length) };
     this.socket = connect({ host, port, noDelay: true, keepAlive: true, allowHalfOpen: true, onread });
     this.socket.on('connect', () => {

@@ -1,10 +1,10 @@
 import type { Instance } from '../../../calls/index.ts';
-import { describeError, HoldfastError } from '../../../std/index.ts';
+import { authorityOf, describeError, HoldfastError } from '../../../std/index.ts';
 import { WrongAnswer } from './connection.ts';
 
 /** Why an attempt brought no whole answer. `hasLeft`: a byte of the request may have reached the instance. */
 export function attemptFailure(cause: Error, instance: Instance, hasLeft: boolean): HoldfastError {
-  const where = `${instance.id} at ${instance.host}:${instance.port}`;
+  const where = `${instance.id} at ${authorityOf(instance)}`;
   if (cause instanceof WrongAnswer) {
     const text = `${where} answered with something that is not valid HTTP: ${cause.message}`;
     return new HoldfastError('internal', text, { cause, retryable: true });

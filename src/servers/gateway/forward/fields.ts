@@ -11,6 +11,8 @@ export const gatewayField = {
   authorization: field.firstOwn + 4,
   /** Who a client says it is: believed in a lab alone. */
   claimedUser: field.firstOwn + 5,
+  /** Announces trailers, so it goes along wherever the chunks do. */
+  trailer: field.firstOwn + 6,
 } as const;
 
 export const fieldNames: FieldNames = new FieldNames(
@@ -27,6 +29,7 @@ export const fieldNames: FieldNames = new FieldNames(
     tracestate: gatewayField.internal,
     'retry-after': gatewayField.retryAfter,
     authorization: gatewayField.authorization,
+    trailer: gatewayField.trailer,
   },
   { name: 'x-holdfast-', code: gatewayField.internal },
 );
@@ -38,7 +41,7 @@ const marked = (codes: readonly number[]): Uint8Array => {
 };
 
 /** What a request does not take along. Framing stays as it came; the service's own Host is written anew. */
-export const droppedFromRequests: Uint8Array = marked([
+const notForwarded = [
   field.lookalike,
   field.host,
   field.connection,
@@ -49,7 +52,11 @@ export const droppedFromRequests: Uint8Array = marked([
   gatewayField.forwarded,
   gatewayField.internal,
   gatewayField.claimedUser,
-]);
+];
+export const droppedFromRequests: Uint8Array = marked(notForwarded);
+
+/** The same, for a request whose token is replaced by the signed identity. */
+export const droppedWithToken: Uint8Array = marked([...notForwarded, gatewayField.authorization]);
 
 /** What an answer does not take along. */
 export const droppedFromAnswers: Uint8Array = marked([
@@ -66,5 +73,6 @@ export const droppedWithFraming: Uint8Array = marked([
   field.hop,
   field.contentLength,
   field.transferEncoding,
+  gatewayField.trailer,
   gatewayField.internal,
 ]);

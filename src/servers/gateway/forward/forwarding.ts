@@ -8,6 +8,7 @@ import {
   type Upstream,
 } from '../../../calls/index.ts';
 import type { HoldfastError } from '../../../std/index.ts';
+import { type Translation, translateHeaders } from '../core/public-addresses.ts';
 import { limits } from '../limits.ts';
 import { ForwardedAttempt, notRepeatable } from './attempt.ts';
 import type { ClientConnection } from './client.ts';
@@ -17,7 +18,7 @@ import type { ConnectionPool } from './pool.ts';
 import { Tunnel } from './tunnel.ts';
 
 /** What is sent to an instance, whichever it is. */
-export interface ForwardedRequest {
+export interface ForwardedRequest extends Translation {
   readonly method: string;
   /** Path and query for the service. */
   readonly path: string;
@@ -32,7 +33,12 @@ export interface ForwardedRequest {
   readonly trace: TraceContext;
   /** Fields that its answer gets here, each line with its end. */
   readonly answerLines: string;
+  /** `answerLines` grant the client's origin access. */
+  readonly hasCors: boolean;
 }
+
+/** A browser rejects a response that has one of these twice. */
+const corsGrants = /^access-control-allow-(?:origin|credentials):.*\r\n/gim;
 
 /** What the gateway does with the ends of a request. */
 export interface ForwardingObserver {
@@ -176,13 +182,12 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
 
   writeRequest(connection: InstanceConnection, target: Target, number: number): void {
     const { method, path, lines, trace } = this.request;
-    const { host, port } = target.instance;
     const { hasWholeRequest } = this.client;
     // How long the client takes for the rest nobody knows, and none of it counts.
     const timeoutMs = Math.max(1, Math.floor(target.remainingMs));
     const timeout = hasWholeRequest ? `x-holdfast-timeout-ms: ${timeoutMs}\r\n` : '';
     const attempt = number > 1 ? `x-holdfast-attempt: ${number}\r\n` : '';
-    const start = `${method} ${path} HTTP/1.1\r\nhost: ${host}:${port}\r\n`;
+    const start = `${method} ${path} HTTP/1.1\r\nhost: ${connection.authority}\r\n`;
     const traceparent = `traceparent: ${formatTraceparent(trace, target.spanId)}\r\n`;
     const text = `${start}${lines}${traceparent}${timeout}${attempt}\r\n`;
     this.#sending = connection;
@@ -210,9 +215,12 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     this.client.wantsBody();
   }
 
-  headOf({ reader }: InstanceConnection): string {
+  headOf({ reader, authority }: InstanceConnection): string {
+    const { request } = this;
     this.status = reader.status;
-    return this.client.writer.headOf(reader, this.request.answerLines);
+    return this.client.writer.headOf(reader, request.answerLines, (lines) =>
+      translateHeaders(request.hasCors ? lines.replace(corsGrants, '') : lines, request, authority),
+    );
   }
 
   /** False when the client takes no more for now. */
@@ -226,7 +234,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     return this.client.writer.begin(this.headOf(connection), bytes, from, to);
   }
 
-  passSwitch({ reader, socket }: InstanceConnection, bytes: Buffer, ended: () => void): void {
+  passSwitch({ reader, socket, authority }: InstanceConnection, bytes: Buffer, ended: () => void): void {
     const { head } = reader;
     this.hasBegun = true;
     this.status = reader.status;
@@ -234,7 +242,8 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     const protocol = this.request.upgrade ?? '';
     const line = head.text.slice(0, head.lineLength + 2);
     const upgrade = `connection: upgrade\r\nupgrade: ${protocol}\r\n`;
-    this.client.socket.write(`${line}${head.linesWithout(droppedWithFraming)}${upgrade}\r\n`, 'latin1');
+    const lines = translateHeaders(head.linesWithout(droppedWithFraming), this.request, authority);
+    this.client.socket.write(`${line}${lines}${upgrade}\r\n`, 'latin1');
     const isWebSocket = protocol === 'websocket';
     this.client.becomes(
       new Tunnel({ client: this.client.socket, instance: socket, isWebSocket, ended }),

@@ -1,27 +1,41 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
 import { previousAttemptsHeader } from '../../../calls/index.ts';
-import { droppedFromRequests, droppedWithFraming, fieldNames } from '../forward/fields.ts';
+import { droppedWithFraming, fieldNames } from '../forward/fields.ts';
 
 /** What the gateway writes anew for each hop and attempt, beside what it drops from any request. */
-const writtenAnew = new Set(['content-type', 'content-length', 'grpc-timeout', previousAttemptsHeader]);
+const writtenAnew = new Set(['content-length', 'grpc-timeout', previousAttemptsHeader]);
 
 /** What of a call's header goes on to an instance: names and values in turn. */
-export function requestFields(headers: IncomingHttpHeaders): string[] {
+export function requestFields(
+  headers: IncomingHttpHeaders,
+  raw: readonly string[],
+  dropped: Uint8Array,
+): string[] {
   const fields: string[] = [];
   for (const [name, value] of Object.entries(headers)) {
-    if (value === undefined || writtenAnew.has(name) || isDropped(name, droppedFromRequests)) continue;
-    for (const each of [value].flat()) fields.push(name, each);
+    if (value === undefined || writtenAnew.has(name) || isDropped(name, dropped)) continue;
+    for (const each of [apart(name, value, raw)].flat()) fields.push(name, each);
   }
   return fields;
 }
 
 /** What of an answer's header or trailers goes on to the client. */
-export function answerFields(headers: IncomingHttpHeaders): OutgoingHttpHeaders {
+export function answerFields(
+  headers: IncomingHttpHeaders,
+  raw: readonly string[] = [],
+): OutgoingHttpHeaders {
   const fields: OutgoingHttpHeaders = {};
   for (const [name, value] of Object.entries(headers)) {
-    if (!isDropped(name, droppedWithFraming)) fields[name] = value;
+    if (value !== undefined && !isDropped(name, droppedWithFraming)) fields[name] = apart(name, value, raw);
   }
   return fields;
+}
+
+/** Node joins repeated headers with commas, but gRPC metadata is a list of separate values. */
+function apart(name: string, value: string | string[], raw: readonly string[]): string | string[] {
+  if (typeof value !== 'string' || !value.includes(', ')) return value;
+  const values = raw.filter((_, at) => at % 2 === 1 && raw[at - 1] === name);
+  return values.length > 1 && values.join(', ') === value ? values : value;
 }
 
 /** HTTP/2 has names of its own, which begin with a colon. */

@@ -6,10 +6,11 @@ import { addressKey, HoldfastError, must } from '../../../std/index.ts';
 import { admit } from '../admission.ts';
 import type { RouteRules } from '../config/index.ts';
 import { hashKey } from '../core/client.ts';
+import { droppedFromRequests, droppedWithToken } from '../forward/fields.ts';
 import { originFrom } from '../forwarded.ts';
 import { type InForce, leadsToService } from '../in-force.ts';
 import { badCredentials, noCredentials, type Refusal } from '../refusals.ts';
-import { type Recognised, tokenIn } from '../users.ts';
+import { dropsToken, type Recognised, tokenIn } from '../users.ts';
 import { requestFields } from './fields.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 
@@ -76,7 +77,8 @@ function passOn(
   const admitted = admit(inForce, route, who, known);
   if (typeof admitted !== 'string') throw errorOf(admitted);
   const context = must(currentContext(), 'the context of a call');
-  const fields = requestFields(headers);
+  const dropped = dropsToken(route, user) ? droppedWithToken : droppedFromRequests;
+  const fields = requestFields(headers, client.rawHeaders, dropped);
   for (const line of origin.lines.trimEnd().split('\r\n')) fields.push(...line.split(/: (.*)/s, 2));
   if (user !== undefined) fields.push(identityHeader, user.pass);
   if (isLab && headers['x-user'] !== undefined) fields.push('x-user', String(headers['x-user']));

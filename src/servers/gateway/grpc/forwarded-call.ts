@@ -1,4 +1,4 @@
-import type { IncomingHttpHeaders } from 'node:http2';
+import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
 import {
   type CallContext,
   limits as callLimits,
@@ -102,16 +102,16 @@ export class ForwardedCall extends Exchange {
     attemptBegins(target.instance);
     const connection = connections.to(target.instance);
     const sink = {
-      header: (headers: IncomingHttpHeaders) => {
+      header: (headers: IncomingHttpHeaders, raw?: readonly string[]) => {
         target.committed();
         this.#kept = [];
-        this.#client.begin({ ':status': 200, ...answerFields(headers) });
+        this.#client.begin({ ':status': 200, ...answerFields(headers, raw) });
       },
       message: (bytes: Buffer) => {
         if (!stream.write(bytes)) attempt.setReading(false);
       },
-      ended: (error: HoldfastError | undefined, trailers: IncomingHttpHeaders) =>
-        this.#ended(target, error, trailers),
+      ended: (error: HoldfastError | undefined, trailers: IncomingHttpHeaders, raw?: readonly string[]) =>
+        this.#ended(target, error, answerFields(trailers, raw)),
     };
     const attempt = connection.call(path, this.#fieldsFor(target), sink, uncut);
     this.#attempt = attempt;
@@ -175,14 +175,14 @@ export class ForwardedCall extends Exchange {
     attempt.cancel();
   }
 
-  #ended(target: Target, error: HoldfastError | undefined, trailers: IncomingHttpHeaders): void {
+  #ended(target: Target, error: HoldfastError | undefined, trailers: OutgoingHttpHeaders): void {
     this.#attempt = undefined;
     if (error !== undefined && !error.answered) {
       this.#client.stream.pause();
       target.settled({ type: 'failed', error: failureOf(target, error) });
       return;
     }
-    if (error === undefined || 'grpc-status' in trailers) this.#client.endWith(answerFields(trailers));
+    if (error === undefined || 'grpc-status' in trailers) this.#client.endWith(trailers);
     else this.#client.fail(error);
     const verdict = error === undefined ? 'ok' : grpcVerdictOf(error);
     const status = error?.grpcStatus ?? 0;

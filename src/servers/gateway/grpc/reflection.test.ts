@@ -1,0 +1,46 @@
+import { createClient } from '@connectrpc/connect';
+import { expect, it } from 'vitest';
+import { createCalls, fixedDiscovery, instanceAt } from '../../../calls/index.ts';
+import { grpcService, Health, ServerReflection } from '../../../grpc/index.ts';
+import { textService } from '../../../grpc/testing/index.ts';
+import { nodeHost } from '../../../host/node/index.ts';
+import { type ServiceUnderTest, startUnderTest } from '../../../service/testing/index.ts';
+import { fixedSource } from '../config/index.ts';
+import { gateway } from '../service.ts';
+import { afterwards } from '../testing/stage.ts';
+
+/** The services that reflection lists, and whether it describes Health, which is what grpcurl asks. */
+async function reflected({ service }: ServiceUnderTest) {
+  const discovery = fixedDiscovery({ it: [instanceAt('it', service.address)] });
+  const calls = createCalls({ host: nodeHost({ faultsAllowed: false }), discovery });
+  afterwards(() => calls.close());
+  const questions = ReadableStream.from([
+    { messageRequest: { case: 'listServices' as const, value: '' } },
+    { messageRequest: { case: 'fileContainingSymbol' as const, value: Health.typeName } },
+  ]);
+  const stream = createClient(ServerReflection, calls.transport('it')).serverReflectionInfo(questions);
+  const [list, file] = await Array.fromAsync(stream, ({ messageResponse }) => messageResponse);
+  const names = list?.case === 'listServicesResponse' ? list.value.service.map(({ name }) => name) : [];
+  return [...names.filter((name) => !name.startsWith('grpc.reflection.')), file?.case];
+}
+
+it('lists Health at a service, and at a gateway unless a route leads to reflection', async () => {
+  const desc = textService('test.Echo', [{ name: 'Say' }]);
+  // Named like the file that defines Health.
+  desc.file.proto.name = 'health.proto';
+  const service = await startUnderTest({ grpc: () => [grpcService(desc, { say: () => ({}) } as never)] });
+  afterwards(() => service.stop());
+  const through = async (prefix: string) => {
+    const source = fixedSource({ routes: [{ prefix, service: 'echo' }] });
+    const front = await startUnderTest({
+      ...gateway(source),
+      addresses: () => ({ echo: service.service.address }),
+    });
+    afterwards(() => front.stop());
+    return reflected(front);
+  };
+  const health = [Health.typeName, 'fileDescriptorResponse'];
+  expect(await reflected(service)).toEqual(['test.Echo', ...health]);
+  expect(await through('/test.Echo')).toEqual(health);
+  expect(await through(`/${ServerReflection.typeName}`)).toEqual(['test.Echo', ...health]);
+});
