@@ -6,6 +6,12 @@ export const limits = {
   valuesMax: 500_000,
   /** Log records, spans and points in one: what it takes to store it. */
   recordsMax: 50_000,
+  /** Text that one request becomes, in rows and search words: two and a half times the largest body. */
+  expandedCharsMax: 40 * 1024 * 1024,
+  /** What a non-empty histogram bucket counts as: two bounds, a count, and the time to format them. */
+  bucketChars: 128,
+  /** Heap of the writing thread, far above what it needs. By default V8 lets more garbage pile up. */
+  storeHeap: { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 12 },
   /** Requests that are taken and not stored yet; one more is answered 429 with Retry-After. */
   waitingBytesMax: 64 * 1024 * 1024,
   waitingMax: 1_024,
@@ -14,7 +20,7 @@ export const limits = {
   retryAfterMs: 1_000,
   /** Requests whose Idempotency-Key is remembered, some minutes' of a fleet. */
   keysKnownMax: 10_000,
-  /** Requests that are stored in one transaction, unpacked, or `recordsMax`; the last may lead beyond. */
+  /** Requests that are stored in one transaction, as they expand, or `recordsMax`; the last may exceed it. */
   transactionBytesMax: 8 * 1024 * 1024,
 
   /** How far a time may lie ahead of the collector's clock, and how far behind. */
@@ -31,6 +37,8 @@ export const limits = {
   /** Fields of log records that are remembered, so that they are read once. */
   knownFieldsMax: 10_000,
   knownFieldBytesMax: 256,
+  /** A source or series with a longer description is remembered by its hash. */
+  knownKeyCharsMax: 512,
 
   /** A file holds what came in this time, */
   sliceMs: 3_600_000,

@@ -56,6 +56,7 @@ export function collectorService({
           // The reader may still hold the removed file: until it lets go, its room is not free.
           if (news.type === 'dropped') void reader.ask({ name: 'refresh', query: undefined });
         },
+        limits.storeHeap,
       );
       const tails = new TailStreams(store, clock, log);
       const forwarder = forward && new Forwarder({ ...forward, host, log });

@@ -1,4 +1,4 @@
-import { Worker } from 'node:worker_threads';
+import { type ResourceLimits, Worker } from 'node:worker_threads';
 import { type ErrorCode, HoldfastError } from '../../std/index.ts';
 import { HttpProblem } from './errors.ts';
 
@@ -40,8 +40,13 @@ export class Thread<Ask, News = never> {
   readonly #ended: Promise<void>;
   #questions = 0;
 
-  constructor(main: URL, workerData: unknown, onNews: (news: News) => void) {
-    this.#worker = new Worker(main, { workerData });
+  constructor(
+    main: URL,
+    workerData: unknown,
+    onNews: (news: News) => void,
+    resourceLimits: ResourceLimits = {},
+  ) {
+    this.#worker = new Worker(main, { workerData, resourceLimits });
     this.#worker.on('message', (message: Answer | { readonly news: News }) => {
       if ('news' in message) onNews(message.news);
       else this.#settle(message);

@@ -1,5 +1,6 @@
 import { type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
 import { WireType } from '@bufbuild/protobuf/wire';
+import type { Budget } from './budget.ts';
 import type { Reader } from './reader.ts';
 
 /**
@@ -8,8 +9,14 @@ import type { Reader } from './reader.ts';
  * Counting ends soon after `max`.
  */
 
-/** Messages in messages. Other fields are no objects: eight count as one, as do eight bytes of a list. */
-export function valuesInProtobuf(reader: Reader, schema: DescMessage, max: number): number {
+/** The lists whose items are records, by their names in protobuf and in JSON. */
+export const recordLists = new Set(['spans', 'log_records', 'logRecords', 'data_points', 'dataPoints']);
+
+/**
+ * Counts messages, and charges those that are records to `budget`. Other fields are not objects: eight count
+ * as one, as do eight bytes of a list of fixed-width numbers and two bytes of a list of varints.
+ */
+export function valuesInProtobuf(reader: Reader, schema: DescMessage, max: number, budget: Budget): number {
   // Those that the reader is in. A list instead of a recursion: they may be nested as deep as they like.
   const messages = [{ schema, end: reader.len }];
   let count = 0;
@@ -24,11 +31,13 @@ export function valuesInProtobuf(reader: Reader, schema: DescMessage, max: numbe
     if (field !== undefined) checkWireType(field, wireType);
     if (field?.message !== undefined) {
       count += 1;
+      if (recordLists.has(field.name)) budget.addRecords(1);
       messages.push({ schema: field.message, end: reader.enter() });
     } else {
       const start = reader.pos;
       reader.skip(wireType, number);
-      count += (field?.fieldKind === 'list' ? reader.pos - start : 1) / 8;
+      if (field?.fieldKind !== 'list') count += 1 / 8;
+      else count += (reader.pos - start) / (wireTypeOf(field) === WireType.Varint ? 2 : 8);
     }
   }
   return count;
@@ -63,18 +72,26 @@ function wireTypeOf({ message, scalar }: DescField): WireType {
 
 const [quote, backslash, colon, comma, bracket, brace] = Buffer.from('"\\:,[{');
 
-/** Objects and lists. What they hold costs less: a name counts as a half, each further item as a quarter. */
+/**
+ * Counts objects and lists. A name counts as a half and each further item as a quarter, but a bare number or
+ * string in a list, such as a bucket count, counts as one.
+ */
 export function valuesInJson(body: Uint8Array, max: number): number {
   let count = 0;
   let isText = false;
+  let isBare = false;
   for (let at = 0; at < body.length && count <= max; at++) {
     const byte = body[at];
     if (byte === quote) isText = !isText;
     else if (byte === backslash) at += 1;
     else if (isText) continue;
-    else if (byte === bracket || byte === brace) count += 1;
-    else if (byte === colon) count += 1 / 2;
-    else if (byte === comma) count += 1 / 4;
+    else if (byte === bracket || byte === brace || byte === colon) {
+      count += byte === colon ? 1 / 2 : 1;
+      isBare = false;
+    } else if (byte === comma) {
+      count += isBare ? 1 : 1 / 4;
+      isBare = true;
+    }
   }
   return count;
 }

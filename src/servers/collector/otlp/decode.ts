@@ -11,9 +11,10 @@ import {
 import { HoldfastError } from '../../../std/index.ts';
 import { tooLarge } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { type Batch, recordsIn } from '../records.ts';
+import type { Batch } from '../records.ts';
 import { Refusals } from '../refusals.ts';
-import { valuesInJson, valuesInProtobuf } from './count.ts';
+import { Budget } from './budget.ts';
+import { recordLists, valuesInJson, valuesInProtobuf } from './count.ts';
 import { readLogs } from './logs.ts';
 import { readPoints } from './metrics.ts';
 import { Reader } from './reader.ts';
@@ -50,15 +51,11 @@ type Encoding = Pick<Parcel, 'signal' | 'isJson'>;
 
 /**
  * What an unpacked body brings. Throws `invalid_argument` when it cannot be read, and `out_of_range` when it
- * brings too much: all or nothing.
+ * brings too much: all or nothing. `budget` tells afterwards how much it expanded to.
  */
-export function decode(encoding: Encoding, body: Uint8Array, nowMs: number): Batch {
+export function decode(encoding: Encoding, body: Uint8Array, nowMs: number, budget = new Budget()): Batch {
   checkValues(encoding, body);
-  const batch = read(encoding, body, nowMs);
-  if (recordsIn(batch) + batch.refused.total > limits.recordsMax) {
-    throw tooLarge(`it may have ${limits.recordsMax} records, spans or points`);
-  }
-  return batch;
+  return read(encoding, body, nowMs, budget);
 }
 
 const schemas = {
@@ -69,18 +66,18 @@ const schemas = {
 
 function checkValues({ signal, isJson }: Encoding, body: Uint8Array): void {
   const { valuesMax } = limits;
-  // Each has a byte at least: most bodies need not be counted.
-  if (body.length <= valuesMax) return;
+  // A value has a byte at least, and a record two. Log records are counted while they are read.
+  if (body.length <= (signal === 'logs' ? valuesMax : 2 * limits.recordsMax)) return;
   const schema = schemas[signal];
   const count = isJson
     ? valuesInJson(body, valuesMax)
     : orBad(`protobuf of ${schema.name}`, () =>
-        valuesInProtobuf(new Reader(asBuffer(body)), schema, valuesMax),
+        valuesInProtobuf(new Reader(asBuffer(body)), schema, valuesMax, new Budget()),
       );
   if (count > valuesMax) throw tooLarge(`it may have ${valuesMax} attributes, values and the like`);
 }
 
-function read({ signal, isJson }: Encoding, body: Uint8Array, nowMs: number): Batch {
+function read({ signal, isJson }: Encoding, body: Uint8Array, nowMs: number, budget: Budget): Batch {
   const refused = new Refusals();
   const nothing = { logs: [], spans: [], points: [], refused };
   const message = <Schema extends DescMessage>(schema: Schema): MessageShape<Schema> =>
@@ -89,13 +86,15 @@ function read({ signal, isJson }: Encoding, body: Uint8Array, nowMs: number): Ba
     case 'logs': {
       const schema = schemas.logs;
       const binary = isJson ? toBinary(schema, readJson(schema, body)) : body;
-      const logs = orBad(`protobuf of ${schema.name}`, () => readLogs(asBuffer(binary), refused, nowMs));
+      const logs = orBad(`protobuf of ${schema.name}`, () =>
+        readLogs(asBuffer(binary), refused, nowMs, budget),
+      );
       return { ...nothing, logs };
     }
     case 'traces':
-      return { ...nothing, spans: readSpans(message(schemas.traces), refused, nowMs) };
+      return { ...nothing, spans: readSpans(message(schemas.traces), refused, nowMs, budget) };
     case 'metrics':
-      return { ...nothing, points: readPoints(message(schemas.metrics), refused, nowMs) };
+      return { ...nothing, points: readPoints(message(schemas.metrics), refused, nowMs, budget) };
   }
 }
 
@@ -107,7 +106,7 @@ function readJson<Schema extends DescMessage>(schema: Schema, body: Uint8Array):
   return orBad(`JSON of ${schema.name}`, () => {
     if (!isUtf8(body)) throw new Error('it is not valid UTF-8');
     const value: JsonValue = JSON.parse(asBuffer(body).toString());
-    idsFromHex(value);
+    prepare(value, new Budget());
     return fromJson(schema, value, { ignoreUnknownFields: true });
   });
 }
@@ -115,15 +114,19 @@ function readJson<Schema extends DescMessage>(schema: Schema, body: Uint8Array):
 /** Fields that OTLP writes as hex digits, and protobuf's JSON as base64. */
 const hexLengths = Object.entries({ traceId: 32, spanId: 16, parentSpanId: 16 });
 
-/** In its place. `JSON.parse` can do so as well, at ten times the cost. */
-function idsFromHex(value: JsonValue): void {
+/** Converts ids in place, and counts the records before they become messages. */
+function prepare(value: JsonValue, budget: Budget): void {
   if (typeof value !== 'object' || value === null) return;
   if (!Array.isArray(value)) {
     for (const [name, length] of hexLengths) {
       if (Object.hasOwn(value, name)) value[name] = fromHex(name, length, value[name] ?? null);
     }
+    for (const name in value) {
+      const list = value[name];
+      if (Array.isArray(list) && recordLists.has(name)) budget.addRecords(list.length);
+    }
   }
-  for (const each of Object.values(value)) idsFromHex(each);
+  for (const each of Object.values(value)) prepare(each, budget);
 }
 
 function fromHex(name: string, length: number, value: JsonValue): JsonValue {
@@ -143,7 +146,7 @@ function orBad<T>(what: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw bad(what, error);
+    throw error instanceof HoldfastError ? error : bad(what, error);
   }
 }
 

@@ -3,7 +3,7 @@ import { hash32 } from '../../../std/index.ts';
 import { limits } from '../limits.ts';
 import type { Reader } from './reader.ts';
 import { AnyValueSchema } from './schema.ts';
-import { type Plain, plainOf, textOf } from './values.ts';
+import { boundedJson, type Plain, plainOf, textOf } from './values.ts';
 
 /** What a field of a log record is stored as. */
 export interface Field {
@@ -14,9 +14,10 @@ export interface Field {
 }
 
 export function fieldOf(name: string, value: Plain): Field {
-  const text = textOf(value);
+  // A longer text makes its record too large, so nothing will search for it.
+  const text = textOf(value).slice(0, limits.recordCharsMax);
   return {
-    json: `${JSON.stringify(name)}:${JSON.stringify(value)}`,
+    json: `${boundedJson(name)}:${boundedJson(value)}`,
     words: `${fieldWord(name, text)} ${text}`,
   };
 }

@@ -2,6 +2,7 @@ import { create, type DescMessage, fromBinary, type MessageShape } from '@bufbui
 import { limits } from '../limits.ts';
 import { type Level, type LogRecord, levels, type Source } from '../records.ts';
 import { type Reason, type Refusals, untimely } from '../refusals.ts';
+import { Budget } from './budget.ts';
 import { type Field, fieldOf, readField, readValue } from './fields.ts';
 import { Reader } from './reader.ts';
 import { InstrumentationScopeSchema, ResourceSchema } from './schema.ts';
@@ -18,19 +19,27 @@ interface Common {
   readonly source: Source;
   readonly scope: Field | undefined;
   readonly nowMs: number;
+  readonly budget: Budget;
 }
 
 /** The log records of an ExportLogsServiceRequest that can be stored; the others are counted in `refused`. */
-export function readLogs(body: Buffer, refused: Refusals, nowMs: number): LogRecord[] {
+export function readLogs(
+  body: Buffer,
+  refused: Refusals,
+  nowMs: number,
+  budget = new Budget(),
+): LogRecord[] {
   const records: LogRecord[] = [];
   const reader = new Reader(body);
   for (const resourceEnd of reader.messages(1, reader.len)) {
-    const source = sourceOf(headOf(reader, resourceEnd, ResourceSchema));
+    const source = sourceOf(headOf(reader, resourceEnd, ResourceSchema), budget);
     for (const scopeEnd of reader.messages(2, resourceEnd)) {
       const { name } = headOf(reader, scopeEnd, InstrumentationScopeSchema);
       const scope = name === '' ? undefined : fieldOf('otel.scope.name', name);
+      budget.addChars(scope?.json.length ?? 0);
       for (const end of reader.messages(2, scopeEnd)) {
-        const record = readLog(reader, end, { source, scope, nowMs });
+        budget.addRecords(1);
+        const record = readLog(reader, end, { source, scope, nowMs, budget });
         if (typeof record === 'string') refused.add(record);
         else records.push(record);
       }
@@ -54,7 +63,11 @@ function headOf<Schema extends DescMessage>(
   return head;
 }
 
-function readLog(reader: Reader, end: number, { source, scope, nowMs }: Common): LogRecord | Reason {
+function readLog(
+  reader: Reader,
+  end: number,
+  { source, scope, nowMs, budget }: Common,
+): LogRecord | Reason {
   let happenedMs = 0;
   let seenMs = 0;
   let severity = 0;
@@ -63,6 +76,8 @@ function readLog(reader: Reader, end: number, { source, scope, nowMs }: Common):
   let traceId: Buffer | null = null;
   let spanId: Buffer | null = null;
   const fields: Field[] = [];
+  // A character takes at most four bytes.
+  if (end - reader.pos > 4 * limits.recordCharsMax) return 'too-large';
   while (reader.pos < end) {
     const [field, wireType] = reader.tag();
     if (field === 1) happenedMs = reader.timeMs();
@@ -77,6 +92,7 @@ function readLog(reader: Reader, end: number, { source, scope, nowMs }: Common):
     else reader.skip(wireType, field);
   }
   if (scope !== undefined) fields.push(scope);
+  budget.addChars(fields.reduce((chars, { json }) => chars + json.length, body.length));
   // When it happened, else when it was seen, else now (OTLP, LogRecord.time_unix_nano).
   const timeMs = happenedMs || seenMs || nowMs;
   const wrong = untimely(timeMs, nowMs);
@@ -84,13 +100,18 @@ function readLog(reader: Reader, end: number, { source, scope, nowMs }: Common):
   const json = `{${fields.map((field) => field.json).join()}}`;
   if (body.length + json.length > limits.recordCharsMax) return 'too-large';
   const level = levelOf(severity, severityText);
-  return { source, timeMs, level, traceId, spanId, body, fields: json, words: wordsOf(fields, traceId) };
+  const words = wordsOf(fields, traceId);
+  budget.addChars(words.length);
+  return { source, timeMs, level, traceId, spanId, body, fields: json, words };
 }
 
 /** What a search finds a record by besides its body: its trace, its values, and each field as a whole. */
 function wordsOf(fields: readonly Field[], traceId: Buffer | null): string {
   let words = traceId === null ? '' : traceId.toString('hex');
-  for (const field of fields) words += ` ${field.words}`;
+  for (const field of fields) {
+    if (words.length >= limits.searchableCharsMax) break;
+    words += ` ${field.words.slice(0, limits.searchableCharsMax - words.length)}`;
+  }
   return words.slice(0, limits.searchableCharsMax);
 }
 

@@ -2,6 +2,7 @@ import { limits } from '../limits.ts';
 import type { PointRecord, Series, SeriesKind, Source } from '../records.ts';
 import { type Reason, type Refusals, untimely } from '../refusals.ts';
 import { explicitBuckets, exponentialBuckets } from './buckets.ts';
+import type { Budget } from './budget.ts';
 import {
   AggregationTemporality,
   DataPointFlags,
@@ -12,17 +13,19 @@ import {
   type Metric,
   type NumberDataPoint,
 } from './schema.ts';
-import { fieldsOf, msOf, orderedJson, sourceOf } from './values.ts';
+import { boundedJson, fieldsOf, msOf, orderedJson, sourceOf } from './values.ts';
 
 /** The points of a request that can be stored; the others are counted in `refused`. */
 export function readPoints(
   request: ExportMetricsServiceRequest,
   refused: Refusals,
   nowMs: number,
+  budget: Budget,
 ): PointRecord[] {
   const records: PointRecord[] = [];
+  chargePoints(request, budget);
   for (const { resource, scopeMetrics } of request.resourceMetrics) {
-    const source = sourceOf(resource);
+    const source = sourceOf(resource, budget);
     for (const metric of scopeMetrics.flatMap(({ metrics }) => metrics)) {
       const common = seriesOf(metric, source);
       for (const { point, measured } of pointsOf(metric)) {
@@ -35,11 +38,33 @@ export function readPoints(
           continue;
         }
         const series = { ...common, fields: orderedJson(fieldsOf(point.attributes)) };
+        budget.addChars(series.fields.length);
         records.push({ series, timeMs, startMs: msOf(point.startTimeUnixNano), ...measured });
       }
     }
   }
   return records;
+}
+
+/** Charges for the whole request before the first bucket is formatted, which is the costly part. */
+function chargePoints({ resourceMetrics }: ExportMetricsServiceRequest, budget: Budget): void {
+  for (const { metrics } of resourceMetrics.flatMap(({ scopeMetrics }) => scopeMetrics)) {
+    for (const { name, unit, data } of metrics) {
+      const points = data.value?.dataPoints ?? [];
+      if (points.length === 0) continue;
+      budget.addRecords(points.length);
+      // Name and unit are part of the key that each point's series is looked up by.
+      budget.addChars(points.length * boundedJson([name, unit]).length);
+      for (const point of points) {
+        for (const list of 'zeroCount' in point ? [point.positive, point.negative] : [point]) {
+          const counts = list !== undefined && 'bucketCounts' in list ? list.bucketCounts : [];
+          budget.addChars(
+            counts.reduce((chars, count) => chars + (count === 0n ? 0 : limits.bucketChars), 0),
+          );
+        }
+      }
+    }
+  }
 }
 
 type Measured = Pick<PointRecord, 'value' | 'count' | 'buckets'>;

@@ -1,21 +1,24 @@
 import { limits } from '../limits.ts';
 import { type Source, type SpanRecord, spanKinds } from '../records.ts';
 import { type Refusals, untimely } from '../refusals.ts';
+import type { Budget } from './budget.ts';
 import { type ExportTraceServiceRequest, type Span, Status_StatusCode } from './schema.ts';
-import { fieldsOf, sourceOf, validId } from './values.ts';
+import { boundedJson, fieldsOf, sourceOf, validId } from './values.ts';
 
 /** The spans of a request that can be stored; the others are counted in `refused`. */
 export function readSpans(
   request: ExportTraceServiceRequest,
   refused: Refusals,
   nowMs: number,
+  budget: Budget,
 ): SpanRecord[] {
   const records: SpanRecord[] = [];
   for (const { resource, scopeSpans } of request.resourceSpans) {
-    const source = sourceOf(resource);
+    const source = sourceOf(resource, budget);
     for (const { scope, spans } of scopeSpans) {
+      budget.addRecords(spans.length);
       for (const span of spans) {
-        const record = readSpan(span, scope?.name ?? '', source, nowMs);
+        const record = readSpan(span, scope?.name ?? '', source, nowMs, budget);
         if (typeof record === 'string') refused.add(record);
         else records.push(record);
       }
@@ -24,7 +27,7 @@ export function readSpans(
   return records;
 }
 
-function readSpan(span: Span, scope: string, source: Source, nowMs: number) {
+function readSpan(span: Span, scope: string, source: Source, nowMs: number, budget: Budget) {
   const traceId = validId(span.traceId, 16);
   const spanId = validId(span.spanId, 8);
   if (traceId === undefined || spanId === undefined) return 'no-id';
@@ -37,11 +40,12 @@ function readSpan(span: Span, scope: string, source: Source, nowMs: number) {
   if ((span.events.length + span.links.length) * eventCharsMin > limits.recordCharsMax) return 'too-large';
   const named = fieldsOf(span.attributes);
   if (scope !== '') named['otel.scope.name'] = scope;
-  const fields = JSON.stringify(named);
+  const fields = boundedJson(named);
   const events = eventsOf(span);
   const { name, status } = span;
   const statusText = status?.message ?? '';
   const chars = name.length + statusText.length + fields.length + events.length;
+  budget.addChars(chars);
   if (chars > limits.recordCharsMax) return 'too-large';
   return {
     source,
@@ -65,7 +69,7 @@ const eventCharsMin = '{"name":"","timeMs":0,"fields":{}}'.length;
 
 function eventsOf({ events, links }: Span): string {
   if (events.length === 0 && links.length === 0) return '{}';
-  return JSON.stringify({
+  return boundedJson({
     events: events.map(({ name, timeUnixNano, attributes }) => ({
       name,
       timeMs: microseconds(timeUnixNano) / 1_000,

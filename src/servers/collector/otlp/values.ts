@@ -1,5 +1,6 @@
 import { limits } from '../limits.ts';
 import type { Source } from '../records.ts';
+import type { Budget } from './budget.ts';
 import type { AnyValue, KeyValue, Resource } from './schema.ts';
 
 /** A value of an attribute as JSON has it. */
@@ -37,26 +38,43 @@ export function fieldsOf(attributes: readonly KeyValue[]): Fields {
 }
 
 export function textOf(value: Plain): string {
-  return typeof value === 'string' ? value : JSON.stringify(value);
+  return typeof value === 'string' ? value : boundedJson(value);
+}
+
+/** Stands in for a text that no record can hold: whatever contains it is refused as too large. */
+const oversized = ' '.repeat(limits.recordCharsMax + 1);
+
+/** Returns JSON, or `oversized`. Checks first, because escaping can make a text six times as long. */
+export function boundedJson(value: Plain): string {
+  return charsOf(value) > limits.recordCharsMax ? oversized : JSON.stringify(value);
+}
+
+function charsOf(value: Plain): number {
+  if (typeof value === 'string') return value.length;
+  if (typeof value !== 'object' || value === null) return 1;
+  let chars = 2;
+  if (Array.isArray(value)) for (const each of value) chars += charsOf(each);
+  else for (const name in value) chars += name.length + charsOf((value as Fields)[name] as Plain);
+  return chars;
 }
 
 /** The same text for the same fields, whatever order they came in. */
 export function orderedJson(fields: Fields): string {
-  return JSON.stringify(
-    Object.fromEntries(Object.entries(fields).toSorted(([a], [b]) => (a < b ? -1 : 1))),
-  );
+  return boundedJson(Object.fromEntries(Object.entries(fields).toSorted(([a], [b]) => (a < b ? -1 : 1))));
 }
 
 const named = ['service.name', 'service.instance.id'];
 
-export function sourceOf(resource: Resource | undefined): Source {
+export function sourceOf(resource: Resource | undefined, budget: Budget): Source {
   const fields = fieldsOf(resource?.attributes ?? []);
   const service = textOf(fields['service.name'] ?? 'unknown_service');
   const others = Object.entries(fields).filter(([name]) => !named.includes(name));
+  const json = orderedJson(Object.fromEntries(others));
+  budget.addChars(json.length);
   return {
     service: service.slice(0, limits.nameCharsMax),
     instance: textOf(fields['service.instance.id'] ?? service).slice(0, limits.nameCharsMax),
-    resource: orderedJson(Object.fromEntries(others)),
+    resource: json,
   };
 }
 

@@ -1,6 +1,7 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { must } from '../../../std/index.ts';
 import { limits } from '../limits.ts';
+import { Budget } from '../otlp/budget.ts';
 import { decode, unpack } from '../otlp/decode.ts';
 import { type Batch, recordsIn } from '../records.ts';
 import type { Refusals } from '../refusals.ts';
@@ -41,8 +42,10 @@ channel.on('message', (first: Question<StoreAsk> | 'end') => {
       nowMs = ask.nowMs;
       take(id, () => {
         const body = unpack(ask.parcel);
+        const budget = new Budget();
         bytes += body.length;
-        const batch = decode(ask.parcel, body, nowMs);
+        const batch = decode(ask.parcel, body, nowMs, budget);
+        bytes += Math.max(0, budget.chars - body.length);
         records += recordsIn(batch);
         taken.push({ id, batch });
       });

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 import { limits } from '../limits.ts';
@@ -176,8 +177,10 @@ function idOf(
   values: readonly SQLInputValue[],
   tooMany: Reason,
 ): number | Reason {
-  const key = JSON.stringify(values);
-  if (key.length > limits.recordCharsMax) return 'too-large';
+  const text = JSON.stringify(values);
+  if (text.length > limits.recordCharsMax) return 'too-large';
+  // Keys stay in memory for as long as the slice is open.
+  const key = text.length > limits.knownKeyCharsMax ? hash('sha256', text, 'base64') : text;
   const found = known.get(key);
   if (found !== undefined) return found;
   // Where there is no room for another one, it may still be one of those that are there.

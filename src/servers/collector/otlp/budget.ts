@@ -1,0 +1,27 @@
+import { tooLarge } from '../errors.ts';
+import { limits } from '../limits.ts';
+
+/**
+ * Bounds what one request expands to. A scope or a metric name is sent once and stored with every record, so
+ * the size of the body is no bound. Readers charge as they go, also for records that they then refuse. Both
+ * methods throw `out_of_range` at the limit.
+ */
+export class Budget {
+  chars = 0;
+  #records = 0;
+
+  addRecords(count: number): void {
+    this.#records += count;
+    if (this.#records > limits.recordsMax) {
+      throw tooLarge(`it may have ${limits.recordsMax} records, spans or points`);
+    }
+  }
+
+  addChars(count: number): void {
+    this.chars += count;
+    if (this.chars > limits.expandedCharsMax) {
+      const what = 'with scopes, metric names and histogram buckets written out for each record';
+      throw tooLarge(`${what} it may have ${limits.expandedCharsMax} characters`);
+    }
+  }
+}
