@@ -81,6 +81,9 @@ export class RedisStore implements RegistryStore {
       prepare: async (connection) => {
         this.#run = await RedisLeases.runOf(connection);
       },
+      onUp: () => {
+        if (this.#reached === false) this.#feed.reconnect();
+      },
       onDown: ({ message }) => this.#failed(message),
     });
     this.#feed = new Feed({
@@ -166,8 +169,8 @@ export class RedisStore implements RegistryStore {
       const keys = [this.#address.prefix + key];
       return { result: 'answered', answer: await runScript(state, script, keys, args) };
     } catch (error) {
-      const { message, isFull } = redisFailure(error, this.#address.shown);
-      return { result: 'failed', why: message, noRoom: isFull, mayHaveRun: !state.isOpen };
+      const { message, isFull, isNotPrimary } = redisFailure(error, this.#address.shown);
+      return { result: 'failed', why: message, noRoom: isFull, mayHaveRun: !state.isOpen && !isNotPrimary };
     }
   }
 

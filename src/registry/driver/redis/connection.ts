@@ -32,6 +32,10 @@ export class RedisConnection {
   static async open(options: ConnectionOptions): Promise<RedisConnection> {
     // Loaded here, so that a registry without Redis starts without it.
     const { createClient } = await import('redis');
+    const { protocol, hostname } = new URL(options.address.url);
+    // Hosted Redis picks the certificate by the server name, which Node does not send by itself.
+    const isNamed = protocol === 'rediss:' && !/^[\d.]+$|^\[/.test(hostname);
+    const tls = isNamed ? { tls: true as const, servername: hostname } : {};
     const client = createClient({
       url: options.address.url,
       RESP: 2,
@@ -39,7 +43,7 @@ export class RedisConnection {
       commandsQueueMaxLength: limits.storeCommandsMax,
       // Deadlines are kept here: the library's own ends with a command's sending, not with its answer.
       commandOptions: { timeout: 0 },
-      socket: { reconnectStrategy: false, connectTimeout: limits.storeConnectMs },
+      socket: { reconnectStrategy: false, connectTimeout: limits.storeConnectMs, ...tls },
     }) as unknown as Client;
     const connection = new RedisConnection(client, options);
     await connection.#within(limits.storeConnectMs, client.connect());
@@ -95,7 +99,13 @@ export class RedisConnection {
         timer.cancel();
         resolve(value);
       },
-      (error) => fail(this.#failure ?? redisFailure(error, address.shown)),
+      (error) => {
+        const failure = this.#failure ?? redisFailure(error, address.shown);
+        fail(failure);
+        // A demoted primary keeps its connections, while the address leads to its successor. Commands that
+        // are still in flight get no cause: their outcome is unknown.
+        if (failure.isNotPrimary) this.#end(new RedisFailure(failure.message));
+      },
     );
     return promise;
   }

@@ -9,6 +9,11 @@ export class RedisFailure extends Error {
   get isFull(): boolean {
     return outOfMemory.test(String(this.cause));
   }
+
+  /** Redis rejected the command because it is not, or no longer, a working primary. */
+  get isNotPrimary(): boolean {
+    return /\b(READONLY|MASTERDOWN|NOREPLICAS|LOADING|UNBLOCKED)\b/.test(String(this.cause));
+  }
 }
 
 const outOfMemory = /\bOOM\b/;
@@ -18,7 +23,10 @@ type Explain = (where: string) => string;
 /** By what stands in Redis' answer, wherever in it: scripts wrap the errors of what they call. */
 const answers: readonly (readonly [RegExp, Explain])[] = [
   [outOfMemory, (where) => `${where} is full: give it more maxmemory, or remove other data.`],
-  [/\bREADONLY\b/, (where) => `${where} is a read-only replica: name the primary in REDIS_URL.`],
+  [
+    /\b(READONLY|MASTERDOWN)\b/,
+    (where) => `${where} is a read-only replica: name the primary in REDIS_URL.`,
+  ],
   [/\bMISCONF\b/, (where) => `${where} takes no writes because it cannot save to its disk: see its log.`],
   [/\bNOREPLICAS\b/, (where) => `${where} takes no writes because it lacks replicas: see its log.`],
   [/\bLOADING\b/, (where) => `${where} is still loading its data.`],
@@ -32,6 +40,10 @@ const answers: readonly (readonly [RegExp, Explain])[] = [
     (where) => `The user in REDIS_URL lacks rights on ${where}: the registry runs scripts on its own keys.`,
   ],
   [/\bCROSSSLOT\b|\bMOVED\b/, (where) => `${where} is a Redis Cluster, which the registry cannot use.`],
+  [
+    /self.signed|unable to (verify|get local issuer)/,
+    (where) => `${where} has a certificate that is not trusted: name its CA in NODE_EXTRA_CA_CERTS.`,
+  ],
   [/max number of clients/, (where) => `${where} takes no more connections: raise its maxclients.`],
 ];
 

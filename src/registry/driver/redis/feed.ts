@@ -2,7 +2,7 @@ import { after, type Host } from '../../../host/index.ts';
 import type { StoredChange } from '../../core/mirror-events.ts';
 import { limits } from '../../limits.ts';
 import type { RedisAddress } from './address.ts';
-import type { RedisConnection } from './connection.ts';
+import { RedisConnection } from './connection.ts';
 import type { RedisLeases } from './leases.ts';
 import { RedisLink } from './link.ts';
 
@@ -31,6 +31,12 @@ export class Feed {
         this.#follow(connection).catch((error) => connection.fail(error));
       },
     });
+  }
+
+  /** Drops the connection for a new one. A demoted primary still serves reads, so nothing else would. */
+  reconnect(): void {
+    const { state } = this.#link;
+    if (state instanceof RedisConnection) state.fail(new Error('its primary may have changed'));
   }
 
   close(): void {
