@@ -1,6 +1,8 @@
 import { limits } from './limits.ts';
 import type { Attributes } from './metrics/metric.ts';
+import { type ExportTarget, readTarget, type Signal, signals } from './otlp/target.ts';
 import { defaultSampling, type SamplerSettings } from './traces/sampler.ts';
+import { OtelVariables, type Variables } from './variables.ts';
 
 /** What OpenTelemetry's standard variables say (https://opentelemetry.io/docs/specs/otel/configuration). */
 export interface TelemetryEnvironment {
@@ -20,7 +22,9 @@ export interface ExportSettings {
   readonly endpoint: string;
   /** `OTEL_EXPORTER_OTLP_HEADERS`. Never log them. */
   readonly headers: Readonly<Record<string, string>>;
-  /** False for those whose `OTEL_TRACES_EXPORTER`, and so on, is `none`. */
+  /** Replaces `endpoint` and `headers` for a signal. */
+  readonly targets?: { readonly [signal in Signal]?: ExportTarget | undefined } | undefined;
+  /** False for a signal that has no endpoint, or whose `OTEL_TRACES_EXPORTER`, and so on, is `none`. */
   readonly traces: boolean;
   readonly metrics: boolean;
   readonly logs: boolean;
@@ -28,64 +32,44 @@ export interface ExportSettings {
   readonly metricsEveryMs: number;
 }
 
-type Variables = Readonly<Record<string, string | undefined>>;
-
-export function readTelemetryEnvironment(variables: Variables): TelemetryEnvironment {
-  const problems: string[] = [];
-  const textOf = (name: string): string | undefined => variables[name]?.trim() || undefined;
-  const pairsOf = (name: string): Record<string, string> => {
-    const pairs = readPairs(textOf(name) ?? '');
-    if (pairs !== undefined) return pairs;
-    problems.push(`${name} is left out: it must be name=value pairs with commas between, percent-encoded.`);
-    return {};
+export function readTelemetryEnvironment(given: Variables): TelemetryEnvironment {
+  const variables = new OtelVariables(given);
+  const name = variables.text('OTEL_SERVICE_NAME');
+  const isDisabled = variables.choice('OTEL_SDK_DISABLED', ['true', 'false']) === 'true';
+  const resource = {
+    ...variables.pairs('OTEL_RESOURCE_ATTRIBUTES'),
+    ...(name === undefined ? {} : { 'service.name': name }),
   };
-  const name = textOf('OTEL_SERVICE_NAME');
-  const isSent = (signal: string): boolean => textOf(`OTEL_${signal}_EXPORTER`)?.toLowerCase() !== 'none';
-  const endpoint = endpointIn(textOf('OTEL_EXPORTER_OTLP_ENDPOINT'), problems);
-  const exporting =
-    endpoint === undefined
-      ? undefined
-      : {
-          endpoint,
-          headers: pairsOf('OTEL_EXPORTER_OTLP_HEADERS'),
-          traces: isSent('TRACES'),
-          metrics: isSent('METRICS'),
-          logs: isSent('LOGS'),
-          metricsEveryMs: intervalIn(textOf('OTEL_METRIC_EXPORT_INTERVAL'), problems),
-        };
+  const exporting = exportingIn(variables);
+  const sampling = samplingIn(variables);
+  // These have one supported value, so they are only checked.
+  variables.choice('OTEL_PROPAGATORS', ['tracecontext']);
+  variables.choice('OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE', ['cumulative']);
+  return { isDisabled, resource, exporting, sampling, problems: isDisabled ? [] : variables.problems() };
+}
+
+function exportingIn(variables: OtelVariables): ExportSettings | undefined {
+  const [traces, metrics, logs] = signals.map((signal) => readTarget(variables, signal));
+  const metricsEveryMs =
+    variables.milliseconds('OTEL_METRIC_EXPORT_INTERVAL', 100) ?? limits.metricsEveryMs;
+  const first = traces ?? metrics ?? logs;
+  if (first === undefined) return undefined;
   return {
-    isDisabled: textOf('OTEL_SDK_DISABLED')?.toLowerCase() === 'true',
-    resource: {
-      ...pairsOf('OTEL_RESOURCE_ATTRIBUTES'),
-      ...(name === undefined ? {} : { 'service.name': name }),
-    },
-    exporting,
-    sampling: samplingIn(textOf('OTEL_TRACES_SAMPLER'), textOf('OTEL_TRACES_SAMPLER_ARG'), problems),
-    problems,
+    endpoint: variables.text('OTEL_EXPORTER_OTLP_ENDPOINT') ?? new URL(first.url).origin,
+    headers: variables.pairs('OTEL_EXPORTER_OTLP_HEADERS'),
+    targets: { traces, metrics, logs },
+    traces: traces !== undefined,
+    metrics: metrics !== undefined,
+    logs: logs !== undefined,
+    metricsEveryMs,
   };
-}
-
-function endpointIn(text: string | undefined, problems: string[]): string | undefined {
-  if (text === undefined || /^https?:$/.test(URL.parse(text)?.protocol ?? '')) return text;
-  const form = 'must be an address such as http://127.0.0.1:4318';
-  problems.push(`OTEL_EXPORTER_OTLP_ENDPOINT ${form}: nothing is exported.`);
-  return undefined;
-}
-
-function intervalIn(text: string | undefined, problems: string[]): number {
-  if (text === undefined) return limits.metricsEveryMs;
-  if (/^[1-9]\d{2,8}$/.test(text)) return Number(text);
-  problems.push('OTEL_METRIC_EXPORT_INTERVAL is left out: it must be milliseconds, at least 100.');
-  return limits.metricsEveryMs;
 }
 
 const samplers = ['always_on', 'always_off', 'traceidratio'];
 
-function samplingIn(
-  name: string | undefined,
-  argument: string | undefined,
-  problems: string[],
-): SamplerSettings {
+function samplingIn(variables: OtelVariables): SamplerSettings {
+  const name = variables.text('OTEL_TRACES_SAMPLER')?.toLowerCase();
+  const argument = variables.text('OTEL_TRACES_SAMPLER_ARG');
   if (name === undefined) return defaultSampling;
   const followsParent = name.startsWith('parentbased_');
   const kind = name.replace('parentbased_', '');
@@ -95,21 +79,6 @@ function samplingIn(
     return { ratio, followsParent, perSMin: 0, perSMax: Number.POSITIVE_INFINITY };
   }
   const known = `one of ${samplers.join(', ')}, or such a one after parentbased_`;
-  problems.push(`OTEL_TRACES_SAMPLER is left out: it must be ${known}, and its _ARG from 0 to 1.`);
+  variables.reject('OTEL_TRACES_SAMPLER', `it must be ${known}, and its _ARG from 0 to 1`);
   return defaultSampling;
-}
-
-/** As in the header Baggage: `a=1,b=two%20words`. */
-function readPairs(text: string): Record<string, string> | undefined {
-  const pairs: Record<string, string> = {};
-  for (const part of text.split(',').filter((each) => each.trim() !== '')) {
-    const [, name, value] = /^\s*([^=\s]+)\s*=\s*(.*?)\s*$/.exec(part) ?? [];
-    if (name === undefined || value === undefined) return undefined;
-    try {
-      pairs[decodeURIComponent(name)] = decodeURIComponent(value);
-    } catch {
-      return undefined;
-    }
-  }
-  return pairs;
 }

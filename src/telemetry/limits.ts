@@ -40,6 +40,13 @@ export const limits = {
   /** For an endpoint to answer, and the longest pause before it is tried again. */
   exportTimeoutMs: 5_000,
   exportBackoffMaxMs: 30_000,
+  /** Bytes of a backend's response that are read, and characters of it that are logged. */
+  responseBytesMax: 64 * 1024,
+  responseCharsLoggedMax: 300,
+  /** Between two warnings about the export of one signal. */
+  exportWarningEveryMs: 60_000,
+  /** Retryable failures in a row before the first warning: a collector that restarts is not worth one. */
+  exportFailuresQuietMax: 2,
   /** Between two reports of the metrics. */
   metricsEveryMs: 10_000,
 } as const;

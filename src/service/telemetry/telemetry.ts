@@ -62,7 +62,13 @@ export class ServiceTelemetry {
     };
     if (isDisabled) return;
     if (exporting !== undefined) {
-      this.#exporter = new Exporter({ host, settings: exporting, meter, resource: () => this.#resource });
+      this.#exporter = new Exporter({
+        host,
+        settings: exporting,
+        meter,
+        resource: () => this.#resource,
+        warn: (error) => log.warn({ error }),
+      });
       const { addSpan, addLog } = this.#exporter;
       if (addSpan !== undefined) this.#tracing = new Tracing(host.clock, sampling, addSpan);
       if (addLog !== undefined) log.copyTo(addLog);

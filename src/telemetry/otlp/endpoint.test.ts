@@ -15,11 +15,14 @@ it('sends each request as it is, whatever memory others were written to', async 
     if (waiting.push(response) === 2) for (const each of waiting.splice(0)) each.end('{}');
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const endpoint = new Endpoint(`http://127.0.0.1:${(server.address() as AddressInfo).port}`, {});
+  const endpoint = new Endpoint({
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    headers: {},
+  });
   const large = 'ü'.repeat(limits.requestBytesKeptMax / 2);
   const bodies = [['["', 'long '.repeat(1_000), '"]'], ['"€"'], ['"short"'], ['"', large, '"']];
   for (const pair of [bodies.slice(0, 2), bodies.slice(2)]) {
-    const sent = await Promise.all(pair.map((pieces) => endpoint.post('v1/logs', pieces)));
+    const sent = await Promise.all(pair.map((pieces) => endpoint.post(pieces)));
     expect(sent).toEqual([{ outcome: 'taken' }, { outcome: 'taken' }]);
   }
   expect(got.sort()).toEqual(bodies.map((pieces) => pieces.join('')).sort());

@@ -1,58 +1,105 @@
-import { Agent, request } from 'undici';
+import { unescape as percentDecode } from 'node:querystring';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import { Agent, type Dispatcher, request } from 'undici';
+import { describeError } from '../../std/index.ts';
 import { limits } from '../limits.ts';
 import type { Sent } from './outlet.ts';
-import type { Path } from './requests.ts';
+import { protobufOf } from './protobuf.ts';
+import { explanationOf } from './response.ts';
+import type { ExportTarget } from './target.ts';
 
 /** https://opentelemetry.io/docs/specs/otlp/#failures-1 */
-const mayComeAgain = new Set([429, 502, 503, 504]);
+const retryable = new Set([429, 502, 503, 504]);
 
-/** Where records go: OTLP over HTTP, in JSON. */
+/** `problem` says what went wrong, also with a partial success. It has no secret in it. */
+export type Posted = Sent & { readonly problem?: string };
+
+/** Sends one signal as OTLP over HTTP. */
 export class Endpoint {
-  readonly #url: string;
-  readonly #headers: Readonly<Record<string, string>>;
+  readonly #target: ExportTarget;
+  readonly #headers: Record<string, string>;
+  readonly #timeoutMs: number;
   /** Memory of requests that have ended. */
   readonly #spare: Buffer[] = [];
-  readonly #agent = new Agent({ connections: 3, connect: { timeout: limits.exportTimeoutMs } });
+  readonly #agent: Agent;
 
-  /** `url`: without `/v1/traces` and its like. */
-  constructor(url: string, headers: Readonly<Record<string, string>>) {
-    this.#url = url.replace(/\/$/, '');
-    this.#headers = { ...headers, 'content-type': 'application/json' };
+  constructor(target: ExportTarget) {
+    const { url, headers, protocol, compression, tls, timeoutMs = limits.exportTimeoutMs } = target;
+    const { username, password } = new URL(url);
+    const basic = Buffer.from(percentDecode(`${username}:${password}`)).toString('base64');
+    this.#target = target;
+    this.#timeoutMs = timeoutMs;
+    this.#agent = new Agent({ connections: 2, connect: { timeout: timeoutMs, ...tls } });
+    this.#headers = {
+      'user-agent': 'holdfast-otlp-exporter',
+      ...(username + password === '' ? {} : { authorization: `Basic ${basic}` }),
+      ...headers,
+      'content-type': protocol === 'http/protobuf' ? 'application/x-protobuf' : 'application/json',
+      ...(compression === 'gzip' ? { 'content-encoding': 'gzip' } : {}),
+    };
   }
 
   /**
-   * `pieces`: of the body, which is JSON. `key`: the same for the same body, by which our collector knows one
-   * whose answer was lost; others pay no heed to it.
+   * `pieces`: of the body as JSON. `key`: the same for the same body, by which our collector recognizes a
+   * request whose response was lost; other backends ignore it.
    */
-  async post(path: Path, pieces: readonly string[], key?: string): Promise<Sent> {
-    const timeout = limits.exportTimeoutMs;
+  async post(pieces: readonly string[], key?: string): Promise<Posted> {
+    const { url, protocol, compression } = this.#target;
     const size = pieces.reduce((sum, piece) => sum + Buffer.byteLength(piece), 0);
     const memory = this.#memory(size);
     let end = 0;
     for (const piece of pieces) end += memory.write(piece, end);
+    const json = memory.subarray(0, end);
+    const encoded = protocol === 'http/protobuf' ? protobufOf(json.toString()) : json;
     try {
-      const { statusCode, headers, body } = await request(`${this.#url}/${path}`, {
+      const response = await request(url, {
         method: 'POST',
         headers: key === undefined ? this.#headers : { ...this.#headers, 'idempotency-key': key },
-        body: memory.subarray(0, end),
+        body: compression === 'gzip' ? await promisify(gzip)(encoded) : encoded,
         dispatcher: this.#agent,
-        headersTimeout: timeout,
-        bodyTimeout: timeout,
+        signal: this.#timeoutMs === 0 ? null : AbortSignal.timeout(this.#timeoutMs),
       });
-      await body.dump();
-      if (statusCode < 300) return { outcome: 'taken' };
-      if (!mayComeAgain.has(statusCode)) return { outcome: 'refused' };
-      const seconds = Number(headers['retry-after']);
-      return {
-        outcome: 'later',
-        afterMs: seconds > 0 ? Math.min(seconds * 1e3, limits.exportBackoffMaxMs) : 0,
-      };
-    } catch {
-      return { outcome: 'later' };
+      return await this.#outcomeOf(response);
+    } catch (error) {
+      return { outcome: 'later', problem: describeError(error) };
     } finally {
       // What may not have left yet is of a request that has its answer, or whose connection is closed.
       if (memory.length === limits.requestBytesKeptMax) this.#spare.push(memory);
     }
+  }
+
+  async #outcomeOf({ statusCode, headers, body }: Dispatcher.ResponseData): Promise<Posted> {
+    let bytes = Buffer.alloc(0);
+    for await (const chunk of body) {
+      bytes = Buffer.concat([bytes, chunk]);
+      if (bytes.length > limits.responseBytesMax) break;
+    }
+    const { message, rejected } = explanationOf(bytes, String(headers['content-type']), statusCode < 300);
+    const said = message === '' ? '' : `: ${this.#redacted(message)}`;
+    if (statusCode < 300) {
+      if (rejected === 0 && said === '') return { outcome: 'taken' };
+      return { outcome: 'taken', problem: `the backend rejected ${rejected} records${said}` };
+    }
+    const problem = `the backend responded ${statusCode}${said}`;
+    if (!retryable.has(statusCode)) return { outcome: 'refused', problem };
+    const after = String(headers['retry-after']);
+    const afterMs = Number(after) * 1e3 || Date.parse(after) - Date.parse(String(headers.date)) || 0;
+    return { outcome: 'later', problem, afterMs: Math.min(afterMs, limits.exportBackoffMaxMs) };
+  }
+
+  /** A backend may quote the credentials that it refuses. */
+  #redacted(message: string): string {
+    const given = [this.#headers.authorization ?? '', ...Object.values(this.#target.headers)];
+    const secrets = [
+      ...given.flatMap((value) => value.split(' ').slice(-1)),
+      ...new URL(this.#target.url).searchParams.values(),
+    ];
+    const text = secrets.reduce(
+      (rest, each) => (each.length < 4 ? rest : rest.replaceAll(each, '***')),
+      message,
+    );
+    return text.replace(/\s+/g, ' ').slice(0, limits.responseCharsLoggedMax);
   }
 
   /**

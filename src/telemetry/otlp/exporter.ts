@@ -1,13 +1,14 @@
 import type { Host, Timer } from '../../host/index.ts';
 import type { ExportSettings } from '../environment.ts';
+import { limits } from '../limits.ts';
 import type { Meter } from '../metrics/meter.ts';
 import type { Attributes } from '../metrics/metric.ts';
 import type { LogRecord } from '../record.ts';
 import type { Span } from '../traces/span.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { Endpoint, Posted } from './endpoint.ts';
 import { logText } from './logs.ts';
 import { Outlet, type Sent } from './outlet.ts';
-import type { Path } from './requests.ts';
+import { type ExportTarget, type Signal, urlBelow } from './target.ts';
 import { spanText } from './traces.ts';
 
 export interface ExporterOptions {
@@ -16,11 +17,21 @@ export interface ExporterOptions {
   readonly meter: Meter;
   /** Who it all is of; asked when something is sent: by then the service has its port. */
   readonly resource: () => Attributes;
+  /** Called when a backend refuses telemetry or stays unreachable, at most once a minute for each signal. */
+  readonly warn?: ((message: string) => void) | undefined;
 }
 
 interface Batch {
   readonly key: string;
   readonly resource: Attributes;
+}
+
+interface Channel {
+  readonly target: ExportTarget;
+  readonly endpoint: Endpoint;
+  /** Retryable failures in a row. */
+  failures: number;
+  quietUntilMs: number;
 }
 
 type Wire = typeof import('./wire.ts');
@@ -34,7 +45,8 @@ export class Exporter {
   readonly #logs: Outlet<LogRecord> | undefined;
   readonly #options: ExporterOptions;
   readonly #startedAtMs: number;
-  #wire: Promise<{ readonly wire: Wire; readonly endpoint: Endpoint }> | undefined;
+  readonly #channels = new Map<Signal, Channel>();
+  #wire: Promise<Wire> | undefined;
   #timer: Timer | undefined;
   #isClosed = false;
 
@@ -42,8 +54,8 @@ export class Exporter {
     this.#options = options;
     const { host, settings, meter } = options;
     this.#startedAtMs = host.clock.wallMs();
-    if (settings.traces) this.#spans = this.#outlet('v1/traces', (make) => spanText(make()));
-    if (settings.logs) this.#logs = this.#outlet('v1/logs', logText);
+    if (settings.traces) this.#spans = this.#outlet('traces', (make) => spanText(make()));
+    if (settings.logs) this.#logs = this.#outlet('logs', logText);
     if (settings.metrics) this.#sendMetricsLater();
     const info = {
       name: 'holdfast.telemetry.records',
@@ -82,10 +94,8 @@ export class Exporter {
     const records = [this.#spans, this.#logs].map((outlet) => outlet?.close(late.promise));
     await Promise.all([Promise.race([metrics, late.promise]), ...records]);
     timer.cancel();
-    await this.#wire?.then(
-      ({ endpoint }) => endpoint.close(),
-      () => undefined,
-    );
+    await this.#wire?.catch(() => undefined);
+    await Promise.all([...this.#channels.values()].map(({ endpoint }) => endpoint.close()));
   }
 
   #sendMetricsLater(): void {
@@ -101,10 +111,10 @@ export class Exporter {
     const { host, meter } = this.#options;
     const times = { startedAtMs: this.#startedAtMs, nowMs: host.clock.wallMs() };
     const make = ({ metricsText }: Wire): string[] => [metricsText(meter.collect(), times)];
-    await this.#post('v1/metrics', make).catch(() => undefined);
+    await this.#post('metrics', make).catch(() => undefined);
   }
 
-  #outlet<Item>(path: Path, textOf: (record: Item) => string): Outlet<Item> {
+  #outlet<Item>(signal: Signal, textOf: (record: Item) => string): Outlet<Item> {
     // A batch that comes again is known by its bytes, whatever was learnt of the service in between.
     let batch: Batch | undefined;
     return new Outlet({
@@ -112,22 +122,37 @@ export class Exporter {
       textOf,
       send: (rows, key) => {
         if (batch?.key !== key) batch = { key, resource: { ...this.#options.resource() } };
-        return this.#post(path, () => rows, batch);
+        return this.#post(signal, () => rows, batch);
       },
     });
   }
 
-  async #post(path: Path, make: (wire: Wire) => readonly string[], batch?: Batch): Promise<Sent> {
+  async #post(signal: Signal, make: (wire: Wire) => readonly string[], batch?: Batch): Promise<Sent> {
     const { settings, resource } = this.#options;
-    this.#wire ??= import('./wire.ts').then((wire) => ({
-      wire,
-      endpoint: new wire.Endpoint(settings.endpoint, settings.headers),
-    }));
-    const { wire, endpoint } = await this.#wire;
-    return endpoint.post(
-      path,
-      wire.requestPieces(path, batch?.resource ?? resource(), make(wire)),
-      batch?.key,
-    );
+    this.#wire ??= import('./wire.ts');
+    const wire = await this.#wire;
+    let channel = this.#channels.get(signal);
+    if (channel === undefined) {
+      const { targets, endpoint, headers } = settings;
+      const target = targets?.[signal] ?? { url: urlBelow(endpoint, signal), headers };
+      channel = { target, endpoint: new wire.Endpoint(target), failures: 0, quietUntilMs: 0 };
+      this.#channels.set(signal, channel);
+    }
+    const pieces = wire.requestPieces(`v1/${signal}`, batch?.resource ?? resource(), make(wire));
+    const posted = await channel.endpoint.post(pieces, batch?.key);
+    this.#report(signal, channel, posted);
+    return posted;
+  }
+
+  /** Rate-limited: the warning is a log record itself, and may be refused in turn. */
+  #report(signal: Signal, channel: Channel, { outcome, problem }: Posted): void {
+    const { host, warn } = this.#options;
+    channel.failures = outcome === 'later' ? channel.failures + 1 : 0;
+    if (outcome === 'later' && (this.#isClosed || channel.failures <= limits.exportFailuresQuietMax))
+      return;
+    if (problem === undefined || host.clock.nowMs() < channel.quietUntilMs) return;
+    channel.quietUntilMs = host.clock.nowMs() + limits.exportWarningEveryMs;
+    const { origin, pathname } = new URL(channel.target.url);
+    warn?.(`Exporting ${signal} to ${origin}${pathname} failed: ${problem}`);
   }
 }
