@@ -1,120 +1,115 @@
-import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
-import { HoldfastError } from '../../std/index.ts';
-import { chooseEncoding, type Encoding, encodings, typeOf } from './content.ts';
-import { limits } from './limits.ts';
+import { existsSync } from 'node:fs';
+import { realpath } from 'node:fs/promises';
+import { join, sep } from 'node:path';
+import type { Readable } from 'node:stream';
+import type { SendOptions, SendResult } from '@fastify/send';
+import { chooseEncoding, type Encoding, encodings } from './encoding.ts';
 
-/** What a client says that decides how it is answered. */
 export interface FileRequest {
-  readonly acceptEncoding: string | undefined;
-  readonly ifNoneMatch: string | undefined;
+  readonly method: string;
+  /** The percent-encoded path below the folder, with the query if there is one. */
+  readonly target: string;
+  header(name: string): string | undefined;
 }
 
-export interface FileAnswer {
-  readonly status: 200 | 304;
-  readonly fields: readonly (readonly [name: string, value: string])[];
-  readonly bytes: Buffer | undefined;
+export interface FileResponse {
+  readonly status: number;
+  /** Names are in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  /** The caller reads or destroys it. */
+  readonly body?: Readable | undefined;
 }
 
-interface Representation {
-  readonly encoding: Encoding | undefined;
-  readonly bytes: Buffer;
-  readonly etag: string;
-}
+/** A page loads only its own files, and no other page may put it into a frame. */
+const protection = {
+  'content-security-policy':
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self' data:; " +
+    "media-src 'self'; manifest-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; " +
+    "frame-ancestors 'none'",
+  'referrer-policy': 'no-referrer',
+  'x-content-type-options': 'nosniff',
+};
 
-/** The document of a page, and what every path leads to that the page itself knows how to read. */
-const documentPath = '/index.html';
+const conditions = [
+  'range',
+  'if-range',
+  'if-match',
+  'if-none-match',
+  'if-modified-since',
+  'if-unmodified-since',
+];
 
-/** Scripts and styles of the page alone, and nobody may put it into a frame. */
-const protection = [
-  [
-    'content-security-policy',
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; " +
-      "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
-  ],
-  ['referrer-policy', 'no-referrer'],
-  ['x-content-type-options', 'nosniff'],
-] as const;
+/** Whether a page has been built in `folder`. */
+export const hasPage = (folder: string): boolean => existsSync(join(folder, 'index.html'));
 
 /**
- * A built page, read once and answered from memory: what is not in the folder when it is read is not there,
- * whatever a path says. `x.js.br` and `x.js.gz` are `x.js` for clients that take them so. The names of what
- * stands in `assets` change with the content, as bundlers have it, so that it is kept for good.
+ * Serves a built page from disk. Returns undefined if there is no such file. On top of what `@fastify/send`
+ * does, a path without an extension falls back to `index.html`, `x.js.br` and `x.js.gz` stand in for `x.js`,
+ * and no symbolic link leads out of the folder.
  */
-export class Folder {
-  readonly #files = new Map<string, readonly Representation[]>();
-
-  /** Throws `not_found` when no page is there, `resource_exhausted` when it is too large to be held. */
-  constructor(place: string) {
-    const paths = pathsIn(place);
-    let bytesLeft = limits.bytesMax;
-    const read = (path: string, encoding?: Encoding): Representation => {
-      const bytes = readFileSync(join(place, path));
-      bytesLeft -= bytes.length;
-      if (paths.size > limits.filesMax || bytesLeft < 0) {
-        const most = `${limits.filesMax} files and ${limits.bytesMax} bytes`;
-        throw new HoldfastError('resource_exhausted', `${place} is too large: a page may have ${most}.`);
-      }
-      return { encoding, bytes, etag: `"${createHash('sha256').update(bytes).digest('base64url')}"` };
-    };
-    for (const path of paths) {
-      if (isCompressed(path) && paths.has(path.slice(0, path.lastIndexOf('.')))) continue;
-      const compressed = Object.entries(encodings).flatMap(([encoding, end]) =>
-        paths.has(path + end) ? [read(path + end, encoding as Encoding)] : [],
-      );
-      this.#files.set(path, [...compressed, read(path)]);
-    }
-    if (!this.#files.has(documentPath)) {
-      throw new HoldfastError('not_found', `There is no page in ${place}: build it first.`);
-    }
+export async function serveFile(folder: string, request: FileRequest): Promise<FileResponse | undefined> {
+  const [, path = '', query = ''] = /^([^?]*)(.*)$/s.exec(request.target) ?? [];
+  const dotfiles = /^\/\.well-known\/(?!.*(?:\.|%2e){2})/i.test(path) ? 'allow' : 'ignore';
+  const find = (candidate: string) => send('HEAD', {}, candidate, { root: folder, dotfiles });
+  let found = await find(path);
+  if (found.type === 'directory' && (await find(`${path}/`)).type === 'file') {
+    // Relative, because the prefix of the page is not known here.
+    const location = `.${path.slice(path.lastIndexOf('/'))}/${query}`;
+    return { status: 301, headers: { location, 'content-length': '0' } };
   }
-
-  /** `path` is below the folder, without a query. Undefined: there is no such file. */
-  answer(path: string, { acceptEncoding, ifNoneMatch }: FileRequest): FileAnswer | undefined {
-    // A page reads its own addresses, such as `/chats/7`; what has an ending asks for a file.
-    const found = this.#files.has(path) || /\.[^/]*$/.test(path) ? path : documentPath;
-    const representations = this.#files.get(found);
-    if (representations === undefined) return undefined;
-    const available = representations.flatMap(({ encoding }) => encoding ?? []);
-    const chosen = chooseEncoding(acceptEncoding, available);
-    const { bytes, etag } = representations.find(({ encoding }) => encoding === chosen) as Representation;
-    const isKept = found.startsWith('/assets/');
-    const fields: [string, string][] = [
-      ['etag', etag],
-      ['cache-control', isKept ? 'public, max-age=31536000, immutable' : 'no-cache'],
-      ...(available.length === 0 ? [] : [['vary', 'accept-encoding'] as [string, string]]),
-    ];
-    if (isKnown(etag, ifNoneMatch)) return { status: 304, fields, bytes: undefined };
-    fields.push(
-      ['content-type', typeOf(found)],
-      ...protection.map(([...field]): [string, string] => field),
-    );
-    if (chosen !== undefined) fields.push(['content-encoding', chosen]);
-    return { status: 200, fields, bytes };
-  }
+  if (found.statusCode === 500 && found.type === 'error') throw found.metadata.error;
+  if (found.statusCode === 400) return { status: 400, headers: { 'content-length': '0' } };
+  // A page routes its own addresses, such as `/chats/7`.
+  const isAddress = found.type !== 'file' && !/\.[^/]*$/.test(path);
+  if (isAddress) found = await find('/');
+  if (found.type !== 'file') return undefined;
+  const type = found.headers['Content-Type'] ?? 'application/octet-stream';
+  // Bundlers put a hash of the content into the names in `assets`.
+  const isImmutable = !isAddress && path.startsWith('/assets/');
+  return respond(folder, found.metadata.path, request, {
+    'content-type': type.replace('application/javascript', 'text/javascript'),
+    'cache-control': isImmutable ? 'public, max-age=31536000, immutable' : 'no-cache',
+  });
 }
 
-/** Of files alone: a link could lead out of the folder. */
-function pathsIn(place: string): Set<string> {
-  try {
-    const entries = readdirSync(place, { recursive: true, withFileTypes: true });
-    const files = entries.filter((entry) => entry.isFile());
-    return new Set(
-      files.map(
-        ({ parentPath, name }) => `/${relative(place, join(parentPath, name)).replaceAll(sep, '/')}`,
-      ),
-    );
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return new Set();
-    throw error;
-  }
+async function respond(
+  folder: string,
+  file: string,
+  { method, header }: FileRequest,
+  { 'content-type': type, ...caching }: Readonly<Record<'content-type' | 'cache-control', string>>,
+): Promise<FileResponse | undefined> {
+  const root = join(await realpath(folder), sep);
+  const isInside = async (end: string) => (await realpath(file + end).catch(() => '')).startsWith(root);
+  const [isThere, br, gzip] = await Promise.all(['', encodings.br, encodings.gzip].map(isInside));
+  if (!isThere) return undefined;
+  const available = (['br', 'gzip'] as Encoding[]).filter((each) => ({ br, gzip })[each]);
+  const encoding = chooseEncoding(header('accept-encoding'), available);
+  const given = conditions.map((name) => [name, header(name)]).filter(([, value]) => value !== undefined);
+  const chosen = encodeURIComponent(file + (encoding === undefined ? '' : encodings[encoding]));
+  const options = { dotfiles: 'allow', cacheControl: false, contentType: false } as const;
+  const { statusCode: status, ...sent } = await send(method, Object.fromEntries(given), chosen, options);
+  const headers = Object.fromEntries(
+    Object.entries(sent.headers).map(([name, value]) => [name.toLowerCase(), String(value)]),
+  );
+  const body = method === 'HEAD' || status === 304 ? undefined : sent.stream;
+  if (status >= 400) return { status, headers, body };
+  Object.assign(headers, caching, available.length > 0 && { vary: 'accept-encoding' });
+  if (status === 304) return { status, headers };
+  Object.assign(
+    headers,
+    protection,
+    { 'content-type': type },
+    encoding && { 'content-encoding': encoding },
+  );
+  return { status, headers, body };
 }
 
-const isCompressed = (path: string): boolean => Object.values(encodings).some((end) => path.endsWith(end));
-
-/** RFC 9110, 13.1.2. */
-function isKnown(etag: string, ifNoneMatch: string | undefined): boolean {
-  if (ifNoneMatch === undefined) return false;
-  return ifNoneMatch.split(',').some((each) => ['*', etag, `W/${etag}`].includes(each.trim()));
+async function send(
+  method: string,
+  headers: object,
+  path: string,
+  options: SendOptions,
+): Promise<SendResult> {
+  const { default: library } = await import('@fastify/send');
+  return library({ method, headers } as never, path, options);
 }

@@ -1,1 +1,1 @@
-export { type FileAnswer, type FileRequest, Folder } from './folder.ts';
+export { type FileRequest, type FileResponse, hasPage, serveFile } from './folder.ts';

@@ -59,15 +59,25 @@ it('a page is there as soon as it has been built, and until then that is said', 
   expect(await ask('/shop')).toEqual([200, '<!doctype html>']);
 });
 
-it('what cannot be read is tried once after each build, however many ask for it', async () => {
-  const triesAfter = async () => {
-    for (let times = 0; times < 3; times++) expect((await ask('/shop'))[0]).toBe(503);
-    return logged.filter((line) => /There is no page|is too large/.test(line)).length;
-  };
-  expect(await triesAfter()).toBe(1);
+it('logs a missing page once, however many ask for it', async () => {
+  for (let times = 0; times < 3; times++) expect((await ask('/shop'))[0]).toBe(503);
+  expect(logged.filter((line) => line.includes('There is no page'))).toHaveLength(1);
+});
+
+it('serves what is in the folder now, with ranges and redirects', async () => {
   build();
-  for (let count = 0; count < 1_000; count++) writeFileSync(join(folder, `built/${count}.txt`), '');
-  expect(await triesAfter()).toBe(2);
+  expect((await ask('/shop/my logo.png'))[0]).toBe(404);
+  writeFileSync(join(folder, 'built/my logo.png'), 'picture');
+  writeFileSync(join(folder, 'built/empty.txt'), '');
+  mkdirSync(join(folder, 'built/docs'));
+  writeFileSync(join(folder, 'built/docs/index.html'), 'docs');
+  expect(await ask('/shop/my logo.png')).toEqual([200, 'picture']);
+  expect(await ask('/shop/empty.txt')).toEqual([200, '']);
+  expect(await ask('/shop/my logo.png', { headers: { range: 'bytes=-4' } })).toEqual([206, 'ture']);
+  expect((await ask('/shop/my logo.png', { headers: { range: 'bytes=9-' } }))[0]).toBe(416);
+  expect((await fetch(`${address}/shop/docs`)).url).toBe(`${address}/shop/docs/`);
+  const visit = await fetch(`${address}/shop?a`, { headers: { accept: 'text/html' } });
+  expect([visit.status, visit.url]).toEqual([200, `${address}/shop/?a`]);
 });
 
 it('stands beside services: the longer prefix counts, and it is only read', async () => {

@@ -1,79 +1,95 @@
-import { statSync } from 'node:fs';
-import { join } from 'node:path';
+import { STATUS_CODES } from 'node:http';
 import { describeError } from '../../std/index.ts';
 import type { Logger } from '../../telemetry/index.ts';
-import { Folder } from '../files/index.ts';
+import { type FileResponse, hasPage, serveFile } from '../files/index.ts';
 import type { PageRules } from './config/index.ts';
+import type { FoundRoute } from './core/route-table.ts';
 import { linesOf } from './forward/answer.ts';
 import type { ClientConnection } from './forward/client.ts';
 import type { Refusal } from './refusals.ts';
 
-/** The pages that the gateway answers with itself, each read when the rules come to it, and kept. */
+/** Serves the static pages of the gateway from disk. */
 export class Pages {
   readonly #log: Logger;
-  #folders: ReadonlyMap<string, Folder> = new Map();
-  /** Those that could not be read, each with what its document was then. */
-  readonly #unreadable = new Map<string, string>();
+  /** The last problem logged for each folder, so that requests do not repeat it. */
+  readonly #problems = new Map<string, string>();
 
   constructor(log: Logger) {
     this.#log = log;
   }
 
-  /** Reads them anew. What cannot be read is logged, and tried again when it is asked for and built anew. */
+  /** Warns of pages that have not been built. */
   adopt(pages: readonly PageRules[]): void {
-    this.#unreadable.clear();
-    const folders = new Map<string, Folder>();
-    for (const { files } of pages) {
-      const folder = this.#read(files);
-      if (folder !== undefined) folders.set(files, folder);
-    }
-    this.#folders = folders;
+    this.#problems.clear();
+    for (const page of pages) if (!hasPage(page.files)) this.#unavailable(page);
   }
 
-  /** Answers, or returns why not. */
-  answer(client: ClientConnection, { prefix, files }: PageRules, path: string): Refusal | undefined {
-    const folder = this.#folders.get(files) ?? this.#late(files);
-    if (folder === undefined) {
-      const message = `The page at ${prefix} has not been built, or cannot be read: see the gateway's log.`;
-      return { status: 503, message };
+  /** Responds, or returns why not. Never rejects. */
+  async answer(
+    client: ClientConnection,
+    page: PageRules,
+    { path, isBare }: Pick<FoundRoute<unknown>, 'path' | 'isBare'>,
+  ): Promise<Refusal | undefined> {
+    const { head, method, target } = client.reader;
+    // Without the slash, a browser resolves relative links beside the prefix.
+    if (isBare && /\btext\/html\b/i.test(head.valueOf('accept') ?? '')) {
+      const location = target.replace(/(?=\?|$)/, '/');
+      write(client, { status: 302, headers: { location, 'content-length': '0' } });
+      return undefined;
     }
-    const { head } = client.reader;
-    const [place = ''] = path.split('?', 1);
-    const answer = folder.answer(place, {
-      acceptEncoding: head.valueOf('accept-encoding'),
-      ifNoneMatch: head.valueOf('if-none-match'),
-    });
-    if (answer === undefined) return { status: 404, message: `There is no ${place} at ${prefix}.` };
-    client.answer({ status: answer.status, body: answer.bytes, lines: linesOf(answer.fields) });
+    let response: FileResponse | undefined;
+    try {
+      response = await serveFile(page.files, {
+        method,
+        target: path,
+        header: (name) => head.valueOf(name),
+      });
+    } catch (error) {
+      return this.#unavailable(page, describeError(error));
+    }
+    if (response === undefined) {
+      if (!hasPage(page.files)) return this.#unavailable(page);
+      return { status: 404, message: `There is no ${path.split('?', 1)[0]} at ${page.prefix}.` };
+    }
+    write(client, response);
     return undefined;
   }
 
-  #late(files: string): Folder | undefined {
-    const folder = this.#read(files);
-    if (folder !== undefined) this.#folders = new Map([...this.#folders, [files, folder]]);
-    return folder;
-  }
-
-  #read(files: string): Folder | undefined {
-    const state = documentState(files);
-    // Reading takes long, and everybody may ask.
-    if (this.#unreadable.get(files) === state) return undefined;
-    try {
-      return new Folder(files);
-    } catch (error) {
-      this.#unreadable.set(files, state);
-      this.#log.warn(describeError(error));
-      return undefined;
-    }
+  #unavailable(
+    { prefix, files }: PageRules,
+    problem = `There is no page in ${files}: build it first.`,
+  ): Refusal {
+    if (this.#problems.get(files) !== problem) this.#log.warn(problem);
+    this.#problems.set(files, problem);
+    const message = `The page at ${prefix} has not been built, or cannot be read: see the gateway's log.`;
+    return { status: 503, message };
   }
 }
 
-/** Another text after each build. */
-function documentState(files: string): string {
-  try {
-    const { ino, mtimeMs, size } = statSync(join(files, 'index.html'));
-    return `${ino} ${mtimeMs} ${size}`;
-  } catch {
-    return 'none';
+function write(client: ClientConnection, { status, headers, body }: FileResponse): void {
+  const { socket } = client;
+  body?.on('error', () => client.cutOff());
+  if (client.isClosed || socket.destroyed) {
+    body?.destroy();
+    return;
   }
+  const lines = linesOf(Object.entries(headers)) + client.connectionLine(true);
+  socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${lines}\r\n`, 'latin1');
+  if (body === undefined) {
+    client.answered();
+    return;
+  }
+  let bytesLeft = Number(headers['content-length']);
+  const abandon = (): void => void body.destroy();
+  socket.once('close', abandon);
+  body.on('data', (chunk: Buffer | string) => {
+    bytesLeft -= Buffer.byteLength(chunk);
+  });
+  body.pipe(socket, { end: false });
+  body.on('end', () => {
+    socket.off('close', abandon);
+    // If the file changed size meanwhile, only a closed connection tells the client.
+    if (bytesLeft === 0) client.answered();
+    else client.cutOff();
+  });
 }

@@ -27,8 +27,9 @@ export class Reception {
     if (leadsToService(found)) new Passage(this.#inForce, client, found, this.#requests).begin();
     else if (found.kind !== 'route') this.#refuse(client, astray(client, found));
     else if ('files' in found.route) {
-      const refused = this.#inForce.pages.answer(client, found.route, found.path);
-      if (refused !== undefined) this.#refuse(client, refused);
+      void this.#inForce.pages.answer(client, found.route, found).then((refused) => {
+        if (refused !== undefined && !client.isClosed) this.#refuse(client, refused);
+      });
     }
   }
 
