@@ -1,2 +1,5 @@
 /** The header that carries the cluster key to internal endpoints. */
 export const keyHeader = 'x-holdfast-key';
+
+/** The header in which the gateway tells a service that the route's `cors` allows the request's origin. */
+export const allowedOriginHeader = 'x-holdfast-allowed-origin';

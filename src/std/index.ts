@@ -15,7 +15,8 @@ export {
 } from './errors.ts';
 export { hash32 } from './hash.ts';
 export { HashRing } from './hash-ring.ts';
-export { keyHeader } from './headers.ts';
+export { allowedOriginHeader, keyHeader } from './headers.ts';
 export { Heap } from './heap.ts';
 export { ignore, type Observe, toAll } from './observe.ts';
 export { Prng } from './prng.ts';
+export { type DecodedText, decodeTextFile } from './text.ts';

@@ -153,6 +153,11 @@ describe('a value', () => {
     });
   });
 
+  it('may follow a byte order mark', async () => {
+    expect((await kvs.ask('PUT', '/kvs/marked', '\ufeff{"value":[1]}')).status).toBe(201);
+    expect((await kvs.ask('GET', '/kvs/marked')).body).toMatchObject({ value: [1] });
+  });
+
   it.each([
     '{"value":1',
     'value',
@@ -161,7 +166,6 @@ describe('a value', () => {
     'null',
     '"text"',
     '{"value":1}}',
-    '\ufeff{"value":1}',
     Buffer.from([0x7b, 0xff, 0x7d]),
   ])('cannot come in %s', async (body) => {
     // Also for a key that is too long: the body comes first.

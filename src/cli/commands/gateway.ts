@@ -8,7 +8,7 @@ import {
   parseGatewayConfig,
   problemLine,
 } from '../../servers/gateway/config/index.ts';
-import { describeError, HoldfastError } from '../../std/index.ts';
+import { decodeTextFile, describeError, HoldfastError } from '../../std/index.ts';
 import { type GatewayConfig, gatewayJsonSchema, loadTopology } from '../../topology/index.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
 import { upstreamLines } from '../terminal/upstream-table.ts';
@@ -104,7 +104,7 @@ async function configOf(file: string | undefined, { options, folder }: Invocatio
 function readConfig(file: string, shown: string): GatewayConfig {
   let text: string;
   try {
-    text = readFileSync(file, 'utf8');
+    text = decodeTextFile(readFileSync(file)).text;
   } catch (error) {
     throw new HoldfastError('not_found', `${shown} cannot be read: ${describeError(error)}`);
   }

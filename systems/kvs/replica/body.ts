@@ -22,7 +22,7 @@ export function readStoreBodies(app: FastifyInstance): void {
       done(null, undefined);
       return;
     }
-    const parsed = isUtf8(bytes) ? parseObject(bytes.toString('utf8')) : notUtf8;
+    const parsed = isUtf8(bytes) ? parseObject(bytes.toString('utf8').replace(/^\ufeff/, '')) : notUtf8;
     if (typeof parsed === 'string') done(new HoldfastError('invalid_argument', parsed));
     else done(null, parsed);
   });

@@ -132,7 +132,7 @@ describe('bodies', () => {
     ['__proto__ for a value', '{"__proto__":{"value":1}}', [400]],
     ['a value __proto__', '{"value":{"__proto__":{"polluted":1},"constructor":1}}', [200, 201]],
     ['invalid UTF-8', Buffer.from([0x7b, 0x22, 0xff, 0x22, 0x3a, 0x31, 0x7d]), [400]],
-    ['a byte order mark', '\ufeff{"value":1}', [400]],
+    ['a byte order mark', '\ufeff{"value":1}', [200, 201]],
     ['lone surrogates', '{"value":"\\ud800"}', [200, 201]],
     ['a number beyond all', '{"value":1e999999}', [200, 201, 400]],
     ['null', 'null', [400]],

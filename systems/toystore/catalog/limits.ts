@@ -21,6 +21,8 @@ export const limits = {
   /** Of the file with the toys. */
   productsMax: 10_000,
   nameCharactersMax: 200,
+  /** Lines that may stand above the header. */
+  titleLinesMax: 20,
 
   /** A request whose entry is not on the disk by then is told so; it may still take effect. */
   diskWaitMs: 2_000,

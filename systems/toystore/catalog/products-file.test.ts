@@ -1,9 +1,10 @@
 import { HoldfastError } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
 import { readEnvironment } from './environment.ts';
-import { productsIn, readProducts } from './products-file.ts';
+import { csvOf, productsIn, readProducts } from './products-file.ts';
 
 const head = 'name,price,quantity';
+const read = (text: string) => productsIn(Buffer.from(text), 'f');
 
 describe('the list of toys', () => {
   it('that comes with the catalog has fifteen, 100 of each', () => {
@@ -26,34 +27,69 @@ describe('the list of toys', () => {
     expect(products.every(({ quantity }) => quantity === 100)).toBe(true);
   });
 
-  it('may have quoted names, and lines that end as on Windows', () => {
-    const text = `\ufeff${head}\r\n"Tux, the ""penguin""",1,0\r\nUno Ü,0.5,7\r\n`;
-    expect(productsIn(text, 'f')).toEqual([
-      { name: 'Tux, the "penguin"', price: 1, quantity: 0 },
-      { name: 'Uno Ü', price: 0.5, quantity: 7 },
-    ]);
+  it.each([
+    ['quoted fields', '"name","price","quantity"\r\n"Pokémon","1299.5","1000"\r\n'],
+    ['a header in any case and order', 'Quantity, NAME ,Price ($)\n1000, "Pokémon" ,1299.5'],
+    ['semicolons and decimal commas', 'name;price;quantity\nPokémon;1.299,50 €;1.000'],
+    ['tabs', 'name\tprice\tquantity\nPokémon \t1 299,5\t1\u202f000'],
+    ['formatted numbers', `${head}\nPokémon,"$1,299.50 ","1,000"`],
+    ['floating-point numbers', `${head}\nPokémon,1299.5000000000002,1.00E+03`],
+    ['a separator hint', 'sep=;\nname;price;quantity\nPokémon;1299.5;1000'],
+    ['a PowerShell type line', `#TYPE System.Object\n${head}\nPokémon,1299.5,1000`],
+    ['a title, empty rows and columns', `Toys,,,\n,,,\n,${head},\n\n,Pokémon,1299.5,1000,\n,,,\n \n`],
+    ['other columns', `id,${head},notes\n1,Pokémon,1299.5,1000,"two\nlines"`],
+    ['comments and a total', `${head}\n# new, for 2026\nPokémon,1299.5,1000\nTotal,,1000`],
+    ['a repeated header and a decomposed accent', `${head}\r${head}\rPoke\u0301mon,1299.5,1000\r`],
+  ])('may have %s', (_what, text) => {
+    const expected = [{ name: 'Pokémon', price: 1299.5, quantity: 1000 }];
+    expect(read(text)).toEqual(expected);
+    expect(productsIn(Buffer.from(`\ufeff${text}`, 'utf16le'), 'f')).toEqual(expected);
+  });
+
+  it('may be in Windows-1252, with a warning', () => {
+    const warnings: string[] = [];
+    const bytes = Buffer.from(`${head}\r\nPok\xe9mon\x99,4.5,7\r\n`, 'latin1');
+    const products = productsIn(bytes, 'f', (warning) => warnings.push(warning));
+    expect(products).toEqual([{ name: 'Pokémon™', price: 4.5, quantity: 7 }]);
+    expect(warnings).toEqual([expect.stringContaining('was read as windows-1252')]);
+  });
+
+  it('is read back as it was written', () => {
+    const names = [
+      'Tux, the "penguin"',
+      '12" doll',
+      '=1+1',
+      "'=1",
+      "'tis",
+      '#1 fan',
+      'a;b',
+      'a\nb',
+      'Total',
+    ];
+    const products = names.map((name, index) => ({ name, price: index / 4, quantity: index }));
+    expect(read(csvOf(products))).toEqual(products);
+    expect(read(`${head}\n12" doll,1,1`)).toEqual([{ name: '12" doll', price: 1, quantity: 1 }]);
   });
 
   it.each<readonly [string, string]>([
-    ['', 'f is no list of toys: its first line must be name,price,quantity.'],
+    ['', 'f is not a valid list of toys: its first line must be name,price,quantity'],
     ['Tux,1,1', 'its first line must be'],
     [head, 'it has 0 toys'],
-    [`${head}\nTux,1,1\nTux,1,1`, 'line 3 has "Tux" for the second time.'],
+    [`${head},price\nTux,1,1,2`, 'line 1 has the column price twice.'],
+    [`Toys\n${head}\nTux,1,1\n\nTux ,1,1`, 'line 5 has "Tux" for the second time.'],
     ...[
-      ',1,1',
-      'Tux,1',
-      'Tux,1.999,1',
-      'Tux,-1,1',
-      'Tux,1,1.5',
-      'Tux,1e3,1',
-      'a"b,1,1',
-      'Tux,1,1,1',
-      '',
-    ].map(
-      (line) => [`${head}\nUno,1,1\n${line}\nClue,1,1`, 'line 3 must look like Tux,15.99,100.'] as const,
-    ),
+      [',1,1', 'a name of 0 characters'],
+      ['Tux,1', 'the quantity ""'],
+      ['Tux,1.999,1', 'the price "1.999", which can mean 1.999 or 1999'],
+      ['Tux,1,"1,000"', 'the quantity "1,000", which can mean 1000 or 1'],
+      ['Tux,0.999,1', 'the price "0.999": it must be'],
+      ['Tux,-1,1', 'the price "-1"'],
+      ['Tux,1,1.5', 'the quantity "1.5"'],
+      ['Tux,15,99,1', 'more fields than the header'],
+      ['"Tux,1,1', 'a quote that does not end'],
+    ].map(([line, why]) => [`${head}\nUno,1,1\n${line}\nClue,1,1`, `line 3 has ${why}`] as const),
   ])('is refused: %j', (text, words) => {
-    expect(() => productsIn(text, 'f')).toThrow(words);
+    expect(() => read(text)).toThrow(words);
   });
 
   it('has to be there', () => {

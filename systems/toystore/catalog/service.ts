@@ -65,7 +65,7 @@ async function open(
     const options = {
       host,
       folder,
-      products: () => readProducts(productsFile),
+      products: () => readProducts(productsFile, (warning) => log.warn(warning)),
       restockMs,
       acceptsLoss,
       publish,

@@ -2,7 +2,7 @@ import { type FSWatcher, watch } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Clock, Timer } from '../../../host/index.ts';
-import { describeError, HoldfastError } from '../../../std/index.ts';
+import { decodeTextFile, describeError, HoldfastError } from '../../../std/index.ts';
 import type { GatewayConfig } from '../../../topology/index.ts';
 import { limits } from './limits.ts';
 import { parseGatewayConfig, problemLine } from './parse.ts';
@@ -145,7 +145,7 @@ async function read(file: string): Promise<FileText> {
       if (size > limits.fileBytesMax) {
         return { why: `${file} has ${size} bytes: a config may have ${limits.fileBytesMax}.` };
       }
-      return { text: await handle.readFile('utf8') };
+      return { text: decodeTextFile(await handle.readFile()).text };
     } finally {
       await handle.close();
     }

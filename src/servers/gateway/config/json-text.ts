@@ -1,4 +1,5 @@
 import {
+  type Literal,
   type Node,
   type ObjectExpression,
   type Position,
@@ -34,7 +35,7 @@ export class JsonText {
 
   /** Throws a JsonSyntaxError. */
   constructor(text: string) {
-    this.#root = parse(text);
+    this.#root = parse(text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n'));
     this.value = dataOf(this.#root);
   }
 
@@ -72,13 +73,41 @@ function parse(text: string): Node {
       const end = { line: lines.length, column: (lines.at(-1) ?? '').length + 1 };
       throw new JsonSyntaxError('The text ends too early', end);
     }
-    throw new JsonSyntaxError(error.message.replace(/ \(\d+:\d+\)$/, ''), positionAt(loc));
+    const position = positionAt(loc);
+    const message = error.message.replace(/ \(\d+:\d+\)$/, '');
+    throw new JsonSyntaxError(message + adviceFor(message, lines[position.line - 1] ?? ''), position);
+  }
+}
+
+const backslashAdvice = 'write a path with / or \\\\';
+
+function adviceFor(message: string, line: string): string {
+  if (/[“”„‘’]/.test(line) && message.startsWith('Un')) return ': use straight quotes';
+  if (/escape|Unterminated string/.test(message) && line.includes('\\')) return `: ${backslashAdvice}`;
+  return message.endsWith("'#'") || /^\s*#/.test(line) ? ': a comment starts with //' : '';
+}
+
+/** Refuses what JavaScript reads differently from what the author meant, such as `"web\dist"` and `010`. */
+function checkLiteral(node: Node): void {
+  const { value, raw = '' } = node as Literal;
+  const start = startOf(node);
+  if (typeof value === 'number' && /^0\d/.test(raw)) {
+    throw new JsonSyntaxError(`${raw} is not a JSON number: remove the leading zero`, start);
+  }
+  if (typeof value !== 'string') return;
+  for (const { 0: sequence, index } of raw.matchAll(/\\(?:u[\da-f]{4}|.)/gis)) {
+    if (/^\\(?:["'\\/]|u.{4})$/.test(sequence)) continue;
+    // No setting can contain a control character, so `web\build` and `C:\temp` are paths too.
+    const problem = /[bfnrt]/.test(sequence) ? 'stands for a control character' : 'is not a JSON escape';
+    const position = { line: start.line, column: start.column + index };
+    throw new JsonSyntaxError(`${sequence.trim()} ${problem}: ${backslashAdvice}`, position);
   }
 }
 
 function dataOf(node: Node): unknown {
   switch (node.type) {
     case 'Literal': {
+      checkLiteral(node);
       const { value } = node as Node & { value: unknown };
       if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) return value;
       break;
@@ -99,6 +128,7 @@ function dataOf(node: Node): unknown {
     case 'ObjectExpression': {
       const names = new Set<string>();
       const entries = propertiesOf(node).map((property) => {
+        if (property.key.type === 'Literal') checkLiteral(property.key);
         const name = nameOf(property);
         if (names.has(name)) throw new JsonSyntaxError(`"${name}" is there twice`, startOf(property));
         names.add(name);

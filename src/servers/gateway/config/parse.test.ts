@@ -23,6 +23,13 @@ describe('a config of the gateway', () => {
     });
   });
 
+  it('reads escaped backslashes, slashes and code points', () => {
+    const text = String.raw`{"routes": [], "pages": [{"prefix": "\/a", "files": "C:\\new\\d\u00e9"}]}`;
+    expect(parseGatewayConfig(text)).toMatchObject({
+      config: { pages: [{ prefix: '/a', files: 'C:\\new\\dé' }] },
+    });
+  });
+
   it('tells line and column of everything that is wrong', () => {
     const text = `{
   "routes": [
@@ -56,6 +63,15 @@ describe('a config of the gateway', () => {
     ['{"routes": [,]}', '1:12 A value is missing in this list.'],
     ['{...{}}', '1:2 This is no key of JSON.'],
     ['{"routes": `x`}', '1:12 This is no value of JSON.'],
+    ['{"pages": [{"files": "web\\dist"}]}', '1:26 \\d is not a JSON escape: write a path with / or \\\\.'],
+    ['{\r"files": "web\\build"}', '2:14 \\b stands for a control character'],
+    ['\ufeff{"files": "C:\\temp"}', '1:14 \\t stands for a control character'],
+    ['{"files": "a\\2024"}', '1:13 \\2 is not a JSON escape'],
+    ['{"a\\x41": 1}', '1:4 \\x is not a JSON escape'],
+    ['{"files": "C:\\users"}', '1:16 Bad character escape sequence: write a path with / or \\\\.'],
+    ['{"files": "dist\\"}', '1:11 Unterminated string constant: write a path'],
+    ['{"timeoutMs": 0500}', '1:15 0500 is not a JSON number'],
+    ['{“routes”: []}', "1:2 Unexpected character '“': use straight quotes."],
     ['7', '1:1 must be an object { routes }, or a list of routes, not 7'],
   ])('%j is told at %s', (text, expected) => {
     expect(linesOf(text)).toEqual([expect.stringContaining(`g.json:${expected}`)]);

@@ -1,0 +1,32 @@
+/** Numbers as spreadsheets of any locale write them: `15.99`, `15,99 €`, `$1,299.00`, `1 000`, `1.00E+03`. */
+
+export type DecimalMark = '.' | ',';
+
+const currency = /^(?:[A-Z]{0,2}\p{Sc}|[A-Z]{3})\s*|\s*(?:\p{Sc}|[A-Z]{3})$/u;
+
+const patterns = {
+  '.': /^\+?(\d*|[1-9]\d{0,2}(?:[,\s'’]\d{3})+)(?:\.(\d*))?(E[+-]\d+)?$/,
+  ',': /^\+?(\d*|[1-9]\d{0,2}(?:[.\s'’]\d{3})+)(?:,(\d*))?(E[+-]\d+)?$/,
+} as const;
+
+/** Returns undefined if `text` is not a non-negative number with this decimal mark. */
+function numberWith(text: string, mark: DecimalMark): number | undefined {
+  const [, whole = '', fraction = '', exponent = ''] =
+    patterns[mark].exec(text.replace(currency, '')) ?? [];
+  if (whole === '' && fraction === '') return undefined;
+  return Number(`0${whole.replace(/\D/g, '')}.${fraction}0${exponent}`);
+}
+
+/** Returns the decimal mark that the unambiguous numbers of a file agree on, if there is one. */
+export function decimalMarkOf(texts: readonly string[]): DecimalMark | undefined {
+  const [only, other] = (['.', ','] as const).filter((mark) =>
+    texts.every((text) => readingsOf(text).length === 0 || numberWith(text, mark) !== undefined),
+  );
+  return other === undefined ? only : undefined;
+}
+
+/** Returns what `text` can mean: nothing, one number, or two, as for `1,000` when `mark` is unknown. */
+export function readingsOf(text: string, mark?: DecimalMark): number[] {
+  const marks: readonly DecimalMark[] = mark === undefined ? ['.', ','] : [mark];
+  return [...new Set(marks.flatMap((each) => numberWith(text, each) ?? []))];
+}
