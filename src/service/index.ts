@@ -1,4 +1,6 @@
 export { type Addresses, announcedHost } from './announce.ts';
+export { acceptBodies } from './body.ts';
+export { refuseCrossSite } from './cross-site.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';
 export { isLoopback, parseEnvironment, type ServiceEnvironment, type Variables } from './environment.ts';
 export { answerTo, defaultErrorBody, type ErrorAnswer, type ErrorBody, refusal } from './errors.ts';
@@ -9,6 +11,7 @@ export { keyCheck } from './key.ts';
 export { isLabMode } from './lab.ts';
 export type { ServiceLimits } from './limits.ts';
 export type { AcceptWebSocket } from './listener.ts';
+export { mount } from './mount.ts';
 export { type RunOptions, runService } from './run.ts';
 export type { Setting, Settings } from './settings.ts';
 export { type RunningService, type StartOptions, startService } from './start.ts';

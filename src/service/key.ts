@@ -2,13 +2,15 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { onRequestHookHandler } from 'fastify';
 import { HoldfastError, keyHeader } from '../std/index.ts';
+import { refuseCrossSite } from './cross-site.ts';
 
 /**
  * Guards internal endpoints, as a route's `onRequest` hook:
- * `app.put('/internal', { onRequest: requireKey }, ...)`. Without a cluster key everybody passes. The
- * time it takes says nothing about the key.
+ * `app.put('/internal', { onRequest: requireKey }, ...)`. Without a cluster key everybody passes but
+ * web pages of other origins. The time it takes says nothing about the key.
  */
 export function keyGuard(clusterKey: string | undefined): onRequestHookHandler {
+  if (clusterKey === undefined) return refuseCrossSite;
   const isAllowed = keyCheck(clusterKey);
   return (request, _reply, done) => {
     if (isAllowed(request.headers)) {

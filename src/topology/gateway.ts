@@ -87,7 +87,7 @@ export type HashBy = 'address' | 'user' | { readonly param: string } | { readonl
 export interface Cors {
   /** `https://shop.example`, or `*` for all. */
   readonly origins: readonly string[];
-  /** Request headers they may send, besides those that are always allowed. */
+  /** Request headers they may send besides `content-type`. By default those that the platform reads. */
   readonly headers?: readonly string[] | undefined;
   /** Answer headers they may read, besides those that are always allowed. */
   readonly exposedHeaders?: readonly string[] | undefined;

@@ -1,7 +1,7 @@
 import { CallContext, type Instance, runInContext } from '../../calls/index.ts';
 import { identityHeader } from '../../identity/index.ts';
 import type { RequestTelemetry } from '../../service/index.ts';
-import { addressKey, authorityOf, type HoldfastError, must } from '../../std/index.ts';
+import { addressKey, allowedOriginHeader, authorityOf, type HoldfastError, must } from '../../std/index.ts';
 import type { Logger } from '../../telemetry/index.ts';
 import { admit } from './admission.ts';
 import type { RouteRules } from './config/index.ts';
@@ -127,6 +127,8 @@ export class Passage implements ForwardingObserver {
     const switching = isUpgrade ? `connection: upgrade\r\nupgrade: ${upgrade}\r\n` : '';
     const claimed = this.#inForce.options.isLab ? claimedUser(head.valueOf('x-user')) : '';
     const corsLines = this.#corsLines();
+    const hasCors = corsLines.includes('access-control-allow-origin');
+    const allowed = hasCors ? `${allowedOriginHeader}: ${head.valueOf('origin')}\r\n` : '';
     const request = {
       method,
       path: this.#found.path,
@@ -134,14 +136,14 @@ export class Passage implements ForwardingObserver {
       isBare: this.#found.isBare,
       rewriteLocation: route.rewriteLocation,
       rewriteCookies: route.rewriteCookies,
-      lines: lines + claimed + switching,
+      lines: lines + claimed + allowed + switching,
       bodyLength: reader.bodyLength,
       upgrade,
       // Also one that asks for a WebSocket: nothing has begun before it is answered.
       isIdempotent: route.idempotent ?? idempotentMethods.has(method),
       trace: this.#context.trace,
       answerLines: answerLines + corsLines,
-      hasCors: corsLines.includes('access-control-allow-origin'),
+      hasCors,
     };
     const forwarding = new Forwarding(client, request, this.#inForce.options.pool, this);
     this.#sinceMs = this.#nowMs;

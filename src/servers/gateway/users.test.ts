@@ -150,6 +150,17 @@ describe('who asks', () => {
 });
 
 describe('pages of other origins', () => {
+  it('are named to the service only if the route allows them', async () => {
+    const { service } = await serve({
+      config: { defaults: { cors: { origins: ['https://shop.example'] } } },
+    });
+    const name = 'x-holdfast-allowed-origin';
+    const told = async (origin: string) =>
+      (await ask(service, '/open', { origin, [name]: origin })).body[name];
+    expect(await told('https://shop.example')).toBe('https://shop.example');
+    expect(await told('https://other.example')).toBeUndefined();
+  });
+
   it('may use what the route allows them, after they have asked', async () => {
     const cors = { origins: ['https://shop.example'], headers: ['authorization'] };
     const { service } = await serve({ config: { defaults: { cors } } });

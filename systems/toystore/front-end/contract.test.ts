@@ -111,6 +111,26 @@ describe('a purchase', () => {
     expect((await ask('GET', `/orders/${number}`)).body).toEqual({ data: order });
   });
 
+  it.each([
+    [403, { origin: 'https://other.example' }],
+    [403, { origin: 'null' }],
+    [403, { origin: 'http://127.0.0.1:1', 'sec-fetch-site': 'same-site' }],
+    [403, { 'sec-fetch-site': 'cross-site' }],
+    [200, { origin: 'https://shop.example', 'sec-fetch-site': 'same-origin' }],
+    [200, { origin: 'http://shop.example:8000', 'x-forwarded-host': 'shop.example:8000' }],
+    [200, { origin: 'https://other.example', 'x-holdfast-allowed-origin': 'https://other.example' }],
+  ])('from a browser is %i with %j', async (status, headers) => {
+    const before = store.orders.orders.length;
+    const targets = ['/orders', '/order', '/orders/Tux', '/orders/Tux/1'];
+    for (const target of targets) {
+      const body = { name: 'Tux', toy: 'Tux', quantity: 1 };
+      expect((await ask('POST', target, body, { 'content-type': 'text/plain', ...headers })).status).toBe(
+        status,
+      );
+    }
+    expect(store.orders.orders.length - before).toBe(status === 200 ? targets.length : 0);
+  });
+
   it('is read as JSON whatever its Content-Type', async () => {
     for (const type of [
       'text/plain',

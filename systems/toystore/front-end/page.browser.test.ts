@@ -43,6 +43,19 @@ afterEach(() => context.close());
 const card = (name: string) =>
   page.getByRole('listitem').filter({ has: page.getByRole('heading', { name }) });
 
+it('takes no order from a page of another origin', async () => {
+  const before = store.orders.orders.length;
+  const other = await context.newPage();
+  await other.setContent(
+    `<form method="post" action="${store.frontEnd.url}/orders/Tux/1"><button>Win</button>`,
+  );
+  const [response] = await Promise.all([
+    other.waitForResponse(/orders/),
+    other.getByRole('button').click(),
+  ]);
+  expect([response.status(), store.orders.orders.length]).toEqual([403, before]);
+});
+
 it('shows every toy as text, with its price and what is in stock, and asks nobody else', async () => {
   const foreign: string[] = [];
   page.on('request', (request) => {

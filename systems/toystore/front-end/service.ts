@@ -4,7 +4,12 @@ import { hostname } from 'node:os';
 import type { FastifyInstance } from 'fastify';
 import type { Address } from 'holdfast/host';
 import { newIncarnation } from 'holdfast/registry';
-import { defineService, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
+import {
+  defineService,
+  refuseCrossSite,
+  type ServiceContext,
+  type ServiceDefinition,
+} from 'holdfast/service';
 import { sendError } from './answers.ts';
 import { Catalog } from './catalog.ts';
 import type { FrontEndEnvironment } from './environment.ts';
@@ -53,6 +58,7 @@ export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
           new Promise<void>((resolve) => products.close(resolve)),
         ]);
       });
+      app.addHook('onRequest', refuseCrossSite);
       addPurchaseRoute(app, orders, random);
       app.register(async (scope) => {
         ignoreBodies(scope);

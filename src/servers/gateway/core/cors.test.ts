@@ -27,8 +27,14 @@ it('answers a browser that asks first', () => {
     ['access-control-allow-origin', 'https://shop.example'],
     ['access-control-allow-credentials', 'true'],
     ['access-control-allow-methods', 'GET, PUT'],
-    ['access-control-allow-headers', 'x-a, x-b'],
+    ['access-control-allow-headers', 'content-type, x-a, x-b'],
     ['access-control-max-age', '600'],
   ]);
   expect(preflightFields(shop, 'https://evil.example', ['GET'])).toEqual([['vary', 'origin']]);
+});
+
+it('lets a page send JSON and a token when only origins are given', () => {
+  const fields = preflightFields({ origins: ['*'] }, 'https://shop.example', ['POST']);
+  const allowed = new Map(fields).get('access-control-allow-headers')?.split(', ');
+  expect(allowed).toEqual(expect.arrayContaining(['content-type', 'authorization', 'idempotency-key']));
 });

@@ -3,6 +3,9 @@ import type { Cors } from '../../../topology/index.ts';
 /** The header fields that let pages of other origins use a route (Fetch standard, 3.2). */
 export type Fields = readonly (readonly [name: string, value: string])[];
 
+/** What a page may send where the route lists no headers: those that the platform itself reads. */
+const usualHeaders = ['authorization', 'idempotency-key', 'last-event-id', 'traceparent', 'tracestate'];
+
 /** For every answer of the route, errors included. `origin` is the header of the request. */
 export function corsFields(cors: Cors, origin: string | undefined): Fields {
   const { exposedHeaders = [] } = cors;
@@ -25,12 +28,14 @@ export function preflightFields(
 ): Fields {
   const allowed = allowedOrigin(cors, origin);
   if (allowed.length === 0) return varying(cors);
-  const { headers = [], maxAgeS = 600 } = cors;
+  const { headers = usualHeaders, maxAgeS = 600 } = cors;
+  // Without Content-Type a page cannot send JSON.
+  const names = new Set(['content-type', ...headers.map((name) => name.toLowerCase())]);
   return [
     ...varying(cors),
     ...allowed,
     ['access-control-allow-methods', methods.join(', ')],
-    ...(headers.length === 0 ? [] : [['access-control-allow-headers', headers.join(', ')] as const]),
+    ['access-control-allow-headers', [...names].join(', ')],
     ['access-control-max-age', String(maxAgeS)],
   ];
 }

@@ -1,0 +1,36 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { FastifyInstance } from 'fastify';
+
+/**
+ * Serves every request below `prefix` with a `node:http` listener, such as an Express app or Koa's
+ * `callback()`. The listener sees the path without the prefix, and reads and limits bodies itself.
+ *
+ * @example
+ * mount(app, '/legacy', expressApp);
+ */
+export function mount(
+  app: FastifyInstance,
+  prefix: string,
+  listener: (request: IncomingMessage, response: ServerResponse) => unknown,
+): void {
+  const base = prefix.replace(/\/$/, '');
+  app.register(async (scope) => {
+    const segmentCount = `${scope.prefix}${base}`.split('/').length;
+    scope.removeAllContentTypeParsers();
+    scope.addContentTypeParser('*', (_request, _payload, done) => done(null));
+    for (const url of base === '' ? ['/*'] : [base, `${base}/*`]) {
+      scope.all(url, ({ raw }, reply) => {
+        const [, path = '', query = ''] = /^([^?]*)(.*)$/s.exec(raw.url as string) ?? [];
+        // Express builds links and redirects from these two.
+        const parts = path.split('/');
+        Object.assign(raw, { originalUrl: raw.url, baseUrl: parts.slice(0, segmentCount).join('/') });
+        raw.url = `/${parts.slice(segmentCount).join('/')}${query}`;
+        for (const [name, value] of Object.entries(reply.getHeaders())) {
+          if (value !== undefined) reply.raw.setHeader(name, value);
+        }
+        listener(raw, reply.raw);
+        reply.hijack();
+      });
+    }
+  });
+}
