@@ -75,7 +75,8 @@ class ProcessCalls implements Calls, Caller {
     });
   }
 
-  fetch(input: string | URL | Request, init?: FetchInit): Promise<Response> {
+  /** Bound, because libraries take a `fetch` function as an option. */
+  readonly fetch = (input: string | URL | Request, init?: FetchInit): Promise<Response> => {
     return fetchShaped(this, input, init, (service, options, { mayLast, silenceMs }) => {
       return new Promise((resolve, reject) => {
         const { request, call } = this.#prepareHttp(service, options);
@@ -91,7 +92,7 @@ class ProcessCalls implements Calls, Caller {
         this.start(service, exchange, { ...call, mayLast, becomesStream: true });
       });
     });
-  }
+  };
 
   #prepareHttp(service: string, options: RequestOptions): { request: OutgoingRequest; call: CallOptions } {
     const method = (options.method ?? 'GET').toUpperCase();

@@ -8,6 +8,9 @@ import { limits } from './limits.ts';
 /** Statuses whose response has no body: a Response refuses one (Fetch standard, null body status). */
 const withoutBody = new Set([204, 205, 304]);
 
+/** Closes the connection of a streamed response that was dropped without being read. */
+const abandoned = new FinalizationRegistry<Readable>((source) => source.destroy());
+
 /** The Response that `fetch` would make of what came from `url`. */
 export function responseOf(
   fetched: Fetched,
@@ -47,7 +50,7 @@ function bodyOf(
   if (codings.length === 0 && !(body instanceof Readable)) return body as Uint8Array<ArrayBuffer>;
   const source = body instanceof Readable ? body : Readable.from(body.length === 0 ? [] : [body]);
   const chunks = decodeStream(source, codings, responseTerms(bytesMax))[Symbol.asyncIterator]();
-  return new ReadableStream({
+  const stream = new ReadableStream({
     type: 'bytes',
     async pull(controller) {
       try {
@@ -64,6 +67,8 @@ function bodyOf(
     },
     cancel: () => void source.destroy(),
   });
+  abandoned.register(stream, source);
+  return stream;
 }
 
 function pairs(headers: AnswerHeaders): [string, string][] {

@@ -1,4 +1,6 @@
 import { createHash } from 'node:crypto';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import * as zlib from 'node:zlib';
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -102,7 +104,7 @@ it("behaves as Node's fetch does, for the caller and for the service", async () 
     fc.asyncProperty(script, async (next) => {
       now = next;
       const expected = await observe(`http://127.0.0.1:${port}`, fetch);
-      expect(await observe('http://a', (input, init) => calls.fetch(input, init))).toEqual(expected);
+      expect(await observe('http://a', calls.fetch)).toEqual(expected);
     }),
     { numRuns: 400 },
   );
@@ -144,6 +146,18 @@ describe('a streamed response', () => {
     expect(performance.now()).toBeGreaterThan(untilMs);
     await closed.promise;
     expect(calls.explain()[0]?.instances[0]).toMatchObject({ inFlight: 0 });
+  });
+
+  it('that is dropped unread releases its connection', async () => {
+    let isClosed = false;
+    const calls = await serving((_, response) => {
+      response.writeHead(200, { 'content-type': 'text/event-stream' }).write(Buffer.alloc(mebibyte));
+      response.on('close', () => (isClosed = true));
+    });
+    expect(await calls.fetch('http://a/', patient).then(({ status }) => status)).toBe(200);
+    setFlagsFromString('--expose-gc');
+    const collect = runInNewContext('gc');
+    await expect.poll(() => collect() ?? isClosed, { timeout: 10_000 }).toBe(true);
   });
 
   it('ends with its signal, its timeoutMs, its silence or its connection', async () => {

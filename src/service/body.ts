@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { parse as parseQuery } from 'node:querystring';
 import { errorCodes, type FastifyInstance, type FastifyRequest } from 'fastify';
 import { HoldfastError } from '../std/index.ts';
+import { decompressBody } from './compression.ts';
 
 type Done = (error: Error | null, body?: unknown) => void;
 
@@ -67,7 +68,9 @@ function addParser(
   parse: (request: FastifyRequest, body: Buffer, done: Done) => void,
 ): void {
   app.addContentTypeParser(type, (request, payload, done: Done) => {
-    peekBody(payload, request.routeOptions.bodyLimit, (body) => {
+    peekBody(payload, request.routeOptions.bodyLimit, (sent) => {
+      // A hook that has replaced the stream has decompressed it already.
+      const body = sent instanceof Error || payload !== request.raw ? sent : decompressBody(request, sent);
       if (body instanceof Error) done(body);
       else parse(request, body, done);
     });

@@ -1,5 +1,6 @@
 export { type Addresses, announcedHost } from './announce.ts';
 export { acceptBodies } from './body.ts';
+export { compressResponses, decompressBody } from './compression.ts';
 export { refuseCrossSite } from './cross-site.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';
 export { isLoopback, parseEnvironment, type ServiceEnvironment, type Variables } from './environment.ts';

@@ -1,6 +1,7 @@
 import { access, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { freePort, until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Instance } from './testing/instance.ts';
@@ -151,6 +152,16 @@ describe('a value', () => {
       status: 400,
       text: '{"error":"PUT request does not specify a value"}',
     });
+  });
+
+  it('may be compressed', async () => {
+    const init = {
+      method: 'PUT',
+      headers: { 'content-encoding': 'gzip' },
+      body: gzipSync('{"value":[2]}'),
+    };
+    expect((await fetch(`http://127.0.0.1:${kvs.port}/kvs/compressed`, init)).status).toBe(201);
+    expect((await kvs.ask('GET', '/kvs/compressed')).body).toMatchObject({ value: [2] });
   });
 
   it('may follow a byte order mark', async () => {

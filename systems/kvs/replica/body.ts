@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { FastifyInstance } from 'fastify';
+import { decompressBody } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { memberText } from './member-text.ts';
 
@@ -17,7 +18,12 @@ export interface StoreBody {
  */
 export function readStoreBodies(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
-  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes: Buffer, done: Done) => {
+  app.addContentTypeParser('*', { parseAs: 'buffer' }, (request, sent: Buffer, done: Done) => {
+    const bytes = decompressBody(request, sent);
+    if (bytes instanceof Error) {
+      done(bytes);
+      return;
+    }
     if (bytes.length === 0) {
       done(null, undefined);
       return;
