@@ -1,7 +1,7 @@
 import { loadavg } from 'node:os';
 import path from 'node:path';
+import { newPostgres } from 'holdfast/database/testing/postgres';
 import { ServiceProcess } from 'holdfast/service/testing';
-import { newPostgres } from '../../systems/barbershop/database/testing/postgres.ts';
 import { dataFolder } from '../kvs/disk.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { measureAccounts } from './accounts.ts';

@@ -1,9 +1,9 @@
+import type { Database } from 'holdfast/database';
+import { type DatabasePlace, openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { Inbox } from '../../systems/barbershop/chat/inbox.ts';
 import { Messages } from '../../systems/barbershop/chat/messages.ts';
-import { migrations } from '../../systems/barbershop/chat/schema.ts';
-import type { Database } from '../../systems/barbershop/database/database.ts';
-import { type DatabasePlace, openTables } from '../../systems/barbershop/database/open.ts';
+import { migrations, type Tables } from '../../systems/barbershop/chat/schema.ts';
 import { median } from '../measure/rounds.ts';
 import { postsWaiting, storingMs, storingRounds } from './settings.ts';
 
@@ -11,8 +11,9 @@ const chats = 100;
 
 /** Messages that are durable, a second, with as many waiting as an instance may have under load. */
 export async function measureStoring(place: DatabasePlace): Promise<number> {
-  const { clock } = nodeHost({ faultsAllowed: false });
-  const database = await openTables(place, clock, { service: 'chat', migrations });
+  const host = nodeHost({ faultsAllowed: false });
+  const { clock } = host;
+  const database = await openDatabase(place, { host, schema: { owner: 'chat', migrations } });
   try {
     const chatIds = await makeChats(database);
     const inbox = new Inbox(new Messages(database, clock), clock, () => {});
@@ -20,20 +21,17 @@ export async function measureStoring(place: DatabasePlace): Promise<number> {
     for (let round = 1; round <= storingRounds; round++) perS.push(await storeFor(inbox, chatIds, round));
     return median(perS);
   } finally {
-    await database.close();
+    await database.destroy();
   }
 }
 
-function makeChats(database: Database): Promise<readonly number[]> {
-  const insert = 'INSERT INTO chats (identifier, customer_id, employee_id) VALUES ($1, 1, 2) RETURNING id';
-  return database.exclusively(function* () {
-    const ids: number[] = [];
-    while (ids.length < chats) {
-      const [row] = yield { sql: insert, values: [`${ids.length}`] };
-      ids.push(Number(row?.id));
-    }
-    return ids;
-  });
+async function makeChats(database: Database<Tables>): Promise<readonly number[]> {
+  const rows = Array.from({ length: chats }, (_, index) => ({
+    identifier: `${index}`,
+    customer_id: 1,
+    employee_id: 2,
+  }));
+  return (await database.insertInto('chats').values(rows).returning('id').execute()).map(({ id }) => id);
 }
 
 async function storeFor(inbox: Inbox, chatIds: readonly number[], round: number): Promise<number> {

@@ -38,7 +38,7 @@ export default defineSystem({
       main: new URL('./authen/main.ts', import.meta.url),
       port: 8200,
       instances: 2,
-      env: { DATABASE_FILE: '{data}/authen.sqlite', GATEWAYS: '{gateway}' },
+      env: { GATEWAYS: '{gateway}' },
     },
     chat: {
       main: new URL('./chat/main.ts', import.meta.url),
@@ -46,7 +46,6 @@ export default defineSystem({
       // Each has a part of the cache of users in its memory.
       instances: 3,
       env: {
-        DATABASE_FILE: '{data}/chat.sqlite',
         GATEWAYS: '{gateway}',
         CHAT_ADDRESS: '{address}',
         CHAT_ADDRESSES: '{addresses}',

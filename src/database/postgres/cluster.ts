@@ -32,10 +32,11 @@ export class Cluster {
     this.#log = options.log;
   }
 
-  /** Resolves when every server has been checked once. */
+  /** Resolves when every server has been checked once. Rejects if none is a primary. */
   async start(): Promise<void> {
     await Promise.all(this.servers.map((server) => server.probe()));
     this.#elect();
+    this.primary('read');
     for (const server of this.servers) this.#probed(server);
   }
 

@@ -11,7 +11,6 @@ export async function openPostgres(url: string, options: ClusterOptions): Promis
   const cluster = new Cluster(url, options);
   try {
     await cluster.start();
-    cluster.primary('read');
   } catch (error) {
     await cluster.close();
     throw error;

@@ -38,6 +38,8 @@ export class SqliteConnection {
     const rest = sql.slice(statement.sourceSQL.length).replaceAll(/--.*|\/\*[\s\S]*?\*\/|[\s;]/g, '');
     if (rest !== '') throw new Error('A query cannot contain multiple commands: send them one by one.');
     const prepared = { statement, returnsRows: statement.columns().length > 0 };
+    // A long statement is usually a batch, whose text differs every time.
+    if (sql.length > limits.preparedLengthMax) return prepared;
     if (this.#prepared.size >= limits.preparedMax) this.#prepared.clear();
     this.#prepared.set(sql, prepared);
     return prepared;

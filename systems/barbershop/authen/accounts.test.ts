@@ -1,8 +1,7 @@
+import type { Database } from 'holdfast/database';
+import { openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Database } from '../database/database.ts';
-import { migrate } from '../database/migrate.ts';
-import { openSqlite } from '../database/sqlite.ts';
 import { Gateways } from '../identity/gateways.ts';
 import { Accounts } from './accounts.ts';
 import { Attempts } from './attempts.ts';
@@ -10,7 +9,7 @@ import { Changes } from './changes.ts';
 import { limits } from './limits.ts';
 import { type Argon2Cost, Passwords } from './passwords.ts';
 import { Revocations } from './revocations.ts';
-import { migrations } from './schema.ts';
+import { migrations, type Tables } from './schema.ts';
 import { SigningKeys } from './signing-keys.ts';
 import { Users } from './users.ts';
 
@@ -26,7 +25,7 @@ const anna = {
   userType: 'customer',
 } as const;
 
-let database: Database;
+let database: Database<Tables>;
 /** What every password that was hashed did cost. */
 let work: Argon2Cost[];
 
@@ -45,10 +44,9 @@ async function accountsAt(cost: Argon2Cost): Promise<Accounts> {
 
 beforeEach(async () => {
   work = [];
-  database = await openSqlite(':memory:', clock);
-  await migrate(database, 'authen', migrations);
+  database = await openDatabase({ file: ':memory:' }, { host, schema: { owner: 'authen', migrations } });
 });
-afterEach(() => database.close());
+afterEach(() => database.destroy());
 
 describe('signing in', () => {
   it('takes the same work for a user that does not exist as for a wrong password', async () => {
@@ -102,9 +100,9 @@ describe('signing in', () => {
       await accounts.signIn(`user ${index}`, 'wrong', '10.0.0.1');
     }
     await expect(accounts.signIn('anna', 'secret', '10.0.0.1')).rejects.toThrow('Too many failed attempts');
-    const rows = await database.query('SELECT COUNT(*) AS count FROM sign_in_attempts');
+    const rows = await database.selectFrom('sign_in_attempts').select('subject').execute();
     await expect(accounts.signIn('one more', 'wrong', '10.0.0.1')).rejects.toThrow();
-    expect(await database.query('SELECT COUNT(*) AS count FROM sign_in_attempts')).toEqual(rows);
+    expect(await database.selectFrom('sign_in_attempts').select('subject').execute()).toEqual(rows);
   });
 
   it('may succeed as often as one likes', async () => {
@@ -128,7 +126,7 @@ describe('signing in', () => {
   it('counts no attempt that nobody could judge', async () => {
     const accounts = await accountsAt(cheap);
     await accounts.signUp(anna);
-    await database.query("UPDATE users SET password = 'damaged'");
+    await database.updateTable('users').set({ password: 'damaged' }).execute();
     for (let time = 0; time <= limits.attemptsAtAccountMax; time++) {
       await expect(accounts.signIn('anna', 'secret', '::1')).rejects.toMatchObject({ code: 'data_loss' });
     }

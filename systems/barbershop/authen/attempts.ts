@@ -1,9 +1,12 @@
 import { createHash } from 'node:crypto';
+import { type Database, sql } from 'holdfast/database';
 import type { Clock } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
-import type { Database, Row } from '../database/database.ts';
 import { usernameKey } from './core/fields.ts';
 import { limits } from './limits.ts';
+import type { Tables } from './schema.ts';
+
+type Row = Tables['sign_in_attempts'];
 
 interface Subject {
   readonly key: string;
@@ -15,10 +18,10 @@ interface Subject {
  * once are no way around, and taken back unless it fails. Accounts that do not exist count like others.
  */
 export class Attempts {
-  readonly #database: Database;
+  readonly #database: Database<Tables>;
   readonly #clock: Clock;
 
-  constructor(database: Database, clock: Clock) {
+  constructor(database: Database<Tables>, clock: Clock) {
     this.#database = database;
     this.#clock = clock;
   }
@@ -27,8 +30,12 @@ export class Attempts {
   async begin(username: string, address: string): Promise<void> {
     const subjects = subjectsOf(username, address);
     // Looked at first: what is refused leaves no further rows.
-    const select = 'SELECT subject, count, ends_at_ms FROM sign_in_attempts WHERE subject IN ($1, $2, $3)';
-    const rows = await this.#database.query(select, ...subjects.map(({ key }) => key));
+    const keys = subjects.map(({ key }) => key);
+    const rows = await this.#database
+      .selectFrom('sign_in_attempts')
+      .selectAll()
+      .where('subject', 'in', keys)
+      .execute();
     this.#refuseOver(rows, subjects, 0);
     const counted = await this.#count(subjects, 1);
     try {
@@ -45,28 +52,31 @@ export class Attempts {
   }
 
   async removeOld(): Promise<void> {
-    await this.#database.query('DELETE FROM sign_in_attempts WHERE ends_at_ms <= $1', this.#nowMs);
+    await this.#database.deleteFrom('sign_in_attempts').where('ends_at_ms', '<=', this.#nowMs).execute();
   }
 
   #count(subjects: readonly Subject[], change: 1 | -1): Promise<readonly Row[]> {
-    const keys = subjects.map(({ key }) => key);
-    const upsert = `INSERT INTO sign_in_attempts (subject, count, ends_at_ms)
-      VALUES ($1, $4, $5), ($2, $4, $5), ($3, $4, $5)
-      ON CONFLICT (subject) DO UPDATE SET
-        count = CASE WHEN sign_in_attempts.ends_at_ms <= $6 THEN $4 ELSE sign_in_attempts.count + $7 END,
-        ends_at_ms = CASE WHEN sign_in_attempts.ends_at_ms <= $6
-          THEN excluded.ends_at_ms ELSE sign_in_attempts.ends_at_ms END
-      RETURNING subject, count, ends_at_ms`;
     const nowMs = this.#nowMs;
-    const first = Math.max(change, 0);
-    return this.#database.query(upsert, ...keys, first, nowMs + limits.attemptsWindowMs, nowMs, change);
+    const first = { count: Math.max(change, 0), ends_at_ms: nowMs + limits.attemptsWindowMs };
+    const isOver = sql`sign_in_attempts.ends_at_ms <= ${nowMs}`;
+    return this.#database
+      .insertInto('sign_in_attempts')
+      .values(subjects.map(({ key }) => ({ subject: key, ...first })))
+      .onConflict((conflict) =>
+        conflict.column('subject').doUpdateSet({
+          count: sql`CASE WHEN ${isOver} THEN excluded.count ELSE sign_in_attempts.count + ${change} END`,
+          ends_at_ms: sql`CASE WHEN ${isOver} THEN excluded.ends_at_ms ELSE sign_in_attempts.ends_at_ms END`,
+        }),
+      )
+      .returningAll()
+      .execute();
   }
 
   #refuseOver(rows: readonly Row[], subjects: readonly Subject[], own: number): void {
     for (const { subject, count, ends_at_ms: endsAtMs } of rows) {
-      const leftMs = Number(endsAtMs) - this.#nowMs;
+      const leftMs = endsAtMs - this.#nowMs;
       const countMax = subjects.find(({ key }) => key === subject)?.countMax ?? 0;
-      if (leftMs <= 0 || Number(count) - own < countMax) continue;
+      if (leftMs <= 0 || count - own < countMax) continue;
       const text = `Too many failed attempts: try again in ${Math.ceil(leftMs / 60_000)} min.`;
       throw new HoldfastError('resource_exhausted', text, { retryAfterMs: leftMs });
     }

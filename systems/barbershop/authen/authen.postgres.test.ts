@@ -1,4 +1,4 @@
-import { newPostgres } from '../database/testing/postgres.ts';
+import { newPostgres } from 'holdfast/database/testing/postgres';
 import { authenAcceptance } from './testing/acceptance.ts';
 import { usernameAcceptance } from './testing/username-acceptance.ts';
 

@@ -1,4 +1,4 @@
-import { newSqlite } from '../database/testing/place.ts';
+import { newSqlite } from 'holdfast/database/testing';
 import { authenAcceptance } from './testing/acceptance.ts';
 import { usernameAcceptance } from './testing/username-acceptance.ts';
 

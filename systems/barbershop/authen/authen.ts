@@ -1,6 +1,5 @@
 import type { IncomingMessage } from 'node:http';
 import type { ServiceContext } from 'holdfast/service';
-import { openTables } from '../database/open.ts';
 import { Gateways } from '../identity/gateways.ts';
 import { Accounts } from './accounts.ts';
 import { Attempts } from './attempts.ts';
@@ -10,7 +9,7 @@ import type { AuthenEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { Passwords } from './passwords.ts';
 import { Revocations } from './revocations.ts';
-import { migrations } from './schema.ts';
+import type { Tables } from './schema.ts';
 import { SigningKeys } from './signing-keys.ts';
 import { Users } from './users.ts';
 
@@ -27,43 +26,37 @@ export interface Authen {
 }
 
 export async function openAuthen(
-  { database: place, gateways: addresses }: AuthenEnvironment,
-  context: ServiceContext,
+  { gateways: addresses }: AuthenEnvironment,
+  context: ServiceContext<Tables>,
 ): Promise<Authen> {
   const { clock, random } = context.host;
-  const database = await openTables(place, clock, { service: 'authen', migrations });
-  try {
-    const keys = await SigningKeys.open(database, clock);
-    const changes = new Changes(database, clock);
-    const users = new Users(database, changes);
+  const { database } = context;
+  const keys = await SigningKeys.open(database, clock);
+  const changes = new Changes(database, clock);
+  const users = new Users(database, changes);
+  await users.fillKeys();
+  const attempts = new Attempts(database, clock);
+  const gateways = new Gateways(addresses, context);
+  const passwords = new Passwords(random);
+  const callers = new Callers({ users, keys, gateways }, context);
+  const revocations = new Revocations(changes, gateways, context);
+  const endUpkeep = keepUp(context, async () => {
+    await keys.refresh();
+    await attempts.removeOld();
     await users.fillKeys();
-    const attempts = new Attempts(database, clock);
-    const gateways = new Gateways(addresses, context);
-    const passwords = new Passwords(random);
-    const callers = new Callers({ users, keys, gateways }, context);
-    const revocations = new Revocations(changes, gateways, context);
-    const endUpkeep = keepUp(context, async () => {
-      await keys.refresh();
-      await attempts.removeOld();
-      await users.fillKeys();
-    });
-    return {
-      users,
-      accounts: new Accounts({ users, passwords, attempts, keys, revocations, clock }),
-      callers,
-      keys,
-      changes,
-      addressOf: (request) => gateways.clientOf(request),
-      async close() {
-        endUpkeep();
-        await revocations.close();
-        await database.close();
-      },
-    };
-  } catch (error) {
-    await database.close();
-    throw error;
-  }
+  });
+  return {
+    users,
+    accounts: new Accounts({ users, passwords, attempts, keys, revocations, clock }),
+    callers,
+    keys,
+    changes,
+    addressOf: (request) => gateways.clientOf(request),
+    async close() {
+      endUpkeep();
+      await revocations.close();
+    },
+  };
 }
 
 /** Now and then, one after the other; a time that fails is made up for by the next. */

@@ -1,17 +1,19 @@
+import { openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { startUnderTest } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import { expect, it } from 'vitest';
-import { migrate } from '../database/migrate.ts';
-import { openSqlite } from '../database/sqlite.ts';
 import { changeRoutes } from './change-routes.ts';
 import { Changes } from './changes.ts';
 import { migrations } from './schema.ts';
 
 it('an instance that drains sends whoever follows changes to another, and logs no error', async () => {
-  const { clock } = nodeHost({ faultsAllowed: false });
-  const database = await openSqlite(':memory:', clock);
-  await migrate(database, 'authen', migrations);
+  const host = nodeHost({ faultsAllowed: false });
+  const { clock } = host;
+  const database = await openDatabase(
+    { file: ':memory:' },
+    { host, schema: { owner: 'authen', migrations } },
+  );
   let drain: (() => void) | undefined;
   const authen = await startUnderTest({
     http(app, { requireKey }) {
@@ -27,6 +29,6 @@ it('an instance that drains sends whoever follows changes to another, and logs n
     expect(authen.logged.filter((line) => line.includes('ERROR'))).toEqual([]);
   } finally {
     await authen.stop();
-    await database.close();
+    await database.destroy();
   }
 });

@@ -1,20 +1,21 @@
+import type { Database, Transaction } from 'holdfast/database';
 import type { Clock } from 'holdfast/host';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { pause } from '../changes/pause.ts';
-import type { Database, Row, Statement } from '../database/database.ts';
 import { limits } from './limits.ts';
+import type { Tables } from './schema.ts';
 
 /**
  * Which users have changed, for whoever keeps something of them elsewhere. Each user has its last change
  * alone: whoever was away for long is told what has become of a user, not what happened on the way.
  */
 export class Changes {
-  readonly #database: Database;
+  readonly #database: Database<Tables>;
   readonly #clock: Clock;
   /** Aborted when this instance has changed a user. */
   #noted = new AbortController();
 
-  constructor(database: Database, clock: Clock) {
+  constructor(database: Database<Tables>, clock: Clock) {
     this.#database = database;
     this.#clock = clock;
   }
@@ -23,13 +24,14 @@ export class Changes {
    * Belongs into the transaction that changes the user, an exclusive one: so a change that can be seen later
    * has a higher time, whatever the clocks of instances say.
    */
-  noteOf(userId: number): Statement {
-    return {
-      sql: `INSERT INTO changes (user_id, at_ms, until_ms)
-        VALUES ($1, (SELECT CASE WHEN MAX(at_ms) >= $2 THEN MAX(at_ms) + 1 ELSE $2 END FROM changes), $2)
-        ON CONFLICT (user_id) DO UPDATE SET at_ms = excluded.at_ms, until_ms = excluded.until_ms`,
-      values: [userId, Math.ceil(this.#clock.wallMs())],
-    };
+  async note(tx: Transaction<Tables>, userId: number): Promise<void> {
+    const nowMs = Math.ceil(this.#clock.wallMs());
+    const times = { at_ms: Math.max(nowMs, (await this.last(tx)) + 1), until_ms: nowMs };
+    await tx
+      .insertInto('changes')
+      .values({ user_id: userId, ...times })
+      .onConflict((conflict) => conflict.column('user_id').doUpdateSet(times))
+      .execute();
   }
 
   /** That transaction is over: whoever waits here need not look for it. */
@@ -39,9 +41,12 @@ export class Changes {
   }
 
   /** When the last one was. */
-  async last(): Promise<number> {
-    const [row] = await this.#database.query('SELECT COALESCE(MAX(at_ms), 0) AS at_ms FROM changes');
-    return Number(row?.at_ms);
+  async last(from: Pick<Database<Tables>, 'selectFrom'> = this.#database): Promise<number> {
+    const row = await from
+      .selectFrom('changes')
+      .select(({ fn }) => fn.max('at_ms').as('at'))
+      .executeTakeFirst();
+    return row?.at ?? 0;
   }
 
   /**
@@ -59,17 +64,14 @@ export class Changes {
     }
   }
 
-  async #since(after: number): Promise<readonly ChangedUser[]> {
-    const select = `SELECT changes.user_id, at_ms, until_ms, session
-      FROM changes LEFT JOIN users ON users.id = changes.user_id
-      WHERE at_ms > $1 ORDER BY at_ms LIMIT $2`;
-    return (await this.#database.query(select, after, limits.changesReadMax)).map(changedIn);
+  #since(after: number): Promise<readonly ChangedUser[]> {
+    return this.#database
+      .selectFrom('changes')
+      .leftJoin('users', 'users.id', 'changes.user_id')
+      .select(['user_id as id', 'session', 'at_ms as at', 'until_ms as untilMs'])
+      .where('at_ms', '>', after)
+      .orderBy('at_ms')
+      .limit(limits.changesReadMax)
+      .execute();
   }
 }
-
-const changedIn = ({ user_id: id, session, at_ms: at, until_ms: untilMs }: Row): ChangedUser => ({
-  id: Number(id),
-  session: session === null ? null : Number(session),
-  at: Number(at),
-  untilMs: Number(untilMs),
-});

@@ -1,11 +1,8 @@
 import type { Variables } from 'holdfast/service';
-import type { DatabasePlace } from '../database/open.ts';
-import { databaseIn, gatewaysIn, textOf, wrong } from '../environment.ts';
+import { gatewaysIn, textOf, wrong } from '../environment.ts';
 import { limits } from './limits.ts';
 
 export interface AuthenEnvironment {
-  /** Either a PostgreSQL or a SQLite file that all instances share. */
-  readonly database: DatabasePlace;
   /** `host:port` of those whose word about users is believed, and who are told of revocations. */
   readonly gateways: readonly string[];
   readonly sleepS: number;
@@ -14,7 +11,6 @@ export interface AuthenEnvironment {
 /** Throws `invalid_argument` with a sentence for what is wrong. */
 export function readEnvironment(variables: Variables): AuthenEnvironment {
   return {
-    database: databaseIn(variables, 'authen'),
     gateways: gatewaysIn(variables),
     sleepS: sleepIn(textOf(variables, 'SLEEP_DURATION_S')),
   };

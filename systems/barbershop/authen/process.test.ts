@@ -1,6 +1,6 @@
+import { newSqlite, type TestPlace } from 'holdfast/database/testing';
 import { ServiceProcess } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { newSqlite, type TestPlace } from '../database/testing/place.ts';
 
 const main = 'systems/barbershop/authen/main.ts';
 const running: ServiceProcess[] = [];
@@ -51,6 +51,7 @@ it('says in one line why it does not start', async () => {
       { DATABASE_URL: 'postgres://postgres:hidden@127.0.0.1:1/none' },
       /at DATABASE_URL cannot.*ECONNREFUSED/,
     ],
+    [{ DATABASE_URL: 'mysql://u:hidden@db/x' }, /DATABASE_URL must be like postgres:/],
     [{ DATABASE_FILE: '/dev/null/x.sqlite' }, /The database \/dev\/null\/x\.sqlite cannot be opened: /],
     [
       { DATABASE_FILE: `${import.meta.dirname}/main.ts` },

@@ -1,12 +1,12 @@
 import { createServer } from 'node:http';
+import { openDatabase } from 'holdfast/database';
+import { newSqlite, type TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { freePort } from 'holdfast/service/testing';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { openDatabase } from '../database/open.ts';
-import { newSqlite, type TestPlace } from '../database/testing/place.ts';
 import { Instances } from './testing/instances.ts';
 
-const { clock } = nodeHost({ faultsAllowed: false });
+const host = nodeHost({ faultsAllowed: false });
 let port: number;
 let place: TestPlace;
 let authen: Instances;
@@ -63,10 +63,10 @@ it('a gateway knows before whoever signs out is answered, and is told again afte
 });
 
 it('a clock that was ahead once does not end the sessions that begin after others', async () => {
-  const database = await openDatabase(place.place, clock);
+  const database = await openDatabase(place.place, { host });
   const inAnHour = Date.now() + 3_600_000;
-  await database.query('INSERT INTO changes (user_id, at_ms) VALUES (999, $1)', inAnHour);
-  await database.close();
+  await database.insertInto('changes').values({ user_id: 999, at_ms: inAnHour }).execute();
+  await database.destroy();
   await openGateway();
   const revocation = await signOut();
   const told = heard.find(({ pathname }) => pathname === revocation);

@@ -1,7 +1,25 @@
-import type { Migration } from '../database/migrate.ts';
+import type { Generated, Migrations } from 'holdfast/database';
+import type { UserType } from './core/fields.ts';
+
+export interface Tables {
+  users: {
+    id: Generated<number>;
+    username: string;
+    username_key: string | null;
+    password: string;
+    first_name: string;
+    last_name: string;
+    user_type: UserType;
+    rating_tenths: Generated<number>;
+    session: Generated<number>;
+  };
+  sign_in_attempts: { subject: string; count: number; ends_at_ms: number };
+  signing_keys: { id: string; secret: string; created_at_ms: number };
+  changes: { user_id: number; at_ms: number; until_ms: Generated<number> };
+}
 
 /** Each entry takes the tables one version further. Released ones stay as they are. */
-export const migrations: readonly Migration[] = [
+export const migrations: Migrations<Tables> = [
   [
     // `session`: tokens that name another one count no more.
     `CREATE TABLE users (
@@ -19,16 +37,16 @@ export const migrations: readonly Migration[] = [
     `CREATE TABLE sign_in_attempts (
       subject TEXT PRIMARY KEY,
       count INTEGER NOT NULL,
-      ends_at_ms {wide} NOT NULL
+      ends_at_ms BIGINT NOT NULL
     )`,
     'CREATE INDEX sign_in_attempts_by_end ON sign_in_attempts (ends_at_ms)',
-    'CREATE TABLE signing_keys (id TEXT PRIMARY KEY, secret TEXT NOT NULL, created_at_ms {wide} NOT NULL)',
+    'CREATE TABLE signing_keys (id TEXT PRIMARY KEY, secret TEXT NOT NULL, created_at_ms BIGINT NOT NULL)',
   ],
   // The last change of each user, deletions too. Each time is another one, in the order of the changes.
-  ['CREATE TABLE changes (user_id INTEGER PRIMARY KEY, at_ms {wide} NOT NULL UNIQUE)'],
+  ['CREATE TABLE changes (user_id INTEGER PRIMARY KEY, at_ms BIGINT NOT NULL UNIQUE)'],
   [
     // The time without regard to the order: `at_ms` goes on from a clock that was ahead once.
-    'ALTER TABLE changes ADD COLUMN until_ms {wide} NOT NULL DEFAULT 0',
+    'ALTER TABLE changes ADD COLUMN until_ms BIGINT NOT NULL DEFAULT 0',
     'UPDATE changes SET until_ms = at_ms',
   ],
   [

@@ -7,18 +7,20 @@ import { changeRoutes } from './change-routes.ts';
 import type { AuthenEnvironment } from './environment.ts';
 import { Authen as AuthenCalls } from './gen/authen_pb.js';
 import { limits } from './limits.ts';
+import { migrations, type Tables } from './schema.ts';
 import { statusRoutes } from './status-routes.ts';
 import { userRoutes } from './user-routes.ts';
 
 /** Who there is, and who somebody is. Several instances share one database. */
 export function authenService(environment: AuthenEnvironment) {
   let opened: Promise<Authen> | undefined;
-  const open = (context: ServiceContext): Promise<Authen> => {
+  const open = (context: ServiceContext<Tables>): Promise<Authen> => {
     opened ??= openAuthen(environment, context);
     return opened;
   };
   return defineService({
     name: 'authen',
+    database: { migrations },
     errorBody: ({ message }) => ({ detail: message }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
     async http(app, context) {

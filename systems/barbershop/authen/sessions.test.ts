@@ -2,15 +2,16 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createClient } from '@connectrpc/connect';
 import { createCalls, fixedDiscovery, instanceAt } from 'holdfast/calls';
+import { newSqlite, type TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { createSigningKey, identityHeader, KeySet, TokenIssuer } from 'holdfast/identity';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { newSqlite, type TestPlace } from '../database/testing/place.ts';
 import { Authen } from './gen/authen_pb.js';
 import { badTokens, forgedToken } from './testing/bad-tokens.ts';
 import { clusterKey, Instances, type SignedIn } from './testing/instances.ts';
 
-const { clock } = nodeHost({ faultsAllowed: false });
+const host = nodeHost({ faultsAllowed: false });
+const { clock } = host;
 const invalid = [401, { detail: 'Invalid auth. credentials.' }];
 
 let place: TestPlace;

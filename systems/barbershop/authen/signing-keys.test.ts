@@ -1,16 +1,16 @@
+import { openDatabase } from 'holdfast/database';
+import { newSqlite } from 'holdfast/database/testing';
 import type { Clock } from 'holdfast/host';
 import { nodeHost } from 'holdfast/host/node';
 import { KeySource, TokenVerifier } from 'holdfast/identity';
 import { expect, it } from 'vitest';
-import { migrate } from '../database/migrate.ts';
-import { openDatabase } from '../database/open.ts';
-import { inMemory, openSqlite } from '../database/sqlite.ts';
-import { newSqlite } from '../database/testing/place.ts';
 import { limits } from './limits.ts';
 import { migrations } from './schema.ts';
 import { SigningKeys } from './signing-keys.ts';
 
 /** Time that goes on when it is told to. */
+const host = nodeHost({ faultsAllowed: false });
+
 class HandClock implements Clock {
   atMs = 1_700_000_000_000;
   nowMs = (): number => this.atMs;
@@ -23,11 +23,10 @@ class HandClock implements Clock {
 it('all instances sign with the same keys, and no token is refused while they change', async () => {
   const { place, remove } = await newSqlite();
   const databases = await Promise.all(
-    [1, 2, 3].map(() => openDatabase(place, nodeHost({ faultsAllowed: false }).clock)),
+    [1, 2, 3].map(() => openDatabase(place, { host, schema: { owner: 'authen', migrations } })),
   );
   try {
     const clock = new HandClock();
-    await migrate(databases[0] as (typeof databases)[0], 'authen', migrations);
     const instances = await Promise.all(databases.map((database) => SigningKeys.open(database, clock)));
     const [first, ...others] = instances as [SigningKeys, ...SigningKeys[]];
     expect(first.publicKeys.keys).toHaveLength(1);
@@ -54,15 +53,17 @@ it('all instances sign with the same keys, and no token is refused while they ch
     }
     expect(seen.size).toBe(3);
   } finally {
-    await Promise.all(databases.map((database) => database.close()));
+    await Promise.all(databases.map((database) => database.destroy()));
     await remove();
   }
 });
 
 it('a clock that was ahead once takes no key away, and keeps none from following', async () => {
   const clock = new HandClock();
-  const database = await openSqlite(inMemory, clock);
-  await migrate(database, 'authen', migrations);
+  const database = await openDatabase(
+    { file: ':memory:' },
+    { host, schema: { owner: 'authen', migrations } },
+  );
   const signing = await SigningKeys.open(database, clock);
   const [first] = signing.publicKeys.keys;
   clock.atMs += 10 * limits.keyRotationMs;
@@ -76,5 +77,5 @@ it('a clock that was ahead once takes no key away, and keeps none from following
   await signing.refresh();
   expect(signing.publicKeys.keys).toHaveLength(3);
   expect(signing.publicKeys.keys[0]).not.toEqual(first);
-  await database.close();
+  await database.destroy();
 });

@@ -1,3 +1,4 @@
+import type { Database } from 'holdfast/database';
 import type { Clock } from 'holdfast/host';
 import {
   createSigningKey,
@@ -9,11 +10,9 @@ import {
   TokenIssuer,
 } from 'holdfast/identity';
 import { must } from 'holdfast/std';
-import type { Database, Row } from '../database/database.ts';
 import { issuerName } from '../identity/credentials.ts';
 import { isKeyDue, keysInOrder, keysKeptFromMs } from './core/key-order.ts';
-
-const select = 'SELECT id, secret, created_at_ms FROM signing_keys';
+import type { Tables } from './schema.ts';
 
 interface StoredKey {
   readonly secret: string;
@@ -22,18 +21,18 @@ interface StoredKey {
 
 /** The keys that tokens are signed with. All instances have the same, from their database. */
 export class SigningKeys {
-  readonly #database: Database;
+  readonly #database: Database<Tables>;
   readonly #clock: Clock;
   #keys: KeySet | undefined;
   #issuer: TokenIssuer | undefined;
 
-  static async open(database: Database, clock: Clock): Promise<SigningKeys> {
+  static async open(database: Database<Tables>, clock: Clock): Promise<SigningKeys> {
     const keys = new SigningKeys(database, clock);
     await keys.refresh();
     return keys;
   }
 
-  private constructor(database: Database, clock: Clock) {
+  private constructor(database: Database<Tables>, clock: Clock) {
     this.#database = database;
     this.#clock = clock;
   }
@@ -49,7 +48,7 @@ export class SigningKeys {
   /** Takes over what other instances have made, and makes the next key when it is due. */
   async refresh(): Promise<void> {
     const nowMs = Math.round(this.#clock.wallMs());
-    let stored = storedIn(await this.#database.query(select));
+    let stored = await storedIn(this.#database);
     if (isKeyDue(stored, nowMs)) stored = await this.#addNext(nowMs);
     const [first, ...others] = await Promise.all(
       keysInOrder(stored, nowMs).map(({ secret }) => importSigningKey(secret)),
@@ -61,21 +60,20 @@ export class SigningKeys {
   async #addNext(nowMs: number): Promise<readonly StoredKey[]> {
     const next = await createSigningKey();
     const secret = await exportSigningKey(next);
-    return this.#database.exclusively(function* () {
+    return this.#database.exclusively(async (tx) => {
       // Another instance may have been quicker.
-      const before = storedIn(yield { sql: select });
+      const before = await storedIn(tx);
       if (!isKeyDue(before, nowMs)) return before;
-      yield {
-        sql: 'DELETE FROM signing_keys WHERE created_at_ms < $1',
-        values: [keysKeptFromMs(before, nowMs)],
-      };
-      const insert = 'INSERT INTO signing_keys (id, secret, created_at_ms) VALUES ($1, $2, $3)';
-      yield { sql: insert, values: [next.id, secret, nowMs] };
-      return storedIn(yield { sql: select });
+      await tx
+        .deleteFrom('signing_keys')
+        .where('created_at_ms', '<', keysKeptFromMs(before, nowMs))
+        .execute();
+      await tx.insertInto('signing_keys').values({ id: next.id, secret, created_at_ms: nowMs }).execute();
+      return storedIn(tx);
     });
   }
 }
 
-function storedIn(rows: readonly Row[]): readonly StoredKey[] {
-  return rows.map((row) => ({ secret: String(row.secret), createdAtMs: Number(row.created_at_ms) }));
+function storedIn(database: Pick<Database<Tables>, 'selectFrom'>): Promise<readonly StoredKey[]> {
+  return database.selectFrom('signing_keys').select(['secret', 'created_at_ms as createdAtMs']).execute();
 }

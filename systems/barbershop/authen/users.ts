@@ -1,7 +1,8 @@
-import type { Database, Row, Value } from '../database/database.ts';
+import { type Database, isOutcomeUnknown, sql, type Transaction } from 'holdfast/database';
 import type { Changes } from './changes.ts';
 import { type Registration, type UserType, usernameKey } from './core/fields.ts';
 import { limits } from './limits.ts';
+import type { Tables } from './schema.ts';
 
 export interface User {
   readonly id: number;
@@ -10,145 +11,185 @@ export interface User {
   readonly lastName: string;
   readonly userType: UserType;
   readonly ratingTenths: number;
-  /** Tokens of an earlier one count no more. */
+  /** Tokens of an earlier session are no longer valid. */
   readonly session: number;
 }
 
 export interface Account {
   readonly user: User;
-  /** Its hash. */
+  /** The hash of the password. */
   readonly password: string;
 }
 
-const columns = 'id, username, first_name, last_name, user_type, rating_tenths, session';
+const columns = [
+  'id',
+  'username',
+  'first_name as firstName',
+  'last_name as lastName',
+  'user_type as userType',
+  'rating_tenths as ratingTenths',
+  'session',
+] as const;
 
-/** The users in the database. */
+const nextSession = sql<number>`session + 1`;
+
+/** The users in the database. Finding and listing them goes to the replicas. */
 export class Users {
-  readonly #database: Database;
+  readonly #database: Database<Tables>;
   readonly #changes: Changes;
 
-  constructor(database: Database, changes: Changes) {
+  constructor(database: Database<Tables>, changes: Changes) {
     this.#database = database;
     this.#changes = changes;
   }
 
   /** Returns undefined if an account has the same username key, also when sign-ups are concurrent. */
-  async add(user: Registration, passwordHash: string): Promise<User | undefined> {
-    const insert =
-      'INSERT INTO users (username, username_key, password, first_name, last_name, user_type) ' +
-      `VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (username) DO NOTHING RETURNING ${columns}`;
+  async add(user: Registration, password: string): Promise<User | undefined> {
     const { username, firstName, lastName, userType } = user;
     const key = usernameKey(username);
+    const names = { username, username_key: key, first_name: firstName, last_name: lastName };
     await this.fillKeys();
     // The key has no unique index, so the check and the insert run under the exclusive lock.
-    return this.#database.exclusively(function* () {
-      const taken = yield { sql: 'SELECT id FROM users WHERE username_key = $1', values: [key] };
-      if (taken.length > 0) return undefined;
-      const values = [username, key, passwordHash, firstName, lastName, userType];
-      const [row] = yield { sql: insert, values };
-      return row && userIn(row);
+    const add = (): Promise<User | undefined> =>
+      this.#database.exclusively(async (tx) => {
+        const holders = await tx
+          .selectFrom('users')
+          .select([...columns, 'password'])
+          .where('username_key', '=', key)
+          .execute();
+        // A hash has a random salt, so a row with this hash is from an earlier attempt of this sign-up.
+        if (holders.length > 0)
+          return holders.map(accountIn).find((each) => each.password === password)?.user;
+        return tx
+          .insertInto('users')
+          .values({ ...names, password, user_type: userType })
+          .onConflict((conflict) => conflict.column('username').doNothing())
+          .returning(columns)
+          .executeTakeFirst();
+      });
+    return add().catch((error: unknown) => {
+      if (!isOutcomeUnknown(error)) throw error;
+      return add().catch(() => Promise.reject(error));
     });
   }
 
   /** Computes the missing username keys. SQL cannot: its case folding differs between databases. */
   async fillKeys(): Promise<void> {
-    const select = 'SELECT id, username FROM users WHERE username_key IS NULL LIMIT $1';
-    for (;;) {
-      const rows = await this.#database.query(select, limits.keysFilledMax);
-      if (rows.length === 0) return;
-      const cases = rows.map((_, index) => `WHEN $${2 * index + 1} THEN $${2 * index + 2}`).join(' ');
-      const ids = rows.map((_, index) => `$${2 * index + 1}`).join(', ');
-      const sql = `UPDATE users SET username_key = CASE id ${cases} END WHERE id IN (${ids})`;
-      const values = rows.flatMap(({ id, username }) => [Number(id), usernameKey(String(username))]);
+    const missing = this.#database
+      .selectFrom('users')
+      .select(['id', 'username'])
+      .where('username_key', 'is', null)
+      .limit(limits.keysFilledMax);
+    for (let rows = await missing.execute(); rows.length > 0; rows = await missing.execute()) {
+      const cases = rows.map(({ id, username }) => sql`WHEN ${id} THEN ${usernameKey(username)}`);
+      const ids = rows.map(({ id }) => id);
+      const keys = { username_key: sql<string>`CASE id ${sql.join(cases, sql` `)} END` };
       // Exclusive, so that instances that start together do not deadlock on these rows.
-      await this.#database.exclusively(function* () {
-        yield { sql, values };
-      });
+      await this.#database.exclusively((tx) =>
+        tx.updateTable('users').set(keys).where('id', 'in', ids).execute(),
+      );
     }
   }
 
   find(id: number): Promise<User | undefined> {
-    return this.#one(`SELECT ${columns} FROM users WHERE id = $1`, id);
+    return this.#database
+      .replica()
+      .selectFrom('users')
+      .select(columns)
+      .where('id', '=', id)
+      .executeTakeFirst();
+  }
+
+  /** Lists users by id, starting after the given one. */
+  list(after: number, userType?: UserType): Promise<readonly User[]> {
+    const all = this.#database.replica().selectFrom('users').select(columns).where('id', '>', after);
+    const chosen = userType === undefined ? all : all.where('user_type', '=', userType);
+    return chosen.orderBy('id').limit(limits.usersListedMax).execute();
   }
 
   /** Finds the account with exactly this username, or else the only account with the same key. */
   async withPassword(username: string): Promise<Account | undefined> {
-    const select = `SELECT ${columns}, password FROM users WHERE username = $1 OR username_key = $2`;
-    const rows = await this.#database.query(select, username, usernameKey(username));
+    const rows = await this.#database
+      .selectFrom('users')
+      .select([...columns, 'password'])
+      .where((eb) => eb.or({ username, username_key: usernameKey(username) }))
+      .execute();
     const row = rows.length === 1 ? rows[0] : rows.find((each) => each.username === username);
-    return row && { user: userIn(row), password: String(row.password) };
+    return row && accountIn(row);
   }
 
-  /** The same password, hashed anew. Not when it was changed meanwhile. */
-  async rehash({ user, password }: Account, anew: string): Promise<void> {
-    const update = 'UPDATE users SET password = $1 WHERE id = $2 AND password = $3';
-    await this.#database.query(update, anew, user.id, password);
+  /** Stores a new hash of the same password, unless the password has changed meanwhile. */
+  async rehash({ user: { id }, password }: Account, hash: string): Promise<void> {
+    await this.#database
+      .updateTable('users')
+      .set({ password: hash })
+      .where((eb) => eb.and({ id, password }))
+      .execute();
   }
 
-  /** Ends all sessions. False when the user is gone, or the password is another one by now. */
-  async changePassword({ user, password }: Account, anew: string): Promise<boolean> {
-    const update = 'UPDATE users SET password = $1, session = session + 1 WHERE id = $2 AND password = $3';
-    return (await this.#change(update, anew, user.id, password)) !== undefined;
+  /** Ends all sessions. Returns false if the user is gone or the password has changed meanwhile. */
+  async changePassword({ user: { id }, password }: Account, hash: string): Promise<boolean> {
+    const changed = await this.#change((tx) =>
+      tx
+        .updateTable('users')
+        .set({ password: hash, session: nextSession })
+        .where((eb) => eb.and({ id, password }))
+        .returning(columns),
+    );
+    return changed !== undefined;
   }
 
   endSessions(id: number): Promise<User | undefined> {
-    return this.#change('UPDATE users SET session = session + 1 WHERE id = $1', id);
+    return this.#change((tx) =>
+      tx.updateTable('users').set({ session: nextSession }).where('id', '=', id).returning(columns),
+    );
   }
 
-  /** Sessions that began before do not know of it: they end. */
+  /** Ends all sessions, because their tokens name the old user type. */
   async makeAdmin(username: string): Promise<User | undefined> {
     const account = await this.withPassword(username);
-    const update = "UPDATE users SET user_type = 'admin', session = session + 1 WHERE id = $1";
-    return account && this.#change(update, account.user.id);
+    if (account === undefined) return undefined;
+    return this.#change((tx) =>
+      tx
+        .updateTable('users')
+        .set({ user_type: 'admin', session: nextSession })
+        .where('id', '=', account.user.id)
+        .returning(columns),
+    );
   }
 
-  /** Only of an employee. */
+  /** Returns undefined unless the user is an employee. */
   rate(id: number, tenths: number): Promise<User | undefined> {
-    const update = "UPDATE users SET rating_tenths = $1 WHERE id = $2 AND user_type = 'employee'";
-    return this.#one(`${update} RETURNING ${columns}`, tenths, id);
+    return this.#database
+      .updateTable('users')
+      .set({ rating_tenths: tenths })
+      .where((eb) => eb.and({ id, user_type: 'employee' }))
+      .returning(columns)
+      .executeTakeFirst();
   }
 
   async remove(id: number): Promise<boolean> {
-    return (await this.#change('DELETE FROM users WHERE id = $1', id)) !== undefined;
+    const removed = await this.#change((tx) =>
+      tx.deleteFrom('users').where('id', '=', id).returning(columns),
+    );
+    return removed !== undefined;
   }
 
-  /** By id, from after the given one. */
-  async list(after: number, userType?: UserType): Promise<readonly User[]> {
-    const where = userType === undefined ? 'id > $1' : 'user_type = $3 AND id > $1';
-    const select = `SELECT ${columns} FROM users WHERE ${where} ORDER BY id LIMIT $2`;
-    const values = userType === undefined ? [] : [userType];
-    return (await this.#database.query(select, after, limits.usersListedMax, ...values)).map(userIn);
-  }
-
-  /**
-   * Whatever others keep of a user changes here, and the session with it: they hear of it. The rating is
-   * nothing that they keep.
-   */
-  async #change(sql: string, ...values: readonly Value[]): Promise<User | undefined> {
-    const changes = this.#changes;
-    const changed = await this.#database.exclusively(function* () {
-      const [row] = yield { sql: `${sql} RETURNING ${columns}`, values };
-      if (row !== undefined) yield changes.noteOf(Number(row.id));
-      return row && userIn(row);
+  /** Changes something that other services cache, and records that for them. They do not cache the rating. */
+  async #change(
+    query: (tx: Transaction<Tables>) => { executeTakeFirst(): Promise<User | undefined> },
+  ): Promise<User | undefined> {
+    const changed = await this.#database.exclusively(async (tx) => {
+      const user = await query(tx).executeTakeFirst();
+      if (user !== undefined) await this.#changes.note(tx, user.id);
+      return user;
     });
-    changes.noted();
+    this.#changes.noted();
     return changed;
   }
-
-  async #one(...asked: Parameters<Database['query']>): Promise<User | undefined> {
-    const [row] = await this.#database.query(...asked);
-    return row === undefined ? undefined : userIn(row);
-  }
 }
 
-function userIn(row: Row): User {
-  return {
-    id: Number(row.id),
-    username: String(row.username),
-    firstName: String(row.first_name),
-    lastName: String(row.last_name),
-    userType: row.user_type as UserType,
-    ratingTenths: Number(row.rating_tenths),
-    session: Number(row.session),
-  };
-}
+const accountIn = ({ password, ...user }: User & Pick<Account, 'password'>): Account => ({
+  user,
+  password,
+});

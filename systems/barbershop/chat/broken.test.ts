@@ -1,5 +1,5 @@
+import { newSqlite } from 'holdfast/database/testing';
 import { expect, it } from 'vitest';
-import { newSqlite } from '../database/testing/place.ts';
 import { Talk } from '../load/talk.ts';
 import { ChatInstances } from './testing/chat-instances.ts';
 

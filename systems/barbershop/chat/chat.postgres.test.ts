@@ -1,4 +1,4 @@
-import { newPostgres } from '../database/testing/postgres.ts';
+import { newPostgres } from 'holdfast/database/testing/postgres';
 import { chatAcceptance } from './testing/acceptance.ts';
 import { readingAcceptance } from './testing/reading-acceptance.ts';
 

@@ -1,4 +1,4 @@
-import { newSqlite } from '../database/testing/place.ts';
+import { newSqlite } from 'holdfast/database/testing';
 import { chatAcceptance } from './testing/acceptance.ts';
 import { readingAcceptance } from './testing/reading-acceptance.ts';
 

@@ -1,5 +1,4 @@
 import { isLabMode, type ServiceContext } from 'holdfast/service';
-import { openTables } from '../database/open.ts';
 import { Gateways } from '../identity/gateways.ts';
 import { Admission } from './admission.ts';
 import { doubling } from './broken.ts';
@@ -16,7 +15,7 @@ import { checkAt, People } from './people.ts';
 import { Presence } from './presence.ts';
 import { ReadMarks } from './read-marks.ts';
 import { Rooms } from './rooms.ts';
-import { migrations } from './schema.ts';
+import type { Tables } from './schema.ts';
 import { Sessions } from './sessions.ts';
 import { Sockets } from './sockets.ts';
 import { Tickets } from './tickets.ts';
@@ -40,12 +39,13 @@ export interface ChatParts {
   close(): Promise<void>;
 }
 
-export async function openChat(environment: ChatEnvironment, context: ServiceContext): Promise<ChatParts> {
-  const { host } = context;
+export async function openChat(
+  environment: ChatEnvironment,
+  context: ServiceContext<Tables>,
+): Promise<ChatParts> {
+  const { host, database } = context;
   // First, as it throws for a wrong AUTH.
   isLabMode(context.env);
-  const tables = { service: 'chat', migrations };
-  const database = await openTables(environment.database, host.clock, tables);
   const chats = new Chats(database, host.random);
   const tickets = new Tickets(database, host);
   const messages = new Messages(database, host.clock);
@@ -87,7 +87,6 @@ export async function openChat(environment: ChatEnvironment, context: ServiceCon
       for (const node of nodes) node.close();
       rooms.close();
       await peers.close();
-      await database.close();
     },
   };
 }

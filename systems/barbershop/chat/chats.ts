@@ -1,7 +1,8 @@
+import { type Database, sql, type Transaction } from 'holdfast/database';
 import type { Random } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
-import type { Database, Row, Statement } from '../database/database.ts';
 import { limits } from './limits.ts';
+import type { Tables } from './schema.ts';
 
 export interface Chat {
   readonly id: number;
@@ -16,81 +17,82 @@ export interface Chat {
   readonly employeeRead: number;
 }
 
-const columns = 'id, identifier, customer_id, employee_id, last_seq, customer_read, employee_read';
+export const chatColumns = [
+  'id',
+  'identifier',
+  'customer_id as customerId',
+  'employee_id as employeeId',
+  'last_seq as lastSeq',
+  'customer_read as customerRead',
+  'employee_read as employeeRead',
+] as const;
 
 /** The chats in the database. */
 export class Chats {
-  readonly #database: Database;
+  readonly #database: Database<Tables>;
   readonly #random: Random;
 
-  constructor(database: Database, random: Random) {
+  constructor(database: Database<Tables>, random: Random) {
     this.#database = database;
     this.#random = random;
   }
 
   /** Undefined when one of the two has been deleted since authen was asked, and all chats with it. */
   start(customerId: number, employeeId: number): Promise<Chat | undefined> {
-    const gone = 'SELECT user_id FROM changed_users WHERE user_id IN ($1, $2) AND session IS NULL';
-    const insert =
-      'INSERT INTO chats (identifier, customer_id, employee_id) VALUES ($1, $2, $3) ' +
-      `ON CONFLICT (identifier) DO NOTHING RETURNING ${columns}`;
-    const random = this.#random;
-    return this.#database.exclusively(function* () {
-      if ((yield { sql: gone, values: [customerId, employeeId] }).length > 0) return undefined;
+    return this.#database.exclusively(async (tx) => {
+      const gone = tx
+        .selectFrom('changed_users')
+        .select('user_id')
+        .where('user_id', 'in', [customerId, employeeId])
+        .where('session', 'is', null);
+      if ((await gone.execute()).length > 0) return undefined;
       for (let tries = 0; tries < limits.identifierTriesMax; tries++) {
-        const identifier = Buffer.from(random.bytes(4)).toString('hex');
-        const [row] = yield { sql: insert, values: [identifier, customerId, employeeId] };
-        if (row !== undefined) return chatIn(row);
+        const identifier = Buffer.from(this.#random.bytes(4)).toString('hex');
+        const chat = await tx
+          .insertInto('chats')
+          .values({ identifier, customer_id: customerId, employee_id: employeeId })
+          .onConflict((conflict) => conflict.column('identifier').doNothing())
+          .returning(chatColumns)
+          .executeTakeFirst();
+        if (chat !== undefined) return chat;
       }
       throw new HoldfastError('unavailable', 'No identifier is free for a new chat: try again.');
     });
   }
 
   find(id: number): Promise<Chat | undefined> {
-    return this.#one(`SELECT ${columns} FROM chats WHERE id = $1`, id);
+    return this.#all().where('id', '=', id).executeTakeFirst();
   }
 
   named(identifier: string): Promise<Chat | undefined> {
-    return this.#one(`SELECT ${columns} FROM chats WHERE identifier = $1`, identifier);
+    return this.#all().where('identifier', '=', identifier).executeTakeFirst();
   }
 
-  /** By id, from after the given one; of all users, or of one. */
-  async list(after: number, userId?: number): Promise<readonly Chat[]> {
-    const where = userId === undefined ? '' : 'AND (customer_id = $3 OR employee_id = $3)';
-    const select = `SELECT ${columns} FROM chats WHERE id > $1 ${where} ORDER BY id LIMIT $2`;
-    const values = userId === undefined ? [] : [userId];
-    return (await this.#database.query(select, after, limits.chatsListedMax, ...values)).map(chatIn);
+  /** Lists the chats of all users or of one by id, starting after the given id. */
+  list(after: number, userId?: number): Promise<readonly Chat[]> {
+    const all = this.#all().where('id', '>', after).orderBy('id').limit(limits.chatsListedMax);
+    return (userId === undefined ? all : all.where(hasMember(userId))).execute();
   }
 
-  /** With all that belongs to it. False when there was none. */
+  /** Removes the chat with its messages and tickets. Returns false if there was none. */
   remove(id: number): Promise<boolean> {
-    return this.#database.exclusively(() => removingChat(id));
+    return this.#database.exclusively((tx) => removeChat(tx, id));
   }
 
-  async #one(...asked: Parameters<Database['query']>): Promise<Chat | undefined> {
-    const [row] = await this.#database.query(...asked);
-    return row && chatIn(row);
+  #all() {
+    return this.#database.selectFrom('chats').select(chatColumns);
   }
 }
 
-/** Part of a transaction. */
-export function* removingChat(id: number): Generator<Statement, boolean, readonly Row[]> {
-  yield { sql: 'DELETE FROM messages WHERE chat_id = $1', values: [id] };
-  yield { sql: 'DELETE FROM tickets WHERE chat_id = $1', values: [id] };
-  return (yield { sql: 'DELETE FROM chats WHERE id = $1 RETURNING id', values: [id] }).length > 0;
+export async function removeChat(tx: Transaction<Tables>, id: number): Promise<boolean> {
+  await tx.deleteFrom('messages').where('chat_id', '=', id).execute();
+  await tx.deleteFrom('tickets').where('chat_id', '=', id).execute();
+  return (await tx.deleteFrom('chats').where('id', '=', id).executeTakeFirst()).numDeletedRows > 0;
 }
+
+/** `isMember` as a condition on the table of chats. */
+export const hasMember = (userId: number) =>
+  sql<boolean>`(customer_id = ${userId} OR employee_id = ${userId})`;
 
 export const isMember = ({ customerId, employeeId }: Chat, userId: number): boolean =>
   customerId === userId || employeeId === userId;
-
-export function chatIn(row: Row): Chat {
-  return {
-    id: Number(row.id),
-    identifier: String(row.identifier),
-    customerId: Number(row.customer_id),
-    employeeId: Number(row.employee_id),
-    lastSeq: Number(row.last_seq),
-    customerRead: Number(row.customer_read),
-    employeeRead: Number(row.employee_read),
-  };
-}

@@ -1,3 +1,4 @@
+import { isOutcomeUnknown } from 'holdfast/database';
 import type { ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import type { WebSocket } from 'ws';
@@ -135,7 +136,10 @@ export class Conversations {
 
   #notStored({ chat, member }: Speaker, error: unknown, id: string | undefined): void {
     const isOurs = error instanceof HoldfastError;
-    this.#context.log.error({ chat: chat.id, status: 'a message was not stored', error });
+    const status = isOutcomeUnknown(error)
+      ? 'a message may not have been stored'
+      : 'a message was not stored';
+    this.#context.log.error({ chat: chat.id, status, error });
     member.say(errorFrame(isOurs ? error.message : 'The message could not be stored.', id));
   }
 }

@@ -1,10 +1,8 @@
 import { expect, it } from 'vitest';
 import { readEnvironment } from './environment.ts';
 
-it('says where the database, authen and the other instances are', () => {
-  const file = '.holdfast/data/chat/chat.sqlite';
+it('says where authen and the other instances are', () => {
   const alone = {
-    database: { file },
     gateways: [],
     authen: undefined,
     userCache: [],

@@ -1,12 +1,9 @@
 import type { Variables } from 'holdfast/service';
 import { HoldfastError, readAddress } from 'holdfast/std';
-import type { DatabasePlace } from '../database/open.ts';
-import { databaseIn, gatewaysIn, listIn, textOf, wrong } from '../environment.ts';
+import { gatewaysIn, listIn, textOf, wrong } from '../environment.ts';
 import { limits } from './limits.ts';
 
 export interface ChatEnvironment {
-  /** Either a PostgreSQL or a SQLite file that all instances share. */
-  readonly database: DatabasePlace;
   /** `host:port` of those whose word about users is believed. */
   readonly gateways: readonly string[];
   /** `host:port` of authen; undefined: where the registry says. */
@@ -40,8 +37,7 @@ export function readEnvironment(variables: Variables): ChatEnvironment {
     const text = `USER_CACHE must be up to ${limits.redisShardsMax} of redis://host:6379 with commas between.`;
     throw new HoldfastError('invalid_argument', text);
   }
-  const database = databaseIn(variables, 'chat');
-  return { database, gateways: gatewaysIn(variables), authen, userCache, address, addresses };
+  return { gateways: gatewaysIn(variables), authen, userCache, address, addresses };
 }
 
 const isRedis = (url: string): boolean => /^rediss?:\/\/./.test(url) && URL.canParse(url);

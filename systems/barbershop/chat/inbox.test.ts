@@ -1,20 +1,20 @@
+import type { Database } from 'holdfast/database';
+import { openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { Database } from '../database/database.ts';
-import { openTables } from '../database/open.ts';
-import { inMemory } from '../database/sqlite.ts';
 import { Inbox } from './inbox.ts';
 import { Messages } from './messages.ts';
-import { migrations } from './schema.ts';
+import { migrations, type Tables } from './schema.ts';
 
-const { clock } = nodeHost({ faultsAllowed: false });
-let database: Database;
+const host = nodeHost({ faultsAllowed: false });
+const { clock } = host;
+let database: Database<Tables>;
 
 beforeEach(async () => {
-  database = await openTables({ file: inMemory }, clock, { service: 'chat', migrations });
-  await database.query("INSERT INTO chats (identifier, customer_id, employee_id) VALUES ('a', 7, 8)");
+  database = await openDatabase({ file: ':memory:' }, { host, schema: { owner: 'chat', migrations } });
+  await database.insertInto('chats').values({ identifier: 'a', customer_id: 7, employee_id: 8 }).execute();
 });
-afterEach(() => database.close());
+afterEach(() => database.destroy());
 
 const post = (text: string, chatId = 1) => ({
   ...{ chatId, text, userId: 7, author: 'Anna D.', clientId: text },

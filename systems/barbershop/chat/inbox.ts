@@ -1,8 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { isOutcomeUnknown } from 'holdfast/database';
 import { after, type Clock } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
-import type { Message, Messages, Post, Verdict } from './messages.ts';
+import { chatIdsOf, type Message, type Messages, type Post, type Verdict } from './messages.ts';
 
 interface Waiting {
   readonly post: Post;
@@ -10,6 +11,7 @@ interface Waiting {
   readonly fail: (error: unknown) => void;
 }
 
+/** Without messages it means that the chat may have new ones, which have to be read. */
 export type OnStored = (chatId: number, messages: readonly Message[]) => void;
 
 /**
@@ -59,7 +61,8 @@ export class Inbox {
     this.#storing = undefined;
   }
 
-  async #store(batch: readonly Waiting[]): Promise<void> {
+  /** `unknown` is the error of an earlier attempt that may have stored the batch. */
+  async #store(batch: readonly Waiting[], unknown?: unknown): Promise<void> {
     const stored = new Map<number, Message[]>();
     try {
       const verdicts = await this.#messages.store(batch.map(({ post }) => post));
@@ -72,11 +75,22 @@ export class Inbox {
         else ofChat.push(verdict.message);
       }
     } catch (error) {
-      for (const { fail } of batch) fail(error);
+      if (unknown === undefined && isOutcomeUnknown(error)) return this.#resolve(batch, error);
+      for (const { fail } of batch) fail(unknown ?? error);
       return;
     }
     // Whoever waits for a verdict goes on first: receipts come in the order in which messages were sent.
     await Promise.resolve();
     for (const [chatId, messages] of stored) this.#onStored(chatId, messages);
+  }
+
+  /** A post with an id can safely be stored again. The sender of one without is told that it is unknown. */
+  async #resolve(batch: readonly Waiting[], unknown: unknown): Promise<void> {
+    for (const { post, fail } of batch) if (post.clientId === undefined) fail(unknown);
+    await this.#store(
+      batch.filter(({ post }) => post.clientId !== undefined),
+      unknown,
+    );
+    for (const chatId of chatIdsOf(batch.map(({ post }) => post))) this.#onStored(chatId, []);
   }
 }

@@ -1,6 +1,6 @@
+import { newSqlite } from 'holdfast/database/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SignedIn } from '../authen/testing/instances.ts';
-import { newSqlite } from '../database/testing/place.ts';
 import type { Chatter } from '../load/chatter.ts';
 import { ChatInstances } from './testing/chat-instances.ts';
 

@@ -1,7 +1,8 @@
+import { type Database, type Selectable, sql, type Transaction } from 'holdfast/database';
 import type { Clock } from 'holdfast/host';
-import type { Database, Row, Statement } from '../database/database.ts';
+import type { Tables } from './schema.ts';
 
-/** What somebody wants to say. */
+/** A message that a member has sent. */
 export interface Post {
   readonly chatId: number;
   readonly userId: number;
@@ -11,105 +12,159 @@ export interface Post {
 }
 
 export interface Message extends Omit<Post, 'chatId'> {
-  /** Its place in the chat: 1 for the first, without gaps. */
+  /** Its position in the chat: 1 for the first, without gaps. */
   readonly seq: number;
   readonly atMs: number;
 }
 
 export type Verdict =
   | { readonly kind: 'stored'; readonly message: Message }
-  /** It was sent before, with the same id: this is what was stored then. */
+  /** It was sent before with the same id, and this is what was stored then. */
   | { readonly kind: 'known'; readonly message: Message }
   /** The chat was deleted. */
   | { readonly kind: 'gone' };
 
-const columns = 'seq, user_id, author, text, client_id, at_ms';
+type Tx = Transaction<Tables>;
+type Row = Selectable<Tables['messages']>;
 
-/** The messages in the database, which gives each its place. */
+/** The messages in the database, which gives each its position. */
 export class Messages {
-  readonly #database: Database;
+  readonly #database: Database<Tables>;
   readonly #clock: Clock;
 
-  constructor(database: Database, clock: Clock) {
+  constructor(database: Database<Tables>, clock: Clock) {
     this.#database = database;
     this.#clock = clock;
   }
 
-  /** All in one transaction: durable once this resolves, none of them there when it rejects. */
+  /** Stores all posts in one transaction, whose number of statements grows only with the resent ones. */
   store(posts: readonly Post[]): Promise<readonly Verdict[]> {
     const atMs = Math.round(this.#clock.wallMs());
-    const first = posts.flatMap((post) => [insertion(post, atMs), placement(post, atMs)]);
-    return this.#database.exclusively(function* (rows) {
+    return this.#database.exclusively(async (tx) => {
+      const stored = await append(tx, [...posts.entries()], atMs);
+      if (stored.size > 0)
+        await advanceChats(tx, chatIdsOf(posts.filter((_, index) => stored.has(index))), atMs);
       const verdicts: Verdict[] = [];
       for (const [index, post] of posts.entries()) {
-        const [inserted] = rows[2 * index] ?? [];
+        const row = stored.get(index);
         verdicts.push(
-          inserted === undefined
-            ? yield* whyNot(post)
-            : { kind: 'stored', message: { ...post, seq: Number(inserted.seq), atMs } },
+          row === undefined ? await whyNot(tx, post) : { kind: 'stored', message: messageIn(row) },
         );
       }
       return verdicts;
-    }, first);
+    });
   }
 
   async isChatThere(chatId: number): Promise<boolean> {
-    return (await this.#database.query('SELECT id FROM chats WHERE id = $1', chatId)).length > 0;
+    return (
+      (await this.#database.selectFrom('chats').select('id').where('id', '=', chatId).execute()).length > 0
+    );
   }
 
-  /** In their order, from after `seq`. */
+  /** Returns the first messages after `seq`, in order. */
   async after(chatId: number, seq: number, countMax: number): Promise<readonly Message[]> {
-    const select = `SELECT ${columns} FROM messages WHERE chat_id = $1 AND seq > $2 ORDER BY seq LIMIT $3`;
-    return this.#durable(await this.#database.query(select, chatId, seq, countMax));
+    return this.#durable(
+      await this.#of(chatId).where('seq', '>', seq).orderBy('seq').limit(countMax).execute(),
+    );
   }
 
-  /** In their order, the last ones before `seq`. */
+  /** Returns the last messages before `seq`, in order. */
   async before(chatId: number, seq: number, countMax: number): Promise<readonly Message[]> {
-    const where = 'chat_id = $1 AND seq < $2 ORDER BY seq DESC LIMIT $3';
-    const select = `SELECT ${columns} FROM messages WHERE ${where}`;
-    return (await this.#durable(await this.#database.query(select, chatId, seq, countMax))).reverse();
+    const rows = await this.#of(chatId)
+      .where('seq', '<', seq)
+      .orderBy('seq', 'desc')
+      .limit(countMax)
+      .execute();
+    return this.#durable(rows.reverse());
   }
 
-  /** Whoever gets a message asks for those behind it from then on: its place is given to no other. */
+  #of(chatId: number) {
+    return this.#database.selectFrom('messages').selectAll().where('chat_id', '=', chatId);
+  }
+
+  /** A client resumes after the last `seq` it has seen, so a crash must not give that to another message. */
   async #durable(rows: readonly Row[]): Promise<Message[]> {
     if (rows.length > 0) await this.#database.settled();
     return rows.map(messageIn);
   }
 }
 
-/** Inserts nothing when the chat is gone, or the message is there already. */
-const insertion = (post: Post, atMs: number): Statement => ({
-  sql: `INSERT INTO messages (chat_id, ${columns})
-    SELECT id, last_seq + 1, $2, $3, $4, $5, $6 FROM chats WHERE id = $1
-    ON CONFLICT (chat_id, user_id, client_id) DO NOTHING RETURNING seq`,
-  values: [post.chatId, post.userId, post.author, post.text, post.clientId ?? null, atMs],
-});
+/** Inserts the posts that are new and whose chat exists. Returns their rows by the index of the post. */
+async function append(
+  tx: Tx,
+  posts: readonly [number, Post][],
+  atMs: number,
+): Promise<ReadonlyMap<number, Row>> {
+  if (posts.length === 0) return new Map();
+  const chatIds = chatIdsOf(posts.map(([, post]) => post));
+  const chats = await tx
+    .selectFrom('chats')
+    .select(['id', 'last_seq'])
+    .where('id', 'in', chatIds)
+    .execute();
+  const lastSeqs = new Map(chats.map((chat) => [chat.id, chat.last_seq]));
+  const rows = new Map<number, Row>();
+  for (const [index, post] of posts) {
+    const { chatId, userId, author, text, clientId = null } = post;
+    const lastSeq = lastSeqs.get(chatId);
+    if (lastSeq === undefined) continue;
+    const seq = lastSeq + 1;
+    lastSeqs.set(chatId, seq);
+    rows.set(index, {
+      chat_id: chatId,
+      seq,
+      user_id: userId,
+      author,
+      text,
+      client_id: clientId,
+      at_ms: atMs,
+    });
+  }
+  if (rows.size === 0) return rows;
+  const { numInsertedOrUpdatedRows: count } = await tx
+    .insertInto('messages')
+    .values([...rows.values()])
+    .onConflict((conflict) => conflict.columns(['chat_id', 'user_id', 'client_id']).doNothing())
+    .executeTakeFirst();
+  if (Number(count) === rows.size) return rows;
 
-/** For what was inserted just before. Whoever says something has read what was there. */
-const placement = ({ chatId, userId }: Post, atMs: number): Statement => ({
-  sql: `UPDATE chats SET last_seq = last_seq + 1, last_at_ms = $3,
-    customer_read = CASE WHEN customer_id = $2 THEN last_seq + 1 ELSE customer_read END,
-    employee_read = CASE WHEN employee_id = $2 THEN last_seq + 1 ELSE employee_read END
-    WHERE id = $1 AND EXISTS (SELECT 1 FROM messages WHERE chat_id = $1 AND seq = last_seq + 1)`,
-  values: [chatId, userId, atMs],
-});
+  // Resent posts have left gaps in the numbering, so the others are taken back and numbered again.
+  const { rows: undone } = await sql<{ chat_id: number; seq: number }>`
+    DELETE FROM messages WHERE (chat_id, seq) IN (
+      SELECT chat_id, seq FROM chats JOIN messages ON chat_id = id AND seq > last_seq
+      WHERE id IN (${sql.join(chatIds)})
+    ) RETURNING chat_id, seq`.execute(tx);
+  const keyOf = (row?: Pick<Row, 'chat_id' | 'seq'>): string => `${row?.chat_id} ${row?.seq}`;
+  const inserted = new Set(undone.map(keyOf));
+  const others = posts.filter(([index]) => inserted.has(keyOf(rows.get(index))));
+  return append(tx, others, atMs);
+}
 
-/** Why a message was not inserted. */
-function* whyNot({ chatId, userId, clientId }: Post): Generator<Statement, Verdict, readonly Row[]> {
+/** Brings the chats up to their new messages. A member who writes has read everything before. */
+function advanceChats(tx: Tx, chatIds: readonly number[], atMs: number): Promise<unknown> {
+  return sql`UPDATE chats SET last_at_ms = ${atMs}, (last_seq, customer_read, employee_read) = (
+      SELECT MAX(seq),
+        MAX(CASE WHEN user_id = customer_id THEN seq ELSE customer_read END),
+        MAX(CASE WHEN user_id = employee_id THEN seq ELSE employee_read END)
+      FROM messages WHERE chat_id = chats.id AND seq > last_seq
+    ) WHERE id IN (${sql.join(chatIds)})`.execute(tx);
+}
+
+async function whyNot(tx: Tx, { chatId, userId, clientId }: Post): Promise<Verdict> {
   if (clientId === undefined) return { kind: 'gone' };
-  const where = 'chat_id = $1 AND user_id = $2 AND client_id = $3';
-  const sql = `SELECT ${columns} FROM messages WHERE ${where}`;
-  const [known] = yield { sql, values: [chatId, userId, clientId] };
+  const known = await tx
+    .selectFrom('messages')
+    .selectAll()
+    .where((eb) => eb.and({ chat_id: chatId, user_id: userId, client_id: clientId }))
+    .executeTakeFirst();
   return known === undefined ? { kind: 'gone' } : { kind: 'known', message: messageIn(known) };
 }
 
+export const chatIdsOf = (posts: readonly Post[]): number[] => [
+  ...new Set(posts.map(({ chatId }) => chatId)),
+];
+
 function messageIn(row: Row): Message {
-  return {
-    seq: Number(row.seq),
-    userId: Number(row.user_id),
-    author: String(row.author),
-    text: String(row.text),
-    clientId: row.client_id === null ? undefined : String(row.client_id),
-    atMs: Number(row.at_ms),
-  };
+  const { seq, author, text } = row;
+  return { seq, userId: row.user_id, author, text, clientId: row.client_id ?? undefined, atMs: row.at_ms };
 }

@@ -1,6 +1,5 @@
+import { newPostgres, PostgresCluster } from 'holdfast/database/testing/postgres';
 import pg from 'pg';
-import { newPostgres } from '../database/testing/postgres.ts';
-import { newPostgresServer } from '../database/testing/postgres-server.ts';
 import { fullDiskAcceptance } from './testing/full-disk-acceptance.ts';
 import { type Outage, outageAcceptance } from './testing/outage-acceptance.ts';
 
@@ -34,4 +33,4 @@ const stopServer: Outage = async ({ env }) => {
 
 outageAcceptance('a PostgreSQL table that somebody has locked', newPostgres, lockMessages);
 outageAcceptance('a PostgreSQL server that has stopped', newPostgres, stopServer);
-fullDiskAcceptance('PostgreSQL', newPostgresServer);
+fullDiskAcceptance('PostgreSQL', (tablesFolder) => PostgresCluster.start({ replicas: 0, tablesFolder }));

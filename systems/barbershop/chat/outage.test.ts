@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
-import { newSqlite } from '../database/testing/place.ts';
+import { newSqlite } from 'holdfast/database/testing';
 import { fullDiskAcceptance } from './testing/full-disk-acceptance.ts';
 import { outageAcceptance } from './testing/outage-acceptance.ts';
 

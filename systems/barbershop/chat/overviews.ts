@@ -1,7 +1,8 @@
-import type { Database, Row } from '../database/database.ts';
-import { type Chat, chatIn } from './chats.ts';
+import { type Database, sql } from 'holdfast/database';
+import { type Chat, chatColumns, hasMember } from './chats.ts';
 import { limits } from './limits.ts';
 import type { People, Person } from './people.ts';
+import type { Tables } from './schema.ts';
 
 /** A chat as one of its members sees it in a list. */
 export interface Overview {
@@ -14,20 +15,12 @@ export interface Overview {
   readonly unread: number;
 }
 
-/** Only the chats that are shown are joined with their messages. */
-const select = `SELECT shown.*, user_id, SUBSTR(text, 1, $4) AS text, at_ms
-  FROM (
-    SELECT * FROM chats WHERE customer_id = $1 OR employee_id = $1
-    ORDER BY last_at_ms DESC, id DESC LIMIT $2 OFFSET $3
-  ) AS shown LEFT JOIN messages ON chat_id = shown.id AND seq = last_seq
-  ORDER BY last_at_ms DESC, shown.id DESC`;
-
 /** What somebody wants to see of all chats at once. */
 export class Overviews {
-  readonly #database: Database;
+  readonly #database: Database<Tables>;
   readonly #people: Pick<People, 'find'>;
 
-  constructor(database: Database, people: Pick<People, 'find'>) {
+  constructor(database: Database<Tables>, people: Pick<People, 'find'>) {
     this.#database = database;
     this.#people = people;
   }
@@ -35,21 +28,38 @@ export class Overviews {
   /** The chats of a user, that with the newest message first, from the given place on. */
   async list(userId: number, offset: number): Promise<readonly Overview[]> {
     const { overviewsMax, previewLengthMax } = limits;
-    const rows = await this.#database.query(select, userId, overviewsMax, offset, previewLengthMax);
-    return Promise.all(rows.map((row) => this.#overviewOf(row, userId)));
+    // Only the chats that are shown are joined with their messages.
+    const shown = this.#database
+      .selectFrom('chats')
+      .selectAll()
+      .where(hasMember(userId))
+      .orderBy('last_at_ms', 'desc')
+      .orderBy('id', 'desc')
+      .limit(overviewsMax)
+      .offset(offset);
+    const rows = await this.#database
+      .selectFrom(shown.as('shown'))
+      .leftJoin('messages', (join) => join.onRef('chat_id', '=', 'id').onRef('seq', '=', 'last_seq'))
+      .select([...chatColumns, 'user_id as senderId', 'at_ms as atMs'])
+      .select(sql<string | null>`SUBSTR(text, 1, ${previewLengthMax})`.as('text'))
+      .orderBy('last_at_ms', 'desc')
+      .orderBy('id', 'desc')
+      .execute();
+    return Promise.all(
+      rows.map(({ senderId, text, atMs, ...chat }) => {
+        const isEmpty = senderId === null || text === null || atMs === null;
+        return this.#overviewOf(chat, isEmpty ? undefined : { userId: senderId, text, atMs }, userId);
+      }),
+    );
   }
 
-  async #overviewOf(row: Row, userId: number): Promise<Overview> {
-    const chat = chatIn(row);
+  async #overviewOf(chat: Chat, last: Overview['last'], userId: number): Promise<Overview> {
     const isCustomer = chat.customerId === userId;
     const otherId = isCustomer ? chat.employeeId : chat.customerId;
     return {
       chat,
       other: await this.#people.find(otherId).catch(() => undefined),
-      last:
-        row.text === null
-          ? undefined
-          : { userId: Number(row.user_id), text: String(row.text), atMs: Number(row.at_ms) },
+      last,
       // After what somebody has read there is nothing of their own.
       unread: chat.lastSeq - (isCustomer ? chat.customerRead : chat.employeeRead),
     };

@@ -1,5 +1,6 @@
-import type { Database, Row, Statement } from '../database/database.ts';
+import { type Database, sql, type Transaction } from 'holdfast/database';
 import type { Chat } from './chats.ts';
+import type { Tables } from './schema.ts';
 
 export interface ReadMark {
   readonly chat: Pick<Chat, 'id' | 'customerId'>;
@@ -14,7 +15,7 @@ export interface ReadMark {
  * the database writes share the next transaction, one for each member.
  */
 export class ReadMarks {
-  readonly #database: Database;
+  readonly #database: Database<Tables>;
   readonly #onMoved: (mark: ReadMark) => void;
   /** By chat and user. */
   #waiting = new Map<string, ReadMark>();
@@ -22,7 +23,7 @@ export class ReadMarks {
   /** Of those that wait. */
   #next: Promise<void> | undefined;
 
-  constructor(database: Database, onMoved: (mark: ReadMark) => void) {
+  constructor(database: Database<Tables>, onMoved: (mark: ReadMark) => void) {
     this.#database = database;
     this.#onMoved = onMoved;
   }
@@ -48,20 +49,25 @@ export class ReadMarks {
   }
 
   async #store(marks: readonly ReadMark[]): Promise<void> {
-    const moved = await this.#database.exclusively(function* () {
+    const moved = await this.#database.exclusively(async (tx) => {
       const all: ReadMark[] = [];
-      for (const mark of marks) all.push(...(yield* moving(mark)));
+      for (const mark of marks) all.push(...(await move(tx, mark)));
       return all;
     });
     for (const mark of moved) this.#onMoved(mark);
   }
 }
 
-function* moving(mark: ReadMark): Generator<Statement, readonly ReadMark[], readonly Row[]> {
+async function move(tx: Transaction<Tables>, mark: ReadMark): Promise<readonly ReadMark[]> {
   const { chat, userId, seq } = mark;
   const column = userId === chat.customerId ? 'customer_read' : 'employee_read';
-  const sql = `UPDATE chats SET ${column} = CASE WHEN last_seq < $2 THEN last_seq ELSE $2 END
-    WHERE id = $1 AND ${column} < $2 AND ${column} < last_seq RETURNING ${column} AS seq`;
-  const rows = yield { sql, values: [chat.id, seq] };
-  return rows.map((row) => ({ ...mark, seq: Number(row.seq) }));
+  const rows = await tx
+    .updateTable('chats')
+    .set(column, sql`CASE WHEN last_seq < ${seq} THEN last_seq ELSE ${seq} END`)
+    .where('id', '=', chat.id)
+    .where(column, '<', seq)
+    .whereRef(column, '<', 'last_seq')
+    .returning(column)
+    .execute();
+  return rows.map((row) => ({ ...mark, seq: row[column] }));
 }

@@ -22,7 +22,7 @@ export class Room {
 
   /** These were stored just now, and need not be read. False when it is up to `deliver` to bring them. */
   take(stored: readonly Message[]): boolean {
-    return !this.#isReading && this.#give(stored);
+    return stored.length > 0 && !this.#isReading && this.#give(stored);
   }
 
   /** Somebody may have not got everything. One reading at a time serves all who say so. */

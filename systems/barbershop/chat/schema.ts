@@ -1,7 +1,31 @@
-import type { Migration } from '../database/migrate.ts';
+import type { Generated, Migrations } from 'holdfast/database';
+
+export interface Tables {
+  chats: {
+    id: Generated<number>;
+    identifier: string;
+    customer_id: number;
+    employee_id: number;
+    last_seq: Generated<number>;
+    last_at_ms: Generated<number>;
+    customer_read: Generated<number>;
+    employee_read: Generated<number>;
+  };
+  messages: {
+    chat_id: number;
+    seq: number;
+    user_id: number;
+    author: string;
+    text: string;
+    client_id: string | null;
+    at_ms: number;
+  };
+  tickets: { digest: string; chat_id: number; user_id: number; session: number; ends_at_ms: number };
+  changed_users: { user_id: number; session: number | null; at_ms: number };
+}
 
 /** Each entry takes the tables one version further. Released ones stay as they are. */
-export const migrations: readonly Migration[] = [
+export const migrations: Migrations<Tables> = [
   [
     `CREATE TABLE chats (
       id {id},
@@ -20,7 +44,7 @@ export const migrations: readonly Migration[] = [
       author TEXT NOT NULL,
       text TEXT NOT NULL,
       client_id TEXT,
-      at_ms {wide} NOT NULL,
+      at_ms BIGINT NOT NULL,
       PRIMARY KEY (chat_id, seq),
       UNIQUE (chat_id, user_id, client_id)
     )`,
@@ -30,7 +54,7 @@ export const migrations: readonly Migration[] = [
       chat_id INTEGER NOT NULL,
       user_id INTEGER NOT NULL,
       session INTEGER NOT NULL,
-      ends_at_ms {wide} NOT NULL
+      ends_at_ms BIGINT NOT NULL
     )`,
     'CREATE INDEX tickets_by_end ON tickets (ends_at_ms)',
   ],
@@ -39,7 +63,7 @@ export const migrations: readonly Migration[] = [
     'ALTER TABLE chats ADD COLUMN customer_read INTEGER NOT NULL DEFAULT 0',
     'ALTER TABLE chats ADD COLUMN employee_read INTEGER NOT NULL DEFAULT 0',
     // That of the newest message: chats are listed by it.
-    'ALTER TABLE chats ADD COLUMN last_at_ms {wide} NOT NULL DEFAULT 0',
+    'ALTER TABLE chats ADD COLUMN last_at_ms BIGINT NOT NULL DEFAULT 0',
     `UPDATE chats SET
       customer_read = (SELECT COALESCE(MAX(seq), 0) FROM messages
         WHERE chat_id = chats.id AND user_id = customer_id),
@@ -53,7 +77,7 @@ export const migrations: readonly Migration[] = [
     `CREATE TABLE changed_users (
       user_id INTEGER PRIMARY KEY,
       session INTEGER,
-      at_ms {wide} NOT NULL
+      at_ms BIGINT NOT NULL
     )`,
     'CREATE INDEX changed_users_by_time ON changed_users (at_ms)',
   ],

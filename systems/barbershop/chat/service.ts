@@ -4,12 +4,14 @@ import type { ChatEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { readingRoutes } from './reading-routes.ts';
 import { chatRoutes } from './routes.ts';
+import { migrations } from './schema.ts';
 
 /** Conversations of customers and employees. Several instances share one database. */
 export function chatService(environment: ChatEnvironment) {
   const { authen } = environment;
   return defineService({
     name: 'chat',
+    database: { migrations },
     errorBody: ({ message }) => ({ detail: message }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
     upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },

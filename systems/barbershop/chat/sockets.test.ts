@@ -1,14 +1,15 @@
+import { openDatabase, sql } from 'holdfast/database';
+import { newSqlite, type TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import type { SignedIn } from '../authen/testing/instances.ts';
-import { openDatabase } from '../database/open.ts';
-import { newSqlite, type TestPlace } from '../database/testing/place.ts';
 import { limits } from './limits.ts';
 import { Messages } from './messages.ts';
 import { ChatInstances } from './testing/chat-instances.ts';
 
-const { clock } = nodeHost({ faultsAllowed: false });
+const host = nodeHost({ faultsAllowed: false });
+const { clock } = host;
 const ends: (() => Promise<unknown>)[] = [];
 
 afterEach(async () => {
@@ -25,8 +26,8 @@ async function stage(env = {}) {
 }
 
 async function database({ place }: TestPlace) {
-  const opened = await openDatabase(place, clock);
-  ends.push(() => opened.close());
+  const opened = await openDatabase(place, { host });
+  ends.push(() => opened.destroy());
   return opened;
 }
 
@@ -152,8 +153,8 @@ describe('a ticket', () => {
   it('is worth nothing after 30 seconds', async () => {
     const { place, chat, anna, id, identifier } = await stage();
     const { body } = await chat.ask('POST', `/chats/ticket?id=${id}`, anna.headers);
-    const update = 'UPDATE tickets SET ends_at_ms = ends_at_ms - 30000 RETURNING ends_at_ms';
-    expect(await (await database(place)).query(update)).toHaveLength(1);
+    const update = sql`UPDATE tickets SET ends_at_ms = ends_at_ms - 30000 RETURNING ends_at_ms`;
+    expect((await update.execute(await database(place))).rows).toHaveLength(1);
     const late = chat.connect(0, `${identifier}?ticket=${(body as { ticket: string }).ticket}`);
     expect(await late.closed).toBe(1008);
     expect(late.heard).toEqual([{ type: 'error', detail: 'Invalid auth. credentials.' }]);
@@ -163,8 +164,8 @@ describe('a ticket', () => {
 describe('while authen is away', () => {
   it('open chats go on, whoever is known can come back, and new chats have to wait', async () => {
     const { place, chat, anna, ben, identifier } = await stage();
-    const insert = "INSERT INTO chats (identifier, customer_id, employee_id) VALUES ('a', $1, 999999)";
-    await (await database(place)).query(insert, anna.id);
+    const insert = { identifier: 'a', customer_id: anna.id, employee_id: 999_999 };
+    await (await database(place)).insertInto('chats').values(insert).execute();
     const before = chat.connect(0, identifier, anna.headers);
     await before.hears('has joined');
     expect(chat.logged.join('\n')).toContain(`Cached data for user#${anna.id}`);

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
+import type { Database } from 'holdfast/database';
 import type { Host } from 'holdfast/host';
-import type { Database } from '../database/database.ts';
 import { limits } from './limits.ts';
+import type { Tables } from './schema.ts';
 
 export interface TicketHolder {
   readonly chatId: number;
@@ -10,14 +11,12 @@ export interface TicketHolder {
   readonly session: number;
 }
 
-const columns = 'chat_id, user_id, session, ends_at_ms';
-
 /** For browsers, which cannot send headers with a WebSocket: each opens one connection, soon. */
 export class Tickets {
-  readonly #database: Database;
+  readonly #database: Database<Tables>;
   readonly #host: Pick<Host, 'clock' | 'random'>;
 
-  constructor(database: Database, host: Pick<Host, 'clock' | 'random'>) {
+  constructor(database: Database<Tables>, host: Pick<Host, 'clock' | 'random'>) {
     this.#database = database;
     this.#host = host;
   }
@@ -25,19 +24,24 @@ export class Tickets {
   async issue({ chatId, userId, session }: TicketHolder): Promise<string> {
     const ticket = Buffer.from(this.#host.random.bytes(limits.ticketBytes)).toString('base64url');
     const nowMs = this.#nowMs;
-    await this.#database.query('DELETE FROM tickets WHERE ends_at_ms <= $1', nowMs);
-    const endsAtMs = nowMs + limits.ticketLifetimeMs;
-    const insert = `INSERT INTO tickets (digest, ${columns}) VALUES ($1, $2, $3, $4, $5)`;
-    await this.#database.query(insert, digest(ticket), chatId, userId, session, endsAtMs);
+    await this.#database.deleteFrom('tickets').where('ends_at_ms', '<=', nowMs).execute();
+    const holder = { chat_id: chatId, user_id: userId, session };
+    await this.#database
+      .insertInto('tickets')
+      .values({ digest: digest(ticket), ...holder, ends_at_ms: nowMs + limits.ticketLifetimeMs })
+      .execute();
     return ticket;
   }
 
   /** Whose it is, once. */
   async redeem(ticket: string): Promise<TicketHolder | undefined> {
-    const remove = `DELETE FROM tickets WHERE digest = $1 RETURNING ${columns}`;
-    const [row] = await this.#database.query(remove, digest(ticket));
-    if (row === undefined || Number(row.ends_at_ms) <= this.#nowMs) return undefined;
-    return { chatId: Number(row.chat_id), userId: Number(row.user_id), session: Number(row.session) };
+    const row = await this.#database
+      .deleteFrom('tickets')
+      .where('digest', '=', digest(ticket))
+      .returningAll()
+      .executeTakeFirst();
+    if (row === undefined || row.ends_at_ms <= this.#nowMs) return undefined;
+    return { chatId: row.chat_id, userId: row.user_id, session: row.session };
   }
 
   get #nowMs(): number {

@@ -1,4 +1,4 @@
-import { newPostgres } from '../database/testing/postgres.ts';
+import { newPostgres } from 'holdfast/database/testing/postgres';
 import { userChangesAcceptance } from './testing/user-changes-acceptance.ts';
 
 userChangesAcceptance('PostgreSQL', newPostgres);

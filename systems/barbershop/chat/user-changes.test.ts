@@ -1,4 +1,4 @@
-import { newSqlite } from '../database/testing/place.ts';
+import { newSqlite } from 'holdfast/database/testing';
 import { userChangesAcceptance } from './testing/user-changes-acceptance.ts';
 
 userChangesAcceptance('SQLite', newSqlite);

@@ -69,23 +69,18 @@ describe('gateways', () => {
 });
 
 describe('the environment', () => {
-  it('says where the database and the gateways are', () => {
+  it('says where the gateways are', () => {
     const defaults = {
-      database: { file: '.holdfast/data/authen/authen.sqlite' },
       gateways: [],
       sleepS: 20,
     };
     expect(readEnvironment({ GATEWAYS: '' })).toEqual(defaults);
-    const url = 'postgres://u:p@db:5432/authen';
-    const given = { DATABASE_URL: url, GATEWAYS: '10.0.0.1:80, [::1]:81', SLEEP_DURATION_S: '1.5' };
+    const given = { GATEWAYS: '10.0.0.1:80, [::1]:81', SLEEP_DURATION_S: '1.5' };
     const gateways = ['10.0.0.1:80', '[::1]:81'];
-    expect(readEnvironment(given)).toEqual({ database: { url }, gateways, sleepS: 1.5 });
-    expect(readEnvironment({ DATA_DIR: ':memory:' }).database).toEqual({ file: ':memory:' });
-    expect(readEnvironment({ DATA_DIR: '/d', DATABASE_FILE: '/s/x' }).database).toEqual({ file: '/s/x' });
+    expect(readEnvironment(given)).toEqual({ gateways, sleepS: 1.5 });
   });
 
   it.each([
-    [{ DATABASE_URL: 'mysql://u:hidden@db/x' }, /^DATABASE_URL must be like postgres:(?!.*hidden)/],
     [{ GATEWAYS: 'gateway:8000' }, /^GATEWAYS must be addresses such as 127\.0\.0\.1:8000.*"gateway:8000"/],
     [{ GATEWAYS: Array(17).fill('10.0.0.1:80').join() }, /^GATEWAYS may have 16/],
     [{ SLEEP_DURATION_S: '-1' }, /^SLEEP_DURATION_S must be a number of seconds from 0 to 3600, not "-1"/],

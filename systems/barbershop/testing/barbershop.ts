@@ -1,9 +1,9 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import type { DatabasePlace } from 'holdfast/database';
 import { freePort, ServiceProcess, type Told } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
-import type { DatabasePlace } from '../database/open.ts';
 
 const cli = 'src/cli/bin.mjs';
 const startMs = 60_000;

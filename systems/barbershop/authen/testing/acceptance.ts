@@ -1,6 +1,6 @@
+import type { TestPlace } from 'holdfast/database/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ChangedUser } from '../../changes/changed-user.ts';
-import type { TestPlace } from '../../database/testing/place.ts';
 import { clusterKey, Instances } from './instances.ts';
 
 const anna = { username: 'anna', password: 'secret', first_name: 'Anna', last_name: 'Dunn' };

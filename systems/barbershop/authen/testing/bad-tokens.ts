@@ -1,22 +1,23 @@
+import { type DatabasePlace, openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { createSigningKey, KeySet, type TokenContent, TokenIssuer } from 'holdfast/identity';
 import { base64url, decodeJwt, UnsecuredJWT } from 'jose';
-import { type DatabasePlace, openDatabase } from '../../database/open.ts';
 import { issuerName, tokenAudience } from '../../identity/credentials.ts';
 import { SigningKeys } from '../signing-keys.ts';
 
-const { clock } = nodeHost({ faultsAllowed: false });
+const host = nodeHost({ faultsAllowed: false });
+const { clock } = host;
 const lifetimeMs = 60_000;
 
 /** A token that only whoever has authen's database could make: good, but for what is given. */
 export async function forgedToken(place: DatabasePlace, content: Partial<TokenContent>): Promise<string> {
-  const database = await openDatabase(place, clock);
+  const database = await openDatabase(place, { host });
   try {
     const keys = await SigningKeys.open(database, clock);
     const claims = { session: 0, user_type: 'customer' };
     return await keys.issue({ user: '1', audience: tokenAudience, lifetimeMs, claims, ...content });
   } finally {
-    await database.close();
+    await database.destroy();
   }
 }
 

@@ -1,7 +1,7 @@
+import type { TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { type RunningService, startService } from 'holdfast/service';
 import { createLogger } from 'holdfast/telemetry';
-import type { TestPlace } from '../../database/testing/place.ts';
 import { readEnvironment } from '../environment.ts';
 import { authenService } from '../service.ts';
 

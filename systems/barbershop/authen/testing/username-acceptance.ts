@@ -1,11 +1,11 @@
+import type { Database } from 'holdfast/database';
+import { openDatabase, sql } from 'holdfast/database';
+import type { TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Database } from '../../database/database.ts';
-import { openTables } from '../../database/open.ts';
-import type { TestPlace } from '../../database/testing/place.ts';
 import { limits } from '../limits.ts';
 import { Passwords } from '../passwords.ts';
-import { migrations } from '../schema.ts';
+import { migrations, type Tables } from '../schema.ts';
 import { Instances } from './instances.ts';
 
 const password = 'secret';
@@ -14,18 +14,15 @@ const oldSpellings = ['Olga', 'olga', 'olga '];
 
 /** Checks that the spellings of a username are one account, on a database that began at schema version 3. */
 export function usernameAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
-  const { clock, random } = nodeHost({ faultsAllowed: false });
+  const host = nodeHost({ faultsAllowed: false });
+  const { random } = host;
   let authen: Instances;
-  let old: Database;
+  let old: Database<Tables>;
   let hash: string;
 
   const insertAsVersion3 = (username: string) =>
-    old.query(
-      `INSERT INTO users (username, password, first_name, last_name, user_type)
-        VALUES ($1, $2, 'A', 'B', 'customer') ON CONFLICT (username) DO NOTHING`,
-      username,
-      hash,
-    );
+    sql`INSERT INTO users (username, password, first_name, last_name, user_type)
+      VALUES (${username}, ${hash}, 'A', 'B', 'customer') ON CONFLICT (username) DO NOTHING`.execute(old);
   const signUp = (username: string) =>
     authen.ask('POST', '/authen/signup', { body: { username, password, first_name: 'A', last_name: 'B' } });
   const signIn = async (username: string) => {
@@ -36,7 +33,10 @@ export function usernameAcceptance(name: string, newPlace: () => Promise<TestPla
   describe(`usernames on ${name}`, () => {
     beforeAll(async () => {
       const place = await newPlace();
-      old = await openTables(place.place, clock, { service: 'authen', migrations: migrations.slice(0, 3) });
+      old = await openDatabase(place.place, {
+        host,
+        schema: { owner: 'authen', migrations: migrations.slice(0, 3) },
+      });
       hash = await new Passwords(random).hash(password);
       const fillers = Array.from({ length: limits.keysFilledMax }, (_, index) => `filler ${index}`);
       await Promise.all(fillers.map(insertAsVersion3));
@@ -44,7 +44,7 @@ export function usernameAcceptance(name: string, newPlace: () => Promise<TestPla
       authen = await Instances.start(place);
     });
     afterAll(async () => {
-      await old?.close();
+      await old?.destroy();
       await authen?.stop();
     });
 

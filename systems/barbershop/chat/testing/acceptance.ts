@@ -1,6 +1,6 @@
+import type { TestPlace } from 'holdfast/database/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SignedIn } from '../../authen/testing/instances.ts';
-import type { TestPlace } from '../../database/testing/place.ts';
 import { ChatInstances } from './chat-instances.ts';
 
 const refused = (detail: string) => ({ detail });

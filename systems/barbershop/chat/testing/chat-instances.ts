@@ -1,9 +1,9 @@
+import { newSqlite, type TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { type RunningService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
 import { createLogger } from 'holdfast/telemetry';
 import { clusterKey, Instances, type SignedIn } from '../../authen/testing/instances.ts';
-import { newSqlite, type TestPlace } from '../../database/testing/place.ts';
 import { Chatter } from '../../load/chatter.ts';
 import { readEnvironment } from '../environment.ts';
 import { chatService } from '../service.ts';
@@ -31,9 +31,13 @@ export class ChatInstances {
   readonly #chatters: Chatter[] = [];
   #next = 0;
 
-  static async start(place: TestPlace, env: Readonly<Record<string, string>> = {}): Promise<ChatInstances> {
+  static async start(
+    place: TestPlace,
+    env: Readonly<Record<string, string>> = {},
+    authenPlace?: TestPlace,
+  ): Promise<ChatInstances> {
     const addresses = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
-    const authen = await Instances.start(await newSqlite(), { count: 1, env });
+    const authen = await Instances.start(authenPlace ?? (await newSqlite()), { count: 1, env });
     const logged: string[] = [];
     const log = createLogger({
       format: 'text',

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
+import type { TestPlace } from 'holdfast/database/testing';
 import { mayMount, SmallDisk } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
-import type { TestPlace } from '../../database/testing/place.ts';
 import { ChatInstances } from './chat-instances.ts';
 
 /** What members notice of a database whose disk is full. Mounting one takes root: others skip this. */

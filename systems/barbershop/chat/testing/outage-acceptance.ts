@@ -1,5 +1,5 @@
+import type { TestPlace } from 'holdfast/database/testing';
 import { afterEach, expect, it } from 'vitest';
-import type { TestPlace } from '../../database/testing/place.ts';
 import { ChatInstances } from './chat-instances.ts';
 
 /** Makes a database one that takes no writes. Resolves to what ends that. */

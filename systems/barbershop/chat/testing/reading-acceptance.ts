@@ -1,8 +1,8 @@
+import { openDatabase } from 'holdfast/database';
+import type { TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SignedIn } from '../../authen/testing/instances.ts';
-import { openTables } from '../../database/open.ts';
-import type { TestPlace } from '../../database/testing/place.ts';
 import { migrations } from '../schema.ts';
 import { ChatInstances } from './chat-instances.ts';
 
@@ -115,23 +115,29 @@ export function readingAcceptance(name: string, newPlace: () => Promise<TestPlac
 
     it('counts as read, in chats from before there were marks, what somebody has answered', async () => {
       const place = await newPlace();
-      const { clock } = nodeHost({ faultsAllowed: false });
-      const before = await openTables(place.place, clock, {
-        service: 'chat',
-        migrations: migrations.slice(0, 1),
+      const host = nodeHost({ faultsAllowed: false });
+      const before = await openDatabase(place.place, {
+        host,
+        schema: { owner: 'chat', migrations: migrations.slice(0, 1) },
       });
-      await before.query(
-        "INSERT INTO chats (identifier, customer_id, employee_id, last_seq) VALUES ('a', 7, 8, 3)",
-      );
-      const insert =
-        'INSERT INTO messages (chat_id, seq, user_id, author, text, at_ms) VALUES (1, $1, $2, $3, $3, $4)';
-      for (const [index, userId] of [7, 8, 7].entries())
-        await before.query(insert, index + 1, userId, '', index);
-      await before.close();
-      const after = await openTables(place.place, clock, { service: 'chat', migrations });
-      const select = 'SELECT customer_read, employee_read, last_at_ms FROM chats';
-      expect(await after.query(select)).toEqual([{ customer_read: 3, employee_read: 2, last_at_ms: 2 }]);
-      await after.close();
+      await before
+        .insertInto('chats')
+        .values({ identifier: 'a', customer_id: 7, employee_id: 8, last_seq: 3 })
+        .execute();
+      const rows = [7, 8, 7].map((user_id, index) => ({
+        chat_id: 1,
+        seq: index + 1,
+        user_id,
+        author: '',
+        text: '',
+        at_ms: index,
+      }));
+      await before.insertInto('messages').values(rows).execute();
+      await before.destroy();
+      const after = await openDatabase(place.place, { host, schema: { owner: 'chat', migrations } });
+      const select = after.selectFrom('chats').select(['customer_read', 'employee_read', 'last_at_ms']);
+      expect(await select.execute()).toEqual([{ customer_read: 3, employee_read: 2, last_at_ms: 2 }]);
+      await after.destroy();
       await place.remove();
     });
 

@@ -1,7 +1,7 @@
+import { openDatabase } from 'holdfast/database';
+import type { TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { afterEach, describe, expect, it } from 'vitest';
-import { openDatabase } from '../../database/open.ts';
-import type { TestPlace } from '../../database/testing/place.ts';
 import { Chats } from '../chats.ts';
 import { ChatInstances } from './chat-instances.ts';
 
@@ -21,9 +21,10 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
     ends.push(() => chat.stop());
     const anna = await chat.authen.join('anna');
     const ben = await chat.authen.join('ben', 'employee');
-    const database = await openDatabase(place.place, host.clock);
-    ends.push(() => database.close());
-    const countIn = async (table: string) => (await database.query(`SELECT 1 FROM ${table}`)).length;
+    const database = await openDatabase(place.place, { host });
+    ends.push(() => database.destroy());
+    const countIn = async (table: string) =>
+      (await database.selectFrom(table).selectAll().execute()).length;
     /** Chats, messages and tickets. */
     const left = () => Promise.all(['chats', 'messages', 'tickets'].map(countIn));
     return { chat, anna, ben, left, database, ...(await chat.startChat(anna, ben)) };

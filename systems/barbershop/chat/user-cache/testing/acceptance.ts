@@ -1,14 +1,13 @@
+import type { Database } from 'holdfast/database';
+import { openDatabase } from 'holdfast/database';
 import type { Clock } from 'holdfast/host';
 import { nodeHost } from 'holdfast/host/node';
 import { createLogger } from 'holdfast/telemetry';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Database } from '../../../database/database.ts';
-import { migrate } from '../../../database/migrate.ts';
-import { openSqlite } from '../../../database/sqlite.ts';
 import { ChangedUsers } from '../../changed-users.ts';
 import { limits } from '../../limits.ts';
 import { People, type Person } from '../../people.ts';
-import { migrations } from '../../schema.ts';
+import { migrations, type Tables } from '../../schema.ts';
 import type { Shard } from '../shard.ts';
 import { UserCache } from '../user-cache.ts';
 
@@ -31,7 +30,7 @@ const ids = Array.from({ length: 30 }, (_, index) => index + 1);
 /** What the cache of users does, wherever its shards are. */
 export function userCacheAcceptance(name: string, startNodes: () => Promise<ShardNodes>): void {
   let nodes: ShardNodes;
-  let database: Database;
+  let database: Database<Tables>;
   let changedUsers: ChangedUsers;
   let logged: string[];
   /** By id: what authen says. */
@@ -77,8 +76,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
     logged = [];
     sessions = new Map(ids.map((id) => [id, 0]));
     nodes = await startNodes();
-    database = await openSqlite(':memory:', host.clock);
-    await migrate(database, 'chat', migrations);
+    database = await openDatabase({ file: ':memory:' }, { host, schema: { owner: 'chat', migrations } });
     changedUsers = new ChangedUsers(database);
     const shards = nodes.views.flatMap((view) => [...view.values()]);
     const areReached = () => Promise.all(shards.map((shard) => shard.find(1).then(() => true, String)));
@@ -86,7 +84,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
   });
   afterEach(async () => {
     await nodes.stop();
-    await database.close();
+    await database.destroy();
   });
 
   describe(`the cache of users on ${name}`, () => {

@@ -1,8 +1,8 @@
+import { openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { defineService, type RunningService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
 import { createLogger } from 'holdfast/telemetry';
-import { openSqlite } from '../../../database/sqlite.ts';
 import { Messages } from '../../messages.ts';
 import { Peers } from '../../peers.ts';
 import { Presence } from '../../presence.ts';
@@ -21,7 +21,7 @@ interface Running {
 
 /** What an instance of chat has of the others, and nothing else of it. */
 async function start(address: string, addresses: readonly string[], ownShard: Shard): Promise<Running> {
-  const database = await openSqlite(':memory:', host.clock);
+  const database = await openDatabase({ file: ':memory:' }, { host });
   const made = Promise.withResolvers<Peers>();
   const definition = defineService({
     name: 'chat',
@@ -33,7 +33,7 @@ async function start(address: string, addresses: readonly string[], ownShard: Sh
       app.addHook('onClose', async () => {
         rooms.close();
         await peers.close();
-        await database.close();
+        await database.destroy();
       });
     },
   });
