@@ -17,9 +17,8 @@ export const limits = {
 
   /** SQLite: how long a write waits for the write lock. */
   busyMs: 2_000,
-  /** SQLite: how many prepared statements a connection keeps, and how long their text may be. */
-  preparedMax: 500,
-  preparedLengthMax: 4_096,
+  /** SQLite: the total text length of the prepared statements that a connection keeps. */
+  preparedLengthMax: 250_000,
   /** SQLite: how long a storage error makes the service unready, unless a write succeeds sooner. */
   storageErrorMs: 5_000,
 

@@ -12,9 +12,12 @@ interface Prepared {
 export class SqliteConnection {
   readonly native: DatabaseSync;
   readonly #prepared = new Map<string, Prepared>();
+  #preparedLength = 0;
 
   constructor(file: string) {
     this.native = new DatabaseSync(file);
+    // Otherwise a statement that writes many rows spills its undo journal to a temporary file.
+    this.native.exec('PRAGMA temp_store = MEMORY');
   }
 
   query({ sql, parameters }: Statement): QueryResult<unknown> {
@@ -38,9 +41,11 @@ export class SqliteConnection {
     const rest = sql.slice(statement.sourceSQL.length).replaceAll(/--.*|\/\*[\s\S]*?\*\/|[\s;]/g, '');
     if (rest !== '') throw new Error('A query cannot contain multiple commands: send them one by one.');
     const prepared = { statement, returnsRows: statement.columns().length > 0 };
-    // A long statement is usually a batch, whose text differs every time.
-    if (sql.length > limits.preparedLengthMax) return prepared;
-    if (this.#prepared.size >= limits.preparedMax) this.#prepared.clear();
+    this.#preparedLength += sql.length;
+    if (this.#preparedLength > limits.preparedLengthMax) {
+      this.#prepared.clear();
+      this.#preparedLength = sql.length;
+    }
     this.#prepared.set(sql, prepared);
     return prepared;
   }

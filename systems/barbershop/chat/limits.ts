@@ -50,7 +50,7 @@ export const limits = {
   typingMs: 1_000,
   /** Messages that wait for the database, and those of one transaction. */
   messagesWaitingMax: 10_000,
-  messagesStoredMax: 200,
+  messagesStoredMax: 500,
   /** After a transaction messages are gathered so long: they share the next one, and writes to members. */
   gatherMs: 20,
   /** Messages read from the database at once. */
