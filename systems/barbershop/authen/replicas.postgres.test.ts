@@ -50,7 +50,7 @@ it('at least 90 % of the reads go to the replicas, split evenly', async () => {
   expect(one / (one + two)).toBeCloseTo(0.5, 1);
 });
 
-it('no instance shows an older rating or session while replay is paused on one replica, then both', async () => {
+it('no instance shows older data while replay is paused on one replica, then on both', async () => {
   let tenths = 0;
   for (const [index, replica] of cluster.replicas.entries()) {
     const carl = await authen.join(`carl ${index}`);
