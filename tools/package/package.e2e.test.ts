@@ -25,7 +25,7 @@ function terminal(folder, version) {
   const machine = process.env.PATH.split(path.delimiter).filter((each) => !each.includes('node_modules'));
   const node = version === undefined ? [] : [path.join(tools, 'node_modules', `node${version}`, 'bin')];
   const inherited = Object.entries(process.env).filter(
-    ([name]) => !/^(NODE_|npm_(?!config_(registry|cache)))/.test(name),
+    ([name]) => !/^(NODE_COMPILE_CACHE|NODE_ENV|npm_(?!config_(registry|cache)))/.test(name),
   );
   const env = {
     ...Object.fromEntries(inherited),
