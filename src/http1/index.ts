@@ -5,5 +5,4 @@ export { HeadReader, incomplete, refused } from './head.ts';
 export { type Http1Limits, limits } from './limits.ts';
 export type { Problem } from './problem.ts';
 export { RequestReader } from './request.ts';
-export { isAuthority } from './request-line.ts';
 export { ResponseReader } from './response.ts';

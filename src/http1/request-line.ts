@@ -1,3 +1,4 @@
+import { isAuthority } from '../std/index.ts';
 import { classes, isToken, space } from './characters.ts';
 import { malformed, type Problem } from './problem.ts';
 
@@ -52,6 +53,3 @@ const badTarget = 'The address is not valid: it begins with / or with http:// an
  * `uri-host [":" port]` (RFC 3986, 3.2), never empty (RFC 9110, 4.2.1): no user, path or white space. A comma
  * could stand there; it is what others make of two Hosts.
  */
-export function isAuthority(value: string): boolean {
-  return /^(?:[\w.~!$&'()*+;=%-]+|\[[\da-fA-F:.]+\])(?::\d{0,5})?$/.test(value);
-}

@@ -1,3 +1,4 @@
+import { isAuthority } from '../std/index.ts';
 import { type FieldNames, field } from './field-names.ts';
 import {
   badCoding,
@@ -12,7 +13,7 @@ import {
 import { HeadReader, incomplete, refused } from './head.ts';
 import type { Http1Limits } from './limits.ts';
 import { malformed, type Problem } from './problem.ts';
-import { isAuthority, methodLengthOf, readOtherTarget } from './request-line.ts';
+import { methodLengthOf, readOtherTarget } from './request-line.ts';
 
 /** Reads one request head after another from a connection, and where each body ends (RFC 9112, 6.3). */
 export class RequestReader {

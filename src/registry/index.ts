@@ -34,7 +34,7 @@ export { type RedisAddress, redisAddress } from './driver/redis/address.ts';
 export { type RedisScript, redisScript, type ScriptOutcome } from './driver/redis/script.ts';
 export { RedisStore, type RedisStoreOptions } from './driver/redis-store.ts';
 export type { AnnouncerReport, RegistryEvent, ViewReport } from './events.ts';
-export { mayReplace, newIncarnation } from './incarnation.ts';
+export { mayReplace, newIncarnation } from './incarnation/index.ts';
 export { type Registered, sameInstance, sameInstances } from './instance.ts';
 export { limits } from './limits.ts';
 export type {

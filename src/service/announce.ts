@@ -1,24 +1,26 @@
 import { hostname } from 'node:os';
 import type { Discovery, DiscoveryView, Instance, InstanceState } from '../calls/index.ts';
-import { fixedDiscovery, instanceAt } from '../calls/index.ts';
+import { fixedDiscovery, instanceAt } from '../calls/serving/index.ts';
 import type { Host } from '../host/index.ts';
-import {
-  type Announcement,
-  createRegistryClient,
-  newIncarnation,
-  type RegistryClient,
-  type RegistryEvent,
-} from '../registry/index.ts';
+import { newIncarnation } from '../registry/incarnation/index.ts';
+import type { Announcement, RegistryClient, RegistryEvent } from '../registry/index.ts';
 import { HoldfastError } from '../std/index.ts';
 import type { Logger } from '../telemetry/index.ts';
 import { isLoopback, isWildcard, type ServiceEnvironment } from './environment.ts';
+import { whenReachable } from './reachable.ts';
 
 /** A service's side of the registry: where the others are, and telling them where this one is. */
 export class RegistrySide {
   readonly discovery: Discovery;
   readonly incarnation: string;
   readonly #host: Host;
-  readonly #client: RegistryClient | undefined;
+  readonly #log: Logger;
+  readonly #onListed: () => void;
+  #createClient: typeof import('../registry/client/index.ts').createRegistryClient | undefined;
+  #client: RegistryClient | undefined;
+  /** Set while the announcement waits for a registry to appear. */
+  #stopWaiting: (() => void) | undefined;
+  #state: InstanceState = 'starting';
   readonly #env: ServiceEnvironment;
   #announcement: Announcement | undefined;
   #service: string | undefined;
@@ -35,22 +37,42 @@ export class RegistrySide {
     this.#host = host;
     this.#env = env;
     this.incarnation = newIncarnation(host);
-    if (env.registries.length > 0) {
-      const { registries, clusterKey: key } = env;
-      const observe = (event: RegistryEvent): void => {
-        report(event, log);
-        if (event.type === 'registered') onListed();
-      };
-      this.#client = createRegistryClient({ host, registries, key, observe });
-    }
-    this.discovery = discoveryOf(addresses, this.#client?.discovery);
+    this.#log = log;
+    this.#onListed = onListed;
+    this.discovery = discoveryOf(addresses, () => this.#client?.discovery);
+  }
+
+  /**
+   * Loads the client. A service that only announces itself, at the default address, may well run without a
+   * registry: then `announce` loads it once one listens there.
+   */
+  async open({ isNeededNow }: { readonly isNeededNow: boolean }): Promise<void> {
+    const { registries, clusterKey: key, variables } = this.#env;
+    if (registries.length === 0 || (!isNeededNow && !variables.HOLDFAST_REGISTRY?.trim())) return;
+    const observe = (event: RegistryEvent): void => {
+      report(event, this.#log);
+      if (event.type === 'registered') this.#onListed();
+    };
+    this.#createClient = (await import('../registry/client/index.ts')).createRegistryClient;
+    this.#client = this.#createClient({ host: this.#host, registries, key, observe });
   }
 
   get isAnnounced(): boolean {
-    return this.#announcement !== undefined;
+    return this.#announcement !== undefined || this.#stopWaiting !== undefined;
   }
 
   announce(service: string, id: string, port: number, state: InstanceState): void {
+    const [registry] = this.#env.registries;
+    this.#state = state;
+    if (this.#client === undefined && registry !== undefined) {
+      this.#log.info('will register once a registry listens', { registry });
+      this.#stopWaiting = whenReachable(this.#host.clock, registry, async () => {
+        await this.open({ isNeededNow: true });
+        if (this.#stopWaiting === undefined) await this.close();
+        else this.announce(service, id, port, this.#state);
+      });
+      return;
+    }
     this.#service = service;
     const host = announcedHost(this.#env);
     const { incarnation } = this;
@@ -60,6 +82,7 @@ export class RegistrySide {
   }
 
   setState(state: InstanceState): void {
+    this.#state = state;
     this.#announcement?.setState(state);
   }
 
@@ -71,7 +94,8 @@ export class RegistrySide {
    */
   watchersKnow(): WatchersKnow {
     const service = this.#service;
-    if (this.#client === undefined || service === undefined) {
+    const createRegistryClient = this.#createClient;
+    if (createRegistryClient === undefined || service === undefined) {
       return { known: Promise.resolve(), stop: () => Promise.resolve() };
     }
     const { registries, clusterKey: key } = this.#env;
@@ -88,6 +112,8 @@ export class RegistrySide {
 
   /** Done within a second, whether the registry answers or not. */
   withdraw(): Promise<void> {
+    this.#stopWaiting?.();
+    this.#stopWaiting = undefined;
     const announcement = this.#announcement;
     this.#announcement = undefined;
     if (announcement === undefined) return Promise.resolve();
@@ -121,7 +147,7 @@ export interface WatchersKnow {
 export type Addresses = Readonly<Record<string, string | undefined>>;
 
 /** Services with an address given by hand are there; the others where the registry says. */
-function discoveryOf(addresses: Addresses, registered: Discovery | undefined): Discovery {
+function discoveryOf(addresses: Addresses, registered: () => Discovery | undefined): Discovery {
   const instances: Record<string, readonly Instance[]> = {};
   for (const [service, address] of Object.entries(addresses)) {
     if (address !== undefined) instances[service] = [parseAddress(service, address)];
@@ -129,7 +155,7 @@ function discoveryOf(addresses: Addresses, registered: Discovery | undefined): D
   const fixed = fixedDiscovery(instances);
   return {
     watch: (service: string, listener: (view: DiscoveryView) => void) =>
-      (Object.hasOwn(instances, service) ? fixed : (registered ?? fixed)).watch(service, listener),
+      (Object.hasOwn(instances, service) ? fixed : (registered() ?? fixed)).watch(service, listener),
   };
 }
 

@@ -1,4 +1,4 @@
-import { type ServerResponse, STATUS_CODES } from 'node:http';
+import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Clock } from '../host/index.ts';
 import { type ErrorAnswer, type ErrorBody, refusal } from './errors.ts';
@@ -75,7 +75,7 @@ export class ClientErrors {
   refuse(socket: Socket, answer: ErrorAnswer): void {
     const body = JSON.stringify(this.#options.errorBody(answer));
     const head = [
-      `HTTP/1.1 ${answer.status} ${STATUS_CODES[answer.status] ?? ''}`,
+      `HTTP/1.1 ${answer.status} ${process.getBuiltinModule('node:http').STATUS_CODES[answer.status] ?? ''}`,
       'content-type: application/json; charset=utf-8',
       `content-length: ${Buffer.byteLength(body)}`,
       'connection: close',

@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import * as zlib from 'node:zlib';
 import { errorCodes, type FastifyInstance, type FastifyRequest } from 'fastify';
-import { codingsOf, contentCodings, decodeWhole } from '../calls/index.ts';
+import { codingsOf, contentCodings, decodeWhole } from '../calls/serving/index.ts';
 import { HoldfastError } from '../std/index.ts';
 
 /**

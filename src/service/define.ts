@@ -76,6 +76,8 @@ export interface ServiceDefinition<Tables = AnyTables> {
    * a policy for each: `{ 'echo-a': { balance: 'round-robin' } }`.
    */
   readonly upstreams?: Upstreams | undefined;
+  /** False for a service that calls no other: it starts faster without the client, and `calls` throws. */
+  readonly calls?: false | undefined;
   /** Services that are not looked up in the registry, by their base address; from environment variables. */
   addresses?(variables: Variables): Addresses;
   /** The body of every error answer; by default `{"error":{"code":"not_found","message":"..."}}`. */

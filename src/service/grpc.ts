@@ -1,5 +1,5 @@
 import type { Http2Server, ServerHttp2Session } from 'node:http2';
-import { CallContext, previousAttemptsHeader, readAttempt, runInContext } from '../calls/index.ts';
+import { CallContext, previousAttemptsHeader, readAttempt, runInContext } from '../calls/serving/index.ts';
 import type {
   GrpcCall,
   GrpcEvent,

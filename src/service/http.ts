@@ -17,6 +17,7 @@ import { answerTo, type ErrorAnswer, type ErrorBody, errorHeaders, refusal } fro
 import type { Intake } from './intake.ts';
 import type { ServiceLimits } from './limits.ts';
 import type { PortListener } from './listener.ts';
+import { lazyCompilers, markCompilersAsDefault } from './schema-compilers.ts';
 import { servedBy } from './telemetry/served.ts';
 
 export interface HttpOptions {
@@ -41,6 +42,7 @@ export function createApp(options: HttpOptions): FastifyInstance {
       return listener.server;
     },
     logger: false,
+    schemaController: { compilersFactory: lazyCompilers() },
     bodyLimit: limits.bodyBytesMax,
     // What a service opens, such as a journal that is read, takes as long as it takes.
     pluginTimeout: 0,
@@ -48,6 +50,7 @@ export function createApp(options: HttpOptions): FastifyInstance {
     clientErrorHandler: (error, socket) => clientErrors.onClientError(error, socket),
     frameworkErrors: (error, _request, reply) => errors.send(reply as never, answerTo(error)),
   });
+  markCompilersAsDefault(app);
   readBodiesAsJson(app);
   noteRoutes(app);
   app.addHook('onRoute', (route) => {

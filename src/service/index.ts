@@ -1,3 +1,4 @@
+export { currentTraceparent } from '../calls/serving/index.ts';
 export { type Addresses, announcedHost } from './announce.ts';
 export { acceptBodies } from './body.ts';
 export { compressResponses, decompressBody } from './compression.ts';

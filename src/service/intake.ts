@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { type CallContext, contextFromHeaders, runInContext } from '../calls/index.ts';
+import { type CallContext, contextFromHeaders, runInContext } from '../calls/serving/index.ts';
 import type { Host } from '../host/index.ts';
 import { AbandonedHandlers } from './abandoned.ts';
 import { Admission } from './admission.ts';

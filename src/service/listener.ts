@@ -1,4 +1,4 @@
-import * as http from 'node:http';
+import type * as http from 'node:http';
 import type { Http2Server } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -12,6 +12,9 @@ import type { ServiceLimits } from './limits.ts';
 import { hasOneHost } from './target.ts';
 import type { RequestTelemetry } from './telemetry/requests.ts';
 import { noteSent } from './telemetry/served.ts';
+
+// An import would evaluate every export, and so load Node's own WebSocket and fetch client.
+const { createServer, ServerResponse } = process.getBuiltinModule('node:http');
 
 /** How a caller begins that speaks HTTP/2 unasked (RFC 9113, 3.4); no HTTP/1.1 request begins so. */
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
@@ -61,7 +64,7 @@ export class PortListener {
     const { limits, clientErrors } = options;
     const connections = new Connections(options);
     this.#connections = connections;
-    this.server = http.createServer(
+    this.server = createServer(
       {
         maxHeaderSize: limits.headBytesMax,
         headersTimeout: limits.headersTimeoutMs,
@@ -256,8 +259,8 @@ function countedResponses(
   { clientErrors, clock }: Pick<ListenerOptions, 'clientErrors' | 'clock'>,
   isDraining: () => boolean,
 ): typeof http.ServerResponse {
-  const writeHead = http.ServerResponse.prototype.writeHead as WriteHead;
-  class Response extends http.ServerResponse {
+  const writeHead = ServerResponse.prototype.writeHead as WriteHead;
+  class Response extends ServerResponse {
     readonly number: number;
 
     // node:http makes one for each request it has read, in their order.
@@ -290,7 +293,7 @@ function countedResponses(
     return answer;
   };
   Response.prototype.writeHead = override as typeof Response.prototype.writeHead;
-  const end = http.ServerResponse.prototype.end as End;
+  const end = ServerResponse.prototype.end as End;
   const timed: End = function (this: http.ServerResponse, ...args) {
     // Taken before: whoever gets the answer may go on with it while this process waits for its next turn.
     const atMs = clock.nowMs();

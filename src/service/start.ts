@@ -1,17 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { FastifyInstance } from 'fastify';
-import {
-  type Calls,
-  createCalls,
-  currentContext,
-  type Discovery,
-  type InstanceState,
-} from '../calls/index.ts';
+import type { InstanceState } from '../calls/index.ts';
+import { currentContext } from '../calls/serving/index.ts';
 import type { Accept, Host } from '../host/index.ts';
 import { type AssertionFailure, assert, must } from '../std/index.ts';
 import { createLogger, type Logger } from '../telemetry/index.ts';
 import { RegistrySide } from './announce.ts';
-import { addCallsRoute, namesOf, policiesOf } from './calls.ts';
+import { addCallsRoute } from './calls.ts';
 import { ClientErrors } from './client-errors.ts';
 import { ServiceDatabase } from './database.ts';
 import type { ServiceContext, ServiceDefinition } from './define.ts';
@@ -20,7 +15,7 @@ import { addEjectionRoutes, setEjected } from './ejection.ts';
 import { isLoopback, parseEnvironment, type ServiceEnvironment, type Variables } from './environment.ts';
 import { defaultErrorBody } from './errors.ts';
 import { addFaultRoutes } from './faults.ts';
-import { GrpcSide } from './grpc.ts';
+import type { GrpcSide } from './grpc.ts';
 import { addHealthRoutes } from './health.ts';
 import { createApp } from './http.ts';
 import { Intake } from './intake.ts';
@@ -28,6 +23,7 @@ import { keyGuard } from './key.ts';
 import { limits as defaultLimits, type ServiceLimits } from './limits.ts';
 import { PortListener } from './listener.ts';
 import { addressOf, checkPort, openPort } from './open-port.ts';
+import { noOutbound, openOutbound } from './outbound.ts';
 import { addSettingsRoute, settingsOf } from './settings.ts';
 import { messageHandler } from './telemetry/messages.ts';
 import { ServiceTelemetry } from './telemetry/telemetry.ts';
@@ -127,8 +123,7 @@ class Service implements RunningService {
   readonly #env: ServiceEnvironment;
   readonly #limits: ServiceLimits;
   readonly #registry: RegistrySide;
-  readonly #calls: Calls;
-  readonly #shownCalls: Calls[] = [];
+  #outbound = noOutbound;
   readonly #intake: Intake;
   readonly #clientErrors: ClientErrors;
   readonly #telemetry: ServiceTelemetry;
@@ -156,18 +151,8 @@ class Service implements RunningService {
     const addresses = definition.addresses?.(env.variables) ?? {};
     const onListed = (): void => this.#onListed();
     this.#registry = new RegistrySide({ host, env, log, addresses, onListed });
-    const upstreams = definition.upstreams ?? [];
     this.#telemetry = new ServiceTelemetry({ ...definition, service: definition.name, env, log, host });
-    this.#calls = createCalls({
-      host,
-      discovery: this.#registry.discovery,
-      policies: policiesOf(upstreams),
-      zone: env.zone,
-      ...this.#telemetry.callsObserver,
-    });
     this.#clientErrors = new ClientErrors({ clock, limits, errorBody });
-    this.#shownCalls.push(this.#calls);
-    for (const upstream of namesOf(upstreams)) this.#calls.prepare(upstream);
     const { requests } = this.#telemetry;
     this.#intake = new Intake({ host, limits, errorBody, clientErrors: this.#clientErrors, requests });
   }
@@ -200,6 +185,7 @@ class Service implements RunningService {
   async start(): Promise<void> {
     try {
       await this.#checkPort();
+      await this.#openClients();
       await this.#build();
       await this.#listen();
     } catch (error) {
@@ -213,7 +199,7 @@ class Service implements RunningService {
     this.#setState('ready');
     this.#telemetry.started({
       instance: this.instance,
-      calls: this.#calls,
+      calls: this.#outbound.calls,
       underWay: () => this.#intake.underWay + (this.#grpc?.underWay ?? 0),
       underWayMax: this.#limits.requestsInFlightMax,
     });
@@ -232,12 +218,19 @@ class Service implements RunningService {
       await checkPort(this.host, port, this.#limits.portCheckMs);
   }
 
+  async #openClients(): Promise<void> {
+    await this.#registry.open({ isNeededNow: this.#definition.calls !== false });
+    const { discovery } = this.#registry;
+    const options = { host: this.#options.host, discovery, zone: this.#env.zone };
+    this.#outbound = await openOutbound(this.#definition, { ...options, ...this.#telemetry.callsObserver });
+  }
+
   async #build(): Promise<void> {
     const { host } = this.#options;
     const requireKey = keyGuard(this.#env.clusterKey);
     const provided: Omit<ServiceContext, 'database'> = {
-      calls: this.#calls,
-      callsBy: (discovery) => this.#callsBy(discovery),
+      calls: this.#outbound.calls,
+      callsBy: this.#outbound.callsBy,
       host,
       log: this.log,
       env: this.#env,
@@ -268,7 +261,7 @@ class Service implements RunningService {
     this.#telemetry.addRoute(app);
     addFaultRoutes(app, host.faults, requireKey);
     addEjectionRoutes(app, (isEjected) => setEjected(this, this.#parts(), isEjected), requireKey);
-    addCallsRoute(app, this.#shownCalls, requireKey);
+    addCallsRoute(app, this.#outbound.all, requireKey);
     addSettingsRoute(app, () => settingsOf(this.#env, this.#limits), requireKey);
     app.register(async (scope) => {
       const { broken } = this.#env;
@@ -279,12 +272,6 @@ class Service implements RunningService {
       await this.#definition.http?.(scope, context);
     });
     await app.ready();
-  }
-
-  #callsBy(discovery: Discovery): Calls {
-    const calls = createCalls({ host: this.#options.host, discovery, ...this.#telemetry.callsObserver });
-    this.#shownCalls.push(calls);
-    return calls;
   }
 
   #acceptConnections(magic: Uint8Array, accept: Accept): void {
@@ -299,6 +286,7 @@ class Service implements RunningService {
     const services = await this.#definition.grpc?.(context);
     const forward = await this.#definition.forwardGrpc?.(context);
     if (services !== undefined || forward !== undefined) {
+      const { GrpcSide } = await import('./grpc.ts');
       this.#grpc = await GrpcSide.create({
         services: services ?? [],
         forward,
@@ -331,7 +319,7 @@ class Service implements RunningService {
 
   /** Starting failed: nothing may stay open. */
   async #abandon(): Promise<void> {
-    await Promise.allSettled([this.#app?.close(), this.#calls.close(), this.#registry.close()]);
+    await Promise.allSettled([this.#app?.close(), this.#outbound.calls.close(), this.#registry.close()]);
     await this.#database.close();
     this.#intake.close();
     void this.#telemetry.close(0);
@@ -387,7 +375,7 @@ class Service implements RunningService {
       grpc: this.#grpc,
       registry: this.#registry,
       app: this.#app as FastifyInstance,
-      calls: this.#calls,
+      calls: this.#outbound.calls,
       enders: this.#enders,
       setState: (state) => this.#setState(state),
     };

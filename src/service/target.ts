@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { isAuthority } from '../http1/index.ts';
+import { isAuthority } from '../std/index.ts';
 
 const slash = 0x2f;
 

@@ -2,3 +2,7 @@
 export function authorityOf({ host, port }: { readonly host: string; readonly port: number }): string {
   return host.includes(':') ? `[${host.replace(/%.*/, '')}]:${port}` : `${host}:${port}`;
 }
+
+export function isAuthority(value: string): boolean {
+  return /^(?:[\w.~!$&'()*+;=%-]+|\[[\da-fA-F:.]+\])(?::\d{0,5})?$/.test(value);
+}

@@ -1,7 +1,7 @@
 export { readAddress } from './address.ts';
 export { addressKey } from './address-key.ts';
 export { AssertionFailure, assert, must, unreachable } from './assert.ts';
-export { authorityOf } from './authority.ts';
+export { authorityOf, isAuthority } from './authority.ts';
 export { ByteReader, ByteWriter, MalformedBytes } from './bytes.ts';
 export { type Core, drive } from './core.ts';
 export {

@@ -18,6 +18,9 @@ export const ranks: readonly (readonly string[])[] = [
 /** Places inside a folder of src, besides its own index, where others may enter. */
 export const subEntries: readonly string[] = [
   'src/host/node',
+  'src/calls/serving',
+  'src/registry/client',
+  'src/registry/incarnation',
   'src/host/acceptance',
   'src/servers/gateway/config',
   'src/database/testing/postgres',

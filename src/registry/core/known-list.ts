@@ -1,6 +1,6 @@
 import type { Instance } from '../../calls/index.ts';
 import { must } from '../../std/index.ts';
-import { mayReplace } from '../incarnation.ts';
+import { mayReplace } from '../incarnation/index.ts';
 import type { Registered } from '../instance.ts';
 import type { Change } from '../watch-frame.ts';
 

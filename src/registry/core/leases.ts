@@ -1,6 +1,6 @@
 import type { Instance } from '../../calls/index.ts';
 import { type Core, unreachable } from '../../std/index.ts';
-import { mayReplace } from '../incarnation.ts';
+import { mayReplace } from '../incarnation/index.ts';
 import { listedBytes, type Registered, sameInstance } from '../instance.ts';
 import { limits } from '../limits.ts';
 import type { Change, Position } from '../watch-frame.ts';

@@ -28,6 +28,7 @@ export function collectorService({
 }: CollectorOptions = {}): ServiceDefinition {
   return defineService({
     name: 'collector',
+    calls: false,
     announce: false,
     limits: { bodyBytesMax: limits.bodyBytesMax, headersTimeoutMs: requestTimeoutMs, requestTimeoutMs },
     async http(app, context) {

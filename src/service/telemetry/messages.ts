@@ -1,4 +1,4 @@
-import { CallContext, runInContext } from '../../calls/index.ts';
+import { CallContext, runInContext } from '../../calls/serving/index.ts';
 import type { Host } from '../../host/index.ts';
 import type { RequestTelemetry } from './requests.ts';
 

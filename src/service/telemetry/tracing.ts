@@ -1,10 +1,5 @@
-import {
-  type CallContext,
-  type CallEnded,
-  currentContext,
-  NewTrace,
-  type StartTrace,
-} from '../../calls/index.ts';
+import type { CallContext, CallEnded, StartTrace } from '../../calls/index.ts';
+import { currentContext, NewTrace } from '../../calls/serving/index.ts';
 import type { QueryEnded } from '../../database/index.ts';
 import type { Clock } from '../../host/index.ts';
 import {

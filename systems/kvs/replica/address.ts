@@ -18,3 +18,6 @@ export function parseAddress(text: string): Address | undefined {
   const isWrong = text.startsWith('[') && !isIPv6(address?.host ?? '');
   return isWrong ? undefined : address;
 }
+
+/** The name by which a proxy calls the main instance. */
+export const mainInstance = 'kvs-main';

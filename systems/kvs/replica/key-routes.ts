@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { FastifyInstance } from 'fastify';
-import { currentTraceparent } from 'holdfast/calls';
 import type { CausalStore } from 'holdfast/causal-store';
+import { currentTraceparent } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import type { Answers } from './answers.ts';
 import { checkKey, copiesOf, tokenIn } from './asked.ts';

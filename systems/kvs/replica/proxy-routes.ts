@@ -2,11 +2,9 @@ import { METHODS } from 'node:http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { type AnswerHeaders, type Calls, endToEndHeaders } from 'holdfast/calls';
 import { HoldfastError } from 'holdfast/std';
+import { mainInstance } from './address.ts';
 import { sendJson } from './answers.ts';
 import { limits } from './limits.ts';
-
-/** What calls know the main instance by. */
-export const mainInstance = 'kvs-main';
 
 /** Everything goes to the main instance, whatever its method; health and drills stay this process's own. */
 export function addProxyRoutes(app: FastifyInstance, calls: Calls): void {

@@ -1,13 +1,13 @@
 import type { FastifyInstance } from 'fastify';
 import { linkMagic } from 'holdfast/link';
 import { defineService, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
+import { mainInstance } from './address.ts';
 import { Answers } from './answers.ts';
 import { readStoreBodies } from './body.ts';
 import type { KvsEnvironment, Mode } from './environment.ts';
 import { addKeyRoutes } from './key-routes.ts';
 import { openStore } from './open.ts';
 import { addPlainRoutes } from './plain-routes.ts';
-import { addProxyRoutes, mainInstance } from './proxy-routes.ts';
 import { addVersionRoute } from './version-route.ts';
 import { addViewRoutes } from './view-routes.ts';
 
@@ -27,7 +27,8 @@ export function kvs({ environment, end }: KvsOptions): ServiceDefinition {
       // One instance is all there is: nothing is gained by leaving it alone for a while.
       upstreams: { [mainInstance]: { eject: false } },
       addresses: () => ({ [mainInstance]: `http://${mode.to}` }),
-      http(app, { calls, log }) {
+      async http(app, { calls, log }) {
+        const { addProxyRoutes } = await import('./proxy-routes.ts');
         addProxyRoutes(app, calls);
         log.info('this proxy passes every request on', { to: mode.to });
       },
@@ -35,6 +36,7 @@ export function kvs({ environment, end }: KvsOptions): ServiceDefinition {
   }
   return defineService({
     ...definition,
+    calls: false,
     async http(app, context) {
       app.register(async (scope) => addPlainRoutes(scope));
       await addStore(app, context, { environment, end, mode });

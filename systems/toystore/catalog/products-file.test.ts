@@ -34,6 +34,7 @@ describe('the list of toys', () => {
     ['tabs', 'name\tprice\tquantity\nPokémon \t1 299,5\t1\u202f000'],
     ['formatted numbers', `${head}\nPokémon,"$1,299.50 ","1,000"`],
     ['floating-point numbers', `${head}\nPokémon,1299.5000000000002,1.00E+03`],
+    ['full-width digits', `${head}\nPokémon,１２９９．５,１０００`],
     ['a separator hint', 'sep=;\nname;price;quantity\nPokémon;1299.5;1000'],
     ['a PowerShell type line', `#TYPE System.Object\n${head}\nPokémon,1299.5,1000`],
     ['a title, empty rows and columns', `Toys,,,\n,,,\n,${head},\n\n,Pokémon,1299.5,1000,\n,,,\n \n`],

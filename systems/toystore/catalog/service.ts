@@ -28,6 +28,7 @@ export interface CatalogServiceOptions {
 export function catalogService(options: CatalogServiceOptions): ServiceDefinition {
   return defineService({
     name: 'toystore-catalog',
+    calls: false,
     errorBody: ({ status, message }) => ({ error: { code: status, message } }),
     async http(app, context) {
       let source: InvalidationSource | undefined;

@@ -11,8 +11,9 @@ const patterns = {
 
 /** Returns undefined if `text` is not a non-negative number with this decimal mark. */
 function numberWith(text: string, mark: DecimalMark): number | undefined {
+  const ascii = text.replace(/[！-～]/g, (wide) => wide.normalize('NFKC'));
   const [, whole = '', fraction = '', exponent = ''] =
-    patterns[mark].exec(text.replace(currency, '')) ?? [];
+    patterns[mark].exec(ascii.replace(currency, '')) ?? [];
   if (whole === '' && fraction === '') return undefined;
   return Number(`0${whole.replace(/\D/g, '')}.${fraction}0${exponent}`);
 }

@@ -1,4 +1,4 @@
-import type { Host } from '../host/index.ts';
+import type { Host } from '../../host/index.ts';
 
 const startDigits = 9;
 const ordered = new RegExp(`^[0-9a-z]{${startDigits}}-[0-9a-f]{8}$`);

@@ -1,0 +1,13 @@
+// What a process needs to serve requests. Unlike the folder's index, it does not load the client.
+export {
+  CallContext,
+  contextFromHeaders,
+  currentContext,
+  currentTraceparent,
+  previousAttemptsHeader,
+  readAttempt,
+  runInContext,
+} from '../context.ts';
+export { fixedDiscovery, instanceAt } from '../discovery.ts';
+export { codingsOf, contentCodings, decodeWhole } from '../http/content-coding.ts';
+export { NewTrace } from '../trace.ts';

@@ -1,0 +1,1 @@
+export { mayReplace, newIncarnation } from './incarnation.ts';
