@@ -7,6 +7,14 @@ export {
 } from './cache.ts';
 export type { Changed } from './core/follower.ts';
 export type { Loaded } from './core/shelf.ts';
+export {
+  DistributedCache,
+  type DistributedCacheEvent,
+  type DistributedCacheOptions,
+} from './distributed/distributed-cache.ts';
+export { LinkShard, serveShard } from './distributed/link-shard.ts';
+export { MemoryShard } from './distributed/memory-shard.ts';
+export type { Shard } from './distributed/shard.ts';
 export { InvalidationFeed, type InvalidationFeedOptions } from './driver/feed.ts';
 export { InvalidationSource, type InvalidationSourceOptions } from './driver/source.ts';
 export type { CacheEvent, FeedEvent, SourceEvent } from './events.ts';

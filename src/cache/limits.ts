@@ -19,4 +19,24 @@ export const limits = {
   keyCharactersMax: 1_024,
   /** Keys that are being loaded and shared by who asks for them; beyond that each read loads by itself. */
   fillsMax: 10_000,
+
+  /** Entries of a shard in memory, and the length of one as JSON. A longer value is not stored. */
+  memoryEntriesMax: 50_000,
+  memoryTextLengthMax: 16_384,
+  /** The wait for Redis, redirects included. It leaves a margin below the promised 50 ms for late timers. */
+  redisTimeoutMs: 40,
+  /** The wait for the shard of another instance, which shares its event loop with requests. */
+  linkTimeoutMs: 250,
+  /** After this long an overdue response is given up, and with it a connection to Redis. */
+  stallMsMax: 2_000,
+  redisOpenMsMax: 1_000,
+  redisReconnectMs: 250,
+  redisUrlsMax: 64,
+  /** Commands in flight on one connection. */
+  redisCommandsMax: 1_000,
+  /** MOVED and ASK replies that one command follows. */
+  redirectsMax: 3,
+  /** The shortest interval between reloads of a cluster's slot map. */
+  slotsRefreshMs: 100,
+  failureReportMs: 1_000,
 } as const;

@@ -1,3 +1,4 @@
+import { MemoryShard } from 'holdfast/cache';
 import { isLabMode, type ServiceContext } from 'holdfast/service';
 import { Gateways } from '../identity/gateways.ts';
 import { Admission } from './admission.ts';
@@ -19,9 +20,7 @@ import type { Tables } from './schema.ts';
 import { Sessions } from './sessions.ts';
 import { Sockets } from './sockets.ts';
 import { Tickets } from './tickets.ts';
-import { MemoryShard } from './user-cache/memory-shard.ts';
-import { RedisShard } from './user-cache/redis-shard.ts';
-import { UserCache } from './user-cache/user-cache.ts';
+import { openUserCache } from './user-cache/user-cache.ts';
 import { followUsers } from './user-changes.ts';
 import { readFrame } from './wire.ts';
 
@@ -58,9 +57,9 @@ export async function openChat(
   );
   const inbox = new Inbox(messages, host.clock, (chatId, stored) => peers.announce(chatId, stored));
   const changedUsers = new ChangedUsers(database);
-  const nodes = await Promise.all(environment.userCache.map((url) => RedisShard.open(url, host.clock)));
-  const shards = nodes.length === 0 ? peers.shards : new Map(nodes.map((node) => [node.name, node]));
-  const people = new People(checkAt(context), new UserCache(shards, changedUsers, context));
+  const place = { redis: environment.userCache, shards: peers.shards };
+  const userCache = await openUserCache(place, changedUsers, context);
+  const people = new People(checkAt(context), userCache);
   const callers = new Callers({ people, gateways: new Gateways(environment.gateways, context) }, context);
   const sessions = new Sessions(changedUsers);
   const userChanges = await followUsers({ changedUsers, peers, sessions }, context);
@@ -84,7 +83,7 @@ export async function openChat(
       await sockets.close();
       await inbox.close();
       await userChanges.close();
-      for (const node of nodes) node.close();
+      userCache.close();
       rooms.close();
       await peers.close();
     },

@@ -18,16 +18,10 @@ export const limits = {
 
   /** For authen to say who somebody is. */
   checkTimeoutMs: 1_500,
-  /** How long that is kept, unless the user changes; how many users an instance keeps; the text of one. */
+  /** How long that is cached, unless the user changes. */
   userKeptMs: 3_600_000,
-  usersKeptMax: 50_000,
-  userTextLengthMax: 1_024,
-  /** For a shard of the cache of users to answer. One that has failed is left alone for a while. */
-  shardAnswerMs: 250,
-  shardRestMs: 1_000,
-  /** Shards that are Redis nodes, and requests that wait for one. */
+  /** Redis URLs in USER_CACHE. */
   redisShardsMax: 64,
-  redisCommandsMax: 1_000,
   /** An instance of authen that waits for users to change says something more often than that. */
   authenSilenceMs: 4_000,
 

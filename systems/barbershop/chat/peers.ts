@@ -1,3 +1,4 @@
+import { LinkShard, type Shard, serveShard } from 'holdfast/cache';
 import { currentTraceparent } from 'holdfast/calls';
 import type { Timer } from 'holdfast/host';
 import { type Link, Links, linkMagic } from 'holdfast/link';
@@ -8,9 +9,10 @@ import { limits } from './limits.ts';
 import type { Message } from './messages.ts';
 import type { Presence } from './presence.ts';
 import type { Rooms } from './rooms.ts';
-import { answerFrom, LinkShard } from './user-cache/link-shard.ts';
-import type { Shard } from './user-cache/shard.ts';
 import { noticeFrame, peerKind, peerNews, peerNewsIn } from './wire.ts';
+
+/** The only kind of request on these links. */
+const cacheRequest = 1;
 
 interface Told {
   readonly rooms: Rooms;
@@ -71,7 +73,7 @@ export class Peers {
         },
         message: (link, kind, payload) => this.#heard(link, kind, payload),
         request(_link, _kind, payload, reply) {
-          if (isShared) void answerFrom(ownShard, payload, reply);
+          if (isShared) void serveShard(ownShard, payload, reply);
           else reply.refuse('Start the instances with CLUSTER_KEY to let them share what they know.');
         },
         drained: (link) => {
@@ -89,7 +91,9 @@ export class Peers {
     this.#links = links;
     context.acceptConnections(linkMagic, (connection) => links.accept(connection));
     this.#peers = addresses.filter((each) => each !== address).map((each) => links.connect(each));
-    const others = this.#peers.map((link) => [link.address, new LinkShard(link)] as const);
+    const others = this.#peers.map(
+      (link) => [link.address, new LinkShard(link, cacheRequest, host.clock)] as const,
+    );
     if (isShared) this.shards = new Map([...this.shards, ...others]);
     this.#lookNowAndThen();
   }

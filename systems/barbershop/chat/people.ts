@@ -45,14 +45,14 @@ export class People {
     this.#cache = cache;
   }
 
-  find(id: number): Promise<Person | undefined> {
-    return this.#cache.find(id, () => this.ask(id));
+  async find(id: number): Promise<Person | undefined> {
+    return (await this.#cache.get(String(id))) ?? this.ask(id);
   }
 
   /** As authen says now. Rejects with `unavailable` when it cannot. */
   async ask(id: number): Promise<Person | undefined> {
     const person = await this.#check(id);
-    if (person !== undefined) await this.#cache.keep(person);
+    if (person !== undefined) await this.#cache.set(String(id), person);
     return person;
   }
 

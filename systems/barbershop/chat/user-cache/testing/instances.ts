@@ -1,3 +1,4 @@
+import { MemoryShard, type Shard } from 'holdfast/cache';
 import { openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { defineService, type RunningService, startService } from 'holdfast/service';
@@ -7,8 +8,6 @@ import { Messages } from '../../messages.ts';
 import { Peers } from '../../peers.ts';
 import { Presence } from '../../presence.ts';
 import { Rooms } from '../../rooms.ts';
-import { MemoryShard } from '../memory-shard.ts';
-import type { Shard } from '../shard.ts';
 import type { ShardNodes } from './acceptance.ts';
 
 const host = nodeHost({ faultsAllowed: false });
@@ -49,8 +48,8 @@ export async function startInstances(): Promise<ShardNodes> {
   const memory = new MemoryShard(host.clock);
   let isSilent = false;
   const lastShard: Shard = {
-    find: (id) => (isSilent ? new Promise(() => {}) : memory.find(id)),
-    keep: (id, text) => memory.keep(id, text),
+    get: (key) => (isSilent ? new Promise(() => {}) : memory.get(key)),
+    set: (key, text, ttlMs) => memory.set(key, text, ttlMs),
   };
   const startThird = () => start(third, addresses, lastShard);
   const running = [
@@ -59,7 +58,8 @@ export async function startInstances(): Promise<ShardNodes> {
   ] as const;
   let last = await startThird();
   return {
-    views: [running[0].peers.shards, running[1].peers.shards],
+    places: [{ shards: running[0].peers.shards }, { shards: running[1].peers.shards }],
+    inLast: (id) => memory.get(String(id)),
     // Its port has to be free again.
     takeAway: () => last.service.drain(5_000),
     async bringBack() {
