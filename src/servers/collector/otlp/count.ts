@@ -30,7 +30,8 @@ export function valuesInProtobuf(reader: Reader, schema: DescMessage, max: numbe
     const field = inner.schema.fields.find((each) => each.number === number);
     if (field !== undefined) checkWireType(field, wireType);
     if (field?.message !== undefined) {
-      count += 1;
+      // An event or a link becomes a second object, and then JSON.
+      count += field.name === 'events' || field.name === 'links' ? 3 : 1;
       if (recordLists.has(field.name)) budget.addRecords(1);
       messages.push({ schema: field.message, end: reader.enter() });
     } else {

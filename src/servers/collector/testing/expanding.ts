@@ -35,6 +35,7 @@ export function expandingRequests(nowMs: number): readonly (readonly [string, Si
     ['empty records', 'logs', () => scoped('', many(490_000, part(2)))],
     ['a long scope', 'traces', () => scoped('x'.repeat(100_000), many(10_000, span()))],
     ['escapes in attributes', 'traces', () => scoped('', many(400, span(attribute(9, escaped))))],
+    ['empty events', 'traces', () => scoped('', many(70, span(many(7_000, part(11)))))],
     ['empty spans', 'traces', () => scoped('', many(240_000, part(2)))],
     [
       'empty spans as JSON',
