@@ -23,6 +23,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   console: async () => (await import('./console/bench.ts')).benchConsole(),
   telemetry: async () => (await import('./telemetry/bench.ts')).benchTelemetry(),
   chat: async () => (await import('./chat/bench.ts')).benchChat(),
+  database: async () => (await import('./database/bench.ts')).benchDatabase(),
   growth: async () => (await import('./growth/bench.ts')).benchGrowth(),
 };
 

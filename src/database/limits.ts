@@ -32,6 +32,8 @@ export const limits = {
   statementTimeoutMs: 5_000,
   /** The client waits this much longer for the response before it closes the connection. */
   responseGraceMs: 1_000,
+  /** How often a connection checks whether a response is overdue. */
+  watchdogMs: 100,
   /** Between health checks of a server, with and without a writable primary. */
   probeMs: 500,
   probeWithoutPrimaryMs: 100,

@@ -1,14 +1,15 @@
 import type { Clock, Timer } from '../../host/index.ts';
-import { describeError } from '../../std/index.ts';
+import { describeError, must } from '../../std/index.ts';
 import type { Logger } from '../../telemetry/index.ts';
 import type { ServerState } from '../engine.ts';
 import { DatabaseUnavailable } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { serversIn } from '../place.ts';
 import { PositionHistory } from './core/positions.ts';
-import { Server, type ServerOptions } from './server.ts';
+import type { PoolOptions } from './pool.ts';
+import { Server } from './server.ts';
 
-export interface ClusterOptions extends ServerOptions {
+export interface ClusterOptions extends PoolOptions {
   readonly log: Logger | undefined;
 }
 
@@ -36,7 +37,11 @@ export class Cluster {
   async start(): Promise<void> {
     await Promise.all(this.servers.map((server) => server.probe()));
     this.#elect();
-    this.primary('read');
+    const { position } = must(this.primary('read').health, 'the health of the primary');
+    // Lag is measured against positions from before the check of a replica.
+    this.positions.add(position);
+    const replicas = this.servers.filter((server) => this.roleOf(server) === 'replica');
+    await Promise.all(replicas.map((server) => server.probe()));
     for (const server of this.servers) this.#probed(server);
   }
 

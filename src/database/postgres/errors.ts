@@ -25,4 +25,4 @@ export function failureOf(error: unknown): Failure {
 const isNetworkError = (error: Error): boolean =>
   'syscall' in error ||
   error instanceof AggregateError ||
-  /^(Connection terminated|Query read timeout|Client .* not queryable)/.test(error.message);
+  /^(Connection terminated|Client .* not queryable)/.test(error.message);

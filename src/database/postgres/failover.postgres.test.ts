@@ -5,7 +5,8 @@ import { FaultyProxy, PostgresCluster } from '../testing/postgres/index.ts';
 
 it('writes follow a promoted replica: none is lost or doubled, and reads return to replicas', async () => {
   const cluster = await removing(PostgresCluster.start({ replicas: 2 }));
-  const db = await openNotes(cluster.place);
+  await cluster.primary.ask('CREATE USER app IN ROLE pg_read_all_stats; GRANT ALL ON SCHEMA public TO app');
+  const db = await openNotes({ url: cluster.place.url.replace('postgres@', 'app@') });
   // Without the constraint a repeated write would show.
   await sql`ALTER TABLE notes DROP CONSTRAINT notes_text_key`.execute(db);
   const outcomes = new Map<string, 'stored' | 'refused' | 'unknown'>();
@@ -52,7 +53,11 @@ it('a lost response to COMMIT is unknown after a crash or a failover, which reus
   const { primary } = cluster;
   const proxy = await FaultyProxy.start(primary.url);
   onTestFinished(() => proxy.close());
-  const db = await openNotes({ url: cluster.place.url.replace(primary.name, proxy.name) });
+  await primary.ask('CREATE USER app; GRANT ALL ON SCHEMA public TO app');
+  const url = cluster.place.url.replace(primary.name, proxy.name).replace('postgres@', 'app@');
+  const db = await openNotes({ url });
+  // Without a crash, a user without privileges can resolve it.
+  await Promise.all([proxy.loseNextCommit('response'), add(db, 'resolved')]);
   const crashBackend = async () => {
     const select = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'";
     const [row] = await primary.ask(select);
@@ -73,5 +78,5 @@ it('a lost response to COMMIT is unknown after a crash or a failover, which reus
   await expect(add(db, 'b')).rejects.toSatisfy(isOutcomeUnknown);
   await promoted;
   await add(db, 'c');
-  expect(await textsIn(db)).toEqual(['a', 'b', 'c']);
+  expect(await textsIn(db)).toEqual(['resolved', 'a', 'b', 'c']);
 }, 40_000);

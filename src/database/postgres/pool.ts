@@ -1,51 +1,11 @@
 import pg from 'pg';
-import type { Statement } from '../engine.ts';
+import type { Clock } from '../../host/index.ts';
 import { limits } from '../limits.ts';
+import { PostgresConnection } from './connection.ts';
 
-/** A pooled connection. Statements are pipelined: each is sent without waiting for earlier responses. */
-export class PostgresConnection {
-  /** On a replica, the highest WAL position seen here. A restart may lower it, but ends the connection. */
-  replayedLsn = -1n;
-  /** Why the connection broke. */
-  failure: Error | undefined;
-  readonly #client: pg.PoolClient;
-  readonly #timeoutMs: number;
-
-  constructor(client: pg.PoolClient, timeoutMs: number) {
-    this.#client = client;
-    this.#timeoutMs = timeoutMs;
-    // Without a listener the event would end the process.
-    client.on('error', (error) => {
-      this.failure ??= error;
-    });
-  }
-
-  /** Runs exactly one statement. It has no name, since named statements break behind a pooler. */
-  query({ sql, parameters }: Statement, timeoutMs = this.#timeoutMs): Promise<pg.QueryResult> {
-    return this.#send({ text: sql, values: parameters, queryMode: 'extended', query_timeout: timeoutMs });
-  }
-
-  /** Runs statements without parameters, and returns the first row of the last. */
-  async command<Row>(text: string, timeoutMs = this.#timeoutMs): Promise<Row> {
-    const result = await this.#send({ text, query_timeout: timeoutMs });
-    return (Array.isArray(result) ? result.at(-1) : result).rows[0];
-  }
-
-  /** Returns the connection to its pool, or closes it if it is broken or its state is unknown. */
-  release(isBroken = false): void {
-    if (isBroken) this.abort();
-    this.#client.release(isBroken || this.failure !== undefined);
-  }
-
-  /** Fails all statements in flight without waiting for the server. */
-  abort(): void {
-    (this.#client as unknown as pg.Client).connection.stream.destroy();
-  }
-
-  #send(config: object): Promise<pg.QueryResult> {
-    if (this.failure !== undefined) return Promise.reject(this.failure);
-    return this.#client.query(config as pg.QueryConfig);
-  }
+export interface PoolOptions {
+  readonly clock: Clock;
+  readonly statementTimeoutMs: number;
 }
 
 /** Connections to one server. */
@@ -53,7 +13,7 @@ export class ConnectionPool {
   readonly #pool: pg.Pool;
   readonly #connections = new Map<pg.ClientBase, PostgresConnection>();
 
-  constructor(url: string, sizeMax: number, statementTimeoutMs: number) {
+  constructor(url: string, sizeMax: number, { clock, statementTimeoutMs }: PoolOptions) {
     // As startup parameters, PgBouncer would refuse these.
     const settings =
       `SET statement_timeout = ${statementTimeoutMs}; ` +
@@ -66,7 +26,7 @@ export class ConnectionPool {
       types: { getTypeParser },
       onConnect: async (client) => {
         const timeoutMs = statementTimeoutMs + limits.responseGraceMs;
-        const connection = new PostgresConnection(client as pg.PoolClient, timeoutMs);
+        const connection = new PostgresConnection(client, clock, timeoutMs);
         this.#connections.set(client, connection);
         client.once('end', () => this.#connections.delete(client));
         await connection.command(settings, limits.connectTimeoutMs);

@@ -58,6 +58,7 @@ it('a read never returns an older value while replay is paused on one replica, t
   expect(await readAfterWrite(writer, reader, 'both')).toEqual(new Set([cluster.primary.port]));
   await expect.poll(() => stateOf(reader, one)?.lagMs).toBeGreaterThan(400);
   expect(stateOf(reader, one)?.lagBytes).toBeGreaterThan(1_000);
+  expect(stateOf(await openNotes(cluster.place), one)?.lagBytes).toBeGreaterThan(1_000);
 
   await Promise.all([one.resumeReplay(), two.resumeReplay()]);
   for (const { port } of [one, two])

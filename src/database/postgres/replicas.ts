@@ -1,8 +1,8 @@
 import { after, type Clock } from '../../host/index.ts';
 import { limits } from '../limits.ts';
 import type { Cluster } from './cluster.ts';
+import type { PostgresConnection } from './connection.ts';
 import type { Position } from './core/positions.ts';
-import type { PostgresConnection } from './pool.ts';
 import type { Server } from './server.ts';
 
 export interface Reader {

@@ -3,9 +3,10 @@ import type { Result, Statement } from '../engine.ts';
 import { DatabaseUnavailable } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { ServerAddress } from '../place.ts';
+import type { PostgresConnection } from './connection.ts';
 import type { Position } from './core/positions.ts';
 import { failureOf } from './errors.ts';
-import { ConnectionPool, type PostgresConnection } from './pool.ts';
+import { ConnectionPool, type PoolOptions } from './pool.ts';
 
 /** What a health check found. */
 export interface Health {
@@ -51,11 +52,6 @@ interface HealthRow extends Pick<Health, 'mode' | 'epoch'> {
   readonly system_id: string;
 }
 
-export interface ServerOptions {
-  readonly clock: Clock;
-  readonly statementTimeoutMs: number;
-}
-
 /** One host of `DATABASE_URL`. */
 export class Server {
   readonly name: string;
@@ -68,11 +64,11 @@ export class Server {
   /** One connection of its own, so that health checks do not queue behind slow statements. */
   readonly #control: ConnectionPool;
 
-  constructor({ name, url }: ServerAddress, { clock, statementTimeoutMs }: ServerOptions) {
+  constructor({ name, url }: ServerAddress, options: PoolOptions) {
     this.name = name;
-    this.#clock = clock;
-    this.#pool = new ConnectionPool(url, limits.connectionsMax, statementTimeoutMs);
-    this.#control = new ConnectionPool(url, 1, statementTimeoutMs);
+    this.#clock = options.clock;
+    this.#pool = new ConnectionPool(url, limits.connectionsMax, options);
+    this.#control = new ConnectionPool(url, 1, options);
   }
 
   async probe(): Promise<void> {

@@ -4,8 +4,8 @@ import { DatabaseUnavailable, OutcomeUnknown } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
 import type { Cluster } from './cluster.ts';
+import type { PostgresConnection } from './connection.ts';
 import { failureOf } from './errors.ts';
-import type { PostgresConnection } from './pool.ts';
 import { epochSql, type Server } from './server.ts';
 
 /** The advisory lock of exclusive transactions. It must not change: earlier releases take it too. */
@@ -52,6 +52,7 @@ class PostgresTransaction implements Session {
     this.#parts = parts;
     this.#isWrite = options.accessMode !== 'read only';
     this.#timeoutMs = options.kind === 'migration' ? limits.migrationMsMax : undefined;
+    parts.connection.batchWrites();
     this.#begun = parts.connection.command(beginSql(options), this.#timeoutMs);
     this.#begun.catch(() => {});
   }

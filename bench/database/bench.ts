@@ -1,0 +1,125 @@
+import { type Database, openDatabase, sql } from 'holdfast/database';
+import { PostgresCluster } from 'holdfast/database/testing/postgres';
+import { nodeHost } from 'holdfast/host/node';
+import { Meter } from 'holdfast/telemetry';
+import { type IsolationLevel, Kysely, PostgresDialect } from 'kysely';
+import pg from 'pg';
+import { report, table, target } from '../measure/report.ts';
+import { inRounds, type Row, rows, type Sample } from '../measure/rounds.ts';
+
+interface Tables {
+  accounts: { id: number; name: string; balance: number };
+  entries: { account_id: number; amount: number };
+}
+
+const accounts = 10_000;
+const clients = 8;
+const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 7);
+const roundMs = 1_500;
+const costMax = 1.2;
+const bareName = 'Kysely on pg';
+
+const migrations = [
+  'CREATE TABLE accounts (id INTEGER PRIMARY KEY, name TEXT NOT NULL, balance INTEGER NOT NULL)',
+  'CREATE TABLE entries (account_id INTEGER NOT NULL, amount INTEGER NOT NULL)',
+  `INSERT INTO accounts SELECT id, 'account ' || id, 0 FROM generate_series(0, ${accounts - 1}) AS id`,
+];
+
+type Operation = (id: number) => Promise<unknown>;
+
+const read =
+  (db: Pick<Kysely<Tables>, 'selectFrom'>): Operation =>
+  (id) =>
+    db.selectFrom('accounts').selectAll().where('id', '=', id).executeTakeFirstOrThrow();
+
+const write =
+  (db: Kysely<Tables>, level?: IsolationLevel): Operation =>
+  (id) =>
+    (level === undefined ? db.transaction() : db.transaction().setIsolationLevel(level)).execute(
+      async (tx) => {
+        await tx.updateTable('accounts').set({ balance: sql`balance + 1` }).where('id', '=', id).execute();
+        await tx.insertInto('entries').values({ account_id: id, amount: 1 }).execute();
+      },
+    );
+
+/** Measures what `holdfast/database` adds to bare Kysely, on a primary with two replicas. */
+export async function benchDatabase(): Promise<void> {
+  const cluster = await PostgresCluster.start({ replicas: 2 });
+  const bareOn = (connectionString: string | undefined): Kysely<Tables> =>
+    new Kysely({ dialect: new PostgresDialect({ pool: new pg.Pool({ connectionString }) }) });
+  const [bare, bareReplica] = [bareOn(cluster.primary.url), bareOn(cluster.replicas[0]?.url)];
+  let db: Database<Tables> | undefined;
+  try {
+    const host = nodeHost({ faultsAllowed: false });
+    db = await openDatabase<Tables>(cluster.place, {
+      host,
+      meter: new Meter(),
+      schema: { owner: 'bench', migrations },
+    });
+    const reads = await compare({ [bareName]: read(bare), holdfast: read(db) });
+    const replicaReads = await compare({
+      [bareName]: read(bareReplica),
+      'holdfast, fresh': read(db.replica()),
+      'holdfast, at most 5 s stale': read(db.replica({ stalenessMsMax: 5_000 })),
+    });
+    const writes = await compare({
+      [bareName]: write(bare),
+      holdfast: write(db),
+      'holdfast, read committed': write(db, 'read committed'),
+    });
+    report('database', [
+      { title: 'Point read on the primary', lines: table(reads, bareName) },
+      { title: 'Small write transaction', lines: table(writes, bareName) },
+      { title: 'Point read on replicas', lines: table(replicaReads, bareName) },
+      {
+        title: 'Targets',
+        lines: [costTarget('a point read', reads), costTarget('a write transaction', writes)],
+      },
+      { title: 'Method', lines: method },
+    ]);
+  } finally {
+    await Promise.all([db?.destroy(), bare.destroy(), bareReplica.destroy()]);
+    await cluster.remove();
+  }
+}
+
+const method = [
+  `\`npm run bench -- database\`. ${clients} clients in a closed loop.`,
+  `Medians of ${rounds} rounds of ${roundMs} ms. A primary and two streaming replicas run on the same`,
+  "machine, with one synchronous replica and without fsync. CPU time is the client's alone.",
+  "Holdfast records metrics. The transaction is an UPDATE and an INSERT, at each side's default isolation",
+  'level: read committed for Kysely, serializable for Holdfast. For replica reads, bare Kysely reads one',
+  'replica with no guarantee of freshness, and nothing writes meanwhile.',
+];
+
+function costTarget(what: string, measured: readonly Row[]): string {
+  const { ratio = Number.NaN, cpuRatio = Number.NaN } =
+    measured.find(({ name }) => name === 'holdfast') ?? {};
+  const text = `time ${(1 / ratio).toFixed(2)}, client CPU ${cpuRatio.toFixed(2)}`;
+  return target(
+    `${what} costs at most ${costMax} times ${bareName}`,
+    Math.max(1 / ratio, cpuRatio) <= costMax,
+    text,
+  );
+}
+
+async function compare(candidates: Readonly<Record<string, Operation>>): Promise<Row[]> {
+  for (const operation of Object.values(candidates)) await measure(operation);
+  const run = (name: string): Promise<Sample> => measure(candidates[name] as Operation);
+  return rows(await inRounds(Object.keys(candidates), rounds, run), bareName);
+}
+
+async function measure(operation: Operation): Promise<Sample> {
+  const [startMs, cpuBefore] = [performance.now(), process.cpuUsage()];
+  let done = 0;
+  const client = async (_: unknown, index: number): Promise<void> => {
+    // Each client has accounts of its own, so no transaction waits for a row lock.
+    for (let id = index; performance.now() < startMs + roundMs; id = (id + 97 * clients) % accounts) {
+      await operation(id);
+      done += 1;
+    }
+  };
+  await Promise.all(Array.from({ length: clients }, client));
+  const { user, system } = process.cpuUsage(cpuBefore);
+  return { perS: (done * 1_000) / (performance.now() - startMs), cpuUs: (user + system) / done };
+}
