@@ -151,6 +151,19 @@ export const builtins: readonly Builtin[] = [
     load: async () => (await import('./commands/gateway.ts')).run,
   },
   {
+    name: 'db',
+    args: '<status|migrate> [service...]',
+    summary: "show the schema versions and servers of the services' databases, or migrate them",
+    group: looking,
+    yieldsToSystem: true,
+    options: [['--json', 'for programs: service, system, version, latest, servers']],
+    examples: [
+      ['npx holdfast db status', 'pending migrations, and the role and lag of each server'],
+      ['npx holdfast db migrate authen', 'apply its migrations now, instead of at its next start'],
+    ],
+    load: async () => (await import('./commands/db.ts')).run,
+  },
+  {
     name: 'drill',
     args: '[drill] [system]',
     summary: 'break parts of a system under load, and judge what was lost',

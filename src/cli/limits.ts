@@ -107,4 +107,7 @@ export const limits = {
   helpConfigWaitMaxMs: 2000,
   /** How long a process may take to say whom it calls and how. */
   explainTimeoutMs: 3000,
+  /** How long `holdfast db` waits for a program to reach `runService`, and how much stderr it shows. */
+  databaseStartMs: 20_000,
+  databaseErrorLengthMax: 2000,
 } as const;

@@ -3,6 +3,7 @@ export { type Addresses, announcedHost } from './announce.ts';
 export { acceptBodies } from './body.ts';
 export { compressResponses, decompressBody } from './compression.ts';
 export { refuseCrossSite } from './cross-site.ts';
+export type { DatabaseReport } from './database-command.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';
 export { isLoopback, parseEnvironment, type ServiceEnvironment, type Variables } from './environment.ts';
 export { answerTo, defaultErrorBody, type ErrorAnswer, type ErrorBody, refusal } from './errors.ts';

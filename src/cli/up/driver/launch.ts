@@ -65,7 +65,7 @@ export function environmentOf(
 }
 
 /** What the runners in `src/servers/module` and `src/servers/command` read. */
-function programVariables({ service, program }: ProcessSpec): Record<string, string | undefined> {
+export function programVariables({ service, program }: ProcessSpec): Record<string, string | undefined> {
   if (program === undefined) return {};
   if (program.command === undefined) return { HOLDFAST_SERVICE: service, HOLDFAST_MODULE: program.module };
   return { HOLDFAST_SERVICE: service, HOLDFAST_COMMAND: program.command, HOLDFAST_HEALTH: program.health };

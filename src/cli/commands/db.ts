@@ -1,0 +1,154 @@
+import { spawn } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { DatabaseReport } from '../../service/index.ts';
+import { fillPlaceholders, loadTopology, type ProcessSpec } from '../../topology/index.ts';
+import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { limits } from '../limits.ts';
+import { tableLines } from '../terminal/table.ts';
+import { programVariables } from '../up/driver/launch.ts';
+import { loopback } from '../up/options.ts';
+import { findWorkspace, noConfigText } from '../workspace.ts';
+
+type Found = DatabaseReport & { readonly kind: 'found'; readonly service: string };
+
+/** `holdfast db status|migrate [service...]`, which works whether or not the topology is running. */
+export const run: RunCommand = async (invocation) => {
+  const { args, options, folder, out, err } = invocation;
+  const [command, ...names] = args;
+  if (command !== 'status' && command !== 'migrate') {
+    err.line(`"${command}" is not a database command: use status or migrate. See: npx holdfast db --help`);
+    return exitCodes.usage;
+  }
+  const workspace = findWorkspace(options, folder);
+  const { configFile, dataFolder } = workspace;
+  const loaded = configFile === undefined ? undefined : await loadTopology(configFile, { from: folder });
+  if (configFile === undefined || !loaded?.ok) {
+    for (const line of loaded?.ok === false ? loaded.lines : [noConfigText(workspace, options)])
+      err.line(line);
+    return exitCodes.failed;
+  }
+  // Nothing listens, but a service may check that the addresses in its environment are valid.
+  const placed = loaded.topology.processes.map((spec, index) => ({
+    ...spec,
+    port: spec.port || index + 1,
+  }));
+  const specs = fillPlaceholders(placed, { host: loopback, dataFolder }).filter(
+    ({ role }) => role === 'service',
+  );
+  const services = new Map(specs.map((spec) => [spec.service, spec]));
+  const unknown = names.find((name) => !services.has(name));
+  if (unknown !== undefined) {
+    err.line(`There is no service ${unknown}. The services are: ${[...services.keys()].join(', ')}.`);
+    return exitCodes.usage;
+  }
+
+  const found: Found[] = [];
+  let hasFailed = false;
+  for (const [service, spec] of services) {
+    if (names.length > 0 && !names.includes(service)) continue;
+    const report = await ask(spec, command, { ...invocation, folder: dirname(configFile) }, dataFolder);
+    if (report.kind === 'found') found.push({ service, ...report });
+    else if (report.kind === 'failed' || names.length > 0) {
+      err.line(
+        report.kind === 'failed' ? `${service}: ${report.error}` : `${service} declares no database.`,
+      );
+      hasFailed = true;
+    }
+  }
+  if (options.json === true)
+    out.exact(
+      JSON.stringify(
+        found.map(({ kind, ...rest }) => rest),
+        undefined,
+        2,
+      ),
+    );
+  else if (found.length === 0 && !hasFailed) out.line('No service declares a database.');
+  else if (command === 'migrate') for (const each of found) out.line(migratedText(each));
+  else if (found.length > 0) for (const line of statusLines(found, invocation)) out.line(line);
+  return hasFailed || found.some(({ version, latest }) => version > latest)
+    ? exitCodes.failed
+    : exitCodes.fine;
+};
+
+/** Starts the service's program, in which `runService` carries out the command instead of serving. */
+function ask(
+  spec: ProcessSpec,
+  command: string,
+  { folder, environment }: Invocation,
+  dataFolder: string,
+): Promise<DatabaseReport> {
+  if (spec.program?.command !== undefined) return Promise.resolve({ kind: 'none' });
+  // A program that does not use `runService` would start: it must not disturb a running instance.
+  const scratch = mkdtempSync(join(tmpdir(), 'holdfast-db-'));
+  const env = {
+    ...environment,
+    ...spec.env,
+    ...programVariables(spec),
+    ...{ PORT: '0', HOST: loopback, HOLDFAST_REGISTRY: 'none', HOLDFAST_DATA: scratch, DATA_DIR: scratch },
+    HOLDFAST_INSTANCE: spec.instance,
+    HOLDFAST_SERVICE_DATA: join(dataFolder, 'data', spec.service),
+    HOLDFAST_DATABASE_COMMAND: command,
+  };
+  const child = spawn(process.execPath, [fileURLToPath(spec.main), ...spec.args], {
+    cwd: folder,
+    env,
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    windowsHide: true,
+  });
+  let report: DatabaseReport | undefined;
+  let stderr = '';
+  const timer = setTimeout(() => {
+    const seconds = limits.databaseStartMs / 1_000;
+    const error = `It did not call runService within ${seconds} s. Name the services that do.`;
+    report = { kind: 'failed', error };
+    child.kill('SIGKILL');
+  }, limits.databaseStartMs);
+  child.stderr?.on('data', (data: Buffer) => {
+    stderr = `${stderr}${data}`.slice(-limits.databaseErrorLengthMax);
+  });
+  child.on('message', (message: { readonly type?: unknown; readonly report: DatabaseReport } | null) => {
+    if (message?.type !== 'database') return;
+    clearTimeout(timer);
+    if (message.report.kind !== 'started') report = message.report;
+  });
+  child.on('error', (error) => {
+    stderr = error.message;
+  });
+  return new Promise((resolve) => {
+    child.on('close', (code, signal) => {
+      clearTimeout(timer);
+      rmSync(scratch, { recursive: true, force: true });
+      resolve(report ?? { kind: 'failed', error: stderr.trim() || `It exited with ${code ?? signal}.` });
+    });
+  });
+}
+
+function migratedText({ service, versionBefore, version }: Found): string {
+  if (versionBefore === version) return `${service} is up to date, at version ${version}.`;
+  return `${service} was migrated from version ${versionBefore} to ${version}.`;
+}
+
+function schemaText({ version, latest }: Found): string {
+  if (version > latest) return `${version} (newer than this program's ${latest})`;
+  return version === latest ? `${version} (up to date)` : `${version} (${latest - version} pending)`;
+}
+
+function statusLines(found: readonly Found[], { out }: Invocation): string[] {
+  const rows = found.flatMap((each) => {
+    const start = [each.service, each.system, schemaText(each)];
+    if (each.servers.length === 0) return [[...start, '-', 'not created']];
+    return each.servers.map(({ name, role, lagBytes, error }) => {
+      return [...start, name, role, error ?? (lagBytes === undefined ? '' : `${lagBytes} bytes behind`)];
+    });
+  });
+  const columns = ['SERVICE', 'ENGINE', 'VERSION', 'SERVER', 'ROLE', 'NOTE'].map((title) => ({ title }));
+  return tableLines(
+    out,
+    columns,
+    rows.map((row) => row.map((text) => ({ text }))),
+  );
+}
