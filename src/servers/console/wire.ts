@@ -72,7 +72,7 @@ export interface InstanceRow extends ProcessRow {
   readonly cpu: number | null;
   readonly memoryBytes: number | null;
   readonly loopDelayMs: number | null;
-  /** What its causal store or replicated log tells: `log.term`, `log.lag 2`. */
+  /** The metrics of its causal store, replicated log or database: `log.term`, `log.lag 2`. */
   readonly protocol: Readonly<Record<string, number>>;
 }
 

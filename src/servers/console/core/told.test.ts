@@ -27,6 +27,7 @@ holdfast_log_term 3
 holdfast_log_lag{holdfast_peer="2"} 4
 holdfast_log_leading_ratio 1
 holdfast_store_applied{holdfast_peer="127.0.0.1:1",holdfast_life="a1"} 9
+holdfast_db_role{holdfast_db_server="h:5432",holdfast_db_role="replica"} 1
 no metric at all
 ${more}`;
 
@@ -41,6 +42,7 @@ it('reads counters over all of their series, and what the protocols tell', () =>
     durations: { count: 100 },
     protocol: { 'log.term': 3, 'log.lag 2': 4, 'log.leading': 1, 'store.applied 127.0.0.1:1 a1': 9 },
   });
+  expect(told.protocol['db.role h:5432 replica']).toBe(1);
   expect(told.retries.get('b')).toBe(5);
   expect(told.calls.get('b')).toMatchObject({ errors: 5, durations: { count: 91 } });
 });

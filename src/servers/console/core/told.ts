@@ -39,12 +39,12 @@ const durationNames = [
   'holdfast_message_duration_seconds',
 ];
 const callNames = ['http_client_request_duration_seconds', 'rpc_client_call_duration_seconds'];
-const protocolName = /^holdfast_(store|log)_/;
+const protocolName = /^holdfast_(store|log|db)_/;
 const beginnings = [
   ...durationNames,
   ...callNames,
   ...['holdfast_server_shed', 'holdfast_call_retries_total', 'process_cpu_time', 'process_memory_usage'],
-  ...['nodejs_eventloop_delay_p99', 'holdfast_store_', 'holdfast_log_'],
+  ...['nodejs_eventloop_delay_p99', 'holdfast_store_', 'holdfast_log_', 'holdfast_db_'],
 ];
 
 /** Undefined where none of our metrics is: a program of somebody else has its own, or shows its page. */
@@ -75,8 +75,13 @@ export function toldIn(text: string, atMs: number): Told | undefined {
     else if (name.startsWith('nodejs_eventloop')) loopDelayMs = value * 1_000;
     else if (protocolName.test(name)) {
       const key = name.replace(protocolName, '$1.').replace(/_(total|ratio)$/, '');
-      const { holdfast_peer: peer, holdfast_life: life } = labels;
-      protocol[[key, peer, life].filter((part) => part !== undefined).join(' ')] = value;
+      const {
+        holdfast_peer: peer,
+        holdfast_life: life,
+        holdfast_db_server: server,
+        holdfast_db_role: role,
+      } = labels;
+      protocol[[key, peer, life, server, role].filter((part) => part !== undefined).join(' ')] = value;
     }
   }
   if (!isKnown) return undefined;

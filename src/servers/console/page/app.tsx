@@ -10,7 +10,7 @@ import { Guard } from './parts/guard.tsx';
 import { Nothing } from './parts/heading.tsx';
 import { place } from './place.ts';
 import { Requests } from './requests/requests.tsx';
-import { groupsOf } from './state/replicas.ts';
+import { groupsOf, protocols } from './state/replicas.ts';
 import { State } from './state/state.tsx';
 import { Topology } from './topology/topology.tsx';
 
@@ -29,7 +29,7 @@ export function App() {
   const path = useCell(place).split('?', 1)[0] ?? '/';
   // Many topologies keep nothing in common: they have one screen less.
   const instances = Object.values(useCell(now)?.tables.instances ?? {});
-  const hasState = groupsOf(instances, 'store').length + groupsOf(instances, 'log').length > 0;
+  const hasState = protocols.some((protocol) => groupsOf(instances, protocol).length > 0);
   const Screen = screens.find((screen) => isWithin(path, screen.path))?.Screen;
   return (
     <Frame screens={screens.filter(({ path: to }) => to !== '/state' || hasState)}>

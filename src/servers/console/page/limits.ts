@@ -24,4 +24,8 @@ export const limits = {
   /** until its last step ended so long ago: whatever else belongs to it has been told by then. */
   traceGrowsMs: 5_000,
   searchPauseMs: 250,
+  /** The period over which the reads of a database are counted. */
+  databaseReadsMs: 10_000,
+  /** The lag of a replica is highlighted from this on. */
+  databaseLagMs: 1_000,
 } as const;

@@ -6,8 +6,9 @@ export interface Group {
   readonly replicas: readonly InstanceRow[];
 }
 
-/** `store`: a causal store; `log`: a replicated log. */
-export type Protocol = 'store' | 'log';
+/** `store`: a causal store; `log`: a replicated log; `db`: a database. */
+export const protocols = ['store', 'log', 'db'] as const;
+export type Protocol = (typeof protocols)[number];
 
 /** One that says nothing now is there all the same, when others of its service tell. */
 export function groupsOf(instances: readonly InstanceRow[], protocol: Protocol): Group[] {

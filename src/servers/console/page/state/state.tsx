@@ -7,6 +7,7 @@ import { Chart } from '../parts/chart.tsx';
 import { count } from '../parts/figures.ts';
 import { Heading, Nothing } from '../parts/heading.tsx';
 import { Dot, healthOf } from '../parts/health.tsx';
+import { DatabaseTable } from './database-table.tsx';
 import { KeyLookup } from './key-lookup.tsx';
 import { byPeer, type Group, groupsOf, nameOf } from './replicas.ts';
 import { Vectors } from './vectors.tsx';
@@ -40,12 +41,15 @@ export function State() {
   const isLive = useCell(shownMs) === undefined;
   const instances = Object.values(shown?.tables.instances ?? {});
   const [logs, stores] = [groupsOf(instances, 'log'), groupsOf(instances, 'store')];
+  const databases = groupsOf(instances, 'db');
   return (
     <>
       <Heading title="State" />
-      {logs.length + stores.length === 0 && (
-        <Nothing title="Nobody here tells of a causal store or a replicated log." />
+      {logs.length + stores.length + databases.length === 0 && (
+        <Nothing title="No service has a database, a causal store or a replicated log." />
       )}
+      {shown !== undefined &&
+        databases.map((group) => <DatabaseTable key={group.service} group={group} shown={shown} />)}
       {shown !== undefined &&
         logs.map((group) => <ReplicatedLog key={group.service} group={group} shown={shown} />)}
       {shown !== undefined &&

@@ -1,0 +1,33 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { barriersOf, openBrowser } from '../service/testing/browser/index.ts';
+import { startMs, TestFolder, waitMs } from './testing/harness.ts';
+
+it(
+  "the State screen shows the role and the share of reads of a service's database",
+  async () => {
+    const folder = new TestFolder(`
+      import { defineConfig } from '${new URL('../topology/index.ts', import.meta.url)}';
+      export default defineConfig({
+        services: { notes: { module: './notes.ts' } },
+        registry: { port: 0 }, gateway: { port: 0 }, console: { port: 0 }, collector: false,
+      });`);
+    onTestFinished(() => folder.close());
+    folder.write(
+      'notes.ts',
+      `export default {
+        name: 'notes',
+        database: { migrations: [] },
+        http: (app, { database }) => void setInterval(() => database.schemaVersion('notes'), 50),
+      };`,
+    );
+    const [up, browser] = await Promise.all([folder.up(), openBrowser()]);
+    onTestFinished(() => browser.close());
+    const page = await browser.newPage();
+    page.setDefaultTimeout(waitMs);
+    await page.goto(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
+    await page.getByRole('link', { name: 'State' }).click();
+    await page.getByRole('row', { name: /^notes.sqlite primary – – [\d.]+ 100 %$/ }).waitFor();
+    expect(await barriersOf(page, 'light')).toEqual([]);
+  },
+  startMs,
+);

@@ -1,0 +1,48 @@
+import { limits } from '../limits.ts';
+import { momentsBetween } from '../live/past.ts';
+import type { Now } from '../live/stream.ts';
+import { count, duration, percent, rate } from '../parts/figures.ts';
+import { serversOf } from './databases.ts';
+import type { Group } from './replicas.ts';
+
+const titles = ['Server', 'Role', 'Lag', 'Bytes behind', 'Reads/s', 'Share of reads'];
+
+/** The servers of a service's database. */
+export function DatabaseTable({ group, shown }: { readonly group: Group; readonly shown: Now }) {
+  const [earlier = shown] = momentsBetween(shown.atMs - limits.databaseReadsMs, shown.atMs);
+  const servers = serversOf(group.replicas, earlier.tables.instances);
+  const total = servers.reduce((sum, { reads }) => sum + reads, 0);
+  const seconds = (shown.atMs - earlier.atMs) / 1_000;
+  return (
+    <section className="replicas">
+      <h2>{group.service}: database</h2>
+      <div className="wide">
+        <table>
+          <thead>
+            <tr>
+              {titles.map((title) => (
+                <th key={title} scope="col">
+                  {title}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {servers.map(({ name, roles, lagMs, lagBytes, reads }) => (
+              <tr key={name}>
+                <th scope="row">{name}</th>
+                <td data-bad={roles.some((role) => role !== 'primary' && role !== 'replica') || undefined}>
+                  {roles.join(', ')}
+                </td>
+                <td data-bad={(lagMs ?? 0) >= limits.databaseLagMs || undefined}>{duration(lagMs)}</td>
+                <td>{lagBytes === undefined ? '–' : count(lagBytes)}</td>
+                <td>{seconds === 0 ? '–' : rate(reads / seconds)}</td>
+                <td>{total === 0 ? '–' : percent(reads / total)}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+}
