@@ -1,14 +1,23 @@
 # A replica of the key-value store, listening on 0.0.0.0:8090: docker build -t kvs .
-# The base needs npm and a Node that runs TypeScript.
+# The base needs glibc, npm and any Node from 20 on. Where that is too old, the pinned Node is fetched.
 ARG BASE=node:26-slim
 FROM ${BASE}
 
 WORKDIR /app
+# What the pinned Node is linked to and slim images may lack.
+RUN ldconfig -p | grep -q libatomic.so.1 || ( \
+      apt-get update && \
+      apt-get install -y --no-install-recommends libatomic1 && \
+      rm -rf /var/lib/apt/lists/* )
+
 COPY package.json package-lock.json .npmrc ./
+COPY tools/runtime tools/runtime
 RUN npm ci --omit=dev --ignore-scripts && npm cache clean --force
 
 COPY src src
 COPY systems systems
+RUN runtime=$(XDG_CACHE_HOME=/app/runtime node src/cli/bin.mjs node -p process.execPath) && \
+    ln -sf "$runtime" node_modules/.bin/node && npm cache clean --force
 
 # By number: not every base has a user to name. Data outlives the container.
 RUN mkdir /data /app/compiled && chown 1000:1000 /data /app/compiled

@@ -1,15 +1,17 @@
-// `npm test`: every test, and a short simulation beside them. With arguments, which go to vitest, only the
-// tests they choose. The last line is `N passed, N failed`, the sum of tests and scenarios.
+// `npm test` runs the quick tier: the tests that need only Node, and a short simulation. With `--e2e` it runs
+// the rest, and a longer simulation. Other arguments go to vitest, and choose tests of either tier. The last
+// line is `N passed, N failed`, the sum of tests and scenarios.
 
 import path from 'node:path';
 import { lastLine, type Outcome, total } from './test/outcome.ts';
-import { leaveOut } from './test/servers.ts';
+import { leaveOut, neededServers } from './test/servers.ts';
 import { runSimulation } from './test/simulation.ts';
 import { runVitest } from './test/vitest.ts';
 
-const seeds = 50;
 const root = path.resolve(import.meta.dirname, '..');
-const args = process.argv.slice(2);
+const isE2e = process.argv.includes('--e2e');
+const seeds = isE2e ? 50 : 3;
+const args = process.argv.slice(2).filter((arg) => arg !== '--e2e');
 const everything = args.length === 0;
 // A choice of tests leaves the others out on purpose.
 const isCi = process.env.CI === 'true';
@@ -20,9 +22,11 @@ process.on('SIGINT', () => {
   interrupted = true;
 });
 
-// Who names a test wants to see why it cannot run.
-const leftOut = everything ? await leaveOut(root, isCi) : { args: [], remarks: [] };
-const tests = runVitest(root, [...args, ...leftOut.args], { strict });
+const e2eEndings = ['e2e', ...neededServers.map(({ name }) => name)].map((name) => `.${name}.test.ts`);
+const tier = isE2e ? e2eEndings : e2eEndings.map((ending) => `--exclude=**/*${ending}`);
+// A test that is named runs even without its server, and shows why it cannot pass.
+const leftOut = everything && isE2e ? await leaveOut(root, isCi) : { args: [], remarks: [] };
+const tests = runVitest(root, everything ? [...tier, ...leftOut.args] : args, { strict });
 const simulation = everything ? runSimulation(root, seeds, tests) : undefined;
 const outcomes: Outcome[] = [await tests, { passed: 0, failed: 0, remarks: leftOut.remarks }];
 const simulated = await simulation;

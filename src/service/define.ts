@@ -14,9 +14,10 @@ import type { ForwardGrpc } from './grpc.ts';
 import type { ServiceLimits } from './limits.ts';
 import type { AcceptWebSocket } from './listener.ts';
 import type { HandleMessage } from './telemetry/messages.ts';
+import type { VariablesOf, VariablesSchema } from './variables.ts';
 
 /** What handlers work with. */
-export interface ServiceContext<Tables = AnyTables> {
+export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   /** Calls of other services, by name. */
   readonly calls: Calls;
   /** The service's database, open and migrated. Throws if the service declares none. */
@@ -24,6 +25,8 @@ export interface ServiceContext<Tables = AnyTables> {
   readonly host: Host;
   readonly log: Logger;
   readonly env: ServiceEnvironment;
+  /** The service's own variables, as its `env` schema yields them. */
+  readonly config: Config;
   /** The service's figures, for some of its own: those of requests and calls are in there already. */
   readonly meter: Meter;
   /**
@@ -56,21 +59,25 @@ export interface ServiceContext<Tables = AnyTables> {
   serveWith(make: MakeFront): void;
 }
 
-export interface ServiceDefinition<Tables = AnyTables> {
+export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSchema = VariablesSchema> {
   /** What callers call it by: lower-case letters, digits and dashes. */
   readonly name: string;
   /** Its version, for whoever looks at what it tells of itself. */
   readonly version?: string | undefined;
   /** What log lines call it; the name by default. */
   readonly label?: string | undefined;
+  /** Its own environment variables. They are checked before it starts, and handlers get them as `config`. */
+  readonly env?: Env | undefined;
   /** Gives the service tables: in a SQLite file that its instances share, or at `DATABASE_URL`. */
   readonly database?: DatabaseDefinition<Tables> | undefined;
   /** Adds the routes. Bodies are read as JSON; what a handler returns is answered as JSON. */
-  http?(app: FastifyInstance, context: ServiceContext<Tables>): void | Promise<void>;
+  http?(app: FastifyInstance, context: ServiceContext<Tables, VariablesOf<Env>>): void | Promise<void>;
   /** The gRPC services on the same port; health and reflection come by themselves. */
-  grpc?(context: ServiceContext<Tables>): readonly GrpcService[] | Promise<readonly GrpcService[]>;
+  grpc?(
+    context: ServiceContext<Tables, VariablesOf<Env>>,
+  ): readonly GrpcService[] | Promise<readonly GrpcService[]>;
   /** Takes gRPC calls of all other services, for one that passes them on, such as a gateway. */
-  forwardGrpc?(context: ServiceContext<Tables>): ForwardGrpc | Promise<ForwardGrpc>;
+  forwardGrpc?(context: ServiceContext<Tables, VariablesOf<Env>>): ForwardGrpc | Promise<ForwardGrpc>;
   /**
    * The services it calls: looked up at its start, not at its first call. A list of names, or an object with
    * a policy for each: `{ 'echo-a': { balance: 'round-robin' } }`.
@@ -88,8 +95,8 @@ export interface ServiceDefinition<Tables = AnyTables> {
 }
 
 /** A service, ready for `runService` in its own process and for `startService` in a test. */
-export function defineService<Tables = AnyTables>(
-  definition: ServiceDefinition<Tables>,
+export function defineService<Tables = AnyTables, Env extends VariablesSchema = Record<never, never>>(
+  definition: ServiceDefinition<Tables, Env>,
 ): ServiceDefinition {
   if (!/^[a-z][a-z0-9-]{0,62}$/.test(definition.name)) {
     const text = `A service's name is lower-case letters, digits and dashes, not "${definition.name}".`;

@@ -21,3 +21,5 @@ export { type RunningService, type StartOptions, startService } from './start.ts
 export type { HandleMessage, ReceivedMessage } from './telemetry/messages.ts';
 export type { EndedRequest, RequestTelemetry } from './telemetry/requests.ts';
 export { exitOnBadUsage } from './usage.ts';
+export { type Variable, variable } from './variable.ts';
+export { readVariables, type VariablesOf, type VariablesSchema } from './variables.ts';

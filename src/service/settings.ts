@@ -65,7 +65,9 @@ const partsOf = (env: ServiceEnvironment): Readonly<Record<string, string>> => (
 const ownVariables = ({ HOLDFAST_VARIABLES: names = '' }: Variables): readonly string[] =>
   names.split(',').filter(Boolean);
 
-const secretName = /key|secret|token|pass|credential|private|salt|auth/i;
+export const isSecretName = (name: string): boolean =>
+  /key|secret|token|pass|credential|private|salt|auth/i.test(name);
+
 const numberOrSwitch = /^(\d+(\.\d+)?|on|off|true|false|none)$/;
 const path = /^\.{0,2}\/[\w./-]*$/;
 /** Without a user, a path or a query, one or more. */
@@ -74,5 +76,5 @@ const addresses = /^((https?:\/\/)?[\w.-]+:\d+\/?(,(?=.)|$))+$/;
 /** Nobody says which variables are secrets: what does not look harmless by name and form is not told. */
 export function openValue(name: string, value: string): string | null {
   const isPlain = [numberOrSwitch, path, addresses].some((form) => form.test(value));
-  return isPlain && !secretName.test(name) ? value : null;
+  return isPlain && !isSecretName(name) ? value : null;
 }

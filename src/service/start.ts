@@ -27,6 +27,7 @@ import { noOutbound, openOutbound } from './outbound.ts';
 import { addSettingsRoute, settingsOf } from './settings.ts';
 import { messageHandler } from './telemetry/messages.ts';
 import { ServiceTelemetry } from './telemetry/telemetry.ts';
+import { readVariables } from './variables.ts';
 
 export interface StartOptions {
   readonly host: Host;
@@ -86,10 +87,11 @@ export async function startService(
 }
 
 async function startOutside(definition: ServiceDefinition, options: StartOptions): Promise<RunningService> {
+  const config = readVariables(definition.env ?? {}, options.env ?? {});
   const env = parseEnvironment(options.env ?? {}, options.listenOn);
   const log = options.log ?? serviceLogger(definition, options.host, env);
   const service = new Service(definition, options, env, log);
-  await service.start();
+  await service.start(config);
   return service;
 }
 
@@ -182,11 +184,11 @@ class Service implements RunningService {
     return this.#state;
   }
 
-  async start(): Promise<void> {
+  async start(config: unknown): Promise<void> {
     try {
       await this.#checkPort();
       await this.#openClients();
-      await this.#build();
+      await this.#build(config);
       await this.#listen();
     } catch (error) {
       await this.#abandon();
@@ -225,7 +227,7 @@ class Service implements RunningService {
     this.#outbound = await openOutbound(this.#definition, { ...options, ...this.#telemetry.callsObserver });
   }
 
-  async #build(): Promise<void> {
+  async #build(config: unknown): Promise<void> {
     const { host } = this.#options;
     const requireKey = keyGuard(this.#env.clusterKey);
     const provided: Omit<ServiceContext, 'database'> = {
@@ -234,6 +236,7 @@ class Service implements RunningService {
       host,
       log: this.log,
       env: this.#env,
+      config,
       meter: this.#telemetry.meter,
       requireKey,
       onDrain: (end) => this.#enders.push(end),

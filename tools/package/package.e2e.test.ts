@@ -84,8 +84,10 @@ async function expectAppToWork(user, config) {
   await expect
     .poll(() => app.get('/quotes/tea?quantity=3'))
     .toBe('{"item":"tea","quantity":3,"cents":750}');
-  const page = await (await fetch(app.console)).text();
-  const script = await fetch(new URL(/src="([^"]+\.js)"/.exec(page)[1], app.console));
+  const signIn = await fetch(app.console, { redirect: 'manual' });
+  const headers = { cookie: signIn.headers.get('set-cookie').split(';')[0] };
+  const page = await (await fetch(new URL('/', app.console), { headers })).text();
+  const script = await fetch(new URL(/src="([^"]+\.js)"/.exec(page)[1], app.console), { headers });
   expect([script.status, script.headers.get('content-type')]).toEqual([
     200,
     expect.stringMatching(/javascript/),

@@ -48,17 +48,18 @@ function npmTest(
 }
 
 describe('npm test', () => {
-  it('gives a test a second chance in CI, and tells of it', () => {
+  it('gives no test a second attempt, in CI either', () => {
     const counted =
       "let runs = 0;\nit('starts badly', () => { runs += 1; if (runs === 1) throw new Error('at first'); });";
     write('src/moody.test.ts', `import { it } from 'vitest';\n${counted}`);
     expect(npmTest().end.at(-1)).toBe('5 passed, 1 failed');
-    const { status, end } = npmTest([], true);
-    expect(status).toBe(0);
-    expect(end).toEqual([
-      'Passed only at the second attempt: src/moody.test.ts > starts badly (Error: at first)',
-      '6 passed, 0 failed',
-    ]);
+    expect(npmTest([], true).end.at(-1)).toBe('5 passed, 1 failed');
+  });
+
+  it('runs each test in exactly one tier', () => {
+    write('src/slow.e2e.test.ts', "import { it } from 'vitest';\nit('is slow', () => {});");
+    expect(npmTest().end).toEqual(['5 passed, 0 failed']);
+    expect(npmTest(['--e2e']).end).toEqual(['4 passed, 0 failed']);
   });
 
   it('ends with the sum of tests and scenarios', () => {
@@ -132,13 +133,15 @@ describe('npm test', () => {
     );
     // Without the program: whether something listens at the port is this machine's affair.
     const bare = { PATH: path.join(root, 'empty') };
-    const { status, end } = npmTest([], false, bare);
+    expect(npmTest([], true, bare).end).toEqual(['5 passed, 0 failed']);
+    fs.renameSync(path.join(root, 'src/fine.test.ts'), path.join(root, 'src/fine.e2e.test.ts'));
+    const { status, end } = npmTest(['--e2e'], false, bare);
     expect(end).toEqual([
       expect.stringMatching(/^Left out: the tests that need Redis at 127\.0\.0\.1:6379\. .*redis-server/),
       '5 passed, 0 failed',
     ]);
     expect(status).toBe(0);
-    expect(npmTest([], true, bare).end.at(-1)).toBe('5 passed, 1 failed');
+    expect(npmTest(['--e2e'], true, bare).end.at(-1)).toBe('5 passed, 1 failed');
     expect(npmTest(['src/store'], false, bare).end.at(-1)).toBe('0 passed, 1 failed');
   });
 

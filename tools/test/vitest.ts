@@ -13,17 +13,11 @@ interface Report {
     readonly assertionResults: readonly {
       readonly fullName: string;
       readonly status: string;
-      /** Those of an earlier attempt too. */
-      readonly failureMessages: readonly string[];
     }[];
   }[];
 }
 
-/**
- * Runs vitest with the user's own arguments. `strict`, as in CI: a test that was skipped has failed. One
- * that fails is run once more, for the machine may have stood still; that it failed at first is told in the
- * end.
- */
+/** Runs vitest with the user's own arguments. `strict`, as in CI: a skipped test counts as failed. */
 export async function runVitest(
   root: string,
   args: readonly string[],
@@ -34,8 +28,7 @@ export async function runVitest(
     const file = path.join(folder, 'report.json');
     const program = path.join(root, 'node_modules', 'vitest', 'vitest.mjs');
     const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
-    const retry = options.strict ? ['--retry=1'] : [];
-    const end = await runNode([program, 'run', ...reporters, ...retry, ...args], {
+    const end = await runNode([program, 'run', ...reporters, ...args], {
       cwd: root,
       stdio: 'inherit',
     });
@@ -60,14 +53,9 @@ export function outcomeOf(
   for (const { name, status, assertionResults } of report.testResults) {
     const file = path.relative(root, name);
     const failedBefore = failed;
-    for (const { fullName, status, failureMessages } of assertionResults) {
+    for (const { fullName, status } of assertionResults) {
       if (status === 'passed') {
         passed++;
-        const [first] = failureMessages;
-        if (first !== undefined) {
-          const why = first.split('\n', 1)[0];
-          remarks.push(`Passed only at the second attempt: ${file} > ${fullName} (${why})`);
-        }
       } else if (status === 'failed') {
         failed++;
         remarks.push(`Failed: ${file} > ${fullName}`);

@@ -44,7 +44,7 @@ export function manifestFor(folderName: string, files: Files): Manifest {
 
 /** The gateway serves the page under the example's name, and allows no inlined assets. */
 function buildCommand(page: string): string {
-  const options = `--base=/${page.split('/')[0]}/ --assetsInlineLimit=0`;
+  const options = `--base=/${page.split('/')[1]}/ --assetsInlineLimit=0`;
   return `holdfast node node_modules/vite/bin/vite.js build ${page} ${options}`;
 }
 

@@ -28,12 +28,12 @@ export function projectFiles(example: string | undefined, isModule: boolean): Fi
   }
   if (example !== undefined) {
     for (const [name, content] of read(join(packageFolder, 'systems', example))) {
-      if (!isForTests.test(name)) files.set(`${example}/${name}`, content);
+      if (!isForTests.test(name)) files.set(`systems/${example}/${name}`, content);
     }
     files.set('holdfast.config.ts', exampleConfig(example));
   }
   if (!isModule) {
-    files.set(`${example ?? 'app'}/package.json`, '{ "type": "module" }\n');
+    files.set(`${example === undefined ? 'app' : 'systems'}/package.json`, '{ "type": "module" }\n');
     files.set('holdfast.config.mts', files.get('holdfast.config.ts') ?? '');
     files.delete('holdfast.config.ts');
   }
@@ -51,7 +51,7 @@ function read(folder: string): [string, Buffer][] {
 
 function exampleConfig(name: string): string {
   return `import { defineConfig } from 'holdfast/topology';
-import ${name} from './${name}/system.ts';
+import ${name} from './systems/${name}/system.ts';
 
 export default defineConfig({ systems: [${name}] });
 `;

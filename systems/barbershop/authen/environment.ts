@@ -1,6 +1,11 @@
-import type { Variables } from 'holdfast/service';
-import { gatewaysIn, textOf, wrong } from '../environment.ts';
+import { readVariables, type Variables, variable } from 'holdfast/service';
+import { gateways } from '../environment.ts';
 import { limits } from './limits.ts';
+
+const schema = {
+  GATEWAYS: gateways,
+  SLEEP_DURATION_S: variable.number(0, limits.sleepSMax, 'seconds').default(limits.sleepS),
+};
 
 export interface AuthenEnvironment {
   /** `host:port` of those whose word about users is believed, and who are told of revocations. */
@@ -8,16 +13,7 @@ export interface AuthenEnvironment {
   readonly sleepS: number;
 }
 
-/** Throws `invalid_argument` with a sentence for what is wrong. */
 export function readEnvironment(variables: Variables): AuthenEnvironment {
-  return {
-    gateways: gatewaysIn(variables),
-    sleepS: sleepIn(textOf(variables, 'SLEEP_DURATION_S')),
-  };
-}
-
-function sleepIn(text: string | undefined): number {
-  if (text === undefined) return limits.sleepS;
-  if (/^\d{1,4}(\.\d{1,3})?$/.test(text) && Number(text) <= limits.sleepSMax) return Number(text);
-  throw wrong(`SLEEP_DURATION_S must be a number of seconds from 0 to ${limits.sleepSMax}`, text);
+  const env = readVariables(schema, variables);
+  return { gateways: env.GATEWAYS, sleepS: env.SLEEP_DURATION_S };
 }

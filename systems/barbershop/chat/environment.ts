@@ -1,7 +1,18 @@
-import type { Variables } from 'holdfast/service';
-import { HoldfastError, readAddress } from 'holdfast/std';
-import { gatewaysIn, listIn, textOf, wrong } from '../environment.ts';
+import { readVariables, type Variables, variable } from 'holdfast/service';
+import { HoldfastError } from 'holdfast/std';
+import { gateways } from '../environment.ts';
 import { limits } from './limits.ts';
+
+const redisUrl = variable.custom('redis://host:6379', (url) => {
+  return /^rediss?:\/\/./.test(url) && URL.canParse(url) ? url : undefined;
+});
+const schema = {
+  GATEWAYS: gateways,
+  AUTHEN_ADDRESS: variable.address().optional(),
+  CHAT_ADDRESS: variable.address().optional(),
+  CHAT_ADDRESSES: variable.list(variable.address(), limits.peersMax),
+  USER_CACHE: variable.list(redisUrl, limits.redisShardsMax),
+};
 
 export interface ChatEnvironment {
   /** `host:port` of those whose word about users is believed. */
@@ -16,28 +27,18 @@ export interface ChatEnvironment {
   readonly addresses: readonly string[];
 }
 
-/** Throws `invalid_argument` with a sentence for what is wrong. */
 export function readEnvironment(variables: Variables): ChatEnvironment {
-  const addresses = listIn(variables, 'CHAT_ADDRESSES');
-  const address = textOf(variables, 'CHAT_ADDRESS');
-  const authen = textOf(variables, 'AUTHEN_ADDRESS');
-  const named = { CHAT_ADDRESS: address, AUTHEN_ADDRESS: authen };
-  for (const [name, text] of Object.entries(named)) {
-    if (text !== undefined && readAddress(text) === undefined)
-      throw wrong(`${name} must be host:port`, text);
-  }
-  const isList = addresses.length <= limits.peersMax && addresses.every((each) => readAddress(each));
-  if (!isList || (address === undefined && addresses.length > 0)) {
-    const rule = `CHAT_ADDRESSES must be up to ${limits.peersMax} of host:port, with CHAT_ADDRESS beside`;
-    throw wrong(rule, addresses.join());
-  }
-  const userCache = listIn(variables, 'USER_CACHE');
-  if (userCache.length > limits.redisShardsMax || !userCache.every(isRedis)) {
-    // Not shown: there may be a password in it.
-    const text = `USER_CACHE must be up to ${limits.redisShardsMax} of redis://host:6379 with commas between.`;
+  const env = readVariables(schema, variables);
+  const { CHAT_ADDRESS: address, CHAT_ADDRESSES: addresses } = env;
+  if (address === undefined && addresses.length > 0) {
+    const text = `CHAT_ADDRESSES must be set with CHAT_ADDRESS beside, not "${addresses.join()}" alone.`;
     throw new HoldfastError('invalid_argument', text);
   }
-  return { gateways: gatewaysIn(variables), authen, userCache, address, addresses };
+  return {
+    gateways: env.GATEWAYS,
+    authen: env.AUTHEN_ADDRESS,
+    userCache: env.USER_CACHE,
+    address,
+    addresses,
+  };
 }
-
-const isRedis = (url: string): boolean => /^rediss?:\/\/./.test(url) && URL.canParse(url);

@@ -81,8 +81,8 @@ describe('the environment', () => {
   });
 
   it.each([
-    [{ GATEWAYS: 'gateway:8000' }, /^GATEWAYS must be addresses such as 127\.0\.0\.1:8000.*"gateway:8000"/],
-    [{ GATEWAYS: Array(17).fill('10.0.0.1:80').join() }, /^GATEWAYS may have 16/],
+    [{ GATEWAYS: 'gateway:8000' }, /^GATEWAYS must be up to 16 of ip:port.*"gateway:8000"/],
+    [{ GATEWAYS: Array(17).fill('10.0.0.1:80').join() }, /^GATEWAYS must be up to 16 /],
     [{ SLEEP_DURATION_S: '-1' }, /^SLEEP_DURATION_S must be a number of seconds from 0 to 3600, not "-1"/],
   ])('%j is refused in one sentence', (variables, sentence) => {
     expect(() => readEnvironment(variables)).toThrow(sentence);

@@ -1,9 +1,30 @@
 import { join } from 'node:path';
 import type { Address } from 'holdfast/host';
-import { parseEnvironment, type ServiceEnvironment, type Variables } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
+import {
+  parseEnvironment,
+  readVariables,
+  type ServiceEnvironment,
+  type Variables,
+  type VariablesOf,
+  variable,
+} from 'holdfast/service';
+import { HoldfastError, must } from 'holdfast/std';
 import { addressForm, parseAddress } from './address.ts';
 import { limits } from './limits.ts';
+
+const address = variable.custom(addressForm, (text) => parseAddress(text) && text);
+const schema = {
+  SOCKET_ADDRESS: address.optional(),
+  FORWARDING_ADDRESS: address.optional(),
+  VIEW: variable
+    .custom(`addresses with commas between, each ${addressForm}`, variable.list(address, Infinity).parse)
+    .optional(),
+  SHARD_COUNT: variable.custom('unset, as sharding is not there yet', () => undefined).optional(),
+  CAUSAL_WAIT_MS: variable.integer(0, limits.causalWaitMsMax, 'milliseconds').optional(),
+  ANTI_ENTROPY_MS: variable
+    .integer(limits.antiEntropyMsMin, limits.antiEntropyMsMax, 'milliseconds')
+    .optional(),
+};
 
 /** What an instance is, by its environment. */
 export type Mode =
@@ -32,41 +53,30 @@ export interface KvsEnvironment {
 
 const defaultPort = 8090;
 
-/** Throws `invalid_argument` with a sentence for what is wrong. */
 export function readEnvironment(variables: Variables): KvsEnvironment {
-  const own = textOf(variables, 'SOCKET_ADDRESS');
-  const address = own === undefined ? undefined : addressIn('SOCKET_ADDRESS', own);
+  const env = readVariables(schema, variables);
+  const own = env.SOCKET_ADDRESS;
+  const address = own === undefined ? undefined : parseAddress(own);
   const port = address?.port ?? defaultPort;
   const listenOn = address === undefined ? undefined : address.host.includes(':') ? '::' : '0.0.0.0';
   const service = parseEnvironment(variables, listenOn);
   return {
-    mode: modeOf(variables, own, { host: service.host, port: service.port ?? port }),
+    mode: modeOf(env, { host: service.host, port: service.port ?? port }),
     port,
     listenOn,
     folder: folderOf(service, own),
-    causalWaitMs: wholeNumber(variables, 'CAUSAL_WAIT_MS', 0, limits.causalWaitMsMax),
-    antiEntropyMs: wholeNumber(
-      variables,
-      'ANTI_ENTROPY_MS',
-      limits.antiEntropyMsMin,
-      limits.antiEntropyMsMax,
-    ),
+    causalWaitMs: env.CAUSAL_WAIT_MS,
+    antiEntropyMs: env.ANTI_ENTROPY_MS,
   };
 }
 
-function modeOf(variables: Variables, own: string | undefined, listensOn: Address): Mode {
-  const view = textOf(variables, 'VIEW');
-  const to = textOf(variables, 'FORWARDING_ADDRESS');
-  if (textOf(variables, 'SHARD_COUNT') !== undefined) {
-    throw wrong(
-      'SHARD_COUNT is set, but sharding is not there yet: leave it out and every replica has all.',
-    );
-  }
+function modeOf(env: VariablesOf<typeof schema>, listensOn: Address): Mode {
+  const { SOCKET_ADDRESS: own, VIEW: view, FORWARDING_ADDRESS: to } = env;
   if (view !== undefined && to !== undefined) {
     throw wrong('VIEW and FORWARDING_ADDRESS are both set: an instance is a replica or a proxy.');
   }
   if (to !== undefined) {
-    if (to === own || isListener(addressIn('FORWARDING_ADDRESS', to), listensOn)) {
+    if (to === own || isListener(must(parseAddress(to), 'a checked address'), listensOn)) {
       throw wrong('FORWARDING_ADDRESS is the address of this proxy itself: name the main instance.');
     }
     return { kind: 'proxy', to };
@@ -74,8 +84,7 @@ function modeOf(variables: Variables, own: string | undefined, listensOn: Addres
   if (view === undefined) {
     return { kind: 'alone', address: own ?? `127.0.0.1:${listensOn.port}` };
   }
-  const members = [...new Set(view.split(',').map((each) => each.trim()))];
-  for (const member of members) addressIn('VIEW', member);
+  const members = [...new Set(view)];
   if (own === undefined) {
     throw wrong('VIEW is set and SOCKET_ADDRESS is not: say where the other replicas find this one.');
   }
@@ -104,30 +113,6 @@ function folderOf(
   if (dataFolder === ':memory:') return undefined;
   const place = own === undefined ? String(port ?? defaultPort) : own.replace(/[^\w.-]+/g, '-');
   return dataFolder ?? join('.holdfast', 'data', instance ?? `kvs-${place}`);
-}
-
-function addressIn(name: string, text: string): Address {
-  const address = parseAddress(text);
-  if (address !== undefined) return address;
-  const each = name === 'VIEW' ? 'addresses with commas between, each ' : '';
-  const shown = text.slice(0, 80).replace(/[^\x20-\x7e]/g, '?');
-  throw wrong(`${name} must be ${each}${addressForm}; not "${shown}".`);
-}
-
-function wholeNumber(variables: Variables, name: string, min: number, max: number): number | undefined {
-  const text = textOf(variables, name);
-  if (text === undefined) return undefined;
-  const value = Number(text);
-  if (/^\d{1,9}$/.test(text) && value >= min && value <= max) return value;
-  throw wrong(
-    `${name} must be a whole number of milliseconds from ${min} to ${max}, not ${JSON.stringify(text)}.`,
-  );
-}
-
-/** An empty variable counts as not set. */
-function textOf(variables: Variables, name: string): string | undefined {
-  const text = variables[name]?.trim();
-  return text === '' ? undefined : text;
 }
 
 function wrong(message: string): HoldfastError {

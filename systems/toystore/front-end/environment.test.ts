@@ -48,9 +48,9 @@ describe('the environment', () => {
     [{ CACHE_SIZE: '0' }, 'CACHE_SIZE must be a whole number from 1 to'],
     [{ CACHE_SIZE: '1.5' }, 'CACHE_SIZE must be a whole number'],
     [{ LEADER_CHECK_MS: '1' }, 'LEADER_CHECK_MS must be a whole number from 10'],
-    [{ CATALOG_PORT: '70000' }, 'CATALOG_HOST and CATALOG_PORT must be'],
-    [{ ORDER_HOST_2: 'a b' }, 'ORDER_HOST_2 and ORDER_PORT_2 must be'],
-    [{ ORDER_HOST_1: 'http://one' }, 'ORDER_HOST_1 and ORDER_PORT_1 must be'],
+    [{ CATALOG_PORT: '70000' }, 'CATALOG_PORT must be a whole number from 1 to 65535'],
+    [{ ORDER_HOST_2: 'a b' }, 'ORDER_HOST_2 must be a host name'],
+    [{ ORDER_HOST_1: 'http://one' }, 'ORDER_HOST_1 must be a host name'],
     [{ PORT: 'x' }, 'PORT must be a whole number'],
   ])('%j is refused', (variables, message) => {
     expect(() => readEnvironment(variables)).toThrow(message);

@@ -1,10 +1,5 @@
 /** Bounds and defaults of the front end. */
 export const limits = {
-  /** Where the others listen when nobody says: the catalog, and the first of the order replicas. */
-  catalogPort: 8101,
-  firstOrderPort: 8111,
-  orderReplicas: 3,
-
   /** Of a request: enough for a purchase of whatever there is. */
   bodyBytesMax: 64 * 1024,
 

@@ -70,8 +70,8 @@ describe('what an order replica is by its environment', () => {
     [{ ORDER_ADDRESSES: 'a' }, /ORDER_ADDRESSES/],
     [{ ORDER_ADDRESSES: 'a:1,a:1' }, /different/],
     [{ ORDER_ADDRESSES: Array.from({ length: 10 }, (_, index) => `a:${index + 1}`).join() }, /up to 9/],
-    [{ ORDER_PORT_2: 'x' }, /ORDER_HOST_2 and ORDER_PORT_2/],
-    [{ CATALOG_PORT: '70000' }, /CATALOG_HOST and CATALOG_PORT/],
+    [{ ORDER_PORT_2: 'x' }, /ORDER_PORT_2 must be a whole number from 1 to 65535/],
+    [{ CATALOG_PORT: '70000' }, /CATALOG_PORT must be a whole number from 1 to 65535/],
   ])('%j is refused with a sentence', (variables, message) => {
     expect(() => readEnvironment(variables)).toThrow(message);
   });

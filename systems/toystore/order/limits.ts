@@ -1,10 +1,6 @@
 /** Bounds and defaults of the order replicas. */
 export const limits = {
-  /** Where the first replica listens; the others take the next ports. */
-  firstPort: 8111,
-  replicas: 3,
   replicasMax: 9,
-  catalogPort: 8101,
 
   /** A request that says no deadline of its own has so long. */
   patienceMs: 10_000,

@@ -18,6 +18,11 @@ export interface LoadOptions {
   readonly calls: Calls;
   readonly service: string;
   readonly perS: number;
+  /**
+   * Calls that are due wait while this many are in flight. After a stall of this process the backlog would
+   * otherwise leave in one burst, and the caller's own in-flight limit would shed a part of it.
+   */
+  readonly inFlightMax?: number | undefined;
   /** GET by default. */
   readonly methodOf?: ((number: number) => string) | undefined;
 }
@@ -59,7 +64,8 @@ export class Load {
   #tick(): void {
     this.lateMsMax = Math.max(this.lateMsMax, epochMs() - this.#dueAtMs);
     const due = Math.floor((this.lastedMs * this.#options.perS) / 1_000);
-    while (this.sent < due) {
+    const { inFlightMax = Number.POSITIVE_INFINITY } = this.#options;
+    while (this.sent < due && this.#pending.size < inFlightMax) {
       const one = this.#call(this.sent++);
       this.#pending.add(one);
       one.finally(() => this.#pending.delete(one));

@@ -31,7 +31,7 @@ export async function storm({ trouble, lastsMs, perS }: StormOptions) {
   const fleet = await Fleet.start(3, behaviour);
   try {
     if (behaviour === undefined) await Promise.all(fleet.instances.map((each) => each.kill()));
-    const load = new Load({ calls: fleet.openCalls(), service: fleet.service, perS });
+    const load = new Load({ calls: fleet.openCalls(), service: fleet.service, perS, inFlightMax: 128 });
     await pass(lastsMs);
     const samples = await load.stop();
     // Up to the last of the retries.

@@ -1,0 +1,44 @@
+import { type VariablesOf, variable } from 'holdfast/service';
+
+const host = variable.host().optional();
+const port = variable.integer(1, 65_535).optional();
+
+/** The variables that say where the catalog and the order replicas are, in place of the registry. */
+export const addressVariables = {
+  CATALOG_HOST: host,
+  CATALOG_PORT: port,
+  ORDER_HOST_1: host,
+  ORDER_PORT_1: port,
+  ORDER_HOST_2: host,
+  ORDER_PORT_2: port,
+  ORDER_HOST_3: host,
+  ORDER_PORT_3: port,
+};
+
+type Given = VariablesOf<typeof addressVariables>;
+
+const loopback = '127.0.0.1';
+const defaultPorts = { catalog: 8101, firstOrder: 8111 };
+
+/** `host:port` of the catalog; undefined when it is to be looked up in the registry. */
+export function catalogAddress(
+  { CATALOG_HOST: host, CATALOG_PORT: port }: Given,
+  hasRegistry: boolean,
+): string | undefined {
+  if (hasRegistry && host === undefined && port === undefined) return undefined;
+  return `${host ?? loopback}:${port ?? defaultPorts.catalog}`;
+}
+
+export interface OrderAddress {
+  readonly id: number;
+  /** `host:port` */
+  readonly address: string;
+}
+
+/** The three order replicas. What is not set has its default. */
+export function orderAddresses(env: Given): readonly OrderAddress[] {
+  return ([1, 2, 3] as const).map((id) => {
+    const port = env[`ORDER_PORT_${id}`] ?? defaultPorts.firstOrder + id - 1;
+    return { id, address: `${env[`ORDER_HOST_${id}`] ?? loopback}:${port}` };
+  });
+}
