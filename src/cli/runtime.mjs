@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 
-/** The same as in package-lock.json; runtime.test.ts compares them. */
+/** The same as in package-lock.json; a test compares them. */
 export const pinned = {
   version: '26.10.0',
   packages: {

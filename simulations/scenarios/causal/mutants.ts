@@ -21,7 +21,7 @@ export const findings = {
  * (`claims.test.ts`: an old copy of a disk whose lost claims only some have heard of), an old copy and a
  * removed replica believed (`door.test.ts`), undecidable writes handed in (`rejoin.test.ts`), changes during
  * a scan (`scan.test.ts`: here tables are read in one turn), writes that are set aside and not written to
- * their file (`disk.test.ts`: one run in 150 has any), and what is no matter of safety: an answer to an
+ * their file (`disk.e2e.test.ts`: one run in 150 has any), and what is no matter of safety: an answer to an
  * earlier question, and the time after a cut (`store.test.ts`).
  */
 export interface Mutant extends SourceMutant {

@@ -148,7 +148,7 @@ it('keeps its promises whatever goes wrong', { timeout: 400_000 }, () => {
   });
   for (const failure of failures) {
     console.error(describeFailure(failure));
-    console.error(`Replay with: SEED=${failure.seed} npm test -- src/link/swarm.test.ts`);
+    console.error(`Replay with: SEED=${failure.seed} npm test -- src/link/swarm.e2e.test.ts`);
   }
   expect(failures.map(({ seed, message }) => `${seed}: ${message}`)).toEqual([]);
   if (given !== undefined) return;

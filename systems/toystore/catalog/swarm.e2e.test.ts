@@ -105,7 +105,9 @@ it('sells each toy once, and shows nobody an older stock, whatever goes wrong', 
   });
   for (const failure of failures) {
     console.error(describeFailure(failure));
-    console.error(`Replay with: SEED=${failure.seed} npm test -- systems/toystore/catalog/swarm.test.ts`);
+    console.error(
+      `Replay with: SEED=${failure.seed} npm test -- systems/toystore/catalog/swarm.e2e.test.ts`,
+    );
   }
   expect(failures.map(({ seed, message }) => `${seed}: ${message}`)).toEqual([]);
   if (given !== undefined) return;

@@ -117,7 +117,7 @@ it('never serves what was overwritten, whatever goes wrong', { timeout: 200_000 
   });
   for (const failure of failures) {
     console.error(describeFailure(failure));
-    console.error(`Replay with: SEED=${failure.seed} npm test -- src/cache/swarm.test.ts`);
+    console.error(`Replay with: SEED=${failure.seed} npm test -- src/cache/swarm.e2e.test.ts`);
   }
   expect(failures.map(({ seed, message }) => `${seed}: ${message}`)).toEqual([]);
   if (given !== undefined) return;
