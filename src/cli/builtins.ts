@@ -152,8 +152,8 @@ export const builtins: readonly Builtin[] = [
   },
   {
     name: 'db',
-    args: '<status|migrate> [service...]',
-    summary: "show the schema versions and servers of the services' databases, or migrate them",
+    args: '<what> [service...]',
+    summary: "show the status of the services' databases, or migrate them",
     group: looking,
     yieldsToSystem: true,
     options: [['--json', 'for programs: service, system, version, latest, servers']],
