@@ -65,6 +65,10 @@ export const builtins: readonly Builtin[] = [
     group: running,
     options: [
       ['--watch', 'restart the services that a changed file affects, one instance at a time'],
+      [
+        '--engines',
+        'also run PostgreSQL with two replicas and a Redis Cluster, for services that use them',
+      ],
       ['--no-demo', 'leave fresh systems empty, without people and things to look at'],
       [
         '--break <how>',

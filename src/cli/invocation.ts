@@ -6,6 +6,7 @@ export interface Invocation {
   readonly args: readonly string[];
   readonly options: WorkspaceOptions & {
     readonly demo?: boolean | undefined;
+    readonly engines?: boolean | undefined;
     readonly watch?: boolean | undefined;
     readonly example?: string | undefined;
     readonly json?: boolean | undefined;

@@ -52,7 +52,8 @@ export interface Service {
   readonly zones?: readonly string[] | undefined;
   /**
    * In a value `{address}` is where the instance listens, `{addresses}` where all of the service do,
-   * `{gateway}` where the gateway does, `{data}` a folder that the instances share.
+   * `{gateway}` where the gateway does, `{data}` a folder that the instances share. `{postgres}` and
+   * `{redis}` are URLs under `holdfast up --engines`; otherwise a variable that has one is left out.
    */
   readonly env?: Readonly<Record<string, string>> | undefined;
   readonly args?: readonly string[] | undefined;

@@ -43,7 +43,7 @@ export { gatewayJsonSchema, gatewayProblems } from './gateway-schema.ts';
 export { reservedServices, reservedSystems } from './limits.ts';
 export { type LoadedTopology, loadTopology } from './load.ts';
 export { didYouMean, nearest } from './nearest.ts';
-export { fillPlaceholders } from './placeholders.ts';
+export { type EngineName, engineNames, fillPlaceholders, usesEngine } from './placeholders.ts';
 export { type Problem, pathText } from './problem.ts';
 export { checkTopology, type Resolution, type ResolveOptions, resolveTopology } from './resolve.ts';
 export type { ProcessSpec, ResolvedSystem, Topology } from './topology.ts';

@@ -28,7 +28,7 @@ export interface ResolvedSystem {
 }
 
 export interface ProcessSpec {
-  readonly role: 'registry' | 'service' | 'gateway' | 'collector' | 'console';
+  readonly role: 'registry' | 'service' | 'gateway' | 'collector' | 'console' | 'engine';
   readonly service: string;
   /** Stable across restarts: `echo-a-1`; servers such as `registry` are their own instance. */
   readonly instance: string;

@@ -38,7 +38,7 @@ export default defineSystem({
       main: new URL('./authen/main.ts', import.meta.url),
       port: 8200,
       instances: 2,
-      env: { GATEWAYS: '{gateway}' },
+      env: { GATEWAYS: '{gateway}', DATABASE_URL: '{postgres}' },
     },
     chat: {
       main: new URL('./chat/main.ts', import.meta.url),
@@ -47,6 +47,8 @@ export default defineSystem({
       instances: 3,
       env: {
         GATEWAYS: '{gateway}',
+        DATABASE_URL: '{postgres}',
+        USER_CACHE: '{redis}',
         CHAT_ADDRESS: '{address}',
         CHAT_ADDRESSES: '{addresses}',
       },

@@ -33,6 +33,12 @@ const servers: readonly NeededServer[] = [
     start: 'start one, and set PGPASSWORD if it asks for a password (Debian: apt-get install postgresql)',
   },
   {
+    name: 'patroni',
+    title: 'Patroni, and the programs of PostgreSQL and Redis',
+    isThere: async () => succeeds('patroni', '--version') && succeeds('redis-server', '--version'),
+    start: 'Debian: apt-get install postgresql redis-server patroni python3-pysyncobj python3-cryptography',
+  },
+  {
     name: 'netns',
     title: 'network namespaces',
     isThere: async () => succeeds('nft', '--version') && succeeds('unshare', ...bridgeOfItsOwn()),

@@ -10,7 +10,7 @@ export const ranks: readonly (readonly string[])[] = [
   ['service'],
   ['transactions'],
   ['topology'],
-  ['control'],
+  ['control', 'engines'],
   ['servers'],
   ['cli'],
 ];

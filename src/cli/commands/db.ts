@@ -3,11 +3,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { engineUrl, readLayout } from '../../engines/index.ts';
 import type { DatabaseReport } from '../../service/index.ts';
 import { fillPlaceholders, loadTopology, type ProcessSpec } from '../../topology/index.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { tableLines } from '../terminal/table.ts';
+import { findRunning } from '../up/driver/control-client.ts';
 import { programVariables } from '../up/driver/launch.ts';
 import { loopback } from '../up/options.ts';
 import { findWorkspace, noConfigText } from '../workspace.ts';
@@ -35,7 +37,10 @@ export const run: RunCommand = async (invocation) => {
     ...spec,
     port: spec.port || index + 1,
   }));
-  const specs = fillPlaceholders(placed, { host: loopback, dataFolder }).filter(
+  const up = await findRunning(dataFolder);
+  const hasEngines = up.kind === 'running' && up.list.processes.some(({ role }) => role === 'engine');
+  const urlOf = hasEngines ? engineUrl.bind(undefined, readLayout(dataFolder)) : undefined;
+  const specs = fillPlaceholders(placed, { host: loopback, dataFolder }, urlOf).filter(
     ({ role }) => role === 'service',
   );
   const services = new Map(specs.map((spec) => [spec.service, spec]));

@@ -1,5 +1,6 @@
 import type { ProcessRow } from '../../control/index.ts';
-import type { ResolvedSystem, Topology } from '../../topology/index.ts';
+import type { EngineName, ResolvedSystem, Topology } from '../../topology/index.ts';
+import { engineDrills } from './engine-drills.ts';
 import type { Ground } from './ground.ts';
 import { limits } from './limits.ts';
 
@@ -10,6 +11,8 @@ export interface Drill {
   readonly summary: string;
   /** Somebody can do the work all the time: then no client may see an error. */
   readonly isSpared: boolean;
+  /** The engine that must be running, under `holdfast up --engines`. */
+  readonly engine?: EngineName;
   isFor(system: ResolvedSystem, topology: Topology): boolean;
   run(ground: Ground): Promise<void>;
 }
@@ -192,7 +195,7 @@ export function drillsFor(system: ResolvedSystem, topology: Topology): readonly 
   const hasCommand = topology.processes.some(({ service, program }) => {
     return program?.command !== undefined && system.services.includes(service);
   });
-  return [...processes, ...(hasCommand ? [] : machines), ...outages].filter((each) =>
+  return [...processes, ...(hasCommand ? [] : machines), ...engineDrills, ...outages].filter((each) =>
     each.isFor(system, topology),
   );
 }

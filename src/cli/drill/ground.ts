@@ -33,6 +33,10 @@ export class Ground {
     return this.#options.system;
   }
 
+  get dataFolder(): string {
+    return this.#options.context.dataFolder;
+  }
+
   /** All instances of the system. */
   get instances(): readonly ProcessRow[] {
     return this.#options.rows.filter(({ service }) => this.system.services.includes(service));

@@ -11,6 +11,9 @@ export const limits = {
   /** Until a service has a leader to break. */
   leaderWaitMaxMs: 10_000,
   pollMs: 100,
+  /** Until an engine has failed over, or a node has rejoined. */
+  engineWaitMaxMs: 50_000,
+  enginePollMs: 300,
 
   slowLinkMs: 150,
   /** A lossy link takes nothing for so long, then everything for so long, again and again. */

@@ -17,12 +17,18 @@ export function planAll(topology: Topology): readonly Planned[] {
 }
 
 /** What there is to drill, for those who choose it on a page. */
-export function systemList(topology: Topology, refusal: string | undefined): SystemList {
+export function systemList(
+  topology: Topology,
+  refusal: string | undefined,
+  rows: readonly ProcessRow[],
+): SystemList {
   const systems = topology.systems.map((system) => ({
     name: system.name,
     summary: system.summary ?? null,
     services: system.services,
-    drills: drillsFor(system, topology).map(({ name, summary }) => ({ name, summary })),
+    drills: drillsFor(system, topology)
+      .filter((drill) => hasEngine(drill, rows))
+      .map(({ name, summary }) => ({ name, summary })),
   }));
   return { systems, refusal: refusal ?? null };
 }
@@ -56,12 +62,17 @@ export function choose(
   );
 }
 
-/** Those whose system runs. Throws `unavailable` when there is none. */
+/** Those whose system and engine run. Throws `unavailable` when there is none. */
 export function running(planned: readonly Planned[], rows: readonly ProcessRow[]): readonly Planned[] {
   const there = planned.filter(({ system }) =>
     rows.some(({ service }) => system.services.includes(service)),
   );
-  if (there.length > 0) return there;
+  const possible = there.filter(({ drill }) => hasEngine(drill, rows));
+  if (possible.length > 0) return possible;
+  if (there[0] !== undefined) {
+    const text = `The drill ${there[0].drill.name} needs the engines. Start with: npx holdfast up --engines`;
+    throw new HoldfastError('unavailable', text);
+  }
   const name = planned[0]?.system.name;
   throw new HoldfastError(
     'unavailable',
@@ -95,6 +106,10 @@ export function readCut(
     throw wrong(`That is all of ${one.system.name}: nothing would be left to be cut off from.`);
   }
   return names;
+}
+
+function hasEngine({ engine }: Drill, rows: readonly ProcessRow[]): boolean {
+  return engine === undefined || rows.some(({ role, service }) => role === 'engine' && service === engine);
 }
 
 const wrong = (text: string): HoldfastError => new HoldfastError('invalid_argument', text);

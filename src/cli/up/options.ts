@@ -11,6 +11,8 @@ export interface UpOptions {
   readonly demo: boolean;
   /** `--watch`: services are restarted when their files change. */
   readonly watch?: boolean | undefined;
+  /** `--engines`: PostgreSQL and Redis are started for the services that refer to them. */
+  readonly engines?: boolean | undefined;
   /** The config's file, as it is shown. */
   readonly config: string;
   readonly configFile: string;

@@ -1,7 +1,8 @@
 import { createHmac } from 'node:crypto';
 import { flushCompileCache } from 'node:module';
 import { dirname } from 'node:path';
-import type { DownAnswer, ProcessEvent, ProcessList } from '../../control/index.ts';
+import type { Action, DownAnswer, ProcessEvent, ProcessList } from '../../control/index.ts';
+import { enginesFolder } from '../../engines/index.ts';
 import { describeError, HoldfastError } from '../../std/index.ts';
 import type { ProcessSpec } from '../../topology/index.ts';
 import { systemList } from '../drill/plan.ts';
@@ -164,6 +165,7 @@ export class Run {
       act: async ({ action, names }, who) => {
         if (this.#draining) throw new HoldfastError('failed_precondition', 'Everything is stopping.');
         const chosen = this.#fleet.named(names);
+        for (const { spec } of chosen) checkEngineAction(spec, action);
         if (who === 'operator') this.#remember('action', `${action} ${names.join(' ')}`);
         const all = this.#fleet.members;
         if (action === 'eject' || action === 'restore')
@@ -176,7 +178,7 @@ export class Run {
         return this.#stopped.promise;
       },
       drills: this.#drills,
-      systems: () => systemList(this.#options.topology, this.#drills.refusal),
+      systems: () => systemList(this.#options.topology, this.#drills.refusal, this.#fleet.rows()),
       startDrill: async (request) => {
         this.#drills.check();
         return startDrill(request, this.#options);
@@ -278,8 +280,10 @@ export class Run {
 
   #runDemos(): Promise<void> {
     const specs = this.#fleet.members.map(({ spec }) => spec);
-    return runDemos(this.#options.topology.systems, {
-      dataFolder: this.#options.dataFolder,
+    const { topology, dataFolder, engines } = this.#options;
+    return runDemos(topology.systems, {
+      // The engines start empty, whatever has run here without them.
+      dataFolder: engines ? enginesFolder(dataFolder) : dataFolder,
       addressOf(service) {
         const spec = specs.find((each) => each.service === service);
         if (spec === undefined) throw new HoldfastError('not_found', `There is no ${service} here.`);
@@ -315,7 +319,7 @@ export class Run {
     const roles = new Set(this.#fleet.members.map(({ spec }) => spec.role));
     const parts = stopOrder
       .filter((role) => roles.has(role))
-      .map((role) => (role === 'service' ? 'services' : role));
+      .map((role) => (role === 'service' || role === 'engine' ? `${role}s` : role));
     this.#stop(`Stopping: ${parts.join(', then ')}. Ctrl-C again kills at once.`);
   }
 
@@ -345,6 +349,18 @@ export class Run {
     void this.#fleet.end().then((stopped) => {
       this.#stopped.resolve({ stopped, tookMs: performance.now() - startedMs });
     });
+  }
+}
+
+/** Throws `failed_precondition` for an action that would not have its usual effect on an engine. */
+function checkEngineAction({ role, service, instance }: ProcessSpec, action: Action): void {
+  if (role !== 'engine') return;
+  // SIGSTOP would freeze Patroni only: every PostgreSQL process leads a process group of its own.
+  if (action === 'eject' || action === 'restore' || (action === 'pause' && service === 'postgres')) {
+    throw new HoldfastError(
+      'failed_precondition',
+      `${action} does not work on ${instance}: use stop or kill.`,
+    );
   }
 }
 

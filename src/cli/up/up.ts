@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { planEngines } from '../../engines/index.ts';
 import { fillPlaceholders } from '../../topology/index.ts';
 import { notRunningText } from '../commands/not-running.ts';
 import { limits } from '../limits.ts';
@@ -46,7 +47,11 @@ export async function up(options: UpOptions): Promise<number> {
   try {
     const folder = openDataFolder(dataFolder);
     const waitMs = claim.replaced === undefined ? 0 : limits.orphansWaitMaxMs;
-    const checked = await checkPorts(loopback, topology.processes, options.config, waitMs);
+    const engines = options.engines
+      ? await planEngines(topology.processes, folder.path, environment.PATH ?? '')
+      : undefined;
+    const held = await checkPorts(loopback, engines?.ports ?? [], undefined, waitMs);
+    const checked = held.ok ? await checkPorts(loopback, topology.processes, options.config, waitMs) : held;
     if (!checked.ok) {
       for (const line of checked.lines) err.line(line);
       return 1;
@@ -55,7 +60,8 @@ export async function up(options: UpOptions): Promise<number> {
       ...spec,
       port: checked.ports[index] ?? spec.port,
     }));
-    const specs = fillPlaceholders(placed, { host: loopback, dataFolder: folder.path });
+    const filled = fillPlaceholders(placed, { host: loopback, dataFolder: folder.path }, engines?.urlOf);
+    const specs = [...(engines?.specs ?? []), ...filled];
     return await new Run(options, folder, record, specs).run(folder.clusterKey);
   } finally {
     releaseFolder(dataFolder, record.id);

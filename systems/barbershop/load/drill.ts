@@ -1,6 +1,7 @@
 import type { Clients, DrillContext } from 'holdfast/topology';
 import type { Flaws } from './flaws.ts';
 import { behind, Guests } from './guests.ts';
+import { startRatings } from './ratings.ts';
 import { type Said, Talk } from './talk.ts';
 
 const chats = 3;
@@ -31,9 +32,15 @@ export async function startClients(context: DrillContext): Promise<Clients> {
       return new Talk({ url, guests: members, connectionsEach: 1, restMs, receiptMs, onSaid });
     }),
   );
+  // Only the engines have replicas and cache nodes of their own to break.
+  const hasEngines = context.instancesOf('postgres').length > 0;
+  const pairs = talks.map((talk) => talk.guests);
+  const stopRatings = hasEngines ? startRatings(guests, pairs, context.record) : undefined;
+  let staleReads: readonly string[] | undefined;
   let flaws: readonly Flaws[] = [];
   return {
     async stop() {
+      staleReads = await stopRatings?.();
       flaws = await Promise.all(talks.map((talk) => talk.finish(finishMaxMs)));
     },
     async check() {
@@ -43,6 +50,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
           counterExample: fewOf(flaws.flatMap(({ lostOrDoubled }) => lostOrDoubled)),
         },
         { name: 'convergence', counterExample: flaws.flatMap(({ unequal }) => unequal) },
+        ...(staleReads === undefined ? [] : [{ name: 'fresh-reads', counterExample: fewOf(staleReads) }]),
       ];
     },
     async cleanUp() {

@@ -43,6 +43,21 @@ export class Guests {
     return String((await this.#ask('POST', 'chat', path, customer.headers)).connect_url);
   }
 
+  async rate(customer: Guest, employee: Guest, rating: number): Promise<void> {
+    const path = `/users/patch/rating?user_id=${employee.id}&new_rating=${rating}`;
+    await this.#ask('PATCH', 'authen', path, customer.headers);
+  }
+
+  async ratingOf({ id }: Guest): Promise<number> {
+    const listed = await this.#ask('GET', 'authen', `/users/list/employee?after=${id - 1}`, {});
+    return Number((listed as unknown as readonly Fields[]).find((each) => each.id === id)?.rating);
+  }
+
+  /** Chat looks the members up in its cache of users for this. */
+  async viewChats({ headers }: Guest): Promise<void> {
+    await this.#ask('GET', 'chat', '/chats/overview', headers);
+  }
+
   /** Their chats are deleted with them. */
   async leave({ id, headers }: Guest): Promise<void> {
     const chats = (await this.#ask(

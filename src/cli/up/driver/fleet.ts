@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ProcessRow } from '../../../control/index.ts';
+import { engineLimits } from '../../../engines/index.ts';
 import { HoldfastError } from '../../../std/index.ts';
 import { didYouMean, type ProcessSpec } from '../../../topology/index.ts';
 import { limits } from '../../limits.ts';
@@ -11,7 +12,7 @@ import { Member, type MemberSurroundings } from './member.ts';
  * Who stops after whom: the gateway first, so that nothing new comes in; the registry after those that say
  * good-bye to it; the collector when nobody has anything left to tell. The console shows it to the end.
  */
-export const stopOrder = ['gateway', 'service', 'registry', 'collector', 'console'] as const;
+export const stopOrder = ['gateway', 'service', 'engine', 'registry', 'collector', 'console'] as const;
 
 /** All processes of one `up`, in the order they are written. */
 export class Fleet {
@@ -35,7 +36,7 @@ export class Fleet {
       restarts: view.restarts,
       since: new Date(performance.timeOrigin + view.sinceMs).toISOString(),
       problem: problemText(view, reason) ?? null,
-      ...(spec.program?.command !== undefined && { external: true }),
+      ...((spec.program?.command !== undefined || spec.role === 'engine') && { external: true }),
     }));
   }
 
@@ -55,18 +56,21 @@ export class Fleet {
   }
 
   /**
-   * The registry first, the others together as soon as it is ready, those that only watch when they hold
-   * nobody up.
+   * The engines first, then the registry, the others together as soon as it is ready, and those that only
+   * watch when they hold nobody up.
    * Resolves when all are ready, or were not within the time.
    */
   async start(): Promise<void> {
+    const engines = this.#of('engine');
+    for (const member of engines) member.tell('start');
+    if (engines.length > 0) await settled(engines, engineLimits.startWaitMaxMs);
     const startedMs = performance.now();
     const watching = [...this.#of('collector'), ...this.#of('console')];
     const registry = this.#of('registry');
     const others = this.members.filter(
-      (member) => member.spec.role !== 'registry' && !watching.includes(member),
+      (member) => ![...engines, ...registry, ...watching].includes(member),
     );
-    for (const member of registry) member.tell('start');
+    for (const member of registry) if (!this.#ending) member.tell('start');
     await settled(registry, limits.registryWaitMaxMs);
     for (const member of others) if (!this.#ending) member.tell('start');
     await settled(others, limits.watchersDelayMaxMs);

@@ -24,7 +24,7 @@ export type PortsOutcome =
 export async function checkPorts(
   host: string,
   wanted: readonly WantedPort[],
-  config: string,
+  config: string | undefined,
   waitMs: number,
 ): Promise<PortsOutcome> {
   const startedMs = performance.now();
@@ -81,8 +81,9 @@ async function tryAll(host: string, wanted: readonly WantedPort[]): Promise<(Wan
   }
 }
 
-async function describe({ service, port, failure }: WantedPort & Tried, config: string): Promise<string> {
-  const way = `give ${service} another port in ${config}`;
+async function describe({ service, port, failure }: WantedPort & Tried, config?: string): Promise<string> {
+  // The ports of the engines are in their data, not in a config.
+  const way = config ? `give ${service} another port in ${config}` : `choose another --data for ${service}`;
   if (failure === 'EACCES') return `Port ${port} needs more rights than this user has: ${way}.`;
   if (failure !== 'EADDRINUSE') return `Port ${port} cannot be listened on (${failure}): ${way}.`;
   const owner = await portOwner(port);

@@ -1,0 +1,87 @@
+import { nodesInRole, pauseReplay } from '../../engines/index.ts';
+import { HoldfastError } from '../../std/index.ts';
+import { type EngineName, usesEngine } from '../../topology/index.ts';
+import type { Drill } from './drills.ts';
+import type { Ground } from './ground.ts';
+import { limits } from './limits.ts';
+
+/** Drills on the engines of `holdfast up --engines`, for the systems that use them. */
+export const engineDrills: readonly Drill[] = [
+  {
+    name: 'database-failover',
+    summary: 'kill -9 of the PostgreSQL primary: a replica is promoted, and the old primary follows it',
+    // No other node can take writes until the promotion.
+    isSpared: false,
+    ...needs('postgres'),
+    async run(ground) {
+      const [primary = ''] = await waitFor(ground, 'postgres', 'primary', (names) => names.length > 0);
+      ground.say(`killed, the primary: ${primary}`);
+      await ground.act('kill', [primary]);
+      const isReplaced = ([name]: string[]): boolean => name !== undefined && name !== primary;
+      const [successor] = await waitFor(ground, 'postgres', 'primary', isReplaced);
+      ground.say(`promoted: ${successor}`);
+      await waitFor(ground, 'postgres', 'replica', (names) => names.includes(primary));
+    },
+  },
+  {
+    name: 'replica-lag',
+    summary: 'one PostgreSQL replica stops replaying, then both do',
+    isSpared: true,
+    ...needs('postgres'),
+    async run(ground) {
+      const replicas = await waitFor(ground, 'postgres', 'replica', (names) => names.length > 1);
+      for (const group of [replicas.slice(0, 1), replicas]) {
+        ground.say(`replay paused: ${group.join(' and ')}`);
+        await Promise.all(group.map((name) => pauseReplay(ground.dataFolder, name, limits.brokenMs / 2)));
+      }
+    },
+  },
+  {
+    name: 'cache-node-down',
+    summary: 'a Redis primary hangs until its replica takes over, then another one is killed',
+    isSpared: true,
+    ...needs('redis'),
+    async run(ground) {
+      const before = await waitFor(ground, 'redis', 'primary', (names) => names.length > 2);
+      const [first = '', second = ''] = before;
+      ground.say(`hangs, a primary: ${first}`);
+      await ground.act('pause', [first]);
+      await waitFor(ground, 'redis', 'primary', (names) => names.some((name) => !before.includes(name)));
+      await ground.heal();
+      await waitFor(ground, 'redis', 'replica', (names) => names.includes(first));
+      ground.say(`killed, a primary: ${second}`);
+      await ground.act('kill', [second]);
+      await ground.pass(limits.brokenMs / 2);
+    },
+  },
+];
+
+function needs(engine: EngineName): Pick<Drill, 'engine' | 'isFor'> {
+  return {
+    engine,
+    isFor: ({ services }, { processes }) =>
+      processes.some((spec) => services.includes(spec.service) && usesEngine(spec, engine)),
+  };
+}
+
+/** Polls the nodes in a role until they are as expected. Throws `unavailable` if they are not in time. */
+async function waitFor(
+  ground: Ground,
+  engine: EngineName,
+  role: 'primary' | 'replica',
+  isExpected: (names: string[]) => boolean,
+): Promise<string[]> {
+  const endMs = performance.now() + limits.engineWaitMaxMs;
+  for (;;) {
+    const names = await nodesInRole(ground.dataFolder, engine, role);
+    if (isExpected(names)) return names;
+    if (performance.now() > endMs) {
+      const found = `in service as a ${role}: ${names.join(', ') || 'none'}`;
+      throw new HoldfastError(
+        'unavailable',
+        `${engine} is not as expected (${found}). See: npx holdfast ps`,
+      );
+    }
+    await ground.pass(limits.enginePollMs);
+  }
+}

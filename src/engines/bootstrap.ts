@@ -1,0 +1,32 @@
+import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { enginesFolder, nodeName } from './layout.ts';
+import { limits } from './limits.ts';
+
+// Patroni waits forever for a first start that was interrupted, so such a start is redone from scratch.
+// Invariant: while the marker exists, no service's database does, so there is nothing to lose.
+
+const markerIn = (dataFolder: string): string => join(enginesFolder(dataFolder), 'postgres-bootstrapping');
+
+/** Called before the nodes start. It leaves a cluster that has ever been in service alone. */
+export function beginBootstrap(dataFolder: string): void {
+  const folders = Array.from({ length: limits.postgresNodes }, (_, index) =>
+    join(enginesFolder(dataFolder), nodeName('postgres', index)),
+  );
+  if (existsSync(markerIn(dataFolder))) {
+    for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  } else if (!folders.some((folder) => existsSync(folder))) {
+    writeFileSync(markerIn(dataFolder), '');
+  }
+}
+
+/** Called before the first database is created. */
+export function endBootstrap(dataFolder: string): void {
+  rmSync(markerIn(dataFolder), { force: true });
+  const folder = openSync(enginesFolder(dataFolder), 'r');
+  try {
+    fsyncSync(folder);
+  } finally {
+    closeSync(folder);
+  }
+}

@@ -1,0 +1,42 @@
+import type { Pool } from 'pg';
+import type { EngineName } from '../topology/index.ts';
+import { nodeName, readLayout } from './layout.ts';
+
+/** Returns the names of the running nodes that are in service in this role. */
+export async function nodesInRole(
+  dataFolder: string,
+  engine: EngineName,
+  role: 'primary' | 'replica',
+): Promise<string[]> {
+  const layout = readLayout(dataFolder);
+  const roleAt = async (index: number): Promise<string | undefined> => {
+    if (engine === 'redis') return (await import('./redis.ts')).redisRole(layout, index);
+    return withPostgres(dataFolder, nodeName(engine, index), (await import('./postgres.ts')).roleOf);
+  };
+  const roles = await Promise.all(layout[engine].map((_, index) => roleAt(index).catch(() => undefined)));
+  return roles.flatMap((each, index) => (each === role ? nodeName(engine, index) : []));
+}
+
+/** Pauses WAL replay on a replica for a while. The server resumes it, even if this process dies first. */
+export async function pauseReplay(dataFolder: string, replica: string, durationMs: number): Promise<void> {
+  const steps = ['pg_wal_replay_pause()', `pg_sleep(${durationMs / 1_000})`, 'pg_wal_replay_resume()'];
+  const block = `DO $$ BEGIN ${steps.map((step) => `PERFORM ${step};`).join(' ')} END $$`;
+  await withPostgres(dataFolder, replica, (pool) => pool.query(block));
+}
+
+/** Runs queries on one PostgreSQL node, as its superuser. */
+export async function withPostgres<T>(
+  dataFolder: string,
+  name: string,
+  work: (pool: Pool) => Promise<T>,
+  database?: string,
+): Promise<T> {
+  const layout = readLayout(dataFolder);
+  const index = layout.postgres.findIndex((_, each) => nodeName('postgres', each) === name);
+  const pool = (await import('./postgres.ts')).connect(layout, index, database);
+  try {
+    return await work(pool);
+  } finally {
+    await pool.end();
+  }
+}

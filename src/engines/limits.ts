@@ -1,0 +1,23 @@
+/** Sizes and periods of the engines that `holdfast up --engines` runs. */
+export const limits = {
+  postgresNodes: 3,
+  /** The first half start as primaries, each with one replica in the second half. */
+  redisNodes: 6,
+
+  /** Ports are chosen from here, below the ephemeral range, since they must be free at every later start. */
+  portMin: 12_000,
+  portMax: 19_999,
+  /** Redis Cluster's bus listens this far above the client port. */
+  busPortOffset: 10_000,
+  portTriesMax: 1_000,
+
+  /** Between health checks of a node that is not ready, and of one that is. */
+  startingPeriodMs: 200,
+  checkPeriodMs: 1_000,
+  queryTimeoutMs: 15_000,
+  connectTimeoutMs: 1_000,
+  /** How long Patroni may take to release its lease after PostgreSQL is down. Without a quorum it cannot. */
+  releaseWaitMs: 1_000,
+  /** How long services wait for the engines before they start regardless. */
+  startWaitMaxMs: 90_000,
+} as const;

@@ -1,0 +1,30 @@
+import type { EngineName } from '../topology/index.ts';
+import type { Account } from './account.ts';
+import type { Programs } from './programs.ts';
+
+/** What `up` tells the runner of one node. It is on the command line, so it holds no secret. */
+export interface NodeOrder {
+  readonly engine: EngineName;
+  readonly index: number;
+  readonly dataFolder: string;
+  readonly programs: Programs;
+  readonly account: Account;
+  /** The services that use the engine. */
+  readonly users: readonly string[];
+}
+
+/** How to run one node of an engine, in a folder of its own. */
+export interface EngineNode {
+  /** Files to write at every start, and files to write only if they are missing. */
+  readonly files: Readonly<Record<string, string>>;
+  readonly initialFiles?: Readonly<Record<string, string>>;
+  readonly command: readonly string[];
+  /** Where the server logs, in the node's folder. The program's standard error is passed on. */
+  readonly log: string;
+  /** Whether the server is down, so that a program that is asked to stop has nothing left to save. */
+  isDown?(): boolean;
+  /** A shell script and its arguments. It runs outside the process group, once the runner has ended. */
+  readonly cleanUp?: readonly [script: string, ...args: string[]];
+  /** Resolves to the node's role if it is fully in service. Otherwise it rejects or resolves to undefined. */
+  check(): Promise<'primary' | 'replica' | undefined>;
+}

@@ -1,0 +1,57 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { fillPlaceholders, resolveTopology } from '../topology/index.ts';
+import { beginBootstrap, endBootstrap } from './bootstrap.ts';
+import { openLayout } from './layout.ts';
+import { planEngines } from './plan.ts';
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'holdfast-engines-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const processesOf = (env: Record<string, string>, name = 'shop') =>
+  resolveTopology({ services: { [name]: { module: './shop.ts', env } } }).processes;
+const both = { DATABASE_URL: '{postgres}', CACHE_URL: '{redis}', OTHER: '{constructor}' };
+
+it('names every missing program in one message, with the command that installs it', async () => {
+  await expect(planEngines(processesOf(both), folder, folder)).rejects.toThrow(
+    /^--engines cannot find .*patroni,? and redis-server\. .*apt-get install .*patroni .* redis-server$/,
+  );
+});
+
+it('refuses a topology that uses no engine, or that has taken its name', async () => {
+  await expect(planEngines(processesOf({}), folder, '')).rejects.toThrow('No service uses an engine');
+  await expect(planEngines(processesOf(both, 'redis'), folder, '')).rejects.toThrow('another name');
+});
+
+it('fills the placeholders, or leaves their variables out without engines', () => {
+  const specs = processesOf(both).filter(({ role }) => role === 'service');
+  const place = { host: '127.0.0.1', dataFolder: folder };
+  expect(fillPlaceholders(specs, place)[0]?.env).toEqual({ OTHER: '{constructor}' });
+  const [filled] = fillPlaceholders(specs, place, (engine, service) => `${engine}/${service}`);
+  expect(filled?.env).toMatchObject({ DATABASE_URL: 'postgres/shop', CACHE_URL: 'redis/shop' });
+});
+
+it('keeps the ports and the password, and does not replace a damaged layout', async () => {
+  expect(await openLayout(folder, [])).toEqual(await openLayout(folder, []));
+  writeFileSync(join(folder, 'engines', 'layout.json'), '{');
+  await expect(openLayout(folder, [])).rejects.toThrow('is missing or damaged');
+});
+
+it('discards an interrupted first start, and never a cluster that was in service', async () => {
+  await openLayout(folder, []);
+  const node = join(folder, 'engines', 'postgres-2');
+  beginBootstrap(folder);
+  mkdirSync(node);
+  beginBootstrap(folder);
+  expect(existsSync(node)).toBe(false);
+  mkdirSync(node);
+  endBootstrap(folder);
+  beginBootstrap(folder);
+  beginBootstrap(folder);
+  expect(existsSync(node)).toBe(true);
+});

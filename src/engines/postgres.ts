@@ -1,0 +1,132 @@
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import pg from 'pg';
+import { must } from '../std/index.ts';
+import { endBootstrap } from './bootstrap.ts';
+import { type Layout, loopback, nodeName } from './layout.ts';
+import { limits } from './limits.ts';
+import type { EngineNode, NodeOrder } from './node.ts';
+
+/**
+ * Patroni starts PostgreSQL in a session of its own, where killing the runner's process group misses it. The
+ * pid file can be stale, so the process must also name this data directory.
+ */
+const killPostmaster = `
+read -r pid < "$1/postmaster.pid" || exit
+if [ -r /proc/self/stat ]; then args=$(tr '\\0' ' ' < "/proc/$pid/cmdline")
+else args=$(ps -ww -o args= -p "$pid"); fi
+case $args in *"$1"*) kill -s KILL "$pid" ;; esac
+`;
+
+/** A PostgreSQL server under Patroni. The Patroni processes agree on the primary through their own Raft. */
+export function postgresNode(order: NodeOrder, layout: Layout, folder: string): EngineNode {
+  const has = (name: string): boolean => existsSync(join(folder, 'data', name));
+  // A base backup writes the first file first and the second last. Patroni does not redo half of one.
+  if (has('backup_label') && !has('global/pg_control')) rmSync(join(folder, 'data'), { recursive: true });
+  const pool = connect(layout, order.index);
+  let hasDatabases = false;
+  return {
+    files: { 'patroni.yml': JSON.stringify(patroniConfig(order, layout, folder), null, 2) },
+    command: [order.programs.patroni, join(folder, 'patroni.yml')],
+    log: 'log',
+    isDown: () => !has('postmaster.pid'),
+    cleanUp: [killPostmaster, join(folder, 'data')],
+    async check() {
+      const role = await roleOf(pool);
+      if (role !== 'primary' || hasDatabases) return role;
+      endBootstrap(order.dataFolder);
+      const { rows } = await pool.query('SELECT datname FROM pg_database');
+      for (const name of order.users.filter((each) => !rows.some(({ datname }) => datname === each))) {
+        await pool.query(`CREATE DATABASE ${pg.escapeIdentifier(name)}`);
+      }
+      hasDatabases = true;
+      return role;
+    },
+  };
+}
+
+export function connect({ postgres, password }: Layout, index: number, database = 'postgres'): pg.Pool {
+  const { port } = must(postgres[index], 'a PostgreSQL node');
+  const server = { host: loopback, port, user: 'postgres', password, database, ssl: false };
+  const timeouts = {
+    connectionTimeoutMillis: limits.connectTimeoutMs,
+    query_timeout: limits.queryTimeoutMs,
+  };
+  return new pg.Pool({ ...server, ...timeouts, max: 1 }).on('error', () => {});
+}
+
+/** A primary counts once it has a synchronous replica, and a replica once it streams. */
+export async function roleOf(pool: pg.Pool): ReturnType<EngineNode['check']> {
+  const { rows } = await pool.query(`SELECT CASE
+    WHEN pg_is_in_recovery() THEN (SELECT 'replica' FROM pg_stat_wal_receiver WHERE status = 'streaming')
+    ELSE (SELECT 'primary' FROM pg_stat_replication WHERE sync_state = 'sync' LIMIT 1) END AS role`);
+  return rows[0].role ?? undefined;
+}
+
+function patroniConfig(
+  { index, programs }: NodeOrder,
+  { postgres, password }: Layout,
+  folder: string,
+): object {
+  const own = must(postgres[index], 'a PostgreSQL node');
+  const at = (port: number): string => `${loopback}:${port}`;
+  const listen = (port: number): object => ({ listen: at(port), connect_address: at(port) });
+  return {
+    scope: 'holdfast',
+    name: nodeName('postgres', index),
+    log: { level: 'ERROR', traceback_level: 'DEBUG', format: '%(levelname)s: %(message)s' },
+    restapi: { ...listen(own.api), authentication: { username: 'patroni', password } },
+    raft: {
+      data_dir: join(folder, 'raft'),
+      self_addr: at(own.raft),
+      partner_addrs: postgres.filter((each) => each !== own).map(({ raft }) => at(raft)),
+      password,
+    },
+    watchdog: { mode: 'off' },
+    bootstrap: {
+      dcs: {
+        ttl: 20,
+        loop_wait: 1,
+        retry_timeout: 8,
+        // A primary that crashes is replaced, not restarted. Patroni 2 knows only the second name.
+        primary_start_timeout: 0,
+        master_start_timeout: 0,
+        // A commit is never acknowledged before a replica has it, and only that replica can be promoted.
+        synchronous_mode: true,
+        synchronous_mode_strict: true,
+        postgresql: { use_pg_rewind: true, parameters: { max_connections: 300 } },
+      },
+      initdb: [
+        { auth: 'scram-sha-256' },
+        { encoding: 'UTF8' },
+        { locale: process.platform === 'linux' ? 'C.UTF-8' : 'en_US.UTF-8' },
+      ],
+    },
+    postgresql: {
+      ...listen(own.port),
+      bin_dir: programs.postgresFolder,
+      data_dir: join(folder, 'data'),
+      pgpass: join(folder, 'pgpass'),
+      authentication: {
+        superuser: { username: 'postgres', password },
+        replication: { username: 'replicator', password },
+      },
+      pg_hba: ['all', 'replication'].map((database) => `host ${database} all ${loopback}/32 scram-sha-256`),
+      basebackup: { checkpoint: 'fast' },
+      // A former primary that cannot be rewound is copied afresh from the new one.
+      remove_data_directory_on_rewind_failure: true,
+      parameters: {
+        unix_socket_directories: '',
+        password_encryption: 'scram-sha-256',
+        shared_buffers: '64MB',
+        // These files are in the data directory, so kill -9 leaves none behind in /dev/shm.
+        dynamic_shared_memory_type: 'mmap',
+        wal_retrieve_retry_interval: '500ms',
+        logging_collector: 'on',
+        log_directory: join(folder, 'log'),
+        log_filename: '%a.log',
+        log_truncate_on_rotation: 'on',
+      },
+    },
+  };
+}
