@@ -10,6 +10,8 @@ export interface SimulationOptions {
   readonly seeds: number | undefined;
   /** Shows the whole story of every run. */
   readonly trace: boolean;
+  /** Leaves out the search for the planted bugs. */
+  readonly quick?: boolean | undefined;
 }
 
 /** What the command line asks for, or what to print instead of running. */
@@ -26,6 +28,7 @@ export function parseOptions(
         seed: { type: 'string' },
         seeds: { type: 'string' },
         trace: { type: 'boolean', default: false },
+        quick: { type: 'boolean' },
         help: { type: 'boolean', short: 'h', default: false },
       },
     });
@@ -35,6 +38,7 @@ export function parseOptions(
       seed: values.seed === undefined ? undefined : readNumber('--seed', values.seed, 0),
       seeds: values.seeds === undefined ? undefined : readNumber('--seeds', values.seeds, 1),
       trace: values.trace,
+      quick: values.quick,
     };
     return { ok: true, options };
   } catch (error) {
@@ -61,12 +65,13 @@ export function help(): string {
   const nameWidth = Math.max(...canaries.map(({ scenario }) => scenario.name.length));
   const line = (name: string, text: string): string => `  ${name.padEnd(nameWidth)} ${text}`;
   return [
-    'npm run sim -- [--scenario=NAME] [--seeds=N] [--seed=N] [--trace]',
+    'npm run sim -- [--scenario=NAME] [--seeds=N] [--seed=N] [--trace] [--quick]',
     '',
     line('--scenario=NAME', 'only this one'),
     line('--seeds=N', `so many runs of each, from seed 1 (${seedsOfEach})`),
     line('--seed=N', 'one run with its whole story, twice: the traces must be equal'),
     line('--trace', 'the whole story of every run'),
+    line('--quick', 'without the search for the planted bugs'),
     '',
     'Scenarios:',
     ...scenarios.map(({ name, summary }) => line(name, summary)),

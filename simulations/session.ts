@@ -39,7 +39,8 @@ export function runSession(session: Session): { readonly passed: number; readonl
   const results = [...chosen, ...planted.map(({ scenario }) => scenario)].map((scenario) =>
     runOne(session, scenario),
   );
-  const wantsCanaries = name === allCanaries || (name === undefined && session.options.seed === undefined);
+  const { seed: oneSeed, quick } = session.options;
+  const wantsCanaries = name === allCanaries || (name === undefined && oneSeed === undefined && !quick);
   if (wantsCanaries) results.push(runCanaries(session));
   const passed = results.filter((ok) => ok).length;
   return { passed, failed: results.length - passed };

@@ -10,7 +10,7 @@ import { runVitest } from './test/vitest.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
 const isE2e = process.argv.includes('--e2e');
-const seeds = isE2e ? 50 : 3;
+const simulationOptions = isE2e ? ['--seeds=50'] : ['--seeds=3', '--quick'];
 const args = process.argv.slice(2).filter((arg) => arg !== '--e2e');
 const everything = args.length === 0;
 // A choice of tests leaves the others out on purpose.
@@ -22,15 +22,24 @@ process.on('SIGINT', () => {
   interrupted = true;
 });
 
-const e2eEndings = ['e2e', ...neededServers.map(({ name }) => name)].map((name) => `.${name}.test.ts`);
-const tier = isE2e ? e2eEndings : e2eEndings.map((ending) => `--exclude=**/*${ending}`);
+const e2eEndings = ['e2e', 'solo', ...neededServers.map(({ name }) => name)].map(
+  (name) => `.${name}.test.ts`,
+);
+const tier = isE2e
+  ? [...e2eEndings, '--exclude=**/*.solo.*']
+  : e2eEndings.map((ending) => `--exclude=**/*${ending}`);
 // A test that is named runs even without its server, and shows why it cannot pass.
 const leftOut = everything && isE2e ? await leaveOut(root, isCi) : { args: [], remarks: [] };
 const tests = runVitest(root, everything ? [...tier, ...leftOut.args] : args, { strict });
-const simulation = everything ? runSimulation(root, seeds, tests) : undefined;
+const simulation = everything ? runSimulation(root, simulationOptions, tests) : undefined;
 const outcomes: Outcome[] = [await tests, { passed: 0, failed: 0, remarks: leftOut.remarks }];
 const simulated = await simulation;
 if (simulated !== undefined && !interrupted) outcomes.push(simulated);
+if (everything && isE2e && !interrupted) {
+  // These hold real processes to real deadlines, which other tests on the same cores would make them miss.
+  const solo = ['.solo.', '--maxWorkers=1', '--passWithNoTests', ...leftOut.args];
+  outcomes.push(await runVitest(root, solo, { strict }));
+}
 if (interrupted) outcomes.push({ passed: 0, failed: 1, remarks: ['Interrupted: not everything ran.'] });
 const outcome = total(outcomes);
 console.log('');

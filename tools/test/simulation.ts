@@ -6,22 +6,22 @@ import { runNode } from './child.ts';
 import type { Outcome } from './outcome.ts';
 
 /**
- * Runs every scenario on this many seeds, in the time that the tests leave to the processor. What it says is
+ * Runs every scenario with these options, in the time that the tests leave to the processor. What it says is
  * shown once they are done.
  */
 export async function runSimulation(
   root: string,
-  seeds: number,
+  options: readonly string[],
   tests: Promise<unknown>,
 ): Promise<Outcome> {
   const program = path.join('simulations', 'main.ts');
   if (!fs.existsSync(path.join(root, program))) {
     return { passed: 0, failed: 1, remarks: [`${program} is missing: no scenario ran.`] };
   }
-  const lines = [`\nSimulation: ${seeds} seeds a scenario`];
+  const lines = [`\nSimulation: ${options.join(' ')}`];
   let sum: RegExpExecArray | undefined;
   const end = await runNode(
-    [program, '--seeds', String(seeds)],
+    [program, ...options],
     { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] },
     ({ pid, stdout }) => {
       if (pid === undefined || stdout === null) return;

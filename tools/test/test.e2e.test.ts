@@ -58,8 +58,9 @@ describe('npm test', () => {
 
   it('runs each test in exactly one tier', () => {
     write('src/slow.e2e.test.ts', "import { it } from 'vitest';\nit('is slow', () => {});");
+    write('src/tight.solo.test.ts', "import { it } from 'vitest';\nit('runs alone', () => {});");
     expect(npmTest().end).toEqual(['5 passed, 0 failed']);
-    expect(npmTest(['--e2e']).end).toEqual(['4 passed, 0 failed']);
+    expect(npmTest(['--e2e']).end).toEqual(['5 passed, 0 failed']);
   });
 
   it('ends with the sum of tests and scenarios', () => {

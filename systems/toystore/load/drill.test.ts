@@ -48,14 +48,14 @@ it('says of each promise of the log whether it was kept, broken or not judged', 
 });
 
 describe('with customers in the shop', () => {
-  /** Until they have asked so often. */
-  async function drillOn(store: StandInStore, askedMin: number): Promise<readonly Check[]> {
+  /** Runs until the clients have made so many requests, and the store has so many orders. */
+  async function drillOn(store: StandInStore, askedMin: number, ordersMin = 0): Promise<readonly Check[]> {
     const isBusy = Promise.withResolvers<void>();
     let asked = 0;
     const clients = await startClients({
       addressOf: () => store.address,
       instancesOf: () => store.replicas,
-      record: () => ++asked === askedMin && isBusy.resolve(),
+      record: () => ++asked >= askedMin && store.orders.length >= ordersMin && isBusy.resolve(),
     } as unknown as DrillContext);
     await isBusy.promise;
     await clients.stop();
@@ -86,7 +86,8 @@ describe('with customers in the shop', () => {
   it('finds an order that was made twice', async () => {
     const store = await StandInStore.start('makes it twice');
     onTestFinished(() => store.close());
-    const checks = await drillOn(store, 60);
+    // The store doubles every tenth order.
+    const checks = await drillOn(store, 60, 11);
     expect(outcomeOf(checks, 'exactly-once')?.[0]).toMatch(/, which no request explains/);
     expect(outcomeOf(checks, 'exactly-once')?.at(-1)).toMatch(/^If somebody else bought 3 pieces/);
   });

@@ -1,4 +1,4 @@
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { after } from '../../host/index.ts';
 import { limits } from '../limits.ts';
 import type { PutOutcome, RemoveOutcome, StoreEvent } from '../store.ts';
@@ -12,8 +12,7 @@ import { RedisStore } from './redis-store.ts';
 const servers: RedisServer[] = [];
 const stores: RedisStore[] = [];
 
-// At the end of all: the tests wait at the same time.
-afterAll(async () => {
+afterEach(async () => {
   for (const store of stores.splice(0)) store.close();
   await Promise.all(servers.splice(0).map((server) => server.close()));
 });
@@ -70,7 +69,7 @@ async function expectUnavailable(session: StoreSession, why: RegExp): Promise<vo
 const revisions = (watch: WatchSession): number[] =>
   watch.frames.flatMap((frame) => (frame.type === 'change' ? [frame.position.revision] : []));
 
-describe('while Redis is away', { timeout: 60_000, concurrent: true }, () => {
+describe('while Redis is away', { timeout: 60_000 }, () => {
   it('from the start, everything is refused, and all is well once it comes', async () => {
     const server = await startServer();
     await server.kill();
@@ -133,7 +132,7 @@ describe('while Redis is away', { timeout: 60_000, concurrent: true }, () => {
   });
 });
 
-describe('when Redis comes back', { timeout: 60_000, concurrent: true }, () => {
+describe('when Redis comes back', { timeout: 60_000 }, () => {
   it('without its data, watchers get a new life that warms, and instances come back', async () => {
     const server = await startServer();
     const session = await openSession(server.url);
@@ -181,7 +180,7 @@ describe('when Redis comes back', { timeout: 60_000, concurrent: true }, () => {
   });
 });
 
-describe('a Redis that takes no writes', { timeout: 60_000, concurrent: true }, () => {
+describe('a Redis that takes no writes', { timeout: 60_000 }, () => {
   const refused = (session: StoreSession, why: RegExp) =>
     until(async () => {
       const outcome: PutOutcome = await session.answerToPut('a-1', 'i1', { port: 9 });
