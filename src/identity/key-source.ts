@@ -10,12 +10,14 @@ import { limits } from './limits.ts';
 export class KeySource {
   readonly #fetch: () => Promise<PublicKeys>;
   readonly #clock: Clock;
+  readonly #retryMs: number;
   #find: JWTVerifyGetKey | undefined;
   #fetching: Promise<void> | undefined;
   #askedAtMs = Number.NEGATIVE_INFINITY;
   #failure: unknown;
 
-  constructor(fetch: () => Promise<PublicKeys>, clock: Clock) {
+  constructor(fetch: () => Promise<PublicKeys>, clock: Clock, retryMs: number = limits.keysRetryMs) {
+    this.#retryMs = retryMs;
     this.#fetch = fetch;
     this.#clock = clock;
   }
@@ -27,7 +29,7 @@ export class KeySource {
     try {
       return await this.#known(header, token);
     } catch (error) {
-      if (this.#clock.nowMs() - this.#askedAtMs < limits.keysRetryMs) throw error;
+      if (this.#clock.nowMs() - this.#askedAtMs < this.#retryMs) throw error;
       await this.#refresh();
       return this.#known(header, token);
     }
@@ -39,7 +41,7 @@ export class KeySource {
   }
 
   #refresh(): Promise<void> {
-    if (this.#clock.nowMs() - this.#askedAtMs < limits.keysRetryMs && this.#fetching === undefined) {
+    if (this.#clock.nowMs() - this.#askedAtMs < this.#retryMs && this.#fetching === undefined) {
       return Promise.resolve();
     }
     this.#fetching ??= this.#ask().finally(() => {

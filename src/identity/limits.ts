@@ -20,4 +20,9 @@ export const limits = {
   /** What a gateway says of a user to a service is good for so long, and said anew before that is over. */
   passLifetimeMs: 60_000,
   passRenewedBeforeMs: 20_000,
+  /** How long a gateway may take to respond. */
+  gatewayTimeoutMs: 1_000,
+  /** An unknown key of a gateway is looked up this many times, at this interval. */
+  gatewayKeysAttemptsMax: 3,
+  gatewayKeysRetryMs: 100,
 } as const;

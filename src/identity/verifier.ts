@@ -17,7 +17,7 @@ export interface Identity {
 export interface VerifierOptions {
   readonly issuer: string;
   readonly audience: string;
-  readonly keys: KeySource;
+  readonly keys: Pick<KeySource, 'keyOf'>;
   readonly clock: Clock;
   /** Told why a token was rejected. The error of `verify` is for the client and does not say. */
   readonly onRejected?: ((rejection: Rejection) => void) | undefined;
@@ -138,7 +138,11 @@ export class TokenVerifier {
 }
 
 /** A token without `kid` matches every key of its type, as during a key rotation: each one is tried. */
-async function claimsOf(token: string, keys: KeySource, options: JWTVerifyOptions): Promise<JWTPayload> {
+async function claimsOf(
+  token: string,
+  keys: VerifierOptions['keys'],
+  options: JWTVerifyOptions,
+): Promise<JWTPayload> {
   try {
     return (await jwtVerify(token, keys.keyOf, options)).payload;
   } catch (error) {

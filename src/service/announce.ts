@@ -30,6 +30,7 @@ export class RegistrySide {
     readonly env: ServiceEnvironment;
     readonly log: Logger;
     readonly addresses: Addresses;
+    readonly discovery?: Discovery | undefined;
     /** Called when a registry lists the instance. */
     readonly onListed: () => void;
   }) {
@@ -39,7 +40,7 @@ export class RegistrySide {
     this.incarnation = newIncarnation(host);
     this.#log = log;
     this.#onListed = onListed;
-    this.discovery = discoveryOf(addresses, () => this.#client?.discovery);
+    this.discovery = discoveryOf(addresses, () => options.discovery ?? this.#client?.discovery);
   }
 
   /**

@@ -20,6 +20,8 @@ import type { VariablesOf, VariablesSchema } from './variables.ts';
 export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   /** Calls of other services, by name. */
   readonly calls: Calls;
+  /** Where the instances of other services are. */
+  readonly discovery: Discovery;
   /** The service's database, open and migrated. Throws if the service declares none. */
   readonly database: Database<Tables>;
   readonly host: Host;

@@ -5,6 +5,7 @@ export { compressResponses, decompressBody } from './compression.ts';
 export { refuseCrossSite } from './cross-site.ts';
 export type { DatabaseReport } from './database-command.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';
+export { addEndpoints, type Endpoint, type EndpointRequest, type EndpointResponse } from './endpoints.ts';
 export { isLoopback, parseEnvironment, type ServiceEnvironment, type Variables } from './environment.ts';
 export { answerTo, defaultErrorBody, type ErrorAnswer, type ErrorBody, refusal } from './errors.ts';
 export type { FrontPort, HttpFront, MakeFront } from './front.ts';

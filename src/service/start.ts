@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { FastifyInstance } from 'fastify';
-import type { InstanceState } from '../calls/index.ts';
+import type { Discovery, InstanceState } from '../calls/index.ts';
 import { currentContext } from '../calls/serving/index.ts';
 import type { Accept, Host } from '../host/index.ts';
 import { type AssertionFailure, assert, must } from '../std/index.ts';
@@ -42,6 +42,8 @@ export interface StartOptions {
   readonly sharesPort?: 'first' | 'further' | undefined;
   /** Environment variables; none by default. */
   readonly env?: Variables | undefined;
+  /** Finds other services in place of the registry. */
+  readonly discovery?: Discovery | undefined;
   /** Overrides the definition's, which override the defaults. */
   readonly limits?: Partial<ServiceLimits> | undefined;
   /** Instead of the one the environment asks for. */
@@ -152,7 +154,14 @@ class Service implements RunningService {
     this.#limits = limits;
     const addresses = definition.addresses?.(env.variables) ?? {};
     const onListed = (): void => this.#onListed();
-    this.#registry = new RegistrySide({ host, env, log, addresses, onListed });
+    this.#registry = new RegistrySide({
+      host,
+      env,
+      log,
+      addresses,
+      onListed,
+      discovery: options.discovery,
+    });
     this.#telemetry = new ServiceTelemetry({ ...definition, service: definition.name, env, log, host });
     this.#clientErrors = new ClientErrors({ clock, limits, errorBody });
     const { requests } = this.#telemetry;
@@ -233,6 +242,7 @@ class Service implements RunningService {
     const provided: Omit<ServiceContext, 'database'> = {
       calls: this.#outbound.calls,
       callsBy: this.#outbound.callsBy,
+      discovery: this.#registry.discovery,
       host,
       log: this.log,
       env: this.#env,

@@ -1,14 +1,16 @@
 /** The order of src: a folder may import from earlier rows only, never from its own row or a later one. */
 export const ranks: readonly (readonly string[])[] = [
   ['std'],
-  ['host'],
+  ['host', 'schema'],
   ['http1', 'link', 'journal', 'checkers', 'simulator', 'grpc'],
   ['causal-store', 'replicated-log', 'cache', 'identity'],
   ['telemetry'],
   ['calls'],
   ['registry', 'database'],
   ['service'],
+  ['events'],
   ['transactions'],
+  ['api'],
   ['topology'],
   ['control', 'engines'],
   ['servers'],
@@ -17,6 +19,7 @@ export const ranks: readonly (readonly string[])[] = [
 
 /** Places inside a folder of src, besides its own index, where others may enter. */
 export const subEntries: readonly string[] = [
+  'src/api/testing',
   'src/host/node',
   'src/calls/serving',
   'src/registry/client',

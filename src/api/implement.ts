@@ -1,0 +1,119 @@
+import type { FastifyInstance } from 'fastify';
+import type { AnyTables, Transaction } from '../database/index.ts';
+import type { InputOf, OutputOf } from '../schema/index.ts';
+import type { ServiceContext, ServiceDefinition, VariablesOf, VariablesSchema } from '../service/index.ts';
+import { HoldfastError } from '../std/index.ts';
+import type { Clients, Send } from './client.ts';
+import type { Api, Operation } from './contract.ts';
+import type { ApiError } from './errors.ts';
+import type { OpenedService, OpenOptions } from './open.ts';
+import type { User } from './wire.ts';
+
+type Apis = Readonly<Record<string, Api>>;
+
+/** The context of a service, with a typed client for each API that it uses. */
+export type Scope<Uses extends Apis, Tables, Env extends VariablesSchema> = ServiceContext<
+  Tables,
+  VariablesOf<Env>
+> &
+  Clients<Uses>;
+
+/** What a handler gets in addition to the service's context. */
+export type OperationContext<Op extends Operation, Tables = AnyTables> = {
+  readonly user: Op['auth'] extends 'required'
+    ? User
+    : Op['auth'] extends 'optional'
+      ? User | undefined
+      : undefined;
+  /** Creates one of the operation's declared errors, to be thrown. */
+  fail<Reason extends keyof Op['errors'] & string>(
+    reason: Reason,
+    data: InputOf<Op['errors'][Reason]>,
+    message?: string,
+  ): ApiError;
+} & (Op extends { readonly idempotencyKey: object } ? { readonly tx: Transaction<Tables> } : unknown);
+
+type Returned<Op extends Operation> = Op extends { readonly output: object }
+  ? InputOf<Op['output']> | Promise<InputOf<Op['output']>>
+  : unknown;
+
+export type Handlers<A extends Api, Context, Tables = AnyTables> = {
+  readonly [Name in keyof A['operations']]: (
+    input: OutputOf<A['operations'][Name]['input']>,
+    context: Context & OperationContext<A['operations'][Name], Tables>,
+  ) => Returned<A['operations'][Name]>;
+};
+
+/** The options of `defineService`, except the name and the format of errors, and those below. */
+export interface Implementation<A extends Api, Uses extends Apis, Tables, Env extends VariablesSchema>
+  extends Omit<ServiceDefinition<Tables, Env>, 'name' | 'errorBody' | 'http'> {
+  /** The APIs that the service calls. Handlers get a typed client for each, under the same name. */
+  readonly uses?: Uses | undefined;
+  readonly handlers: NoInfer<Handlers<A, Scope<Uses, Tables, Env>, Tables>>;
+  /** How long the result for an idempotency key is kept. The default is 7 days. */
+  readonly idempotencyRetentionMs?: number | undefined;
+  /** Adds routes that are not in the contract. */
+  http?(app: FastifyInstance, context: NoInfer<Scope<Uses, Tables, Env>>): void | Promise<void>;
+}
+
+export interface TypedService<A extends Api = Api> extends ServiceDefinition {
+  readonly api: A;
+  /** Starts the service's logic without a server. Its calls go through `send`, by default `calls.request`. */
+  open(context: ServiceContext, send?: Send): Promise<OpenedService>;
+}
+
+/** Defines a service that serves `api`. Throws `invalid_argument` if a handler is missing or unknown. */
+export function implement<
+  A extends Api,
+  Uses extends Apis = Record<never, never>,
+  Tables = AnyTables,
+  Env extends VariablesSchema = Record<never, never>,
+>(api: A, implementation: Implementation<A, Uses, Tables, Env>): TypedService<A> {
+  const options = implementation as unknown as OpenOptions & Omit<ServiceDefinition, 'name'>;
+  check(api, options);
+  // The contract's module is also imported by configs and clients, so the rest is loaded at the start.
+  const open: TypedService['open'] = async (context, send) =>
+    (await import('./open.ts')).openService(api, options, context, send);
+  const needsDatabase = api.bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
+  return {
+    ...options,
+    name: api.name,
+    api,
+    open,
+    database: options.database ?? (needsDatabase ? { migrations: [] } : undefined),
+    upstreams: upstreamsOf(options),
+    async http(app, context) {
+      const { addEndpoints } = await import('../service/index.ts');
+      const { endpoints, scope, close } = await open(context);
+      app.addHook('onClose', close);
+      addEndpoints(app, endpoints, context);
+      await options.http?.(app, scope);
+    },
+  };
+}
+
+function check(api: Api, { handlers, idempotencyRetentionMs = 1 }: OpenOptions): void {
+  const refuse = (text: string): never => {
+    throw new HoldfastError('invalid_argument', text);
+  };
+  for (const { name } of api.bindings) {
+    if (typeof handlers?.[name] !== 'function') refuse(`${api.name}.${name} has no handler: add one.`);
+  }
+  for (const name of Object.keys(handlers ?? {})) {
+    if (!Object.hasOwn(api.operations, name)) refuse(`${api.name} has no operation ${name}: declare it.`);
+  }
+  if (!(idempotencyRetentionMs > 0 && Number.isFinite(idempotencyRetentionMs))) {
+    refuse(`idempotencyRetentionMs must be a positive number, not ${idempotencyRetentionMs}.`);
+  }
+}
+
+function upstreamsOf({ uses = {}, upstreams = [] }: OpenOptions & Pick<ServiceDefinition, 'upstreams'>) {
+  const names = [
+    ...Object.values(uses).map(({ name }) => name),
+    ...(Array.isArray(upstreams) ? upstreams : []),
+  ];
+  return {
+    ...Object.fromEntries(names.map((name) => [name, {}])),
+    ...(Array.isArray(upstreams) ? {} : upstreams),
+  };
+}

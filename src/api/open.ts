@@ -1,0 +1,73 @@
+import type { Endpoint, ServiceContext } from '../service/index.ts';
+import { HoldfastError } from '../std/index.ts';
+import { createClient, type Send } from './client.ts';
+import type { Api } from './contract.ts';
+import { limits } from './limits.ts';
+import { type AnyHandler, endpointOf } from './operation.ts';
+import { openUsers } from './users.ts';
+import { type OperationSummary, operationsPath } from './wire.ts';
+
+/** The options of `implement` without their types. */
+export interface OpenOptions {
+  readonly handlers: Readonly<Record<string, AnyHandler>>;
+  readonly uses?: Readonly<Record<string, Api>> | undefined;
+  readonly idempotencyRetentionMs?: number | undefined;
+}
+
+/** A typed service that is running, but not yet attached to a server. */
+export interface OpenedService {
+  readonly endpoints: readonly Endpoint[];
+  /** The service's context with its clients. */
+  readonly scope: ServiceContext;
+  close(): Promise<void>;
+}
+
+export async function openService(
+  api: Api,
+  options: OpenOptions,
+  context: ServiceContext,
+  send: Send = (service, request) => context.calls.request(service, request),
+): Promise<OpenedService> {
+  const { name, bindings } = api;
+  const { handlers, uses = {}, idempotencyRetentionMs = limits.idempotencyRetentionMs } = options;
+  const scope = Object.assign(Object.create(context), context);
+  for (const [alias, used] of Object.entries(uses)) {
+    if (alias in context || ['user', 'fail', 'tx'].includes(alias)) {
+      const text = `uses.${alias} of ${name} would hide the context's own ${alias}: choose another name.`;
+      throw new HoldfastError('invalid_argument', text);
+    }
+    scope[alias] = createClient(used, send, context.env.clusterKey);
+  }
+  const closers: (() => unknown)[] = [];
+  const close = async (): Promise<void> => {
+    await Promise.all(closers.splice(0).map((closer) => closer()));
+  };
+  const owned = <Part extends { close(): unknown }>(part: Part): Part => {
+    closers.push(() => part.close());
+    return part;
+  };
+  try {
+    const hasAuth = bindings.some(({ auth }) => auth !== 'none');
+    const users = hasAuth ? owned(await openUsers(name, context)) : undefined;
+    const keys = hasIdempotencyKeys(api) ? await import('./idempotency.ts') : undefined;
+    const store = keys && owned(await keys.IdempotencyStore.open(name, context, idempotencyRetentionMs));
+    const endpoints = bindings.map((binding) =>
+      endpointOf(binding, handlers[binding.name] as AnyHandler, { context, scope, users, store }),
+    );
+    return { endpoints: [...endpoints, listing(api)], scope, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+const hasIdempotencyKeys = ({ bindings }: Api): boolean =>
+  bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
+
+function listing({ bindings }: Api): Endpoint {
+  const operations = bindings.map(({ operation, params, hasBody, ...rest }): OperationSummary => {
+    return { ...rest, errors: Object.keys(operation.errors ?? {}), summary: operation.summary };
+  });
+  const response = { status: 200, body: { operations } };
+  return { method: 'GET', path: operationsPath, isInternal: true, handle: async () => response };
+}
