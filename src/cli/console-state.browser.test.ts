@@ -47,7 +47,7 @@ it(
   'one that hangs keeps its place, and says nothing',
   async () => {
     await folder.run('pause', 'kvs-2');
-    await page.getByRole('row', { name: 'kvs-2 – – – tells nothing' }).waitFor();
+    await page.getByRole('row', { name: 'kvs-2 – – – not responding' }).waitFor();
     await folder.run('resume', 'kvs-2');
     await page.getByRole('row', { name: /^kvs-2( \d+){3} nothing$/ }).waitFor();
   },

@@ -132,7 +132,7 @@ it(
     await page.getByRole('button', { name: 'Run slow-link on toystore' }).click();
     await page
       .getByRole('listitem')
-      .filter({ hasText: 'Breaking' })
+      .filter({ hasText: 'Injecting faults' })
       .and(page.locator('[aria-current]'))
       .waitFor();
     const killed = await leader();
@@ -146,11 +146,11 @@ it(
 
     await go('Drills');
     await page.getByText('Passed: every promise was kept').waitFor({ timeout: verdictMs });
-    const waits = page.getByRole('figure', { name: 'How long clients waited' });
+    const waits = page.getByRole('figure', { name: 'Client latency' });
     expect(await waits.locator('.mark').allTextContents()).toContain(`kill ${killed}`);
     const stall = await page.locator('dt:text("Longest stall") + dd').innerText();
-    expect(await waits.locator('figcaption').textContent()).toContain(`at most ${stall}`);
-    await page.getByRole('link', { name: 'Whole report' }).click();
+    expect(await waits.locator('figcaption').textContent()).toContain(`max ${stall}`);
+    await page.getByRole('link', { name: 'Full report' }).click();
     await page.getByRole('heading', { name: 'slow-link of toystore: passed' }).waitFor();
     const chartFilter = 'getComputedStyle(document.images[0]).filter';
     await page.emulateMedia({ colorScheme: 'light' });
@@ -226,7 +226,7 @@ it('keeps its menu when a screen cannot show what came', async () => {
   await other.route(/\/api\/systems/, (route) => route.fulfill({ json: { systems: [null] } }));
   await other.goto(address);
   await other.getByRole('link', { name: /^Drills/ }).click();
-  await other.getByText('This screen cannot show what came.').waitFor();
+  await other.getByText('This screen cannot display the data.').waitFor();
   await other.getByRole('link', { name: 'Instances' }).click();
   await other.getByRole('heading', { level: 1, name: 'Instances' }).waitFor();
   await other.close();
@@ -236,7 +236,7 @@ it(
   'shows what holds beside a change of the routes that was refused, and why',
   async () => {
     await go('Config');
-    const inForce = page.getByRole('region', { name: 'Routes in force' });
+    const inForce = page.getByRole('region', { name: 'Active routes' });
     await inForce.getByRole('row', { name: /toystore/ }).waitFor();
     folder.write('gateway.json', routesText('toystore', 'toystore'));
     const refused = page.getByRole('region', { name: 'Last reload' });
@@ -247,14 +247,14 @@ it(
       .waitFor();
     await refused
       .getByRole('listitem')
-      .filter({ hasText: /"\/toystore", .*in force/ })
+      .filter({ hasText: /"\/toystore", .*active/ })
       .waitFor();
     folder.write('gateway.json', routesText('toystore-catalog'));
     await inForce.getByRole('cell', { name: 'toystore-catalog' }).waitFor();
     expect(await refused.count()).toBe(0);
     await page.getByRole('link', { name: 'toystore-order' }).click();
     await page.getByRole('row', { name: /^ORDER_ADDRESSES 127\.0\.0\.1:/ }).waitFor();
-    await page.getByRole('row', { name: 'CLUSTER_KEY set, and not shown' }).waitFor();
+    await page.getByRole('row', { name: 'CLUSTER_KEY set (hidden)' }).waitFor();
   },
   verdictMs,
 );
@@ -327,7 +327,7 @@ it(
     }
     const [first] = tabs as [Page];
     await Promise.all([first.waitForRequest(/\/api\/stream$/), show(first, false)]);
-    await first.locator('.moment', { hasText: / a second$/ }).waitFor();
+    await first.locator('.moment', { hasText: / requests\/s$/ }).waitFor();
     await context.close();
   },
   verdictMs,
@@ -401,11 +401,11 @@ it(
     const waits = page.getByRole('link', { name: 'GET news' });
     expect(await renewals.count()).toBe(0);
     expect(await waits.count()).toBe(0);
-    await page.getByRole('link', { name: 'With the platform’s own' }).click();
+    await page.getByRole('link', { name: 'Include platform requests' }).click();
     await renewals.first().waitFor();
     await page.getByRole('link', { name: 'Slower than 100 ms' }).click();
     await waits.waitFor();
-    await page.getByRole('link', { name: 'With the platform’s own' }).click();
+    await page.getByRole('link', { name: 'Include platform requests' }).click();
     await waits.waitFor({ state: 'detached' });
   },
   verdictMs,
@@ -414,7 +414,7 @@ it(
 it('goes back to the moment of the death, when nothing can be done any more', async () => {
   await go('Overview');
   await page
-    .getByRole('region', { name: 'What happened' })
+    .getByRole('region', { name: 'Events' })
     .getByText(/kill toystore-order/)
     .waitFor();
   await page.getByRole('slider', { name: 'Moment shown' }).focus();

@@ -94,10 +94,10 @@ function Standing() {
 }
 
 const troubles: Readonly<Record<Exclude<Connection, 'connecting' | 'live'>, string>> = {
-  lost: 'The console does not answer. What you see is from before; it goes on once the console is back.',
-  alone: 'holdfast up has ended, or hangs. What you see is from before.',
-  full: 'Too many pages of this console are open. Close one of them, and this one goes on by itself.',
-  refused: 'This page may no longer ask: open the address that npx holdfast console prints.',
+  lost: 'The console is not responding. The data is stale until it reconnects.',
+  alone: 'holdfast up has stopped or is not responding. The data is stale.',
+  full: 'Too many pages of this console are open. Close one, and this page reconnects.',
+  refused: 'The token is no longer valid: open the address that npx holdfast console prints.',
 };
 
 const isTrouble = (state: Connection): state is keyof typeof troubles => state in troubles;

@@ -98,5 +98,5 @@ function Age({
   if (atMs === undefined) return <>connecting</>;
   const ageMs = nowMs - atMs;
   if (ageMs > limits.oldMs || state !== 'live') return <b>{age(ageMs)} old</b>;
-  return <>{rate(perS)} a second</>;
+  return <>{rate(perS)} requests/s</>;
 }

@@ -20,7 +20,9 @@ export function Config() {
   return (
     <>
       <Heading title="Config">
-        {isPast && <p className="scope">As it is now, whatever was then.</p>}
+        {isPast && (
+          <p className="scope">This shows the current config, not the one at the selected time.</p>
+        )}
       </Heading>
       <div className="sided">
         <aside aria-label="Service">
@@ -52,7 +54,7 @@ function ServiceConfig({ service }: { readonly service: string }) {
     `/api/config/${encodeURIComponent(service)}`,
     beat,
   );
-  if (answer === undefined) return <Nothing title={trouble ?? `Asking ${service} what holds for it.`} />;
+  if (answer === undefined) return <Nothing title={trouble ?? `Loading the settings of ${service}.`} />;
   return (
     <div className="config">
       {answer.gateway !== null && <GatewayRoutes state={answer.gateway} />}

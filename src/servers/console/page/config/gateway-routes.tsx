@@ -7,28 +7,28 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
   return (
     <>
       {file === null ? (
-        <p className="scope">The routes are those of the topology: they hold until it is started again.</p>
+        <p className="scope">The routes come from the topology, and change only when it restarts.</p>
       ) : file.refused === null ? (
         <p className="scope">
           <span>
-            All that <code>{file.file}</code> says is in force
+            All of <code>{file.file}</code> is active
             {file.sinceMs !== null && `, since ${clock(file.sinceMs)}`}.
           </span>
         </p>
       ) : (
         <Refused file={file} refused={file.refused} />
       )}
-      <section className="wide" aria-label="Routes in force">
-        <h2>Routes in force</h2>
+      <section className="wide" aria-label="Active routes">
+        <h2>Active routes</h2>
         <table className="routes">
           <thead>
             <tr>
               <th scope="col">Route</th>
-              <th scope="col">Leads to</th>
+              <th scope="col">Service</th>
               <th scope="col">Token</th>
               <th scope="col">Rate limit</th>
               <th scope="col">Attempts</th>
-              <th scope="col">In all</th>
+              <th scope="col">Total timeout</th>
             </tr>
           </thead>
           <tbody>
@@ -75,8 +75,8 @@ function Refused({
   return (
     <section className="refused" aria-label="Last reload">
       <p role="status">
-        <strong>The last change of the file was refused</strong> at {clock(refused.atMs)}. What held before
-        goes on.
+        <strong>The last change of the file was refused</strong> at {clock(refused.atMs)}. The previous
+        config stays active.
       </p>
       {mistakes.map(({ text }) => (
         <p key={text} className="wrong">
@@ -84,12 +84,12 @@ function Refused({
         </p>
       ))}
       {lines.length > 0 && (
-        <ol className="diff" aria-label="In force, and in the file">
+        <ol className="diff" aria-label="Active config and file">
           {around(lines, mistakes).map((line) => (
             <li key={`${line.kind} ${line.number} ${line.text}`} data-kind={line.kind}>
               <span className="number">{line.number}</span>
               <code>{line.text || ' '}</code>
-              {line.kind !== 'same' && <small>{line.kind === 'was' ? 'in force' : 'in the file'}</small>}
+              {line.kind !== 'same' && <small>{line.kind === 'was' ? 'active' : 'in the file'}</small>}
             </li>
           ))}
         </ol>

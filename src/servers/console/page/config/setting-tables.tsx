@@ -2,7 +2,7 @@ import type { Setting, Settings } from '../../../../service/index.ts';
 import type { EffectiveConfig } from '../../effective.ts';
 
 const groups: readonly (readonly [name: keyof Settings, title: string])[] = [
-  ['own', 'What the topology tells it'],
+  ['own', 'Set by the config'],
   ['environment', 'Environment'],
   ['limits', 'Limits'],
 ];
@@ -86,7 +86,7 @@ function rowsOf(told: readonly (readonly [instance: string, settings: readonly S
   return first.map(({ name, byDefault }) => {
     const all = told.map(([instance, settings]) => {
       const value = settings.find((each) => each.name === name)?.value;
-      return [instance, value === null ? 'set, and not shown' : (value ?? 'none')] as const;
+      return [instance, value === null ? 'set (hidden)' : (value ?? 'none')] as const;
     });
     const isSame = all.every(([, value]) => value === all[0]?.[1]);
     const values = isSame

@@ -5,10 +5,10 @@ import { clock, count, duration, rate } from '../parts/figures.ts';
 import type { Course } from './course.ts';
 
 const phases: readonly (readonly [Phase, string])[] = [
-  ['warming-up', 'Clients at work'],
-  ['breaking', 'Breaking'],
-  ['healing', 'Healing'],
-  ['calming-down', 'All is well again'],
+  ['warming-up', 'Warm-up'],
+  ['breaking', 'Injecting faults'],
+  ['healing', 'Recovering'],
+  ['calming-down', 'Cool-down'],
   ['checking', 'Checking'],
 ];
 
@@ -54,7 +54,7 @@ export function CourseView({ course, others }: CourseProps) {
       )}
       <Chart
         {...shape}
-        title="How long clients waited"
+        title="Client latency"
         show={duration}
         topMin={100}
         showsPeak
@@ -62,12 +62,12 @@ export function CourseView({ course, others }: CourseProps) {
       />
       <Chart
         {...shape}
-        title="What clients got"
+        title="Client requests"
         show={rate}
         topMin={10}
         height={120}
         series={[
-          { name: 'answers a second', tone: 'data', values: course.answersPerS },
+          { name: 'responses/s', tone: 'data', values: course.answersPerS },
           { name: 'errors', tone: 'bad', values: course.errorsPerS },
         ]}
       />
@@ -87,7 +87,7 @@ function Verdict({ report, isLeftBroken }: Pick<Course, 'report' | 'isLeftBroken
     return (
       <p className="verdict" role="status">
         <strong>Stopped</strong> There is no verdict.{' '}
-        {isLeftBroken ? 'Not all are ready again: see Instances.' : 'All is healed.'}
+        {isLeftBroken ? 'Not all are ready again: see Instances.' : 'All faults are removed.'}
       </p>
     );
   }
@@ -118,7 +118,7 @@ function Verdict({ report, isLeftBroken }: Pick<Course, 'report' | 'isLeftBroken
           <CheckItem key={check.name} {...check} />
         ))}
       </ul>
-      <a href={`/reports/${system}-${drill}.html`}>Whole report</a>
+      <a href={`/reports/${system}-${drill}.html`}>Full report</a>
     </section>
   );
 }

@@ -25,9 +25,9 @@ export function Drills() {
           {course === undefined ? (
             <Nothing title="Choose a drill.">
               <p>
-                Clients use the system while parts of it are killed, paused or cut off. Then all is healed,
-                and what the clients were told is held against what the system promises. It takes about half
-                a minute.
+                Clients use the system while parts of it are killed, paused or cut off. Then the faults are
+                removed, and the responses are checked against the guarantees of the system. It takes about
+                half a minute.
               </p>
             </Nothing>
           ) : (
@@ -52,7 +52,7 @@ function StopButton() {
         void tellOutcome(() => request('/api/drill/stop', {})).finally(() => setBusy(false));
       }}
     >
-      {isBusy ? 'Healing' : 'Stop and heal everything'}
+      {isBusy ? 'Recovering' : 'Stop and heal everything'}
     </button>
   );
 }
@@ -74,7 +74,7 @@ function Catalogue({ running }: { readonly running: Course | undefined }) {
     );
   };
   return (
-    <section className="catalogue" aria-label="What can be broken">
+    <section className="catalogue" aria-label="Available drills">
       <fieldset className="choice" aria-label="System">
         {systems.map(({ name }) => (
           <button
@@ -93,7 +93,7 @@ function Catalogue({ running }: { readonly running: Course | undefined }) {
           One drill at a time: {running.drill} of {running.system} runs.
         </p>
       )}
-      {answer !== undefined && systems.length === 0 && <p>No system here says how it is drilled.</p>}
+      {answer !== undefined && systems.length === 0 && <p>No system defines a drill.</p>}
       <ul>
         {system?.drills.map(({ name, summary }) => (
           <li key={name}>

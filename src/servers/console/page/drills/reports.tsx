@@ -8,7 +8,7 @@ export function Reports({ newestMs }: { readonly newestMs: number }) {
   if (answer === undefined || answer.reports.length === 0) return null;
   return (
     <section className="wide reports">
-      <h2>Last verdicts</h2>
+      <h2>Recent results</h2>
       <table>
         <thead>
           <tr>

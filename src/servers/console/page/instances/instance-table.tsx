@@ -24,13 +24,13 @@ export function InstanceTable({
           <tr>
             <th scope="col">Instance</th>
             <th scope="col">State</th>
-            <th scope="col">A second</th>
+            <th scope="col">Requests/s</th>
             <th scope="col">Errors</th>
-            <th scope="col">99 %</th>
+            <th scope="col">p99</th>
             <th scope="col">In flight</th>
             <th scope="col">CPU</th>
             <th scope="col">Memory</th>
-            <th scope="col">{isLive ? 'Act' : ''}</th>
+            <th scope="col">{isLive ? 'Actions' : ''}</th>
           </tr>
         </thead>
         <tbody>
@@ -119,7 +119,7 @@ function opinionIn({ use, why, probeAtMs }: Doubt, atMs: number): string {
     probeAtMs === null
       ? ''
       : `; probe ${probeAtMs > atMs ? `in ${age(probeAtMs - atMs)}` : 'with the next call'}`;
-  return `${use === 'ejected' ? 'ejected it' : 'passed it over'}: ${why}${next}`;
+  return `${use === 'ejected' ? 'ejected it' : 'skipped it'}: ${why}${next}`;
 }
 
 const stopped: readonly Action[] = ['start'];

@@ -21,17 +21,19 @@ export function Instances() {
     <>
       <Heading title="Instances">
         <p className="scope">
-          {service ?? (only === 'troubled' ? 'Those with trouble' : `${all.length} processes`)}
+          {service ?? (only === 'troubled' ? 'Unhealthy instances' : `${all.length} processes`)}
           {(service !== null || only !== null) && <Way to="/instances">Show all</Way>}
           {only === null && service === null && (
-            <Way to={withParameter('only', 'troubled')}>Only those with trouble</Way>
+            <Way to={withParameter('only', 'troubled')}>Unhealthy only</Way>
           )}
         </p>
       </Heading>
       {shown === undefined ? (
-        <Nothing title="Asking holdfast up what runs." />
+        <Nothing title="Loading the process list." />
       ) : rows.length === 0 ? (
-        <Nothing title={only === 'troubled' ? 'None has trouble.' : `No instance of ${service} is here.`} />
+        <Nothing
+          title={only === 'troubled' ? 'All instances are healthy.' : `No instance of ${service} is here.`}
+        />
       ) : (
         <InstanceTable rows={rows} atMs={shown.atMs} />
       )}

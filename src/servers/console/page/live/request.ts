@@ -9,11 +9,11 @@ export async function request<Answer>(path: string, body?: unknown): Promise<Ans
         : { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
     });
   } catch {
-    throw new Error('The console does not answer. Is holdfast up still running?');
+    throw new Error('The console is not responding. Is holdfast up still running?');
   }
   const answer = (await response.json().catch(() => ({}))) as Answer & {
     readonly error?: { readonly message?: string };
   };
   if (response.ok) return answer;
-  throw new Error(answer.error?.message ?? `The console answered with status ${response.status}.`);
+  throw new Error(answer.error?.message ?? `The console responded with status ${response.status}.`);
 }

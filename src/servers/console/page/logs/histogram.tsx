@@ -31,7 +31,7 @@ export function Histogram({ counts }: { readonly counts: LogCounts }) {
   const [fromMs = 0] = timesMs;
   const toMs = fromMs + timesMs.length * stepMs;
   return (
-    <figure aria-label={`${total} lines over the time`}>
+    <figure aria-label={`${total} lines over time`}>
       <Plot look={look} timesMs={timesMs} values={values} fromMs={fromMs} toMs={toMs} height={92} />
     </figure>
   );

@@ -40,7 +40,7 @@ const LogLine = memo(
               </div>
             ))}
           </dl>
-          {traceId !== undefined && <Way to={`/requests/${traceId}`}>The request it belongs to</Way>}
+          {traceId !== undefined && <Way to={`/requests/${traceId}`}>View trace</Way>}
         </details>
       </li>
     );

@@ -49,7 +49,7 @@ export function Logs() {
         <Nothing title={trouble} />
       ) : (
         <div className="sided">
-          <aside aria-label="Narrow">
+          <aside aria-label="Filters">
             <Facet name="level" counted={counts?.levels} />
             <Facet name="service" counted={counts?.services} />
             <Facet name="instance" counted={counts?.instances} />
@@ -59,11 +59,7 @@ export function Logs() {
             {left > 0 && <p className="scope">{count(left)} more came too fast to be shown.</p>}
             {lines.length === 0 && !isAsking ? (
               <Nothing
-                title={
-                  isNarrowed
-                    ? 'Nobody said anything like it.'
-                    : 'Nobody has said anything in the last 15 minutes.'
-                }
+                title={isNarrowed ? 'No log lines match.' : 'No log lines in the last 15 minutes.'}
               />
             ) : (
               <LogList lines={lines} onRead={() => setFollowed(false)} />

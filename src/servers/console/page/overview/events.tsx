@@ -7,7 +7,7 @@ export function Events({ marks, atMs }: { readonly marks: readonly Mark[]; reado
   const past = marks.filter((mark) => mark.atMs <= atMs).toSorted((a, b) => b.atMs - a.atMs);
   return (
     <section className="events" aria-labelledby="events">
-      <h2 id="events">What happened</h2>
+      <h2 id="events">Events</h2>
       {past.length === 0 ? (
         <p>
           Nothing was killed, paused or stopped in the last 15 minutes, and nothing died.{' '}

@@ -17,7 +17,7 @@ export function Overview() {
     return (
       <>
         <Heading title="Overview" />
-        <Nothing title="Asking holdfast up what runs." />
+        <Nothing title="Loading the process list." />
       </>
     );
   }
@@ -45,41 +45,43 @@ export function Overview() {
         </p>
       </Heading>
       <dl className="gauges">
-        <Gauge name="Requests a second" value={rate(row?.perS)} />
+        <Gauge name="Requests/s" value={rate(row?.perS)} />
         <Gauge
           name="Errors"
           value={percent(row ? row.errorsPerS / (row.perS || 1) : 0)}
           isBad={!!row?.errorsPerS}
         />
-        <Gauge name="Half take up to" value={duration(row?.p50Ms)} />
-        <Gauge name="99 % take up to" value={duration(row?.p99Ms)} />
-        <Gauge name="Turned away a second" value={rate(row?.shedPerS ?? 0)} isBad={!!row?.shedPerS} />
+        <Gauge name="p50 latency" value={duration(row?.p50Ms)} />
+        <Gauge name="p99 latency" value={duration(row?.p99Ms)} />
+        <Gauge name="Shed/s" value={rate(row?.shedPerS ?? 0)} isBad={!!row?.shedPerS} />
         <Gauge
-          name="Retries a second"
+          name="Retries/s"
           value={rate(retriesPerS)}
-          note={budgets.length === 0 ? undefined : `${Math.min(...budgets)} more in the tightest budget`}
+          note={
+            budgets.length === 0 ? undefined : `${Math.min(...budgets)} left in the lowest retry budget`
+          }
         />
       </dl>
       <div className="columns">
         <div>
           <Chart
             {...shape}
-            title="Requests a second"
+            title="Requests/s"
             show={rate}
             topMin={10}
             series={[
-              { name: 'answered', tone: 'data', values: valuesOf(({ perS }) => perS) },
+              { name: 'responses', tone: 'data', values: valuesOf(({ perS }) => perS) },
               { name: 'failed', tone: 'bad', values: valuesOf(({ errorsPerS }) => errorsPerS) },
             ]}
           />
           <Chart
             {...shape}
-            title="How long they take"
+            title="Latency"
             show={duration}
             topMin={10}
             series={[
-              { name: '99 %', tone: 'data', values: valuesOf(({ p99Ms }) => p99Ms) },
-              { name: 'half', tone: 'second', values: valuesOf(({ p50Ms }) => p50Ms) },
+              { name: 'p99', tone: 'data', values: valuesOf(({ p99Ms }) => p99Ms) },
+              { name: 'p50', tone: 'second', values: valuesOf(({ p50Ms }) => p50Ms) },
             ]}
           />
         </div>

@@ -20,11 +20,11 @@ export function ServiceTable({ shown, chosen }: { readonly shown: Now; readonly 
           <tr>
             <th scope="col">Service</th>
             <th scope="col">Instances</th>
-            <th scope="col">A second</th>
+            <th scope="col">Requests/s</th>
             <th scope="col">Errors</th>
-            <th scope="col">Half</th>
-            <th scope="col">99 %</th>
-            <th scope="col">Lately</th>
+            <th scope="col">p50</th>
+            <th scope="col">p99</th>
+            <th scope="col">Trend</th>
           </tr>
         </thead>
         <tbody>

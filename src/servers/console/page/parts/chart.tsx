@@ -48,7 +48,7 @@ export function Chart(props: ChartProps) {
           <span key={name} className="key" data-tone={tone}>
             {name} <b>{values[at] == null ? '–' : show(values[at])}</b>
             <span className={showsPeak ? undefined : 'unseen'}>
-              , at most {show(Math.max(0, ...values.map(Number)))}
+              , max {show(Math.max(0, ...values.map(Number)))}
             </span>
           </span>
         ))}

@@ -16,7 +16,7 @@ export class Guard extends Component<{ readonly children: ReactNode }, State> {
   override render(): ReactNode {
     if (!('error' in this.state)) return this.props.children;
     return (
-      <Nothing title="This screen cannot show what came. Reload the page, or choose another screen.">
+      <Nothing title="This screen cannot display the data. Reload the page, or choose another screen.">
         <small>{String(this.state.error)}</small>
       </Nothing>
     );

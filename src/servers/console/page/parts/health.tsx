@@ -32,8 +32,8 @@ const words: Readonly<Record<Health, string>> = {
   down: 'down',
   ejected: 'ejected by an operator',
   avoided: 'ejected by callers',
-  'half-open': 'being probed',
-  stale: 'tells nothing',
+  'half-open': 'half-open',
+  stale: 'not responding',
 };
 
 export const healths = Object.keys(words) as readonly Health[];

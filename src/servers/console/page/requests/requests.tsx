@@ -22,7 +22,7 @@ export function Requests() {
   return (
     <>
       <Heading title="Requests" />
-      <Nothing title="Asking holdfast up what runs." />
+      <Nothing title="Loading the process list." />
     </>
   );
 }
@@ -70,7 +70,7 @@ function Latest({ path }: { readonly path: string }) {
             Failed
           </Way>
           <Way to={withParameter('error', error ? undefined : 'true')} aria-current={!!error || undefined}>
-            With a failed step
+            With a failed span
           </Way>
           <Way
             to={withParameter('durationMinMs', slowerMs ? undefined : slow.ms)}
@@ -82,15 +82,15 @@ function Latest({ path }: { readonly path: string }) {
             to={withParameter('platform', showsAll ? undefined : 'true')}
             aria-current={showsAll || undefined}
           >
-            With the platform’s own
+            Include platform requests
           </Way>
           {(service || failed || error || slowerMs) && <Way to="/requests">Show all</Way>}
         </p>
       </Heading>
       {trouble !== undefined && <Nothing title={trouble} />}
       {trouble === undefined && traces.length === 0 && !isAsking && (
-        <Nothing title="No request like it was kept in the last 15 minutes.">
-          <p>Of many requests a twentieth is kept, and all that failed, were slow or had to be repeated.</p>
+        <Nothing title="No matching trace in the last 15 minutes.">
+          <p>Under load 5 % of requests are sampled, plus all that failed, were slow or were retried.</p>
         </Nothing>
       )}
       {traces.length > 0 && (
@@ -99,10 +99,10 @@ function Latest({ path }: { readonly path: string }) {
             <thead>
               <tr>
                 <th scope="col">Request</th>
-                <th scope="col">Went through</th>
-                <th scope="col">Took</th>
-                <th scope="col">Steps</th>
-                <th scope="col">Failed steps</th>
+                <th scope="col">Services</th>
+                <th scope="col">Duration</th>
+                <th scope="col">Spans</th>
+                <th scope="col">Failed spans</th>
                 <th scope="col">When</th>
               </tr>
             </thead>

@@ -19,7 +19,7 @@ export function Trace({ traceId }: { readonly traceId: string }) {
         <Heading title="Request">
           <Way to="/requests">All requests</Way>
         </Heading>
-        <Nothing title={trouble ?? 'Looking for it.'} />
+        <Nothing title={trouble ?? 'Loading the trace.'} />
       </>
     );
   }
@@ -87,8 +87,8 @@ function Said({ traceId, startMs, endMs, isGrowing }: SaidProps) {
   const { lines, isAsking } = useLines(filter, range, isGrowing);
   return (
     <section>
-      <h2>What was said meanwhile</h2>
-      {lines.length === 0 && !isAsking && <p className="scope">Nothing.</p>}
+      <h2>Logs of this trace</h2>
+      {lines.length === 0 && !isAsking && <p className="scope">No log lines.</p>}
       <LogList lines={lines.toReversed()} />
     </section>
   );

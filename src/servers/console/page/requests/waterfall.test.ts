@@ -55,7 +55,7 @@ it('says of an attempt who was chosen, how, and who was passed over', () => {
     'holdfast.chosen_by': 'p2c',
     'holdfast.passed_over': 'b-1 (tried)',
   };
-  const text = 'attempt 2, to b-2, chosen by p2c, passed over b-1 (tried)';
+  const text = 'attempt 2, to b-2, chosen by p2c, skipped b-1 (tried)';
   expect(choiceText(span('a', undefined, 0, { fields }))).toBe(text);
   expect(choiceText(span('a', undefined, 0))).toBeUndefined();
 });

@@ -50,7 +50,7 @@ export function choiceText(span: FoundSpan): string | undefined {
     ...(attempt > 1 ? [`attempt ${attempt}`] : []),
     `to ${instance}`,
     ...(fields['holdfast.chosen_by'] === undefined ? [] : [`chosen by ${fields['holdfast.chosen_by']}`]),
-    ...(passed === undefined ? [] : [`passed over ${passed}`]),
+    ...(passed === undefined ? [] : [`skipped ${passed}`]),
   ].join(', ');
 }
 

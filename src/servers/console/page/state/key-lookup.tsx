@@ -17,7 +17,7 @@ export function KeyLookup({ service }: { readonly service: string }) {
         <SearchBox
           parameter="key"
           label={`Key of ${service}`}
-          placeholder="One, to see what each replica has under it"
+          placeholder="Enter a key to compare the replicas"
         />
       </div>
       {key !== '' && <Versions service={service} name={key} />}
@@ -29,7 +29,7 @@ function Versions({ service, name }: { readonly service: string; readonly name: 
   const beat = useBeat(true);
   const path = `/api/versions/${encodeURIComponent(service)}?key=${encodeURIComponent(name)}`;
   const { answer, trouble } = useAnswer<KeyVersions>(path, beat);
-  if (answer === undefined) return <p className="scope">{trouble ?? 'Asking the replicas.'}</p>;
+  if (answer === undefined) return <p className="scope">{trouble ?? 'Querying the replicas.'}</p>;
   const replicas = Object.entries(answer.replicas);
   const versions = replicas.flatMap(([, told]) => (typeof told === 'string' ? [] : (told.version ?? [])));
   const [latest] = versions.toSorted((one, other) => other.writtenMs - one.writtenMs);

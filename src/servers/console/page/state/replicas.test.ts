@@ -9,12 +9,12 @@ it('counts as missing only what another had some time ago', () => {
   const earlier = [vectorOf(replica('kvs-1', { 'store.applied a:1 i1': 90, 'store.applied a:2 i2': 5 }))];
   const now = vectorOf(replica('kvs-2', { 'store.applied a:1 i1': 88, 'store.applied a:2 i2': 7 }));
   expect([lackOf(now, earlier, 'a:1 i1'), lackOf(now, earlier, 'a:2 i2')]).toEqual([2, 0]);
-  // Nothing is known of who tells nothing, and a new life begins at none.
+  // Nothing is known of who not responding, and a new life begins at none.
   expect(lackOf(vectorOf(undefined), earlier, 'a:1 i1')).toBe(0);
   expect(lackOf(now, earlier, 'a:1 i3')).toBe(0);
 });
 
-it('keeps a replica that tells nothing among the others', () => {
+it('keeps a replica that not responding among the others', () => {
   const replicas = [replica('kvs-1', { 'store.keys': 1 }), replica('kvs-2', {})];
   expect(groupsOf(replicas, 'store')).toEqual([{ service: 'kvs', replicas }]);
   expect(groupsOf(replicas, 'log')).toEqual([]);

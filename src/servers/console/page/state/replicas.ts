@@ -37,7 +37,7 @@ export function byPeer(
   );
 }
 
-/** By who wrote it, in which life: how many records of it a replica has. Empty while it tells nothing. */
+/** By who wrote it, in which life: how many records of it a replica has. Empty while it not responding. */
 export type Vector = ReadonlyMap<string, number>;
 
 export const vectorOf = (replica: InstanceRow | undefined): Vector =>

@@ -24,7 +24,7 @@ const figure =
 
 const roleOf = ({ protocol }: InstanceRow): string => {
   const leading = protocol['log.leading'];
-  return leading === undefined ? '–' : leading === 1 ? 'leads' : 'follows';
+  return leading === undefined ? '–' : leading === 1 ? 'leader' : 'follower';
 };
 
 const lags =
@@ -61,14 +61,14 @@ export function State() {
               atMs={shown.atMs}
               columns={[
                 [
-                  'Sees alive',
+                  'Live peers',
                   ({ protocol }) =>
                     `${protocol['store.live'] ?? '–'} of ${protocol['store.members'] ?? '–'}`,
                 ],
                 ['Keys', figure('store.keys')],
-                ['Deletes kept', figure('store.tombstones')],
-                ['Came too early', figure('store.held')],
-                ['Requests that wait', figure('store.waiting')],
+                ['Tombstones', figure('store.tombstones')],
+                ['Awaiting dependencies', figure('store.held')],
+                ['Waiting requests', figure('store.waiting')],
               ]}
             />
             <Vectors replicas={replicas} shown={shown} />
@@ -102,14 +102,14 @@ function ReplicatedLog({
         columns={[
           ['Role', roleOf],
           ['Term', figure('log.term')],
-          ['Committed and applied', figure('log.applied')],
-          ['Last in its log', figure('log.last')],
-          ['Stood for election', figure('log.elections', 0)],
-          ['Peers behind it', lags('log.lag', replicas)],
+          ['Applied index', figure('log.applied')],
+          ['Last log index', figure('log.last')],
+          ['Elections started', figure('log.elections', 0)],
+          ['Follower lag', lags('log.lag', replicas)],
         ]}
       />
       <Chart
-        title="Elections: each begins a term"
+        title="Term"
         timesMs={moments.map(({ atMs }) => atMs)}
         series={[{ name: 'term', tone: 'data', values: moments.map(termAt) }]}
         marks={Object.values(tables.marks)}

@@ -29,13 +29,13 @@ export function Vectors({ replicas, shown }: VectorsProps) {
       <table className="vectors">
         <thead>
           <tr>
-            <th scope="col">Has, of what was written at</th>
+            <th scope="col">Version vector, by origin</th>
             {lives.map((life) => (
               <th key={life} scope="col" title={`life ${life.split(' ')[1]}`}>
                 {writerOf(life, replicas)}
               </th>
             ))}
-            <th scope="col">Lacks</th>
+            <th scope="col">Missing writes</th>
           </tr>
         </thead>
         <tbody>
@@ -51,7 +51,7 @@ export function Vectors({ replicas, shown }: VectorsProps) {
                   </td>
                 ))}
                 <td data-bad={missing > 0 || undefined}>
-                  {vector.size === 0 ? 'tells nothing' : missing === 0 ? 'nothing' : count(missing)}
+                  {vector.size === 0 ? 'not responding' : missing === 0 ? 'nothing' : count(missing)}
                 </td>
               </tr>
             );

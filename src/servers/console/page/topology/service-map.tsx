@@ -58,7 +58,7 @@ export function ServiceMap({ shown, chosen }: ServiceMapProps) {
     <div className="map" ref={box}>
       <ReactFlow
         {...readOnly}
-        aria-label="Who calls whom"
+        aria-label="Service map"
         nodes={nodes}
         edges={edges}
         nodeTypes={nodeTypes}

@@ -8,7 +8,7 @@ import { Way } from '../parts/way.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { ServiceMap } from './service-map.tsx';
 
-/** Who calls whom, and how it goes. */
+/** Service map, and how it goes. */
 export function Topology() {
   const shown = useShown();
   const chosen = queryOf(useCell(place)).get('service') ?? undefined;
@@ -21,7 +21,7 @@ export function Topology() {
         <Legend />
       </Heading>
       {shown === undefined ? (
-        <Nothing title="Asking holdfast up what runs." />
+        <Nothing title="Loading the process list." />
       ) : (
         <ServiceMap shown={shown} chosen={chosen} />
       )}
@@ -61,7 +61,7 @@ function Legend() {
           <Dot health={health} /> {wordOf(health)}
         </span>
       ))}
-      <span>figures: calls a second, 99 % take up to, failed</span>
+      <span>labels: calls/s, p99 latency, error rate</span>
     </p>
   );
 }
