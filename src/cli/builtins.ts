@@ -69,11 +69,8 @@ export const builtins: readonly Builtin[] = [
         '--engines',
         'also run PostgreSQL with two replicas and a Redis Cluster, for services that use them',
       ],
-      ['--no-demo', 'leave fresh systems empty, without people and things to look at'],
-      [
-        '--break <how>',
-        `make services wrong, to see drills fail: ${breakages.join(', ')}; never in production`,
-      ],
+      ['--no-demo', 'do not add demo data to fresh systems'],
+      ['--break <how>', `inject a bug, to see drills fail: ${breakages.join(', ')}; never in production`],
     ],
     examples: [
       ['npx holdfast up', 'everything'],
@@ -86,12 +83,12 @@ export const builtins: readonly Builtin[] = [
     name: 'down',
     summary: 'stop all of it, from any terminal',
     group: running,
-    examples: [['npx holdfast down', 'the gateway first, the registry last, each after what it has begun']],
+    examples: [['npx holdfast down', 'drains the gateway first and the registry last']],
     load: async () => (await import('./commands/down.ts')).run,
   },
   {
     name: 'ps',
-    summary: 'what runs where, and what has trouble',
+    summary: 'list the processes with their ports and state',
     group: looking,
     options: [['--json', 'for programs: service, instance, pid, port, state, restarts, since, problem']],
     examples: [
@@ -103,22 +100,22 @@ export const builtins: readonly Builtin[] = [
   {
     name: 'logs',
     args: '[name...]',
-    summary: 'what they said, in order of time',
+    summary: 'print the logs in time order',
     group: looking,
     options: [
-      ['-f, --follow', 'go on with what is said from now on'],
+      ['-f, --follow', 'keep printing new lines'],
       ['-n, --lines <count>', 'how many lines to begin with (100)'],
     ],
     examples: [
-      ['npx holdfast logs -f', 'everybody, as it happens'],
+      ['npx holdfast logs -f', 'all processes, live'],
       ['npx holdfast logs echo-a -n 20', 'the last 20 lines of all instances of echo-a'],
-      ['npx holdfast logs holdfast', 'what up itself said: crashes, restarts, stops'],
+      ['npx holdfast logs holdfast', 'the log of up itself: crashes, restarts, stops'],
     ],
     load: async () => (await import('./commands/logs.ts')).run,
   },
   {
     name: 'console',
-    summary: 'the address of the page that shows it all',
+    summary: 'print the URL of the web console',
     group: looking,
     examples: [['npx holdfast console', 'open it in a browser']],
     load: async () => (await import('./commands/console.ts')).run,
@@ -126,11 +123,14 @@ export const builtins: readonly Builtin[] = [
   {
     name: 'calls',
     args: '[explain] [service]',
-    summary: 'how a service is called right now: by whom, which instances, why these',
+    summary: 'show how callers balance over the instances of a service',
     group: looking,
-    options: [['--json', 'for programs: what each caller answers']],
+    options: [['--json', 'for programs: the state of each caller']],
     examples: [
-      ['npx holdfast calls explain echo-a', 'every process that calls echo-a, and what it thinks of it'],
+      [
+        'npx holdfast calls explain echo-a',
+        'every process that calls echo-a, with its view of each instance',
+      ],
     ],
     load: async () => (await import('./commands/calls.ts')).run,
   },
@@ -170,7 +170,7 @@ export const builtins: readonly Builtin[] = [
   {
     name: 'drill',
     args: '[drill] [system]',
-    summary: 'break parts of a system under load, and judge what was lost',
+    summary: 'inject faults under load, and check what was lost',
     group: testing,
     options: [
       ['--cut <names>', 'partition: what is cut off from the rest of its system, with commas between'],
@@ -184,26 +184,26 @@ export const builtins: readonly Builtin[] = [
     ],
     load: async () => (await import('./commands/drill.ts')).run,
   },
-  action('stop', 'let it finish and stay down (SIGTERM)', [['npx holdfast stop echo-a-1', 'one instance']]),
+  action('stop', 'drain and stop (SIGTERM)', [['npx holdfast stop echo-a-1', 'one instance']]),
   action('start', 'start what was stopped', [
     ['npx holdfast start echo-a-1', 'and wait until it is ready'],
   ]),
   action('restart', 'stop and start, one after the other', [
-    ['npx holdfast restart echo-a', 'all instances of echo-a, while the others answer'],
+    ['npx holdfast restart echo-a', 'all instances of echo-a, while the others serve'],
   ]),
-  action('kill', 'pull the plug (kill -9); it is started again', [
+  action('kill', 'kill -9; it is started again', [
     ['npx holdfast kill echo-a-1', 'the next call goes to another instance, or waits for this one'],
   ]),
-  action('pause', 'freeze it: it stays there and answers nothing (SIGSTOP)', [
+  action('pause', 'freeze it, with its connections open (SIGSTOP)', [
     ['npx holdfast pause echo-a', 'callers run into their deadlines'],
   ]),
-  action('resume', 'let a paused one go on (SIGCONT)', [
+  action('resume', 'continue a paused one (SIGCONT)', [
     ['npx holdfast resume echo-a', 'after holdfast pause echo-a'],
   ]),
-  action('eject', 'have callers pass it over; it goes on running', [
+  action('eject', 'take it out of load balancing; it keeps running', [
     ['npx holdfast eject echo-a-1', 'the other instances of echo-a get its calls'],
   ]),
-  action('restore', 'have callers choose an ejected one again', [
+  action('restore', 'put an ejected one back into load balancing', [
     ['npx holdfast restore echo-a-1', 'after holdfast eject echo-a-1; a restart does it too'],
   ]),
 ];

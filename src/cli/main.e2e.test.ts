@@ -18,7 +18,7 @@ describe('holdfast --help', { timeout: waitMs }, () => {
     for (const { summary } of builtins) expect(out).toContain(`  ${summary}\n`);
     expect(out).toMatch(/\n {2}pair +fixtures\n/);
     expect(out).toMatch(/\n {2}--config <file> /);
-    expect(out).toMatch(/\n {2}npx holdfast kill echo-a-1 +pulls the plug/);
+    expect(out).toMatch(/\n {2}npx holdfast kill echo-a-1 +kills one instance/);
     expect((await folder.run()).out).toBe(out);
     expect(out).not.toContain('\x1b');
     for (const line of out.split('\n')) expect(line.length).toBeLessThanOrEqual(100);

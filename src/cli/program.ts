@@ -121,7 +121,7 @@ function addLoads(
 ): void {
   const parent = program
     .command(loadCommand)
-    .description('let clients use a system, and check what they get')
+    .description('put a system under load, and check the responses')
     .usage('<system> [options]')
     .helpGroup('Put it to the test:')
     .helpCommand(false)
@@ -209,9 +209,9 @@ function helpTail(out: Output, systems: LoadedSystems): string {
   const lines = exampleLines(out.bold('A first tour, in two terminals:'), [
     ['npx holdfast up', 'starts everything and shows what runs where, and a call to try'],
     ['npx holdfast ps', 'the same table, from the other terminal'],
-    [`npx holdfast kill ${first}-1`, 'pulls the plug on one instance; watch it come back'],
+    [`npx holdfast kill ${first}-1`, 'kills one instance; watch it come back'],
     [`npx holdfast pause ${first}`, 'makes it hang; try the call again; then resume it'],
-    [`npx holdfast logs -f ${first}`, 'what it says'],
+    [`npx holdfast logs -f ${first}`, 'follows its log'],
   ]);
   if (systems.trouble !== undefined) {
     lines.push(
