@@ -59,22 +59,24 @@ export class IdempotencyStore {
     const service = this.#service;
     const id = JSON.stringify([operation, user, String(key)]);
     const fingerprint = fingerprintOf(input);
-    const row = sql`service = ${service} AND id = ${id}`;
+    const created = Math.floor(this.#context.host.clock.wallMs());
+    const insert = (response: string | null) => sql`
+      INSERT INTO holdfast_idempotency (service, id, fingerprint, created, response)
+      VALUES (${service}, ${id}, ${fingerprint}, ${created}, ${response}) ON CONFLICT (service, id)`;
     return this.#database.transaction().execute(async (tx) => {
       const plain = tx.withoutPlugins();
       // Inserting first makes a concurrent duplicate wait here, before its handler runs.
-      const { numAffectedRows } =
-        await sql`INSERT INTO holdfast_idempotency (service, id, fingerprint, created)
-        VALUES (${service}, ${id}, ${fingerprint}, ${Math.floor(this.#context.host.clock.wallMs())})
-        ON CONFLICT DO NOTHING`.execute(plain);
-      if (numAffectedRows === 1n) {
+      if ((await sql`${insert(null)} DO NOTHING`.execute(plain)).numAffectedRows === 1n) {
         const response = await work(tx);
-        await sql`UPDATE holdfast_idempotency SET response = ${JSON.stringify(response)}
-          WHERE ${row}`.execute(plain);
+        // Unlike an UPDATE, this takes no predicate lock that other keys could conflict with.
+        await sql`${insert(JSON.stringify(response))} DO UPDATE SET response = excluded.response`.execute(
+          plain,
+        );
         return response;
       }
       const { rows } = await sql<{ fingerprint: string; response: string }>`
-        SELECT fingerprint, response FROM holdfast_idempotency WHERE ${row}`.execute(plain);
+        SELECT fingerprint, response FROM holdfast_idempotency
+        WHERE service = ${service} AND id = ${id}`.execute(plain);
       const stored = must(rows[0], 'the row that conflicted');
       if (stored.fingerprint === fingerprint) return JSON.parse(stored.response) as EndpointResponse;
       const text = `The idempotency key ${JSON.stringify(key)} was used with another input: use a new key.`;

@@ -1,5 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import type { AnyTables, Transaction } from '../database/index.ts';
+import { type EventOptions, planConsumers, usesEvents } from '../events/index.ts';
 import type { InputOf, OutputOf } from '../schema/index.ts';
 import type { ServiceContext, ServiceDefinition, VariablesOf, VariablesSchema } from '../service/index.ts';
 import { HoldfastError } from '../std/index.ts';
@@ -45,8 +46,9 @@ export type Handlers<A extends Api, Context, Tables = AnyTables> = {
 };
 
 /** The options of `defineService`, except the name and the format of errors, and those below. */
-export interface Implementation<A extends Api, Uses extends Apis, Tables, Env extends VariablesSchema>
-  extends Omit<ServiceDefinition<Tables, Env>, 'name' | 'errorBody' | 'http'> {
+export interface Implementation<A extends Api, Uses extends Apis, Tables, Env extends VariablesSchema, Ons>
+  extends Omit<ServiceDefinition<Tables, Env>, 'name' | 'errorBody' | 'http'>,
+    EventOptions<Ons, NoInfer<Scope<Uses, Tables, Env>>, NoInfer<Tables>> {
   /** The APIs that the service calls. Handlers get a typed client for each, under the same name. */
   readonly uses?: Uses | undefined;
   readonly handlers: NoInfer<Handlers<A, Scope<Uses, Tables, Env>, Tables>>;
@@ -68,13 +70,16 @@ export function implement<
   Uses extends Apis = Record<never, never>,
   Tables = AnyTables,
   Env extends VariablesSchema = Record<never, never>,
->(api: A, implementation: Implementation<A, Uses, Tables, Env>): TypedService<A> {
+  Ons = unknown,
+>(api: A, implementation: Implementation<A, Uses, Tables, Env, Ons>): TypedService<A> {
   const options = implementation as unknown as OpenOptions & Omit<ServiceDefinition, 'name'>;
   check(api, options);
+  planConsumers(api.name, options);
   // The contract's module is also imported by configs and clients, so the rest is loaded at the start.
   const open: TypedService['open'] = async (context, send) =>
     (await import('./open.ts')).openService(api, options, context, send);
-  const needsDatabase = api.bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
+  const needsDatabase =
+    usesEvents(options) || api.bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
   return {
     ...options,
     name: api.name,

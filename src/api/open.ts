@@ -1,3 +1,4 @@
+import { type AnyEventOptions, openEvents, usesEvents } from '../events/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { HoldfastError } from '../std/index.ts';
 import { createClient, type Send } from './client.ts';
@@ -8,7 +9,7 @@ import { openUsers } from './users.ts';
 import { type OperationSummary, operationsPath } from './wire.ts';
 
 /** The options of `implement` without their types. */
-export interface OpenOptions {
+export interface OpenOptions extends AnyEventOptions {
   readonly handlers: Readonly<Record<string, AnyHandler>>;
   readonly uses?: Readonly<Record<string, Api>> | undefined;
   readonly idempotencyRetentionMs?: number | undefined;
@@ -26,17 +27,18 @@ export async function openService(
   api: Api,
   options: OpenOptions,
   context: ServiceContext,
-  send: Send = (service, request) => context.calls.request(service, request),
+  send?: Send,
 ): Promise<OpenedService> {
   const { name, bindings } = api;
   const { handlers, uses = {}, idempotencyRetentionMs = limits.idempotencyRetentionMs } = options;
   const scope = Object.assign(Object.create(context), context);
+  const call: Send = send ?? ((service, request) => context.calls.request(service, request));
   for (const [alias, used] of Object.entries(uses)) {
     if (alias in context || ['user', 'fail', 'tx'].includes(alias)) {
       const text = `uses.${alias} of ${name} would hide the context's own ${alias}: choose another name.`;
       throw new HoldfastError('invalid_argument', text);
     }
-    scope[alias] = createClient(used, send, context.env.clusterKey);
+    scope[alias] = createClient(used, call, context.env.clusterKey);
   }
   const closers: (() => unknown)[] = [];
   const close = async (): Promise<void> => {
@@ -47,6 +49,7 @@ export async function openService(
     return part;
   };
   try {
+    const events = usesEvents(options) ? owned(await openEvents(name, options, scope, send)) : undefined;
     const hasAuth = bindings.some(({ auth }) => auth !== 'none');
     const users = hasAuth ? owned(await openUsers(name, context)) : undefined;
     const keys = hasIdempotencyKeys(api) ? await import('./idempotency.ts') : undefined;
@@ -54,7 +57,7 @@ export async function openService(
     const endpoints = bindings.map((binding) =>
       endpointOf(binding, handlers[binding.name] as AnyHandler, { context, scope, users, store }),
     );
-    return { endpoints: [...endpoints, listing(api)], scope, close };
+    return { endpoints: [...endpoints, ...(events?.endpoints ?? []), listing(api)], scope, close };
   } catch (error) {
     await close();
     throw error;

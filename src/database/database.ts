@@ -1,19 +1,18 @@
-import {
-  type AccessMode,
-  type IsolationLevel,
-  Kysely,
-  type KyselyPlugin,
-  type Transaction,
-  TransactionBuilder,
-} from 'kysely';
+import { Kysely, type KyselyPlugin } from 'kysely';
 import type { ReadonlyKysely } from 'kysely/readonly';
 import { HoldfastError } from '../std/index.ts';
 import { type DialectOptions, dialectOf } from './dialect.ts';
 import { applyMigrations, checkVersion, type Migrations, schemaVersion } from './migrate.ts';
 import { withRetries } from './retry.ts';
 import type { DatabaseStatus } from './telemetry.ts';
-
-type Retry = <T>(attempt: () => Promise<T>) => Promise<T>;
+import {
+  ManualTransactionBuilder,
+  noOutbox,
+  type Outbox,
+  RetryingTransactionBuilder,
+  type Transaction,
+  type TransactionParts,
+} from './transaction.ts';
 
 /**
  * A Kysely instance on SQLite or PostgreSQL. A write is durable when its promise resolves. An operation that
@@ -25,7 +24,7 @@ export class Database<Tables> extends Kysely<Tables> {
   readonly #plugins: KyselyPlugin[];
   readonly #fresh: Kysely<Tables>;
   readonly #exclusive: Kysely<Tables>;
-  readonly #retry: Retry;
+  readonly #parts: TransactionParts;
 
   /** Applications get an instance from `defineService` or `openDatabase`. */
   constructor(options: DialectOptions, plugins: KyselyPlugin[]) {
@@ -34,20 +33,33 @@ export class Database<Tables> extends Kysely<Tables> {
     this.#plugins = plugins;
     this.#fresh = this.#with({ stalenessMsMax: 0 });
     this.#exclusive = this.#with({ kind: 'exclusive' });
-    this.#retry = (attempt) => withRetries(options.host, attempt, options.telemetry.countRetry);
+    this.#parts = {
+      outbox: noOutbox,
+      retry: (attempt) => withRetries(options.host, attempt, options.telemetry.countRetry),
+    };
   }
 
   /**
    * Starts a transaction, serializable by default. Its callback runs again after a serialization failure, a
    * deadlock or a lost connection, so it must have no effects outside the transaction.
    */
-  override transaction(): TransactionBuilder<Tables> {
-    return new RetryingTransactionBuilder(super.transaction(), this.#retry);
+  override transaction(): RetryingTransactionBuilder<Tables> {
+    return new RetryingTransactionBuilder(super.transaction(), this.#parts);
+  }
+
+  /** Starts a transaction that the caller ends. It is not retried. */
+  override startTransaction(): ManualTransactionBuilder<Tables> {
+    return new ManualTransactionBuilder(super.startTransaction(), this.#parts.outbox);
+  }
+
+  /** Sets where `tx.publish` stores events. `holdfast/events` calls this. */
+  useOutbox(outbox: Outbox): void {
+    this.#parts.outbox = outbox;
   }
 
   /** Runs a transaction that no other exclusive transaction overlaps, on any instance. It is retried too. */
   exclusively<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
-    return this.#retry(() => this.#exclusive.transaction().execute(work));
+    return new RetryingTransactionBuilder(this.#exclusive.transaction(), this.#parts).execute(work);
   }
 
   /**
@@ -79,7 +91,7 @@ export class Database<Tables> extends Kysely<Tables> {
     if (checkVersion(owner, await this.schemaVersion(owner), migrations) === 'current') return;
     const migrator = this.#with({ kind: 'migration' }).withoutPlugins();
     const { system } = this.#options.engine;
-    await this.#retry(() =>
+    await this.#parts.retry(() =>
       migrator.transaction().execute((tx) => applyMigrations(tx, system, owner, migrations)),
     );
   }
@@ -106,29 +118,5 @@ export class Database<Tables> extends Kysely<Tables> {
 
   #with(options: Partial<DialectOptions>): Kysely<Tables> {
     return new Kysely({ dialect: dialectOf({ ...this.#options, ...options }), plugins: this.#plugins });
-  }
-}
-
-class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Tables> {
-  readonly #builder: TransactionBuilder<Tables>;
-  readonly #retry: Retry;
-
-  constructor(builder: TransactionBuilder<Tables>, retry: Retry) {
-    // Every method delegates, so the state of the base class is unused.
-    super({} as never);
-    this.#builder = builder;
-    this.#retry = retry;
-  }
-
-  override setAccessMode(mode: AccessMode): TransactionBuilder<Tables> {
-    return new RetryingTransactionBuilder(this.#builder.setAccessMode(mode), this.#retry);
-  }
-
-  override setIsolationLevel(level: IsolationLevel): TransactionBuilder<Tables> {
-    return new RetryingTransactionBuilder(this.#builder.setIsolationLevel(level), this.#retry);
-  }
-
-  override execute<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
-    return this.#retry(() => this.#builder.execute(work));
   }
 }

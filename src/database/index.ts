@@ -14,10 +14,11 @@
  * });
  * ```
  */
-export { type Generated, type Insertable, type Selectable, sql, type Transaction } from 'kysely';
+export { type Generated, type Insertable, type Selectable, sql } from 'kysely';
 export type { Database } from './database.ts';
 export { isOutcomeUnknown } from './errors.ts';
 export type { AnyTables, Migration, Migrations } from './migrate.ts';
 export { type DatabaseDefinition, type OpenOptions, openDatabase } from './open.ts';
 export { type DatabasePlace, databasePlace } from './place.ts';
 export type { DatabaseStatus, QueryEnded, ServerStatus } from './telemetry.ts';
+export type { Outbox, Transaction } from './transaction.ts';

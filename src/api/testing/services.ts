@@ -8,6 +8,8 @@ import {
 } from '../../calls/index.ts';
 import type { AnyTables, Database } from '../../database/index.ts';
 import { newSqlite, type TestPlace } from '../../database/testing/index.ts';
+import { type EventsStatus, eventsPath } from '../../events/index.ts';
+import { after } from '../../host/index.ts';
 import { nodeHost } from '../../host/node/index.ts';
 import {
   type RunningService,
@@ -16,7 +18,7 @@ import {
   startService,
   type Variables,
 } from '../../service/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+import { HoldfastError, keyHeader } from '../../std/index.ts';
 import { type Client, createClient } from '../client.ts';
 import type { Api } from '../contract.ts';
 
@@ -90,6 +92,41 @@ export class TestServices {
 
   database<Tables = AnyTables>(name: string): Database<Tables> {
     return this.#find(name).context.database;
+  }
+
+  /** Returns a service's lag and dead letters, or undefined if it uses no events. */
+  async events(name: string): Promise<EventsStatus | undefined> {
+    const headers = { [keyHeader]: this.clusterKey };
+    const response = await fetch(this.address(name) + eventsPath, { headers });
+    const body = await response.json();
+    if (response.ok || response.status === 404) return response.ok ? (body as EventsStatus) : undefined;
+    throw new HoldfastError('unavailable', `${name} responded ${response.status}: ${JSON.stringify(body)}`);
+  }
+
+  /** Resolves when the running consumers have handled every event, or have made it a dead letter. */
+  async delivered(timeoutMs = 10_000): Promise<void> {
+    const { clock } = this.#host;
+    const endMs = clock.nowMs() + timeoutMs;
+    for (let previous = ''; ; await after(clock, 10)) {
+      const names = [...new Set(this.#started.map(({ service }) => service.name))];
+      const all = await Promise.all(names.map((name) => this.events(name)));
+      const heads = all.map((status) => status?.log?.head ?? 0);
+      const busy = all
+        .flatMap((status) => status?.consumers ?? [])
+        .filter(
+          ({ source, position, retrying }) =>
+            retrying > 0 || position < (heads[names.indexOf(source)] ?? 0),
+        );
+      // A handler may have published more after its service was asked, so two rounds must agree.
+      if (busy.length === 0 && previous === JSON.stringify(heads)) return;
+      previous = busy.length === 0 ? JSON.stringify(heads) : '';
+      if (clock.nowMs() < endMs) continue;
+      const states = busy.map(({ name, retrying }) => `${name} (${retrying} retrying)`).join(', ');
+      throw new HoldfastError(
+        'deadline_exceeded',
+        `Events are undelivered after ${timeoutMs} ms: ${states}.`,
+      );
+    }
   }
 
   /** Starts one more instance. A service that was stopped gets its database back. */

@@ -1,0 +1,125 @@
+import { type Kysely, sql } from 'kysely';
+import type { ServiceContext } from '../../service/index.ts';
+import { limits } from '../limits.ts';
+import { ownTables, type Partition, type Tables } from '../schema.ts';
+import type { StoredEvent } from '../wire.ts';
+
+export type CursorRow = Tables['holdfast_event_cursors'];
+
+export interface Cursor {
+  readonly row: CursorRow;
+  readonly hasParked: boolean;
+  /** When the next retry is due, in wall time. */
+  readonly dueMs: number;
+}
+
+/** What is recorded of an event that has failed. */
+export type Failed = Pick<Tables['holdfast_event_parked'], 'state' | 'attempts' | 'due' | 'error'>;
+
+export interface Parked {
+  readonly id: number;
+  readonly attempts: number;
+  readonly event: StoredEvent;
+}
+
+/** Another instance or an operator has changed the partition, so the transaction must not commit. */
+export class StaleCursor extends Error {}
+
+const waiting: Failed = { state: 'waiting', attempts: 0, due: null, error: '' };
+
+/** The cursor and the parked events of one partition. */
+export class PartitionStore {
+  readonly #partition: Partition;
+  readonly #tables: Kysely<Tables>;
+
+  constructor(partition: Partition, { database }: ServiceContext) {
+    this.#partition = partition;
+    this.#tables = ownTables(database);
+  }
+
+  async load(): Promise<Cursor> {
+    const { due, parked, ...row } = await this.#tables
+      .selectFrom('holdfast_event_cursors')
+      .selectAll()
+      .select([
+        this.#parked().select(sql<number | null>`min(due)`.as('due')).as('due'),
+        this.#parked().select('id').orderBy('key').limit(1).as('parked'),
+      ])
+      .where((eb) => eb.and(this.#partition))
+      .executeTakeFirstOrThrow();
+    return { row, hasParked: parked !== null, dueMs: due ?? Number.POSITIVE_INFINITY };
+  }
+
+  /** Stores `row` if its version is the next one, and throws `StaleCursor` otherwise. */
+  async save(tx: Kysely<Tables>, row: CursorRow): Promise<void> {
+    const { stream, position, version } = row;
+    // An UPDATE would scan this small table, and so conflict with every other serializable consumer.
+    const { numInsertedOrUpdatedRows } = await tx
+      .insertInto('holdfast_event_cursors')
+      .values(row)
+      .onConflict((conflict) =>
+        conflict
+          .columns(['service', 'consumer', 'part'])
+          .doUpdateSet({ stream, position, version })
+          .where('holdfast_event_cursors.version', '=', version - 1),
+      )
+      .executeTakeFirst();
+    if (numInsertedOrUpdatedRows !== 1n) throw new StaleCursor();
+  }
+
+  async blockedKeys(events: readonly StoredEvent[]): Promise<Set<string>> {
+    if (events.length === 0) return new Set();
+    const keys = [...new Set(events.map(({ key }) => key))];
+    const rows = await this.#parked().select('key').distinct().where('key', 'in', keys).execute();
+    return new Set(rows.map(({ key }) => key));
+  }
+
+  async park(tx: Kysely<Tables>, events: readonly StoredEvent[], state: Failed = waiting): Promise<void> {
+    if (events.length === 0) return;
+    const rows = events.map((event) => ({
+      ...this.#partition,
+      ...state,
+      key: event.key,
+      event: JSON.stringify(event),
+    }));
+    await tx.insertInto('holdfast_event_parked').values(rows).execute();
+  }
+
+  /** Returns the first events of the key whose retry has been due the longest. */
+  async due(nowMs: number): Promise<Parked[]> {
+    const due = this.#parked().select(['key', 'attempts']).where('due', '<=', nowMs);
+    const first = await due.orderBy('due').limit(1).executeTakeFirst();
+    if (first === undefined) return [];
+    const rows = await this.#parked()
+      .select(['id', 'attempts', 'event'])
+      .where('key', '=', first.key)
+      .orderBy('id')
+      .limit(first.attempts > 0 ? 1 : limits.batchMax)
+      .execute();
+    return rows.map((row) => ({ ...row, event: JSON.parse(row.event) as StoredEvent }));
+  }
+
+  /** Removes the events of `key` up to `id`, and makes its next one due. */
+  async release(tx: Kysely<Tables>, key: string, id: number, nowMs: number): Promise<void> {
+    const ofKey = { ...this.#partition, key };
+    await tx
+      .deleteFrom('holdfast_event_parked')
+      .where((eb) => eb.and(ofKey))
+      .where('id', '<=', id)
+      .execute();
+    const next = this.#parked(tx).select('id').where('key', '=', key).orderBy('id').limit(1);
+    await tx
+      .updateTable('holdfast_event_parked')
+      .set({ state: 'retrying', due: nowMs })
+      .where('id', '=', next)
+      .execute();
+  }
+
+  async update(tx: Kysely<Tables>, id: number, state: Failed): Promise<void> {
+    await tx.updateTable('holdfast_event_parked').set(state).where('id', '=', id).execute();
+  }
+
+  #parked(from = this.#tables) {
+    return from.selectFrom('holdfast_event_parked').where((eb) => eb.and(this.#partition));
+  }
+}

@@ -1,0 +1,45 @@
+/** Bounds and defaults of events. */
+export const limits = {
+  payloadLengthMax: 256 * 1024,
+  keyLengthMax: 255,
+  /** Events in one statement, one response of the feed, and one transaction of a consumer. */
+  batchMax: 500,
+  /** A response of the feed ends after this many characters of payloads. */
+  pageLengthMax: 2 * 1024 * 1024,
+  /** Positions that one request scans for a consumer's events. */
+  scanMax: 10_000,
+  /** How long an event is kept, by default, once every consumer has read it. */
+  retentionMs: 7 * 24 * 3_600_000,
+  trimMs: 60_000,
+
+  /** How long a consumer's request waits for events, and how much longer for the response. */
+  waitMs: 1_000,
+  responseGraceMs: 2_000,
+  /** While consumers wait, an instance looks this often for events that other instances have committed. */
+  pollMs: 10,
+  /** The interval after `idleAfterMs` without an event. */
+  idlePollMs: 100,
+  idleAfterMs: 2_000,
+  /** How often a producer records a consumer's position: when it has moved, and when it has not. */
+  acknowledgeMs: 500,
+  acknowledgeIdleMs: 10_000,
+  /** How often the metrics are read from the database. */
+  upkeepMs: 2_000,
+
+  /** A consumer commits after this long, which bounds how long it holds locks. */
+  batchMs: 25,
+  /** The defaults of a consumer. Ten attempts take about four minutes. */
+  attemptsMax: 10,
+  backoffMs: 500,
+  timeoutMs: 30_000,
+  backoffMsMax: 300_000,
+  partitionsMax: 64,
+  /** An instance that has not renewed its membership for `memberLeaseMs` loses its partitions. */
+  heartbeatMs: 1_000,
+  memberLeaseMs: 3_500,
+  /** The pause after the producer or the database has failed. It is logged if it lasts `outageMs`. */
+  recoverMs: 250,
+  outageMs: 5_000,
+  errorLengthMax: 1_000,
+  deadLettersListedMax: 100,
+} as const;

@@ -1,0 +1,35 @@
+import type { AnyTables } from '../database/index.ts';
+import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
+import type { OpenedEvents, SendPull } from './open.ts';
+import { type AnyEventOptions, type EventOptions, planConsumers } from './options.ts';
+
+/** Starts publishing and consuming without a server. Consumers get `scope`, and pull through `send`. */
+export async function openEvents(
+  service: string,
+  options: AnyEventOptions,
+  scope: ServiceContext,
+  send?: SendPull,
+): Promise<OpenedEvents> {
+  // Contracts import this folder too, and should not load the database.
+  return (await import('./open.ts')).open(service, options, scope, send);
+}
+
+/** Adds events to a service made with `defineService`. `implement` takes the same options directly. */
+export function withEvents<Ons, Tables = AnyTables>(
+  definition: ServiceDefinition,
+  events: EventOptions<Ons, ServiceContext<Tables>, Tables>,
+): ServiceDefinition {
+  const options = events as AnyEventOptions;
+  planConsumers(definition.name, options);
+  return {
+    ...definition,
+    database: definition.database ?? { migrations: [] },
+    async http(app, context) {
+      const { addEndpoints } = await import('../service/index.ts');
+      const { endpoints, close } = await openEvents(definition.name, options, context);
+      app.addHook('onClose', close);
+      addEndpoints(app, endpoints, context);
+      await definition.http?.(app, context);
+    },
+  };
+}
