@@ -18,6 +18,8 @@ import type { VariablesOf, VariablesSchema } from './variables.ts';
 
 /** What handlers work with. */
 export interface ServiceContext<Tables = AnyTables, Config = unknown> {
+  /** The name of the service. */
+  readonly name: string;
   /** Calls of other services, by name. */
   readonly calls: Calls;
   /** Where the instances of other services are. */

@@ -240,6 +240,7 @@ class Service implements RunningService {
     const { host } = this.#options;
     const requireKey = keyGuard(this.#env.clusterKey);
     const provided: Omit<ServiceContext, 'database'> = {
+      name: this.name,
       calls: this.#outbound.calls,
       callsBy: this.#outbound.callsBy,
       discovery: this.#registry.discovery,

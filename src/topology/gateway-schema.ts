@@ -103,7 +103,11 @@ export const route = object('a route { prefix, service }', {
   prefix: may('itself and all below it; taken off once before a request is passed on', prefix),
   keepPrefix: may('leaves the prefix on', yesOrNo),
   path: may('exactly this path, below the prefix if there is one; :name stands for any segment', template),
-  service: text.meta({ description: 'the name of the service it leads to' }),
+  service: may('the name of the service it leads to', text),
+  transaction: may(
+    'in place of a service, a module that exports a transaction route',
+    textLike('a module such as "./checkout.ts"', /^[^\0\r\n]+\.[cm]?[jt]s$/),
+  ),
   methods: may(
     'only these; GET allows HEAD too',
     list('methods', method, limits.listLengthMax).refine((all) => all.length > 0, {
@@ -116,7 +120,16 @@ export const route = object('a route { prefix, service }', {
     wordOr(['address', 'user'], ['param', 'header']),
   ),
   ...terms,
-});
+}).superRefine(
+  (value, context) => {
+    const { service, transaction } = value as { service?: unknown; transaction?: unknown };
+    if ((service === undefined) !== (transaction === undefined)) return;
+    const message =
+      service === undefined ? 'is missing: it must be a text' : 'cannot be set together with transaction';
+    context.addIssue({ code: 'custom', path: ['service'], message });
+  },
+  { when: ({ value }) => typeof value === 'object' && value !== null && !Array.isArray(value) },
+);
 
 export const pages = list(
   'pages',

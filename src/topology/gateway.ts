@@ -4,8 +4,8 @@ import type { UpstreamPolicy } from '../calls/index.ts';
 
 /** At least one of `prefix` and `path`. */
 export type Route<Name extends string = string> = RoutePlace &
+  RouteTarget<Name> &
   RouteTerms & {
-    readonly service: Name;
     /** Only these; `GET` allows HEAD too. All by default. The same place may lead others elsewhere. */
     readonly methods?: readonly string[] | undefined;
     /** Whether its requests may be sent twice. By default so for the methods RFC 9110 9.2.2 names. */
@@ -13,6 +13,17 @@ export type Route<Name extends string = string> = RoutePlace &
     /** Requests with the same one go to the same instance; the service is then balanced by ring-hash. */
     readonly hashBy?: HashBy | undefined;
   };
+
+export type RouteTarget<Name extends string = string> =
+  | { readonly service: Name; readonly transaction?: undefined }
+  | {
+      /**
+       * A module whose default export is `defineTransactionRoute(...)`, absolute or from where the gateway is
+       * started. The gateway then coordinates the transaction itself.
+       */
+      readonly transaction: string;
+      readonly service?: undefined;
+    };
 
 export type RoutePlace =
   | {

@@ -146,7 +146,7 @@ function referenceProblems(config: Config): Problem[] {
   }
   config.systems.forEach((system, index) => {
     system.routes?.forEach(({ service }, position) => {
-      refer(service, ['systems', index, 'routes', position, 'service']);
+      if (service !== undefined) refer(service, ['systems', index, 'routes', position, 'service']);
     });
     const { stores = [], outages = {} } = system.drill ?? {};
     stores.forEach((service, position) => {

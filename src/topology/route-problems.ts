@@ -34,12 +34,13 @@ export function routeProblems(
     const other = others.find((each) => overlaps(each, route));
     if (other !== undefined) {
       const where = `${prefix ?? ''}${path ?? ''}`;
-      const message = `${where} already leads to ${other.service}: give one of them other methods`;
+      const goal = other.service ?? other.transaction;
+      const message = `${where} already leads to ${goal}: give one of them other methods`;
       problem(path === undefined ? 'prefix' : 'path', message);
     }
     earlier.set(place, [...others, route]);
     for (const [key, message] of mismatches(route, auth)) problem(key, message);
-    const balance = services?.[route.service]?.balance;
+    const balance = route.service === undefined ? undefined : services?.[route.service]?.balance;
     if (route.hashBy !== undefined && balance !== undefined && balance !== 'ring-hash') {
       problem('hashBy', `has no effect: ${route.service} is balanced by ${balance}, not by ring-hash`);
     }
@@ -55,7 +56,7 @@ export interface PlacedPage {
 /** Pages where something else is already. */
 export function pageProblems(pages: readonly PlacedPage[], routes: readonly Route[]): Problem[] {
   const taken = new Map<string, string>();
-  for (const { prefix, path, methods = ['GET'], service } of routes) {
+  for (const { prefix, path, methods = ['GET'], transaction = '', service = transaction } of routes) {
     if (prefix !== undefined && path === undefined && methods.includes('GET')) taken.set(prefix, service);
   }
   const problems: Problem[] = [];

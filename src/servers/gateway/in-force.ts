@@ -4,12 +4,14 @@ import type { KeySet } from '../../identity/index.ts';
 import { authorityOf, must } from '../../std/index.ts';
 import type { Logger } from '../../telemetry/index.ts';
 import {
+  coordinatorName,
   type GatewayRules,
   type PageRules,
   type RateRules,
   type RouteRules,
   trustedPeerTest,
 } from './config/index.ts';
+import type { CoordinatorThread } from './coordinator/thread.ts';
 import { type Client, type RequestFields, rateKey } from './core/client.ts';
 import { type RateDecision, RateLimiter } from './core/rate-limiter.ts';
 import { RateTable } from './core/rate-table.ts';
@@ -26,6 +28,7 @@ export interface InForceOptions {
   readonly log: Logger;
   readonly pool: ConnectionPool;
   readonly sharing: Sharing;
+  readonly coordinator: CoordinatorThread;
   /** Signs what services are told of users. */
   readonly keys: KeySet;
   /** Older clients say themselves who they are, and no route asks for a token. */
@@ -59,11 +62,12 @@ export class InForce {
   }
 
   adopt(rules: GatewayRules): void {
-    const { calls, keys, host, log, sharing } = this.options;
+    const { calls, coordinator, keys, host, log, sharing } = this.options;
     calls.adopt(partOf(rules.upstreams, sharing.workers));
     for (const [name, service] of rules.services) {
       const known = this.#loads.get(name);
-      if (known === undefined) this.#loads.set(name, new ServiceLoad(calls.upstream(name), service));
+      const upstream = () => (name === coordinatorName ? coordinator.upstream : calls.upstream(name));
+      if (known === undefined) this.#loads.set(name, new ServiceLoad(upstream(), service));
       else known.adopt(service);
     }
     const auth = JSON.stringify(rules.auth) ?? '';

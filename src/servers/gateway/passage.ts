@@ -111,9 +111,19 @@ export class Passage implements ForwardingObserver {
       this.#refuse(admitted);
       return;
     }
-    const pass = user === undefined ? '' : `${identityHeader}: ${user.pass}\r\n`;
+    const pass = this.#identityLine(user);
     const dropped = dropsToken(this.#route, user) ? droppedWithToken : droppedFromRequests;
     this.#forward(who, client.reader.head.linesWithout(dropped) + origin.lines + pass, admitted);
+  }
+
+  #identityLine(recognised: Recognised | undefined): string {
+    const { transaction: target, errors } = this.#route;
+    if (target === undefined)
+      return recognised === undefined ? '' : `${identityHeader}: ${recognised.pass}\r\n`;
+    const { coordinator, isLab } = this.#inForce.options;
+    const id = isLab ? this.#client.reader.head.valueOf('x-user') : recognised?.identity.user;
+    const user = id === undefined ? undefined : { id, claims: recognised?.identity.claims ?? {} };
+    return coordinator.headerLine({ target, errors, user, isLab, params: this.#found.params ?? {} });
   }
 
   #forward(who: Client, lines: string, answerLines: string): void {

@@ -4,6 +4,7 @@ import { KeySet } from '../../identity/index.ts';
 import { defineService, isLabMode, type ServiceDefinition } from '../../service/index.ts';
 import { HoldfastError, must } from '../../std/index.ts';
 import type { GatewaySource } from './config/index.ts';
+import { CoordinatorThread } from './coordinator/thread.ts';
 import { ConnectionPool } from './forward/pool.ts';
 import { GatewayFront } from './front.ts';
 import { forwardGrpc } from './grpc/forward.ts';
@@ -41,13 +42,17 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
         routes: (path: string) => leadsToService(inForce().table.find('POST', path)),
       });
     },
-    async http(app, { calls, host, log, env, meter, requireKey, serveWith }) {
+    async http(app, context) {
+      const { calls, host, log, env, meter, requireKey, serveWith } = context;
+      const coordinator = new CoordinatorThread(context);
+      app.addHook('onClose', () => coordinator.close());
+      await coordinator.adopt(rules.transactions);
       const sharing = options.sharing ?? (await createSharing(1, host.random));
       const keys = new KeySet([sharing.signingKey]);
       const isLab = isLabMode(env);
       if (isLab) log.warn('AUTH=lab: everybody may use every route, and say who they are.');
       const pool = new ConnectionPool(host.clock);
-      const inForce = new InForce({ host, calls, log, pool, keys, isLab, sharing }, rules);
+      const inForce = new InForce({ host, calls, log, pool, keys, isLab, sharing, coordinator }, rules);
       current = inForce;
       const metrics = new WorkerMetrics(host.clock, meter, sharing);
       serveWith((port) => {
@@ -62,6 +67,7 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
         changed(next) {
           now = next;
           inForce.adopt(next);
+          coordinator.adopt(next.transactions).catch((error) => log.error({ status: 'error', error }));
           log.info('rules changed', { routes: next.routes.length });
         },
         refused: (why) => log.error({ status: 'rules not changed', error: why }),

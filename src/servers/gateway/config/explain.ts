@@ -48,7 +48,7 @@ export function explainRoute(rules: GatewayRules, method: string, url: string): 
       }
       const values = Object.entries(params ?? {}).map(([name, value]) => `, ${name} is ${value}`);
       const lines = [
-        `${method} ${target} goes to ${route.service} as ${found.path}`,
+        `${method} ${target} goes to ${route.service} as ${route.transaction ?? found.path}`,
         `  by the route ${route.name}${values.join('')}`,
         ...termsOf(route, rules).map((term) => `  ${term}`),
         ...others,

@@ -4,6 +4,7 @@ export { explainRoute, ownPaths, type RouteExplanation } from './explain.ts';
 export { type ParsedGatewayConfig, parseGatewayConfig, problemLine, type TextProblem } from './parse.ts';
 export {
   type AuthRules,
+  coordinatorName,
   type GatewayRules,
   gatewayRules,
   type PageRules,

@@ -14,6 +14,9 @@ import type { Routed } from '../core/route-table.ts';
 import type { GatewayDefaults } from './environment.ts';
 import { defaults, limits } from './limits.ts';
 
+/** The service that transaction routes lead to, in a thread of the gateway. */
+export const coordinatorName = 'gateway-coordinator';
+
 /** A config worked out: every route and service with all that holds for it, nothing left to be looked up. */
 export interface GatewayRules {
   readonly routes: readonly RouteRules[];
@@ -22,6 +25,8 @@ export interface GatewayRules {
   readonly services: ReadonlyMap<string, ServiceRules>;
   /** How calls treat them: the `upstreams` of the gateway's service definition. */
   readonly upstreams: Readonly<Record<string, UpstreamPolicy>>;
+  /** The modules that routes name as their transaction. */
+  readonly transactions: readonly string[];
   readonly auth: AuthRules | undefined;
   readonly trustedPeers: readonly string[];
 }
@@ -39,6 +44,8 @@ export interface RouteRules extends Routed {
   /** The same without methods: what its requests are counted by. */
   readonly template: string;
   readonly service: string;
+  /** For a route to the coordinator: a module, `status` or `cancel`. */
+  readonly transaction: string | undefined;
   readonly auth: 'none' | 'optional' | 'required';
   /** For the whole request. */
   readonly timeoutMs: number;
@@ -89,7 +96,8 @@ export interface ServiceRules {
 }
 
 /** The config is taken as checked. A route has the first word, then `given`, its service, and the config. */
-export function gatewayRules(config: GatewayConfig, given: GatewayDefaults): GatewayRules {
+export function gatewayRules(written: GatewayConfig, given: GatewayDefaults): GatewayRules {
+  const config = { ...written, routes: [...written.routes.map(withService), ...controlRoutes(written)] };
   const names = new Set(config.routes.map(({ service }) => service));
   const services = new Map<string, ServiceRules>();
   const upstreams: Record<string, UpstreamPolicy> = {};
@@ -98,7 +106,8 @@ export function gatewayRules(config: GatewayConfig, given: GatewayDefaults): Gat
     const routes = config.routes.filter(({ service }) => service === name);
     const isHashed = routes.some(({ hashBy }) => hashBy !== undefined);
     const inFlightMax = given.inFlightMax ?? policy.inFlightMax ?? defaults.inFlightMax;
-    upstreams[name] = { balance: isHashed ? 'ring-hash' : 'round-robin', ...policy, inFlightMax };
+    if (name !== coordinatorName)
+      upstreams[name] = { balance: isHashed ? 'ring-hash' : 'round-robin', ...policy, inFlightMax };
     services.set(name, {
       label: label ?? name,
       loadAlertPerS: given.loadAlertPerS ?? (loadAlertPerS || undefined),
@@ -116,14 +125,38 @@ export function gatewayRules(config: GatewayConfig, given: GatewayDefaults): Gat
     pages: (config.pages ?? []).map(pageRules),
     services,
     upstreams,
+    transactions: [...new Set(written.routes.flatMap(({ transaction }) => transaction ?? []))],
     auth: authRules(config.auth),
     trustedPeers: config.trustedPeers ?? [],
   };
 }
 
+type ServedRoute = Omit<Route, 'service'> & { readonly service: string };
+
+/** A second attempt would start a second transaction, and the coordinator responds before the deadline. */
+function withService(route: Route): ServedRoute {
+  if (route.transaction === undefined) return route;
+  const timeoutMs = route.timeoutMs ?? defaults.timeoutFactor * defaults.attemptTimeoutMs;
+  const terms = { timeoutMs, attemptTimeoutMs: timeoutMs, attemptsMax: 1, forwardToken: false };
+  return { ...route, ...terms, service: coordinatorName };
+}
+
+/** The routes that show and cancel transactions. They take their style from the first transaction route. */
+function controlRoutes({ routes, auth }: GatewayConfig): ServedRoute[] {
+  const first = routes.find(({ transaction }) => transaction !== undefined);
+  if (first === undefined) return [];
+  const { errors, cors } = first;
+  const status = { path: '/transactions/:id', methods: ['GET'], transaction: 'status' };
+  const cancel = { path: '/transactions/:id/cancel', methods: ['POST'], transaction: 'cancel' };
+  return [
+    withService({ ...status, errors, cors, auth: 'none' }),
+    withService({ ...cancel, errors, cors, auth: auth === undefined ? 'none' : 'optional' }),
+  ];
+}
+
 function routeRules(
-  route: Route,
-  config: GatewayConfig,
+  route: ServedRoute,
+  config: Omit<GatewayConfig, 'routes'>,
   given: GatewayDefaults,
   isBesideCritical: boolean,
 ): RouteRules {
@@ -142,6 +175,7 @@ function routeRules(
       keepPrefix,
       methods,
       service,
+      transaction: route.transaction,
       idempotent,
       hashBy,
       priority,
@@ -193,7 +227,7 @@ function rateRules(name: string, rate: RateLimit | false): RateRules | undefined
 
 /** A time for the whole request is one for each attempt as well, unless that has one of its own. */
 function timesOf(
-  route: Route,
+  route: RouteTerms,
   policy: ServicePolicy,
   general: RouteTerms,
   given: GatewayDefaults,

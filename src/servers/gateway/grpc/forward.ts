@@ -28,7 +28,7 @@ export async function forwardGrpc(
 ): Promise<void> {
   const path = client.headers[':path'] ?? '';
   const found = procedurePath.test(path) ? inForce.table.find('POST', path) : undefined;
-  if (found === undefined || !leadsToService(found)) {
+  if (found === undefined || !leadsToService(found) || found.route.transaction !== undefined) {
     client.fail(new HoldfastError('unimplemented', `No route leads to ${path.slice(0, 200)}.`));
     return;
   }

@@ -1,0 +1,25 @@
+// The thread of the gateway's transaction coordinator.
+
+import { parentPort, workerData } from 'node:worker_threads';
+import { faultsAllowedBy, nodeHost } from '../../../host/node/index.ts';
+import { startService } from '../../../service/index.ts';
+import { describeError, must } from '../../../std/index.ts';
+import { coordinatorService } from './service.ts';
+import type { CoordinatorReport, CoordinatorSetting } from './wire.ts';
+
+const channel = must(parentPort, 'channel to the gateway');
+const report = (message: CoordinatorReport): void => channel.postMessage(message);
+try {
+  const service = await startService(coordinatorService(workerData as CoordinatorSetting), {
+    host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
+    env: { ...process.env, PORT: '0', HOLDFAST_INSTANCE: undefined },
+  });
+  channel.once('message', async () => {
+    await service.drain();
+    await service.log.flush();
+    process.exit(0);
+  });
+  report({ address: service.address });
+} catch (error) {
+  report({ error: describeError(error) });
+}

@@ -1,0 +1,51 @@
+import { pathToFileURL } from 'node:url';
+import type { FastifyRequest } from 'fastify';
+import { currentContext } from '../../../calls/index.ts';
+import { answerTo, defineService, keyCheck, type ServiceDefinition } from '../../../service/index.ts';
+import { HoldfastError, keyHeader } from '../../../std/index.ts';
+import { serveTransactionRoutes, type TransactionRoute } from '../../../transactions/index.ts';
+import { coordinatorName } from '../config/index.ts';
+import { type CoordinatorSetting, type Routing, routingHeader } from './wire.ts';
+
+/** It registers like any service, so that a participant can ask the coordinator of any gateway. */
+export function coordinatorService({ modules, secret }: CoordinatorSetting): ServiceDefinition {
+  const isSecret = keyCheck(secret);
+  const routingOf = ({ headers }: FastifyRequest): Routing | undefined => {
+    const [given, json = ''] = String(headers[routingHeader]).split(' ');
+    return isSecret({ [keyHeader]: given })
+      ? JSON.parse(Buffer.from(json, 'base64url').toString())
+      : undefined;
+  };
+  return defineService({
+    name: coordinatorName,
+    database: { migrations: [] },
+    // Its gateway has finished all requests by the time it drains.
+    limits: { drainNoticeMs: 0, drainQuietMs: 0 },
+    async http(app, context) {
+      const routes = new Map<string, TransactionRoute>();
+      for (const file of modules) routes.set(file, await load(file));
+      app.setErrorHandler((error, request, reply) => {
+        const style = routingOf(request)?.errors;
+        const { status, code, message, retryAfterS } = answerTo(error);
+        if (status === 500) context.log.error({ status: 'error', error });
+        if (retryAfterS !== undefined) reply.header('retry-after', retryAfterS);
+        const requestId = currentContext()?.traceId;
+        reply
+          .code(status)
+          .send(style === 'detail' ? { detail: message } : { error: { code, message, requestId } });
+      });
+      await serveTransactionRoutes(app, context, routes, (request) => {
+        const routing = routingOf(request);
+        if (routing !== undefined) return routing;
+        throw new HoldfastError('permission_denied', 'Transactions are started through the gateway.');
+      });
+    },
+  });
+}
+
+async function load(file: string): Promise<TransactionRoute> {
+  const { default: route } = (await import(pathToFileURL(file).href)) as { default?: TransactionRoute };
+  if (typeof route?.start === 'function' && Array.isArray(route.transactions)) return route;
+  const text = `${file} exports no route. Write: export default defineTransactionRoute({ ... })`;
+  throw new HoldfastError('invalid_argument', text);
+}

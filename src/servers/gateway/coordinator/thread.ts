@@ -1,0 +1,113 @@
+import { Worker } from 'node:worker_threads';
+import { type Calls, type DiscoveryView, instanceAt, type Upstream } from '../../../calls/index.ts';
+import type { ServiceContext } from '../../../service/index.ts';
+import { HoldfastError } from '../../../std/index.ts';
+import { coordinatorName } from '../config/index.ts';
+import { limits } from '../limits.ts';
+import { type CoordinatorReport, type CoordinatorSetting, type Routing, routingHeader } from './wire.ts';
+
+type Context = Pick<ServiceContext, 'callsBy' | 'env' | 'host' | 'log'>;
+
+/**
+ * The gateway's transaction coordinator: a service in a worker thread, to which requests are proxied like any
+ * others. The thread exists only while a route names a transaction, and is replaced if it fails.
+ */
+export class CoordinatorThread {
+  readonly #context: Context;
+  readonly #secret: string;
+  #calls: Calls | undefined;
+  #modules: readonly string[] = [];
+  #worker: Worker | undefined;
+  #view: DiscoveryView = { status: 'known', instances: [] };
+  #listener: ((view: DiscoveryView) => void) | undefined;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#secret = Buffer.from(context.host.random.bytes(16)).toString('hex');
+  }
+
+  get upstream(): Upstream {
+    this.#calls ??= this.#context.callsBy({
+      watch: (_service, listener) => {
+        this.#listener = listener;
+        listener(this.#view);
+        return () => {};
+      },
+    });
+    // Its 503 and 504 are outcomes of transactions, and no sign of its own health.
+    this.#calls.adopt({ [coordinatorName]: { eject: false } });
+    return this.#calls.upstream(coordinatorName);
+  }
+
+  /** Runs the coordinator with these modules. Rejects if it cannot start, and keeps the previous one then. */
+  async adopt(modules: readonly string[]): Promise<void> {
+    if (JSON.stringify(modules) === JSON.stringify(this.#modules)) return;
+    const previous = this.#modules;
+    this.#modules = modules;
+    if (modules.length === 0) return this.#replace(undefined, undefined);
+    await this.#start(modules).catch((error: unknown) => {
+      if (this.#modules === modules) this.#modules = previous;
+      throw error;
+    });
+  }
+
+  headerLine(routing: Routing): string {
+    const encoded = Buffer.from(JSON.stringify(routing)).toString('base64url');
+    return `${routingHeader}: ${this.#secret} ${encoded}\r\n`;
+  }
+
+  async close(): Promise<void> {
+    await this.adopt([]);
+    await this.#calls?.close();
+  }
+
+  async #start(modules: readonly string[]): Promise<void> {
+    const { env, log } = this.#context;
+    const workerData: CoordinatorSetting = { modules, secret: this.#secret };
+    const main = new URL('./main.ts', import.meta.url);
+    const worker = new Worker(main, { workerData, env: { ...env.variables } });
+    worker.on('error', (error) => log.error({ status: 'coordinator failed', error }));
+    const report = await new Promise<CoordinatorReport>((resolve) => {
+      worker.once('message', resolve);
+      worker.once('exit', () => resolve({ error: 'Its thread ended.' }));
+    });
+    if ('error' in report || this.#modules !== modules) {
+      await worker.terminate();
+      if (!('error' in report)) return;
+      throw new HoldfastError(
+        'failed_precondition',
+        `The transaction coordinator cannot start: ${report.error}`,
+      );
+    }
+    worker.once('exit', () => {
+      if (this.#worker !== worker) return;
+      this.#worker = undefined;
+      void this.#replace(undefined, undefined);
+      this.#restart();
+    });
+    await this.#replace(worker, report.address);
+  }
+
+  #restart(): void {
+    const { host, log } = this.#context;
+    host.clock.setTimer(limits.workerRestartMs, () => {
+      if (this.#worker !== undefined || this.#modules.length === 0) return;
+      this.#start(this.#modules).catch((error: unknown) => {
+        log.error({ status: 'coordinator failed', error });
+        this.#restart();
+      });
+    });
+  }
+
+  async #replace(worker: Worker | undefined, address: string | undefined): Promise<void> {
+    const previous = this.#worker;
+    this.#worker = worker;
+    const instances =
+      address === undefined ? [] : [{ ...instanceAt(coordinatorName, address), incarnation: address }];
+    this.#view = { status: 'known', instances };
+    this.#listener?.(this.#view);
+    if (previous === undefined) return;
+    previous.postMessage('drain');
+    await new Promise((resolve) => previous.once('exit', resolve));
+  }
+}

@@ -1,0 +1,16 @@
+import type { RoutedRequest } from '../../../transactions/index.ts';
+
+/** The gateway sets this header to its secret, a space, and a `Routing` as base64url JSON. */
+export const routingHeader = 'x-holdfast-transaction';
+
+export interface Routing extends RoutedRequest {
+  readonly errors: 'envelope' | 'detail';
+}
+
+export interface CoordinatorSetting {
+  readonly modules: readonly string[];
+  /** Only this gateway may say who a user is. */
+  readonly secret: string;
+}
+
+export type CoordinatorReport = { readonly address: string } | { readonly error: string };

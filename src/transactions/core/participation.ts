@@ -1,0 +1,43 @@
+/**
+ * What a participant does with a request, given its record of the same transaction and step. The new state is
+ * stored in the same database transaction as the effect, so requests may be repeated and reordered at will.
+ */
+export type Phase = 'run' | 'compensate' | 'prepare' | 'commit' | 'abort';
+
+export type ParticipationState = 'done' | 'refused' | 'compensated' | 'prepared' | 'committed' | 'aborted';
+
+export type Reaction =
+  /** Runs the handler of the phase and stores the state. */
+  | { readonly type: 'apply'; readonly state: ParticipationState }
+  /** Stores the state only: the action has not arrived, and must not run when it does. */
+  | { readonly type: 'bar'; readonly state: ParticipationState }
+  /** Responds as the record says. */
+  | { readonly type: 'repeat' }
+  | { readonly type: 'late' }
+  /** The protocol cannot lead here, unless a database has lost data. */
+  | { readonly type: 'conflict' };
+
+const apply = (state: ParticipationState): Reaction => ({ type: 'apply', state });
+const repeat: Reaction = { type: 'repeat' };
+const late: Reaction = { type: 'late' };
+
+const reactions: Record<Phase, Partial<Record<ParticipationState | 'none', Reaction>>> = {
+  run: { none: apply('done'), done: repeat, refused: repeat, compensated: late },
+  compensate: {
+    none: { type: 'bar', state: 'compensated' },
+    done: apply('compensated'),
+    refused: repeat,
+    compensated: repeat,
+  },
+  prepare: { none: apply('prepared'), prepared: repeat, committed: repeat, refused: repeat, aborted: late },
+  commit: { prepared: apply('committed'), committed: repeat },
+  abort: {
+    none: { type: 'bar', state: 'aborted' },
+    prepared: apply('aborted'),
+    refused: repeat,
+    aborted: repeat,
+  },
+};
+
+export const react = (phase: Phase, state: ParticipationState | undefined): Reaction =>
+  reactions[phase][state ?? 'none'] ?? { type: 'conflict' };

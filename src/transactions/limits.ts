@@ -1,0 +1,53 @@
+/** Bounds and timing of coordinators and participants. */
+export const limits = {
+  /** Another coordinator takes a transaction over when its owner has not written for this long. */
+  leaseMs: 5_000,
+  leaseRenewalMs: 1_500,
+  /** How often a coordinator looks for due timers, retries and expired leases. */
+  pollMs: 500,
+  /** How soon it looks after a change inside a caller's transaction, whose commit it cannot observe. */
+  pollAfterCallerMs: 20,
+  /** Rows in one statement. */
+  batchLengthMax: 128,
+  /** Transactions that one coordinator executes at once. Further ones wait in the log. */
+  runsMax: 1_024,
+  /** How long a stopping coordinator lets its transactions continue. */
+  closeMs: 1_000,
+
+  /** Defaults for one attempt at a step in this process, and at a participant. */
+  stepTimeoutMs: 30_000,
+  participantTimeoutMs: 2_000,
+  /** By default a step before the pivot is given up after this many attempts, about 20 s. */
+  attemptsMax: 10,
+  /** A transaction is stuck after this many consecutive failures, about 70 s. */
+  stuckAfterFailures: 20,
+  backoffMsMin: 100,
+  backoffMsMax: 5_000,
+  stuckRetryMs: 30_000,
+
+  /** How long a caller waits for an outcome or a lock when its request has no deadline. */
+  outcomeWaitMs: 30_000,
+  lockWaitMs: 5_000,
+  /** Waiting ends this long before the request's deadline, so that the caller still receives the response. */
+  deadlineMarginMs: 100,
+  /** How often a waiting caller reads the log, in case another coordinator owns the transaction. */
+  outcomePollMs: 200,
+  lockPollMsMax: 50,
+
+  /** A prepared participant asks for the decision after this long, and then at this interval. */
+  inquiryMs: 1_000,
+  /** How often a participant asks whether it may remove the record of a finished step. */
+  forgetCheckMs: 24 * 3_600_000,
+  retentionMs: 7 * 24 * 3_600_000,
+  /** How often finished transactions are removed and stuck ones are counted. */
+  maintenanceMs: 5_000,
+  removalsMax: 5_000,
+
+  /** Characters of JSON in an input, a result or a signal. */
+  valueLengthMax: 256 * 1024,
+  errorLengthMax: 500,
+  stepsMax: 100,
+  keysMax: 1_000,
+  keyLengthMax: 256,
+  listLengthMax: 1_000,
+} as const;

@@ -1,0 +1,133 @@
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { ServiceContext } from '../service/index.ts';
+import { HoldfastError, keyHeader } from '../std/index.ts';
+import type { Coordinator } from './coordinator/coordinator.ts';
+import { notFound } from './coordinator/log.ts';
+import { serveCoordinator } from './coordinator/open.ts';
+import { detailsOf, statusOf, type TransactionStatus } from './coordinator/status.ts';
+import type { TransactionDefinition } from './define.ts';
+import { misuse } from './errors.ts';
+import { limits } from './limits.ts';
+import { isTransactionId, paths } from './wire.ts';
+
+/** Who sent a request, as the gateway has verified it. */
+export interface RouteCaller {
+  /** Undefined if the route does not look at tokens, or the request has none. */
+  readonly user: { readonly id: string; readonly claims: Readonly<Record<string, unknown>> } | undefined;
+  /** With `AUTH=lab` nothing is verified, and `user` is what the header X-User says. */
+  readonly isLab: boolean;
+}
+
+export interface RouteRequest extends RouteCaller {
+  readonly params: Readonly<Record<string, string>>;
+  readonly query: Readonly<Record<string, string | string[] | undefined>>;
+  readonly body: unknown;
+}
+
+/** The default export of a module that a gateway route names as its `transaction`. */
+export interface TransactionRoute {
+  /** Every transaction that `start` may choose, or that may still be unfinished. */
+  readonly transactions: readonly TransactionDefinition[];
+  /** Authorizes a request and chooses its transaction. It rejects one by throwing a `HoldfastError`. */
+  start(request: RouteRequest): Started | Promise<Started>;
+  /** Who may cancel besides the user who started the transaction. */
+  mayCancel?(caller: RouteCaller): boolean;
+  /** Services with coordinators of their own, whose transactions `GET /transactions/<id>` shows too. */
+  readonly alsoShow?: readonly string[] | undefined;
+}
+
+interface Started {
+  readonly transaction: TransactionDefinition;
+  readonly input: unknown;
+}
+
+/** Declares what a gateway route does. It responds 204 to a two-phase commit, and 202 to a saga. */
+export const defineTransactionRoute = (route: TransactionRoute): TransactionRoute => route;
+
+/** What the gateway has found out about a request. `target` is a module, `status` or `cancel`. */
+export interface RoutedRequest extends RouteCaller, Pick<RouteRequest, 'params'> {
+  readonly target: string;
+}
+
+/** Serves the requests that a gateway passes to its coordinator. `routedOf` throws for any other request. */
+export async function serveTransactionRoutes(
+  app: FastifyInstance,
+  context: ServiceContext,
+  routes: ReadonlyMap<string, TransactionRoute>,
+  routedOf: (request: FastifyRequest) => RoutedRequest,
+): Promise<void> {
+  const all = [...routes.values()];
+  const coordinator = await serveCoordinator(
+    app,
+    context,
+    all.flatMap(({ transactions }) => transactions),
+  );
+  const others = [...new Set(all.flatMap(({ alsoShow = [] }) => alsoShow))];
+  app.all('/*', async (request, reply) => {
+    const routed = routedOf(request);
+    const {
+      target,
+      params: { id = '' },
+    } = routed;
+    if (target === 'status') return findStatus(context, coordinator, others, id);
+    if (target !== 'cancel') return start(coordinator, routes.get(target), routed, request, reply);
+    const { name, startedBy } = await coordinator.log.get(id);
+    reply.header('x-transaction-id', id);
+    const own = all.filter(({ transactions }) => transactions.some((each) => each.name === name));
+    const isOwner = startedBy === undefined || startedBy === routed.user?.id;
+    if (!isOwner && !own.some((route) => route.mayCancel?.(routed) === true)) {
+      const code = routed.user === undefined ? 'unauthenticated' : 'permission_denied';
+      throw new HoldfastError(code, 'Only the user who started a transaction may cancel it.');
+    }
+    if (await coordinator.cancel(id)) return accepted(reply, id);
+    throw new HoldfastError('aborted', 'The transaction can no longer be cancelled.');
+  });
+}
+
+async function start(
+  coordinator: Coordinator,
+  route: TransactionRoute | undefined,
+  { user, isLab, params }: RoutedRequest,
+  { query, body, headers }: FastifyRequest,
+  reply: FastifyReply,
+): Promise<FastifyReply> {
+  if (route === undefined) throw new HoldfastError('unavailable', 'The route is being loaded: try again.');
+  const request = { user, isLab, params, query: query as RouteRequest['query'], body };
+  const { transaction, input } = await route.start(request);
+  if (!route.transactions.includes(transaction)) {
+    throw misuse(`The route chose ${transaction?.name}, which is not among its transactions.`);
+  }
+  const client = coordinator.clientOf(transaction);
+  const given = headers['idempotency-key'];
+  // One user's key never refers to another user's transaction.
+  const key = given ? JSON.stringify([user?.id, given]) : undefined;
+  const id = await client.start(input, { key, startedBy: user?.id });
+  reply.header('x-transaction-id', id);
+  if (transaction.kind === 'saga') return accepted(reply, id);
+  await client.wait(id);
+  return reply.code(204).send();
+}
+
+const accepted = (reply: FastifyReply, id: string): FastifyReply =>
+  reply.code(202).header('location', `/transactions/${id}`).send({ transaction_id: id });
+
+async function findStatus(
+  { calls, env }: ServiceContext,
+  coordinator: Coordinator,
+  others: readonly string[],
+  id: string,
+): Promise<TransactionStatus> {
+  if (!isTransactionId(id)) throw notFound(id);
+  const [record] = await coordinator.log.find([id]);
+  if (record !== undefined) return statusOf(detailsOf(record));
+  const headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
+  const request = { path: `${paths.transactions}/${id}`, headers, timeoutMs: limits.participantTimeoutMs };
+  const responses = await Promise.all(
+    others.map((name) => calls.request(name, request).catch(() => undefined)),
+  );
+  const found = responses.find((response) => response?.status === 200);
+  if (found !== undefined) return statusOf(found.json() as TransactionStatus);
+  if (responses.every((response) => response?.status === 404)) throw notFound(id);
+  const text = 'A service that may have this transaction is unavailable: try again in a moment.';
+  throw new HoldfastError('unavailable', text, { retryAfterMs: 1_000 });
+}
