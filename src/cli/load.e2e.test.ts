@@ -46,7 +46,7 @@ describe('holdfast load', { timeout: waitMs }, () => {
   afterAll(() => folder.close());
 
   it('shows which systems there are, and what options each has', async () => {
-    expect((await folder.run('--help')).out).toMatch(/\n {2}load <system> +let clients use a system/);
+    expect((await folder.run('--help')).out).toMatch(/\n {2}load <system> +put a system under load/);
     expect((await folder.run('load')).err).toMatch(
       /Usage: holdfast load <system>.*\n[\s\S]* pair +asks and checks/,
     );
