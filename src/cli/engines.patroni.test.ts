@@ -47,7 +47,7 @@ it('runs the engines for a service, keeps their data, and leaves no process behi
   chmodSync(folder.path, 0o755);
   const killed = await folder.up(['--engines']);
   const engines = (await folder.rows()).filter(({ role }) => role === 'engine');
-  expect(engines.map(({ state }) => state)).toEqual(Array(9).fill('ready'));
+  expect(engines.map(({ state }) => state)).toEqual(Array(10).fill('ready'));
   await request('/', 'POST');
   await expect.poll(() => request('/cached'), { timeout: waitMs }).toEqual(['cached']);
   expect((await folder.run('db', 'status')).out).toMatch(/notes +postgres.* primary/);

@@ -14,6 +14,7 @@ export function beginBootstrap(dataFolder: string): void {
     join(enginesFolder(dataFolder), nodeName('postgres', index)),
   );
   if (existsSync(markerIn(dataFolder))) {
+    folders.push(join(enginesFolder(dataFolder), nodeName('etcd', 0)));
     for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   } else if (!folders.some((folder) => existsSync(folder))) {
     writeFileSync(markerIn(dataFolder), '');

@@ -11,7 +11,8 @@ export async function nodesInRole(
   const layout = readLayout(dataFolder);
   const roleAt = async (index: number): Promise<string | undefined> => {
     if (engine === 'redis') return (await import('./redis.ts')).redisRole(layout, index);
-    return withPostgres(dataFolder, nodeName(engine, index), (await import('./postgres.ts')).roleOf);
+    const { roleOf } = await import('./postgres.ts');
+    return withPostgres(dataFolder, nodeName(engine, index), (pool) => roleOf(pool, layout, index));
   };
   const roles = await Promise.all(layout[engine].map((_, index) => roleAt(index).catch(() => undefined)));
   return roles.flatMap((each, index) => (each === role ? nodeName(engine, index) : []));

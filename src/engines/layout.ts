@@ -9,11 +9,15 @@ import { limits } from './limits.ts';
 
 export const loopback = '127.0.0.1';
 
+/** An engine, or the store that PostgreSQL's failover depends on. */
+export type NodeKind = EngineName | 'etcd';
+
 const port = z.int().min(1).max(65_535);
 const schema = z.object({
   version: z.literal(1),
   password: z.string().regex(/^\w+$/),
-  postgres: z.array(z.object({ port, api: port, raft: port })).length(limits.postgresNodes),
+  postgres: z.array(z.object({ port, api: port })).length(limits.postgresNodes),
+  etcd: z.array(z.object({ port, peer: port })).length(1),
   redis: z.array(z.object({ port, bus: port })).length(limits.redisNodes),
 });
 
@@ -22,7 +26,7 @@ export type Layout = z.infer<typeof schema>;
 
 export const enginesFolder = (dataFolder: string): string => join(dataFolder, 'engines');
 const layoutFile = (dataFolder: string): string => join(enginesFolder(dataFolder), 'layout.json');
-export const nodeName = (engine: EngineName, index: number): string => `${engine}-${index + 1}`;
+export const nodeName = (engine: NodeKind, index: number): string => `${engine}-${index + 1}`;
 
 /** Throws `failed_precondition` if the file is missing or damaged. */
 export function readLayout(dataFolder: string): Layout {
@@ -42,10 +46,11 @@ export async function openLayout(dataFolder: string, reserved: readonly number[]
   const hasData = (engine: EngineName): boolean => existsSync(join(folder, nodeName(engine, 0)));
   if (existsSync(file) || hasData('postgres') || hasData('redis')) return readLayout(dataFolder);
   const taken = new Set(reserved);
-  const layout: Layout = { version: 1, password: randomBytes(24).toString('hex'), postgres: [], redis: [] };
+  const password = randomBytes(24).toString('hex');
+  const etcd = [{ port: await freePort(taken), peer: await freePort(taken) }];
+  const layout: Layout = { version: 1, password, etcd, postgres: [], redis: [] };
   while (layout.postgres.length < limits.postgresNodes) {
-    const [port, api, raft] = [await freePort(taken), await freePort(taken), await freePort(taken)];
-    layout.postgres.push({ port, api, raft });
+    layout.postgres.push({ port: await freePort(taken), api: await freePort(taken) });
   }
   while (layout.redis.length < limits.redisNodes) {
     const port = await freePort(taken);

@@ -16,7 +16,7 @@ export const limits = {
   checkPeriodMs: 1_000,
   queryTimeoutMs: 15_000,
   connectTimeoutMs: 1_000,
-  /** How long Patroni may take to release its lease after PostgreSQL is down. Without a quorum it cannot. */
+  /** How long Patroni may take to release its lease after PostgreSQL is down. Without etcd it cannot. */
   releaseWaitMs: 1_000,
   /** How long services wait for the engines before they start regardless. */
   startWaitMaxMs: 90_000,

@@ -13,11 +13,13 @@ import type { NodeOrder } from './node.ts';
 const order = JSON.parse(must(process.argv[2], 'an order')) as NodeOrder;
 const { owner, prefix } = order.account;
 const folder = join(enginesFolder(order.dataFolder), nodeName(order.engine, order.index));
-const describe =
-  order.engine === 'postgres'
-    ? (await import('./postgres.ts')).postgresNode
-    : (await import('./redis.ts')).redisNode;
-const node = describe(order, readLayout(order.dataFolder), folder);
+const kinds = {
+  etcd: async () => (await import('./etcd.ts')).etcdNode,
+  postgres: async () => (await import('./postgres.ts')).postgresNode,
+  redis: async () => (await import('./redis.ts')).redisNode,
+};
+const describe = await kinds[order.engine]();
+const node = await describe(order, readLayout(order.dataFolder), folder);
 
 mkdirSync(folder, { recursive: true, mode: 0o700 });
 for (const name of Object.keys(node.files)) rmSync(join(folder, name), { force: true });
@@ -54,7 +56,8 @@ for (;;) {
   const found = await node.check().catch(() => undefined);
   if (isStopping) break;
   if (found !== role) {
-    if (found !== undefined) process.stdout.write(`In service as a ${found}.\n`);
+    if (found !== undefined)
+      process.stdout.write(order.engine === 'etcd' ? 'In service.\n' : `In service as a ${found}.\n`);
     report(found === undefined ? 'starting' : 'ready');
   }
   role = found;

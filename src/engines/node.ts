@@ -1,16 +1,16 @@
-import type { EngineName } from '../topology/index.ts';
 import type { Account } from './account.ts';
+import type { NodeKind } from './layout.ts';
 import type { Programs } from './programs.ts';
 
 /** What `up` tells the runner of one node. It is on the command line, so it holds no secret. */
 export interface NodeOrder {
-  readonly engine: EngineName;
+  readonly engine: NodeKind;
   readonly index: number;
   readonly dataFolder: string;
   readonly programs: Programs;
   readonly account: Account;
-  /** The services that use the engine. */
-  readonly users: readonly string[];
+  /** The PostgreSQL databases that services need. */
+  readonly databases: readonly string[];
 }
 
 /** How to run one node of an engine, in a folder of its own. */

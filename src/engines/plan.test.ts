@@ -19,7 +19,7 @@ const both = { DATABASE_URL: '{postgres}', CACHE_URL: '{redis}', OTHER: '{constr
 
 it('names every missing program in one message, with the command that installs it', async () => {
   await expect(planEngines(processesOf(both), folder, folder)).rejects.toThrow(
-    /^--engines cannot find .*patroni,? and redis-server\. .*apt-get install .*patroni .* redis-server$/,
+    /^--engines cannot find .*patroni, etcd, and redis-server\. .*apt-get install .*patroni .* redis-server$/,
   );
 });
 

@@ -3,7 +3,7 @@ import { HoldfastError } from '../std/index.ts';
 import { type EngineName, engineNames, type ProcessSpec, usesEngine } from '../topology/index.ts';
 import { chooseAccount } from './account.ts';
 import { beginBootstrap } from './bootstrap.ts';
-import { enginesFolder, engineUrl, nodeName, openLayout } from './layout.ts';
+import { enginesFolder, engineUrl, type NodeKind, nodeName, openLayout } from './layout.ts';
 import type { NodeOrder } from './node.ts';
 import { findPrograms } from './programs.ts';
 
@@ -30,9 +30,10 @@ export async function planEngines(
     const example = "env: { DATABASE_URL: '{postgres}', CACHE_URL: '{redis}' }";
     throw new HoldfastError('failed_precondition', `No service uses an engine. Give one ${example}.`);
   }
-  const clash = processes.find(({ service }) =>
-    engines.some((each) => service.replace(/-\d$/, '') === each),
+  const kinds = engines.flatMap((engine): NodeKind[] =>
+    engine === 'postgres' ? ['etcd', engine] : [engine],
   );
+  const clash = processes.find(({ service }) => kinds.some((each) => service.replace(/-\d$/, '') === each));
   if (clash !== undefined) {
     const text = `--engines needs the name ${clash.service}: give the service another name.`;
     throw new HoldfastError('failed_precondition', text);
@@ -45,12 +46,17 @@ export async function planEngines(
   chmodSync(enginesFolder(dataFolder), 0o755);
   const account = chooseAccount([enginesFolder(dataFolder), ...Object.values(programs).filter(Boolean)]);
   if (engines.includes('postgres')) beginBootstrap(dataFolder);
-  const nodes = engines.flatMap((engine) =>
-    layout[engine].map((ports, index) => ({ engine, index, ports })),
-  );
+  const nodes = kinds.flatMap((engine) => layout[engine].map((ports, index) => ({ engine, index, ports })));
   return {
     specs: nodes.map(({ engine, index, ports }) => {
-      const order: NodeOrder = { engine, index, dataFolder, programs, account, users: usersOf(engine) };
+      const order: NodeOrder = {
+        engine,
+        index,
+        dataFolder,
+        programs,
+        account,
+        databases: usersOf('postgres'),
+      };
       return {
         role: 'engine',
         service: engine,

@@ -1,8 +1,10 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import pg from 'pg';
 import { must } from '../std/index.ts';
 import { endBootstrap } from './bootstrap.ts';
+import { isEtcdReady } from './etcd.ts';
 import { type Layout, loopback, nodeName } from './layout.ts';
 import { limits } from './limits.ts';
 import type { EngineNode, NodeOrder } from './node.ts';
@@ -18,8 +20,9 @@ else args=$(ps -ww -o args= -p "$pid"); fi
 case $args in *"$1"*) kill -s KILL "$pid" ;; esac
 `;
 
-/** A PostgreSQL server under Patroni. The Patroni processes agree on the primary through their own Raft. */
-export function postgresNode(order: NodeOrder, layout: Layout, folder: string): EngineNode {
+/** A PostgreSQL server under Patroni. Resolves once etcd is ready: Patroni would retry only after 5 s. */
+export async function postgresNode(order: NodeOrder, layout: Layout, folder: string): Promise<EngineNode> {
+  while (!(await isEtcdReady(layout))) await setTimeout(limits.startingPeriodMs);
   const has = (name: string): boolean => existsSync(join(folder, 'data', name));
   // A base backup writes the first file first and the second last. Patroni does not redo half of one.
   if (has('backup_label') && !has('global/pg_control')) rmSync(join(folder, 'data'), { recursive: true });
@@ -28,15 +31,15 @@ export function postgresNode(order: NodeOrder, layout: Layout, folder: string): 
   return {
     files: { 'patroni.yml': JSON.stringify(patroniConfig(order, layout, folder), null, 2) },
     command: [order.programs.patroni, join(folder, 'patroni.yml')],
-    log: 'log',
+    log: 'patroni.log',
     isDown: () => !has('postmaster.pid'),
     cleanUp: [killPostmaster, join(folder, 'data')],
     async check() {
-      const role = await roleOf(pool);
+      const role = await roleOf(pool, layout, order.index);
       if (role !== 'primary' || hasDatabases) return role;
       endBootstrap(order.dataFolder);
       const { rows } = await pool.query('SELECT datname FROM pg_database');
-      for (const name of order.users.filter((each) => !rows.some(({ datname }) => datname === each))) {
+      for (const name of order.databases.filter((each) => !rows.some(({ datname }) => datname === each))) {
         await pool.query(`CREATE DATABASE ${pg.escapeIdentifier(name)}`);
       }
       hasDatabases = true;
@@ -55,17 +58,26 @@ export function connect({ postgres, password }: Layout, index: number, database 
   return new pg.Pool({ ...server, ...timeouts, max: 1 }).on('error', () => {});
 }
 
-/** A primary counts once it has a synchronous replica, and a replica once it streams. */
-export async function roleOf(pool: pg.Pool): ReturnType<EngineNode['check']> {
+/** A replica counts once it streams, and a primary once it has a synchronous replica to fail over to. */
+export async function roleOf(
+  pool: pg.Pool,
+  layout: Layout,
+  index: number,
+): ReturnType<EngineNode['check']> {
   const { rows } = await pool.query(`SELECT CASE
     WHEN pg_is_in_recovery() THEN (SELECT 'replica' FROM pg_stat_wal_receiver WHERE status = 'streaming')
     ELSE (SELECT 'primary' FROM pg_stat_replication WHERE sync_state = 'sync' LIMIT 1) END AS role`);
-  return rows[0].role ?? undefined;
+  if (rows[0].role !== 'primary') return rows[0].role ?? undefined;
+  // Patroni records the replica seconds after PostgreSQL has begun to wait for it.
+  const signal = AbortSignal.timeout(limits.queryTimeoutMs);
+  const response = await fetch(`http://${loopback}:${layout.postgres[index]?.api}/cluster`, { signal });
+  const { members } = (await response.json()) as { members: { role: string }[] };
+  return members.some(({ role }) => role === 'sync_standby') ? 'primary' : undefined;
 }
 
 function patroniConfig(
   { index, programs }: NodeOrder,
-  { postgres, password }: Layout,
+  { postgres, etcd, password }: Layout,
   folder: string,
 ): object {
   const own = must(postgres[index], 'a PostgreSQL node');
@@ -74,14 +86,9 @@ function patroniConfig(
   return {
     scope: 'holdfast',
     name: nodeName('postgres', index),
-    log: { level: 'ERROR', traceback_level: 'DEBUG', format: '%(levelname)s: %(message)s' },
+    log: { dir: folder, file_num: 1, file_size: 5_000_000 },
     restapi: { ...listen(own.api), authentication: { username: 'patroni', password } },
-    raft: {
-      data_dir: join(folder, 'raft'),
-      self_addr: at(own.raft),
-      partner_addrs: postgres.filter((each) => each !== own).map(({ raft }) => at(raft)),
-      password,
-    },
+    etcd3: { hosts: etcd.map(({ port }) => at(port)), username: 'root', password },
     watchdog: { mode: 'off' },
     bootstrap: {
       dcs: {
@@ -94,6 +101,8 @@ function patroniConfig(
         // A commit is never acknowledged before a replica has it, and only that replica can be promoted.
         synchronous_mode: true,
         synchronous_mode_strict: true,
+        // The primary stays writable while etcd is down, as long as it reaches both replicas.
+        failsafe_mode: true,
         postgresql: { use_pg_rewind: true, parameters: { max_connections: 300 } },
       },
       initdb: [

@@ -8,6 +8,7 @@ import type { EngineName } from '../topology/index.ts';
 export interface Programs {
   readonly postgresFolder: string;
   readonly patroni: string;
+  readonly etcd: string;
   readonly redis: string;
 }
 
@@ -30,22 +31,22 @@ export function findPrograms(engines: readonly EngineName[], path: string): Prog
     if (found === undefined) missing.push([name, packages]);
     return found ?? '';
   };
-  const raft = 'python3-pysyncobj python3-cryptography';
   const initdb = find('postgres', 'initdb', 'postgresql', packaged);
-  const patroni = find('postgres', 'patroni', `patroni ${raft}`);
+  const patroni = find('postgres', 'patroni', 'patroni python3-etcd');
+  const etcd = find('postgres', 'etcd', 'etcd-server');
   const redis = find('redis', 'redis-server', 'redis-server');
-  if (patroni !== '' && lacksRaft(patroni)) missing.push(["Patroni's raft modules", raft]);
+  if (patroni !== '' && lacksEtcdClient(patroni)) missing.push(["Patroni's etcd client", 'python3-etcd']);
   if (missing.length > 0) {
     const names = new Intl.ListFormat('en').format(missing.map(([what]) => what));
     const install = `sudo apt-get install ${missing.map(([, packages]) => packages).join(' ')}`;
     const text = `--engines cannot find ${names}. On Debian or Ubuntu: ${install}`;
     throw new HoldfastError('failed_precondition', text);
   }
-  return { postgresFolder: initdb && dirname(realpathSync(initdb)), patroni, redis };
+  return { postgresFolder: initdb && dirname(realpathSync(initdb)), patroni, etcd, redis };
 }
 
-function lacksRaft(patroni: string): boolean {
+function lacksEtcdClient(patroni: string): boolean {
   const python = /^#! ?(\/\S*python[\d.]*)\s/.exec(readFileSync(patroni, 'latin1'))?.[1];
   if (python === undefined) return false;
-  return spawnSync(python, ['-c', 'import pysyncobj, cryptography'], { stdio: 'ignore' }).status !== 0;
+  return spawnSync(python, ['-c', 'import etcd'], { stdio: 'ignore' }).status !== 0;
 }

@@ -34,9 +34,10 @@ const servers: readonly NeededServer[] = [
   },
   {
     name: 'patroni',
-    title: 'Patroni, and the programs of PostgreSQL and Redis',
-    isThere: async () => succeeds('patroni', '--version') && succeeds('redis-server', '--version'),
-    start: 'Debian: apt-get install postgresql redis-server patroni python3-pysyncobj python3-cryptography',
+    title: 'Patroni, etcd, and the programs of PostgreSQL and Redis',
+    isThere: async () =>
+      ['patroni', 'etcd', 'redis-server'].every((program) => succeeds(program, '--version')),
+    start: 'Debian: apt-get install postgresql redis-server patroni python3-etcd etcd-server',
   },
   {
     name: 'netns',
