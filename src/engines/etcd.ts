@@ -30,26 +30,49 @@ export function etcdNode({ programs }: NodeOrder, layout: Layout, folder: string
     command: [programs.etcd, ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)],
     log: 'etcd.log',
     async check() {
-      if (await isEtcdReady(layout)) return 'primary';
+      if ((await signIn(layout)) !== undefined) return 'primary';
       // Patroni runs commands that the store names, so other users of the machine must not write to it.
-      await post(layout, 'user/add', { name: 'root', password: layout.password });
-      await post(layout, 'role/add', { name: 'root' });
-      await post(layout, 'user/grant', { user: 'root', role: 'root' });
-      await post(layout, 'enable', {});
+      await post(layout, 'auth/user/add', { name: 'root', password: layout.password });
+      await post(layout, 'auth/role/add', { name: 'root' });
+      await post(layout, 'auth/user/grant', { user: 'root', role: 'root' });
+      await post(layout, 'auth/enable', {});
       return undefined;
     },
   };
 }
 
-/** Whether etcd responds, and has authentication enabled. */
-export function isEtcdReady(layout: Layout): Promise<boolean> {
-  return post(layout, 'authenticate', { name: 'root', password: layout.password }).catch(() => false);
+/**
+ * Deletes the leader key if it names this node, whose previous Patroni is known to be dead. A replica is then
+ * promoted at once, instead of when the lease expires. Resolves to false while etcd is not ready.
+ */
+export async function releaseLeaderKey(layout: Layout, scope: string, node: string): Promise<boolean> {
+  const token = await signIn(layout);
+  if (token === undefined) return false;
+  const key = btoa(`/service/${scope}/leader`);
+  const compare = [{ key, target: 'VALUE', value: btoa(node) }];
+  const transaction = { compare, success: [{ request_delete_range: { key } }] };
+  return (await post(layout, 'kv/txn', transaction, { authorization: token })) !== undefined;
 }
 
-async function post({ etcd }: Layout, path: string, body: object): Promise<boolean> {
+/** Resolves to a token if etcd responds and has authentication enabled. */
+async function signIn(layout: Layout): Promise<string | undefined> {
+  return (await post(layout, 'auth/authenticate', { name: 'root', password: layout.password }))?.token;
+}
+
+/** Resolves to undefined for any failure. */
+async function post(
+  { etcd }: Layout,
+  path: string,
+  body: object,
+  headers = {},
+): Promise<{ token?: string } | undefined> {
   const signal = AbortSignal.timeout(limits.queryTimeoutMs);
-  const url = `http://${loopback}:${etcd[0]?.port}/v3/auth/${path}`;
-  const response = await fetch(url, { method: 'POST', body: JSON.stringify(body), signal });
-  await response.arrayBuffer();
-  return response.ok;
+  const url = `http://${loopback}:${etcd[0]?.port}/v3/${path}`;
+  try {
+    const response = await fetch(url, { method: 'POST', body: JSON.stringify(body), headers, signal });
+    const result = (await response.json()) as { token?: string };
+    return response.ok ? result : undefined;
+  } catch {
+    return undefined;
+  }
 }

@@ -4,10 +4,12 @@ import { setTimeout } from 'node:timers/promises';
 import pg from 'pg';
 import { must } from '../std/index.ts';
 import { endBootstrap } from './bootstrap.ts';
-import { isEtcdReady } from './etcd.ts';
+import { releaseLeaderKey } from './etcd.ts';
 import { type Layout, loopback, nodeName } from './layout.ts';
 import { limits } from './limits.ts';
 import type { EngineNode, NodeOrder } from './node.ts';
+
+const scope = 'holdfast';
 
 /**
  * Patroni starts PostgreSQL in a session of its own, where killing the runner's process group misses it. The
@@ -22,7 +24,8 @@ case $args in *"$1"*) kill -s KILL "$pid" ;; esac
 
 /** A PostgreSQL server under Patroni. Resolves once etcd is ready: Patroni would retry only after 5 s. */
 export async function postgresNode(order: NodeOrder, layout: Layout, folder: string): Promise<EngineNode> {
-  while (!(await isEtcdReady(layout))) await setTimeout(limits.startingPeriodMs);
+  const name = nodeName('postgres', order.index);
+  while (!(await releaseLeaderKey(layout, scope, name))) await setTimeout(limits.startingPeriodMs);
   const has = (name: string): boolean => existsSync(join(folder, 'data', name));
   // A base backup writes the first file first and the second last. Patroni does not redo half of one.
   if (has('backup_label') && !has('global/pg_control')) rmSync(join(folder, 'data'), { recursive: true });
@@ -39,8 +42,10 @@ export async function postgresNode(order: NodeOrder, layout: Layout, folder: str
       if (role !== 'primary' || hasDatabases) return role;
       endBootstrap(order.dataFolder);
       const { rows } = await pool.query('SELECT datname FROM pg_database');
-      for (const name of order.databases.filter((each) => !rows.some(({ datname }) => datname === each))) {
-        await pool.query(`CREATE DATABASE ${pg.escapeIdentifier(name)}`);
+      for (const missing of order.databases.filter(
+        (each) => !rows.some(({ datname }) => datname === each),
+      )) {
+        await pool.query(`CREATE DATABASE ${pg.escapeIdentifier(missing)}`);
       }
       hasDatabases = true;
       return role;
@@ -84,7 +89,7 @@ function patroniConfig(
   const at = (port: number): string => `${loopback}:${port}`;
   const listen = (port: number): object => ({ listen: at(port), connect_address: at(port) });
   return {
-    scope: 'holdfast',
+    scope,
     name: nodeName('postgres', index),
     log: { dir: folder, file_num: 1, file_size: 5_000_000 },
     restapi: { ...listen(own.api), authentication: { username: 'patroni', password } },
@@ -103,7 +108,12 @@ function patroniConfig(
         synchronous_mode_strict: true,
         // The primary stays writable while etcd is down, as long as it reaches both replicas.
         failsafe_mode: true,
-        postgresql: { use_pg_rewind: true, parameters: { max_connections: 300 } },
+        postgresql: {
+          use_pg_rewind: true,
+          // A new primary gets its slots only seconds after the promotion, and commits would wait for that.
+          use_slots: false,
+          parameters: { max_connections: 300, wal_keep_size: '512MB' },
+        },
       },
       initdb: [
         { auth: 'scram-sha-256' },
