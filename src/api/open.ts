@@ -57,12 +57,19 @@ export async function openService(
     const endpoints = bindings.map((binding) =>
       endpointOf(binding, handlers[binding.name] as AnyHandler, { context, scope, users, store }),
     );
+    context.meter.gauge(operationCount, [], (report) => report(bindings.length));
     return { endpoints: [...endpoints, ...(events?.endpoints ?? []), listing(api)], scope, close };
   } catch (error) {
     await close();
     throw error;
   }
 }
+
+const operationCount = {
+  name: 'holdfast.api.operations',
+  unit: '{operation}',
+  description: 'Operations in the contract.',
+};
 
 const hasIdempotencyKeys = ({ bindings }: Api): boolean =>
   bindings.some(({ operation }) => operation.idempotencyKey !== undefined);

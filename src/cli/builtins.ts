@@ -43,7 +43,7 @@ export const builtins: readonly Builtin[] = [
     yieldsToSystem: true,
     options: [['--example <name>', 'start from an example: echo, kvs, toystore or barbershop']],
     examples: [
-      ['npx holdfast init', 'two small services, a config, a test and a drill, in this folder'],
+      ['npx holdfast init', 'a shop of three services, a config, a test and a drill, in this folder'],
       ['npx holdfast init shop --example toystore', 'the toy store as source, in the folder shop'],
     ],
     load: async () => (await import('./commands/init.ts')).run,
@@ -57,6 +57,16 @@ export const builtins: readonly Builtin[] = [
     passThrough: true,
     examples: [['npx holdfast node --test', "the project's tests, also on a machine with Node 20"]],
     load: async () => (await import('./commands/node.ts')).run,
+  },
+  {
+    name: 'openapi',
+    args: '[service...]',
+    summary: 'print the contracts in the config as OpenAPI 3.1',
+    group: developing,
+    yieldsToSystem: true,
+    options: [['--internal', 'also the operations that need the cluster key']],
+    examples: [['npx holdfast openapi > openapi.json', 'every public operation, as the gateway serves it']],
+    load: async () => (await import('./commands/openapi.ts')).run,
   },
   {
     name: 'up',
@@ -166,6 +176,21 @@ export const builtins: readonly Builtin[] = [
       ['npx holdfast db migrate authen', 'apply its migrations now, instead of at its next start'],
     ],
     load: async () => (await import('./commands/db.ts')).run,
+  },
+  {
+    name: 'events',
+    args: '<what> [name...]',
+    summary: 'show lag and dead letters (ls), or retry, skip or forget',
+    group: looking,
+    yieldsToSystem: true,
+    options: [['--json', 'ls for programs, with the payloads of dead letters']],
+    examples: [
+      ['npx holdfast events ls', 'every producer, consumer and dead letter'],
+      ['npx holdfast events retry mail 7', 'deliver dead letter 7 again; "all" takes up to 500'],
+      ['npx holdfast events skip mail 7', 'discard it, and go on with the later events of its key'],
+      ['npx holdfast events forget orders mail/receipts', 'stop keeping events for a removed consumer'],
+    ],
+    load: async () => (await import('./commands/events.ts')).run,
   },
   {
     name: 'drill',

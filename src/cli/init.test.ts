@@ -14,12 +14,20 @@ const files = () => fs.readdirSync(folder.path, { recursive: true }).toSorted();
 
 it('writes nothing when a file is in the way', async () => {
   fs.mkdirSync(path.join(folder.path, 'app'));
-  folder.write('app/quotes.ts', 'mine');
+  folder.write('app/orders.ts', 'mine');
   const { code, err } = await folder.run('init');
   expect(code).toBe(1);
-  expect(err).toContain('already has app/quotes.ts');
-  expect(files()).toEqual(['app', 'app/quotes.ts']);
-  expect(read('app/quotes.ts')).toBe('mine');
+  expect(err).toContain('already has app/orders.ts');
+  expect(files()).toEqual(['app', 'app/orders.ts']);
+  expect(read('app/orders.ts')).toBe('mine');
+});
+
+it('writes a shop of at most 80 lines, with its config', async () => {
+  expect((await folder.run('init')).code).toBe(0);
+  const sources = files().filter((name) => /\.ts$/.test(name) && !/test|drill/.test(name));
+  expect(sources).toHaveLength(5);
+  expect(sources.map(read).join('').split('\n').length - 1).toBeLessThanOrEqual(80);
+  expect(Object.keys(JSON.parse(read('package.json')).dependencies)).toEqual(['holdfast', 'zod']);
 });
 
 it('keeps the package.json of a CommonJS project, and marks its own files as ES modules', async () => {

@@ -9,6 +9,7 @@ export interface Invocation {
     readonly engines?: boolean | undefined;
     readonly watch?: boolean | undefined;
     readonly example?: string | undefined;
+    readonly internal?: boolean | undefined;
     readonly json?: boolean | undefined;
     readonly follow?: boolean | undefined;
     readonly lines?: string | undefined;

@@ -1,11 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import type { Config, Service, ServiceOf, ServiceOverride, System } from './config.ts';
+import { withContractRoutes } from './contracts.ts';
 import type { SystemDrill } from './drill.ts';
 import type { Route } from './gateway.ts';
 import type { DataPath } from './problem.ts';
 
 /** A service that runs the default export of a file, made with `defineService`. */
-export interface ModuleService extends ServiceOverride {
+export interface ModuleService extends ServiceOverride, Pick<Service, 'api'> {
   /** The file, relative to the config: `./orders.ts`. */
   readonly module: string | URL;
   readonly command?: undefined;
@@ -37,7 +38,7 @@ export interface AppConfig<Systems extends readonly System[] = readonly [], Name
           | undefined;
       }
     | undefined;
-  /** The gateway's routes to the application's own services. By default `/<name>` leads to each. */
+  /** Routes to the application's own services. By default `/<name>` leads to each without `api`. */
   readonly routes?: readonly Route<NoInfer<Name>>[] | undefined;
   /** Clients for drills of the application's own services. By default they request each health path. */
   readonly drill?: SystemDrill<NoInfer<Name>> | undefined;
@@ -88,7 +89,21 @@ export interface Expanded {
 }
 
 /** Turns the services that a config lists directly into one more system, called `app`. */
-export function expandApp(config: AnyConfig): Expanded {
+export function expandApp(written: AnyConfig): Expanded {
+  const { config, writtenPath } = withApp(written);
+  const systems = config.systems.map(withContractRoutes);
+  return {
+    config: { ...config, systems },
+    writtenPath(path) {
+      const [root, index, key, position] = path as readonly [unknown, number, unknown, number];
+      const isAdded = root === 'systems' && key === 'routes' && !config.systems[index]?.routes?.[position];
+      const service = isAdded ? systems[index]?.routes?.[position]?.service : undefined;
+      return writtenPath(service === undefined ? path : ['systems', index, 'services', service, 'api']);
+    },
+  };
+}
+
+function withApp(config: AnyConfig): Expanded {
   const { systems = [], services = {}, routes, drill, try: tries, ...rest } = config;
   const entries = Object.entries(services);
   const own = entries.filter((entry): entry is [string, AppService] => isAppService(entry[1]));
@@ -96,10 +111,17 @@ export function expandApp(config: AnyConfig): Expanded {
   if (own.length === 0) return { config: { ...rest, systems, services }, writtenPath: (path) => path };
   let name = 'app';
   while (systems.some((system) => system.name === name)) name = `my-${name}`;
-  const routed = routes ?? own.map(([service]) => ({ prefix: `/${service}`, service }));
+  // A service with a contract exposes only its operations, and its health for the default drill.
+  const defaults = own.map(([service, options]): Route => {
+    if (options.command !== undefined || options.api === undefined)
+      return { prefix: `/${service}`, service };
+    return { prefix: `/_services/${service}`, path: '/health', service };
+  });
+  const routed = routes ?? defaults;
   const probes = own.map(([name, service]) => ({
     service: name,
-    prefix: routed.find((route) => route.service === name && isPlain(route))?.prefix,
+    prefix: routed.find((route) => route.service === name && (routes === undefined || isPlain(route)))
+      ?.prefix,
     health: service.command === undefined ? '/health' : service.health,
   }));
   const app: System = {

@@ -1,3 +1,4 @@
+import type { Api } from '../api/index.ts';
 import type { SystemDrill } from './drill.ts';
 import type { GatewaySettings, Page, Route } from './gateway.ts';
 
@@ -38,6 +39,8 @@ export interface System<Name extends string = string> {
 export interface Service {
   /** The file that runs it: `new URL('./service-a/main.ts', import.meta.url)`. */
   readonly main: URL;
+  /** Its contract. The gateway gets a route for each public operation. */
+  readonly api?: Api | undefined;
   /** Port of the first instance; the others take the next ones. 0 takes a free port. */
   readonly port?: number | undefined;
   /** One port for each instance, when they are not consecutive. There may be more of them than instances. */
@@ -60,7 +63,7 @@ export interface Service {
 }
 
 /** What a topology may change in a service that a system defines. */
-export type ServiceOverride = Partial<Omit<Service, 'main'>>;
+export type ServiceOverride = Partial<Omit<Service, 'main' | 'api'>>;
 
 /** A command that a system adds: `holdfast <system> <name> ...`. */
 export interface SystemCommand {

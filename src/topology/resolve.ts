@@ -1,6 +1,7 @@
 import { HoldfastError } from '../std/index.ts';
 import { type AnyConfig, expandApp } from './app.ts';
 import type { Config } from './config.ts';
+import { apisOf } from './contracts.ts';
 import type { GatewayConfig, GatewaySettings, Route, ServicePolicy } from './gateway.ts';
 import { layOut, portClashes } from './layout.ts';
 import { didYouMean } from './nearest.ts';
@@ -73,7 +74,18 @@ function resolve(config: Config, options: ResolveOptions): Resolution {
 
 function resolvedSystem(system: Config['systems'][number]): ResolvedSystem {
   const { name, summary, services, commands = [], load, drill, demo, try: tries = [] } = system;
-  return { name, summary, services: Object.keys(services), commands, load, drill, demo, try: tries };
+  const apis = apisOf(system);
+  return {
+    name,
+    summary,
+    services: Object.keys(services),
+    ...(apis.length > 0 && { apis }),
+    commands,
+    load,
+    drill,
+    demo,
+    try: tries,
+  };
 }
 
 function unknownChoices(config: Config, chosen: readonly string[]): Problem[] {
@@ -98,7 +110,11 @@ function nameProblems(config: Config): Problem[] {
       problems.push({ path: [...path, 'name'], message: `two systems are called ${system.name}` });
     }
     systems.add(system.name);
-    for (const service of Object.keys(system.services)) {
+    for (const [service, { api }] of Object.entries(system.services)) {
+      if (api !== undefined && api.name !== service) {
+        const message = `is the contract of ${api.name}: callers use that name, so the service needs it too`;
+        problems.push({ path: [...path, 'services', service, 'api'], message });
+      }
       const owner = owners.get(service);
       if (owner !== undefined) {
         const message = `the systems ${owner} and ${system.name} both define it: give one another name`;

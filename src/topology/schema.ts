@@ -112,12 +112,18 @@ const drill = object('a drill { clients }', {
   leader: aFunction.optional(),
 });
 
+const api = leaf<object>('a contract made by defineApi', (value) => Array.isArray(Object(value).bindings));
+
 const tries = list('texts', line, 20);
 
 const system = object('a system made by defineSystem', {
   name: systemName,
   summary: line.optional(),
-  services: record('services', serviceName, object('a service { main, port }', { main: file, ...runtime })),
+  services: record(
+    'services',
+    serviceName,
+    object('a service { main, port }', { main: file, api: api.optional(), ...runtime }),
+  ),
   routes: list('routes', route, limits.routesMax).optional(),
   pages: pages.optional(),
   gateway: object('an object { defaults, services, auth }', settings).optional(),
@@ -145,6 +151,7 @@ const moduleService = object('a service { module }', {
   module: leaf<string | URL>("a file such as './orders.ts'", (value) => {
     return line.safeParse(value).success || file.safeParse(value).success;
   }),
+  api: api.optional(),
   ...runtime,
 });
 const commandService = object('a service { command }', {

@@ -1,3 +1,4 @@
+import type { Api } from '../api/index.ts';
 import type { Program } from './app.ts';
 import type { System, SystemCommand, SystemLoad } from './config.ts';
 import type { SystemDrill } from './drill.ts';
@@ -20,6 +21,8 @@ export interface ResolvedSystem {
   readonly name: string;
   readonly summary: string | undefined;
   readonly services: readonly string[];
+  /** The contracts of its services. */
+  readonly apis?: readonly Api[] | undefined;
   readonly commands: readonly SystemCommand[];
   readonly load: SystemLoad | undefined;
   readonly drill: SystemDrill | undefined;

@@ -1,18 +1,20 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Clients, DrillContext } from 'holdfast/topology';
 
-/** Requests quotes while `holdfast drill` breaks the services, and reports every wrong one. */
+/** Places orders while `holdfast drill` breaks the services. Each accepted one must get exactly one mail. */
 export async function startClients({ addressOf, record }: DrillContext): Promise<Clients> {
-  const wrong: string[] = [];
+  const email = `${crypto.randomUUID()}@example.com`;
+  const accepted: string[] = [];
   let isStopped = false;
   const running = (async () => {
-    for (let quantity = 1; !isStopped; quantity++) {
-      const startMs = performance.now();
+    while (!isStopped) {
+      const [id, startMs] = [crypto.randomUUID(), performance.now()];
       try {
-        const response = await fetch(`${addressOf('gateway')}/quotes/tea?quantity=${quantity}`);
-        const { cents } = (await response.json()) as { cents: number };
-        if (!response.ok) throw new Error(`status ${response.status}`);
-        if (cents !== 250 * quantity) wrong.push(`${quantity} tea cost ${cents} cents`);
+        const body = JSON.stringify({ id, email, cents: 250 });
+        const response = await fetch(`${addressOf('gateway')}/orders`, { method: 'POST', body });
+        const text = await response.text();
+        if (!response.ok) throw new Error(`status ${response.status}: ${text}`);
+        accepted.push(id);
         record({ client: 'customer', startMs });
       } catch (error) {
         record({ client: 'customer', startMs, error: String(error) });
@@ -20,11 +22,21 @@ export async function startClients({ addressOf, record }: DrillContext): Promise
       await setTimeout(20);
     }
   })();
+  const wrongMails = async (): Promise<string[]> => {
+    const response = await fetch(`${addressOf('gateway')}/mail/${email}`);
+    const mails = response.ok ? ((await response.json()) as string[]) : [];
+    const counts = accepted.map((id) => [id, mails.filter((mail) => mail.includes(id)).length]);
+    return counts.filter(([, count]) => count !== 1).map(([id, count]) => `order ${id} has ${count} mails`);
+  };
   return {
     async stop() {
       isStopped = true;
       await running;
     },
-    check: async () => [{ name: 'right-quotes', counterExample: wrong.slice(0, 5) }],
+    async check() {
+      // Mail arrives a moment after its order.
+      for (let tries = 0; tries < 50 && (await wrongMails()).length > 0; tries++) await setTimeout(200);
+      return [{ name: 'one-mail-per-order', counterExample: (await wrongMails()).slice(0, 5) }];
+    },
   };
 }

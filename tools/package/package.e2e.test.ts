@@ -72,6 +72,10 @@ async function up({ cwd, env, run }, config = 'holdfast.config.ts') {
     holdfast,
     console: /See it all: (\S+)/.exec(output)[1],
     get: (target) => fetch(`http://127.0.0.1:${port}${target}`).then((response) => response.text()),
+    post: (target, body) =>
+      fetch(`http://127.0.0.1:${port}${target}`, { method: 'POST', body }).then((response) =>
+        response.text(),
+      ),
     async stop() {
       await holdfast('down');
       expect(await exit).toEqual([0, null]);
@@ -81,9 +85,15 @@ async function up({ cwd, env, run }, config = 'holdfast.config.ts') {
 
 async function expectAppToWork(user, config) {
   const app = await up(user, config);
+  const order = '{"id":"o1","email":"ada@example.com","cents":250}';
+  await expect.poll(() => app.post('/orders', order), { timeout: 20_000 }).toBe('{"payment":1}');
   await expect
-    .poll(() => app.get('/quotes/tea?quantity=3'))
-    .toBe('{"item":"tea","quantity":3,"cents":750}');
+    .poll(() => app.get('/mail/ada@example.com'), { timeout: 20_000 })
+    .toBe('["Order o1 is paid."]');
+  expect(Object.keys(JSON.parse(await app.holdfast('openapi')).paths)).toEqual([
+    '/orders',
+    '/mail/{email}',
+  ]);
   const signIn = await fetch(app.console, { redirect: 'manual' });
   const headers = { cookie: signIn.headers.get('set-cookie').split(';')[0] };
   const page = await (await fetch(new URL('/', app.console), { headers })).text();
@@ -93,7 +103,7 @@ async function expectAppToWork(user, config) {
     expect.stringMatching(/javascript/),
   ]);
   await script.arrayBuffer();
-  expect(await app.holdfast('drill kill')).toMatch(/passed .* no errors[\s\S]*right-quotes +kept/);
+  expect(await app.holdfast('drill kill')).toMatch(/passed .* no errors[\s\S]*one-mail-per-order +kept/);
   await app.stop();
 }
 
@@ -155,7 +165,7 @@ describe('the package', { timeout }, () => {
 
   it('works from a git URL with npm on Node 24', async () => {
     const user = terminal('second', 24);
-    await user.run(`npm init -y && npm install ${gitUrl} && npx holdfast init`);
+    await user.run(`npm init -y && npm install ${gitUrl} zod && npx holdfast init`);
     await user.run(`${root}/node_modules/.bin/tsc`);
     await expectLibraryToWork(user);
     await expectAppToWork(user, 'holdfast.config.mts');
@@ -163,7 +173,7 @@ describe('the package', { timeout }, () => {
 
   it('works from a git URL with pnpm on Node 22.19', async () => {
     const user = terminal('third', 22);
-    await user.run(`pnpm init && pnpm add --allow-build=holdfast ${gitUrl} && pnpm exec holdfast init`);
+    await user.run(`pnpm init && pnpm add --allow-build=holdfast ${gitUrl} zod && pnpm exec holdfast init`);
     await expectLibraryToWork(user);
     expect(await user.run('pnpm exec holdfast node --test')).toMatch(/pass 2/);
   });

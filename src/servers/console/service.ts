@@ -2,6 +2,7 @@ import { defineService, type ServiceDefinition } from '../../service/index.ts';
 import { guard } from './access.ts';
 import { Asking } from './asking.ts';
 import { Audit } from './audit.ts';
+import { addContracts } from './contracts.ts';
 import { DrillFeed } from './drill-feed.ts';
 import { addEffectiveConfig } from './effective.ts';
 import { Gatherer } from './gatherer.ts';
@@ -48,6 +49,7 @@ export function consoleService(): ServiceDefinition {
       const asking = new Asking({ processesOf, clusterKey });
       addEffectiveConfig(app, asking);
       addKeyVersions(app, asking);
+      addContracts(app, asking);
       addPage(app);
       gatherer.start();
       drills.follow();

@@ -1,3 +1,4 @@
+import { Apis, servicesWithContracts } from './apis/apis.tsx';
 import { Config } from './config/config.tsx';
 import { Drills } from './drills/drills.tsx';
 import { Frame, isWithin } from './frame.tsx';
@@ -22,6 +23,7 @@ const screens = [
   { path: '/requests', name: 'Requests', Screen: Requests },
   { path: '/logs', name: 'Logs', Screen: Logs },
   { path: '/state', name: 'State', Screen: State },
+  { path: '/apis', name: 'APIs', Screen: Apis },
   { path: '/config', name: 'Config', Screen: Config },
 ] as const;
 
@@ -30,9 +32,10 @@ export function App() {
   // Many topologies keep nothing in common: they have one screen less.
   const instances = Object.values(useCell(now)?.tables.instances ?? {});
   const hasState = protocols.some((protocol) => groupsOf(instances, protocol).length > 0);
+  const hidden = [!hasState && '/state', servicesWithContracts(instances).length === 0 && '/apis'];
   const Screen = screens.find((screen) => isWithin(path, screen.path))?.Screen;
   return (
-    <Frame screens={screens.filter(({ path: to }) => to !== '/state' || hasState)}>
+    <Frame screens={screens.filter(({ path: to }) => !hidden.includes(to))}>
       {Screen === undefined ? (
         <Nothing title={`There is no ${path} here.`} />
       ) : (

@@ -1,0 +1,24 @@
+import type { FastifyInstance } from 'fastify';
+import { type OperationSummary, operationsPath } from '../../api/index.ts';
+import { type EventsStatus, eventsPath } from '../../events/index.ts';
+import type { Asking } from './asking.ts';
+
+/** A service's operations and events. Each is absent if no instance reports any. */
+export interface ServiceContract {
+  readonly operations?: readonly OperationSummary[] | undefined;
+  readonly events?: EventsStatus | undefined;
+}
+
+export function addContracts(app: FastifyInstance, asking: Asking): void {
+  app.get<{ Params: { service: string } }>('/api/contracts/:service', async ({ params: { service } }) => {
+    const first = async <Response>(path: string): Promise<Response | undefined> =>
+      Object.values(await asking.each<Response>(service, path)).find(
+        (each): each is Response => typeof each !== 'string',
+      );
+    const [api, events] = await Promise.all([
+      first<ServiceContract>(operationsPath),
+      first<EventsStatus>(eventsPath),
+    ]);
+    return { operations: api?.operations, events } satisfies ServiceContract;
+  });
+}

@@ -1,0 +1,125 @@
+import type { ServiceContract } from '../../contracts.ts';
+import type { InstanceRow } from '../../wire.ts';
+import { useCell } from '../live/cell.ts';
+import { now } from '../live/stream.ts';
+import { useAnswer } from '../live/use-answer.ts';
+import { useBeat } from '../live/use-beat.ts';
+import { count, duration } from '../parts/figures.ts';
+import { Heading, Nothing } from '../parts/heading.tsx';
+
+/** The names of the services that have a typed API or events. */
+export function servicesWithContracts(instances: readonly InstanceRow[]): string[] {
+  const typed = instances.filter(({ protocol }) =>
+    Object.keys(protocol).some((name) => /^(api|events)\./.test(name)),
+  );
+  return [...new Set(typed.map(({ service }) => service))];
+}
+
+/** Each service's operations, the lag of its events, and its dead letters. */
+export function Apis() {
+  const services = servicesWithContracts(Object.values(useCell(now)?.tables.instances ?? {}));
+  return (
+    <>
+      <Heading title="APIs and events" />
+      {services.length === 0 && <Nothing title="No service has a typed API or events." />}
+      {services.map((service) => (
+        <Contract key={service} service={service} />
+      ))}
+    </>
+  );
+}
+
+function Contract({ service }: { readonly service: string }) {
+  const { answer, trouble } = useAnswer<ServiceContract>(`/api/contracts/${service}`, useBeat(true));
+  if (answer === undefined)
+    return trouble === undefined ? null : <Nothing title={`${service}: ${trouble}`} />;
+  const { operations = [], events: { log, consumers = [] } = {} } = answer;
+  const readers =
+    log?.subscribers.map(({ consumer, lag, lagMs }) => [consumer, count(lag), duration(lagMs)]) ?? [];
+  return (
+    <>
+      <Table
+        title={`${service}: operations`}
+        columns={['Operation', 'Route', 'Access', 'Token', 'Retried', 'Errors', 'Summary']}
+        rows={operations.map(({ name, method, path, isPublic, auth, isRetryable, errors, summary }) => [
+          name,
+          `${method} ${path}`,
+          isPublic ? 'public' : 'cluster key',
+          auth,
+          isRetryable ? 'yes' : 'no',
+          errors.join(', ') || '–',
+          summary ?? '–',
+        ])}
+      />
+      {log !== undefined && (
+        <Table
+          title={`${service}: ${count(log.head)} events published (${log.names.join(', ')})`}
+          columns={['Read by', 'Unread', 'Lag']}
+          rows={readers.length > 0 ? readers : [['no consumer', '–', '–']]}
+        />
+      )}
+      <Table
+        title={`${service}: consumers`}
+        columns={['Consumer', 'Source', 'Retrying', 'Waiting', 'Dead letters']}
+        rows={consumers.map((each) => [
+          each.name,
+          each.source,
+          ...[each.retrying, each.waiting, each.dead].map((n) => count(n)),
+        ])}
+      />
+      <Table
+        title={`${service}: dead letters`}
+        columns={['Id', 'Consumer', 'Event', 'Key', 'Attempts', 'Error']}
+        rows={consumers.flatMap(({ name: consumer, deadLetters }) =>
+          deadLetters.map(({ id, name, key, attempts, error }) => [
+            `${id}`,
+            consumer,
+            name,
+            key,
+            count(attempts),
+            error,
+          ]),
+        )}
+      />
+    </>
+  );
+}
+
+interface TableProps {
+  readonly title: string;
+  readonly columns: readonly string[];
+  /** The first cell identifies its row. */
+  readonly rows: readonly (readonly string[])[];
+}
+
+function Table({ title, columns, rows }: TableProps) {
+  if (rows.length === 0) return null;
+  return (
+    <section className="replicas">
+      <h2>{title}</h2>
+      <div className="wide">
+        <table>
+          <thead>
+            <tr>
+              {columns.map((column) => (
+                <th key={column} scope="col">
+                  {column}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map(([first, ...rest]) => (
+              <tr key={first}>
+                <th scope="row">{first}</th>
+                {columns.slice(1).map((column, index) => (
+                  <td key={column}>{rest[index]}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+}
