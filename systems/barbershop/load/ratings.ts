@@ -34,9 +34,12 @@ export function startRatings(
     for (let count = 0; !isOver; count++) {
       const rating = (10 + (count % 40)) / 10;
       await attempt(async () => {
-        unknown.add(rating);
-        await guests.rate(customer, employee, rating);
-        unknown.delete(rating);
+        const rate = (): Promise<void> => guests.rate(customer, employee, rating);
+        // The gateway does not resend a PATCH whose instance died. The client knows that it may.
+        await rate().catch(() => {
+          unknown.add(rating);
+          return rate();
+        });
         acknowledged = rating;
       });
       await attempt(readBack);
