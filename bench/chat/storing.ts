@@ -1,9 +1,11 @@
 import type { Database } from 'holdfast/database';
 import { type DatabasePlace, openDatabase } from 'holdfast/database';
+import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
 import { Inbox } from '../../systems/barbershop/chat/inbox.ts';
 import { Messages } from '../../systems/barbershop/chat/messages.ts';
 import { migrations, type Tables } from '../../systems/barbershop/chat/schema.ts';
+import { chatEvents } from '../../systems/barbershop/events.ts';
 import { median } from '../measure/rounds.ts';
 import { postsWaiting, storingMs, storingRounds } from './settings.ts';
 
@@ -14,6 +16,7 @@ export async function measureStoring(place: DatabasePlace): Promise<number> {
   const host = nodeHost({ faultsAllowed: false });
   const { clock } = host;
   const database = await openDatabase(place, { host, schema: { owner: 'chat', migrations } });
+  await enablePublishing(database, chatEvents, host);
   try {
     const chatIds = await makeChats(database);
     const inbox = new Inbox(new Messages(database, clock), clock, () => {});

@@ -17,5 +17,5 @@ export {
   planConsumers,
   usesEvents,
 } from './options.ts';
-export { openEvents, withEvents } from './service.ts';
+export { enablePublishing, openEvents, withEvents } from './service.ts';
 export { type ConsumerStatus, type EventsStatus, eventsPath } from './wire.ts';

@@ -10,7 +10,7 @@ import { eventMetrics } from './metrics.ts';
 import { type AnyEventOptions, planConsumers } from './options.ts';
 import { Producer } from './producer/producer.ts';
 import { repeat } from './repeat.ts';
-import { migrationsFor } from './schema.ts';
+import { migrate } from './schema.ts';
 import { type EventsStatus, feedPath, type Page } from './wire.ts';
 
 /** Sends one request to a service, like `calls.request`. */
@@ -33,7 +33,7 @@ export async function open(
   const { publishes = [], eventRetentionMs = limits.retentionMs } = options;
   const { database, host, log } = scope;
   const plans = planConsumers(service, options);
-  await database.migrate('holdfast/events', migrationsFor(database.status().system));
+  await migrate(database);
   const metrics = eventMetrics(scope);
   const producer = publishes.length === 0 ? undefined : await Producer.open(service, publishes, scope);
   // Long polls get their own client. They would distort the latency by which other calls are balanced.

@@ -59,7 +59,11 @@ export function inTransaction<T>(
   return builder.execute((tx) => work(ownTables(tx)));
 }
 
-export function migrationsFor(system: 'sqlite' | 'postgresql'): Migrations {
+export function migrate<T>(database: Database<T>): Promise<void> {
+  return database.migrate('holdfast/events', migrationsFor(database.status().system));
+}
+
+function migrationsFor(system: 'sqlite' | 'postgresql'): Migrations {
   // `{id}` has only 31 bits on PostgreSQL.
   const id = system === 'sqlite' ? '{id}' : 'BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY';
   const partition = 'service TEXT NOT NULL, consumer TEXT NOT NULL, part INTEGER NOT NULL';

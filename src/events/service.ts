@@ -1,5 +1,7 @@
-import type { AnyTables } from '../database/index.ts';
+import type { AnyTables, Database } from '../database/index.ts';
+import type { Host } from '../host/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
+import type { EventType } from './event.ts';
 import type { OpenedEvents, SendPull } from './open.ts';
 import { type AnyEventOptions, type EventOptions, planConsumers } from './options.ts';
 
@@ -32,4 +34,18 @@ export function withEvents<Ons, Tables = AnyTables>(
       await definition.http?.(app, context);
     },
   };
+}
+
+/** Lets a script or a test call `tx.publish` on a service's database. The running service delivers them. */
+export async function enablePublishing<Tables>(
+  database: Database<Tables>,
+  publishes: readonly EventType[],
+  host: Pick<Host, 'clock' | 'random'>,
+): Promise<void> {
+  const [{ migrate }, { outboxWriter }] = await Promise.all([
+    import('./schema.ts'),
+    import('./producer/outbox.ts'),
+  ]);
+  await migrate(database);
+  database.useOutbox({ add: outboxWriter(publishes, host), committed() {} });
 }

@@ -125,7 +125,14 @@ export class Gateways {
 
   async #learnKeys(address: string): Promise<void> {
     try {
-      this.#keys.set(address, { keys: await keysAt(address) });
+      const keys = await keysAt(address);
+      const replaced = this.#keys
+        .get(address)
+        ?.keys.filter(({ kid }) => keys.every((key) => key.kid !== kid));
+      // The previous gateway on this port may still have requests in flight.
+      const leftAtMs = this.#context.host.clock.nowMs();
+      for (const key of replaced ?? []) this.#keys.set(`${address} ${key.kid}`, { keys: [key], leftAtMs });
+      this.#keys.set(address, { keys });
     } catch (error) {
       this.#context.log.warn({ gateway: address, status: 'keys unavailable', error });
     }
@@ -137,7 +144,7 @@ function addressesIn(list: string): readonly string[] {
   const addresses = list.split(',').flatMap((address) => address.trim() || []);
   const wrong = addresses.find((address) => isIP(readAddress(address)?.host ?? '') === 0);
   if (wrong === undefined) return addresses;
-  const text = `GATEWAYS must be a comma-separated list of ip:port, not ${JSON.stringify(wrong)}.`;
+  const text = `GATEWAYS must be addresses such as 127.0.0.1:8000 with commas between, not "${wrong}".`;
   throw new HoldfastError('invalid_argument', text);
 }
 

@@ -2,9 +2,6 @@
 export const limits = {
   /** Ids are 32-bit whole numbers from 1 on. */
   idMax: 2_147_483_647,
-  /** For a gateway to answer. */
-  gatewayTimeoutMs: 1_000,
-  gatewaysMax: 16,
   /** After changes of users could not be had, or told. */
   followRetryMs: 500,
 } as const;

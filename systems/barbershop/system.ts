@@ -38,7 +38,7 @@ export default defineSystem({
       main: new URL('./authen/main.ts', import.meta.url),
       port: 8200,
       instances: 2,
-      env: { GATEWAYS: '{gateway}', DATABASE_URL: '{postgres}' },
+      env: { DATABASE_URL: '{postgres}' },
     },
     chat: {
       main: new URL('./chat/main.ts', import.meta.url),
@@ -46,7 +46,6 @@ export default defineSystem({
       // Each has a part of the cache of users in its memory.
       instances: 3,
       env: {
-        GATEWAYS: '{gateway}',
         DATABASE_URL: '{postgres}',
         USER_CACHE: '{redis}',
         CHAT_ADDRESS: '{address}',

@@ -10,21 +10,20 @@ import { ownTables } from '../schema.ts';
 
 /** Returns the function behind `tx.publish`, which inserts events that have no position yet. */
 export function outboxWriter(
-  service: string,
   publishes: readonly EventType[],
   { clock, random }: Pick<Host, 'clock' | 'random'>,
 ): Outbox['add'] {
   const types = new Map(publishes.map((type) => [type.name, type]));
   return async (tx, { name }, payloads) => {
     const type = types.get(name);
-    if (type === undefined) throw misuse(`${service} cannot publish ${name}: list it in its "publishes".`);
+    if (type === undefined) throw misuse(`The service cannot publish ${name}: list it in its "publishes".`);
     const [trace, created] = [currentTraceparent() ?? null, Math.floor(clock.wallMs())];
     for (let start = 0; start < payloads.length; start += limits.batchMax) {
       const rows = [];
       for (const given of payloads.slice(start, start + limits.batchMax)) {
         const { key, payload } = await encode(type, given);
         const hash = (type.key === undefined ? random.u32() : hash32(key)) >>> 1;
-        rows.push(sql`(${service}, ${name}, ${key}, ${hash}, ${payload}, ${trace}, ${created})`);
+        rows.push(sql`(${type.source}, ${name}, ${key}, ${hash}, ${payload}, ${trace}, ${created})`);
       }
       await sql`INSERT INTO holdfast_events (service, name, key, hash, payload, trace, created)
         VALUES ${sql.join(rows)}`.execute(ownTables(tx));

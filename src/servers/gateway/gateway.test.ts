@@ -288,7 +288,7 @@ describe('gateway', () => {
     expect(traces).not.toContain(outside);
   });
 
-  it('looks its services up at its start', async () => {
+  it('registers, and looks its services up at its start', async () => {
     const watched: (string | undefined)[] = [];
     const registry = createServer(({ url }) => watched.push(url)).listen(0, '127.0.0.1');
     await once(registry, 'listening');
@@ -308,7 +308,10 @@ describe('gateway', () => {
       env: { HOLDFAST_REGISTRY: `http://127.0.0.1:${port}`, LOG_LEVEL: 'silent' },
     });
     cleanups.push(() => service.drain(100));
-    await expect.poll(() => watched.sort()).toEqual(['/v1/watch?service=one', '/v1/watch?service=two']);
+    const registration = `/v1/services/gateway/instances/${service.instance}`;
+    await expect
+      .poll(() => watched.sort())
+      .toEqual([registration, '/v1/watch?service=one', '/v1/watch?service=two']);
   });
 
   it('gives a request up when its client is gone', async () => {

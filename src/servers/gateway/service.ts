@@ -20,6 +20,8 @@ export interface GatewayOptions {
   readonly checkEveryMs?: number | undefined;
   /** It is one of several workers. */
   readonly sharing?: Sharing | undefined;
+  /** It shares the first worker's port and keys, and so its registration. */
+  readonly isFurtherWorker?: boolean | undefined;
   /** It has further workers, on this port. */
   readonly workersAt?: number | undefined;
 }
@@ -31,7 +33,8 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
   let current: InForce | undefined;
   return defineService({
     name: 'gateway',
-    announce: false,
+    // It registers, so that services find its keys and send it revocations.
+    announce: options.isFurtherWorker !== true,
     // Its clients are further away than those of a service, and nobody tells them that it stops.
     limits: { drainQuietMs: 300 },
     upstreams: rules.upstreams,

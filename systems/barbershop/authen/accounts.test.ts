@@ -1,8 +1,11 @@
 import type { Database } from 'holdfast/database';
 import { openDatabase } from 'holdfast/database';
+import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
+import { Gateways } from 'holdfast/identity';
+import { parseEnvironment } from 'holdfast/service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Gateways } from '../identity/gateways.ts';
+import { authenEvents } from '../events.ts';
 import { Accounts } from './accounts.ts';
 import { Attempts } from './attempts.ts';
 import { Changes } from './changes.ts';
@@ -30,14 +33,19 @@ let database: Database<Tables>;
 let work: Argon2Cost[];
 
 async function accountsAt(cost: Argon2Cost): Promise<Accounts> {
-  const context = { host, log: {} as never, env: {} as never };
+  const context = {
+    host,
+    log: {} as never,
+    env: parseEnvironment({ HOLDFAST_REGISTRY: 'none' }),
+    discovery: {} as never,
+  };
   const changes = new Changes(database, clock);
   return new Accounts({
     users: new Users(database, changes),
     passwords: new Passwords(random, cost, (event) => work.push(event.cost)),
     attempts: new Attempts(database, clock),
     keys: await SigningKeys.open(database, clock),
-    revocations: new Revocations(changes, new Gateways([], context), context),
+    revocations: new Revocations(changes, new Gateways(context), context),
     clock,
   });
 }
@@ -45,6 +53,7 @@ async function accountsAt(cost: Argon2Cost): Promise<Accounts> {
 beforeEach(async () => {
   work = [];
   database = await openDatabase({ file: ':memory:' }, { host, schema: { owner: 'authen', migrations } });
+  await enablePublishing(database, authenEvents, host);
 });
 afterEach(() => database.destroy());
 

@@ -1,6 +1,6 @@
 import type { Clock } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
-import { tokenAudience } from '../identity/credentials.ts';
+import { tokenAudience } from '../tokens.ts';
 import type { Attempts } from './attempts.ts';
 import type { Caller } from './callers.ts';
 import { normalized, type Registration } from './core/fields.ts';

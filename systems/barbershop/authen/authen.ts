@@ -1,11 +1,10 @@
 import type { IncomingMessage } from 'node:http';
+import { Gateways } from 'holdfast/identity';
 import type { ServiceContext } from 'holdfast/service';
-import { Gateways } from '../identity/gateways.ts';
 import { Accounts } from './accounts.ts';
 import { Attempts } from './attempts.ts';
 import { Callers } from './callers.ts';
 import { Changes } from './changes.ts';
-import type { AuthenEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { Passwords } from './passwords.ts';
 import { Revocations } from './revocations.ts';
@@ -25,10 +24,7 @@ export interface Authen {
   close(): Promise<void>;
 }
 
-export async function openAuthen(
-  { gateways: addresses }: AuthenEnvironment,
-  context: ServiceContext<Tables>,
-): Promise<Authen> {
+export async function openAuthen(context: ServiceContext<Tables>): Promise<Authen> {
   const { clock, random } = context.host;
   const { database } = context;
   const keys = await SigningKeys.open(database, clock);
@@ -36,7 +32,7 @@ export async function openAuthen(
   const users = new Users(database, changes);
   await users.fillKeys();
   const attempts = new Attempts(database, clock);
-  const gateways = new Gateways(addresses, context);
+  const gateways = new Gateways(context);
   const passwords = new Passwords(random);
   const callers = new Callers({ users, keys, gateways }, context);
   const revocations = new Revocations(changes, gateways, context);
@@ -54,6 +50,7 @@ export async function openAuthen(
     addressOf: (request) => gateways.clientOf(request),
     async close() {
       endUpkeep();
+      gateways.close();
       await revocations.close();
     },
   };

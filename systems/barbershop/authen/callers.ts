@@ -1,10 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Identity } from 'holdfast/identity';
+import { Credentials, type Gateways, type Identity } from 'holdfast/identity';
 import { isLabMode, keyCheck, type ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { badCredentials, Credentials } from '../identity/credentials.ts';
-import type { Gateways } from '../identity/gateways.ts';
 import { idIn } from '../requests.ts';
+import { badCredentials, identityOf, issuerName, tokenAudience } from '../tokens.ts';
 import type { SigningKeys } from './signing-keys.ts';
 import type { User, Users } from './users.ts';
 
@@ -34,8 +33,8 @@ export class Callers {
     this.#users = users;
     this.isLab = isLabMode(env);
     const tokenKeys = async () => keys.publicKeys;
-    const gatewayKeys = gateways.publicKeys;
-    this.#credentials = new Credentials({ service: 'authen', tokenKeys, gatewayKeys, clock });
+    const tokens = { issuer: issuerName, audience: tokenAudience, keys: tokenKeys };
+    this.#credentials = new Credentials({ service: 'authen', gateways, tokens, clock });
     this.#hasKey = keyCheck(env.clusterKey);
     this.#isKeySet = env.clusterKey !== undefined;
   }
@@ -44,7 +43,7 @@ export class Callers {
   async identify(headers: IncomingHttpHeaders): Promise<Caller> {
     const claimed = this.isLab ? await this.#claimed(headers['x-user']) : undefined;
     if (claimed !== undefined) return { user: claimed, claims: {} };
-    const { user: id, claims } = await this.#credentials.identify(headers);
+    const { user: id, claims } = await identityOf(this.#credentials, headers);
     const user = await this.#users.find(idIn(id) ?? 0);
     if (user === undefined || claims.session !== user.session) throw badCredentials();
     return { user, claims };

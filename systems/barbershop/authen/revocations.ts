@@ -1,7 +1,7 @@
 import type { Clock } from 'holdfast/host';
+import type { Gateways } from 'holdfast/identity';
 import type { ServiceContext } from 'holdfast/service';
 import { Follower, type Following } from '../changes/follower.ts';
-import type { Gateways } from '../identity/gateways.ts';
 import type { Changes } from './changes.ts';
 import { limits } from './limits.ts';
 
@@ -11,25 +11,33 @@ import { limits } from './limits.ts';
  */
 export class Revocations {
   readonly #changes: Changes;
-  readonly #followers: readonly Follower[];
+  readonly #followers = new Map<string, Follower>();
 
   constructor(changes: Changes, gateways: Gateways, context: Pick<ServiceContext, 'host' | 'log'>) {
     const { clock } = context.host;
     this.#changes = changes;
-    this.#followers = gateways.addresses.map(
-      (gateway) => new Follower(followingOf(gateway, { changes, gateways, clock }), context),
-    );
+    gateways.watch((addresses) => {
+      for (const [address, follower] of this.#followers) {
+        if (!addresses.includes(address) && this.#followers.delete(address)) void follower.close();
+      }
+      for (const address of addresses.filter((each) => !this.#followers.has(each))) {
+        this.#followers.set(
+          address,
+          new Follower(followingOf(address, { changes, gateways, clock }), context),
+        );
+      }
+    });
   }
 
   /** Resolves when all gateways that can be reached know of every change until now. */
   async told(): Promise<void> {
-    if (this.#followers.length === 0) return;
+    if (this.#followers.size === 0) return;
     const last = await this.#changes.last();
-    await Promise.all(this.#followers.map((follower) => follower.hasHeard(last)));
+    await Promise.all([...this.#followers.values()].map((follower) => follower.hasHeard(last)));
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#followers.map((follower) => follower.close()));
+    await Promise.all([...this.#followers.values()].map((follower) => follower.close()));
   }
 }
 
@@ -46,7 +54,7 @@ function followingOf(gateway: string, { changes, gateways, clock }: Parts): Foll
     follower: gateway,
     after: 0,
     async next(after, signal) {
-      life = await gateways.lifeOf(gateway).catch(() => toldLife);
+      life = await gateways.incarnationOf(gateway).catch(() => toldLife);
       // One that has started since knows of nothing.
       return changes.next(life === toldLife ? after : 0, signal);
     },

@@ -1,6 +1,8 @@
+import { withEvents } from 'holdfast/events';
 import { grpcService } from 'holdfast/grpc';
 import { defineService, type ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
+import { authenEvents } from '../events.ts';
 import { accountRoutes } from './account-routes.ts';
 import { type Authen, openAuthen } from './authen.ts';
 import { changeRoutes } from './change-routes.ts';
@@ -15,10 +17,10 @@ import { userRoutes } from './user-routes.ts';
 export function authenService(environment: AuthenEnvironment) {
   let opened: Promise<Authen> | undefined;
   const open = (context: ServiceContext<Tables>): Promise<Authen> => {
-    opened ??= openAuthen(environment, context);
+    opened ??= openAuthen(context);
     return opened;
   };
-  return defineService({
+  const service = defineService({
     name: 'authen',
     database: { migrations },
     errorBody: ({ message }) => ({ detail: message }),
@@ -52,4 +54,5 @@ export function authenService(environment: AuthenEnvironment) {
       ];
     },
   });
+  return withEvents(service, { publishes: authenEvents });
 }

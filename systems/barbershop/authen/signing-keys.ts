@@ -10,7 +10,7 @@ import {
   TokenIssuer,
 } from 'holdfast/identity';
 import { must } from 'holdfast/std';
-import { issuerName } from '../identity/credentials.ts';
+import { issuerName } from '../tokens.ts';
 import { isKeyDue, keysInOrder, keysKeptFromMs } from './core/key-order.ts';
 import type { Tables } from './schema.ts';
 

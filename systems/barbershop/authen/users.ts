@@ -1,4 +1,5 @@
 import { type Database, isOutcomeUnknown, sql, type Transaction } from 'holdfast/database';
+import { BarberRated, UserCreated, UserDeleted, UserTypeChanged } from '../events.ts';
 import type { Changes } from './changes.ts';
 import { type Registration, type UserType, usernameKey } from './core/fields.ts';
 import { limits } from './limits.ts';
@@ -60,12 +61,15 @@ export class Users {
         // A hash has a random salt, so a row with this hash is from an earlier attempt of this sign-up.
         if (holders.length > 0)
           return holders.map(accountIn).find((each) => each.password === password)?.user;
-        return tx
+        const added = await tx
           .insertInto('users')
           .values({ ...names, password, user_type: userType })
           .onConflict((conflict) => conflict.column('username').doNothing())
           .returning(columns)
           .executeTakeFirst();
+        const barber = userType === 'employee' ? { firstName, lastName } : undefined;
+        if (added !== undefined) await tx.publish(UserCreated, { userId: added.id, userType, barber });
+        return added;
       });
     return add().catch((error: unknown) => {
       if (!isOutcomeUnknown(error)) throw error;
@@ -149,28 +153,37 @@ export class Users {
   async makeAdmin(username: string): Promise<User | undefined> {
     const account = await this.withPassword(username);
     if (account === undefined) return undefined;
-    return this.#change((tx) =>
-      tx
-        .updateTable('users')
-        .set({ user_type: 'admin', session: nextSession })
-        .where('id', '=', account.user.id)
-        .returning(columns),
+    return this.#change(
+      (tx) =>
+        tx
+          .updateTable('users')
+          .set({ user_type: 'admin', session: nextSession })
+          .where('id', '=', account.user.id)
+          .returning(columns),
+      (tx, { id, userType }) => tx.publish(UserTypeChanged, { userId: id, userType }),
     );
   }
 
   /** Returns undefined unless the user is an employee. */
   rate(id: number, tenths: number): Promise<User | undefined> {
-    return this.#database
-      .updateTable('users')
-      .set({ rating_tenths: tenths })
-      .where((eb) => eb.and({ id, user_type: 'employee' }))
-      .returning(columns)
-      .executeTakeFirst();
+    // Only the row's lock is needed: it orders the events as the ratings.
+    const transaction = this.#database.transaction().setIsolationLevel('read committed');
+    return transaction.execute(async (tx) => {
+      const rated = await tx
+        .updateTable('users')
+        .set({ rating_tenths: tenths })
+        .where((eb) => eb.and({ id, user_type: 'employee' }))
+        .returning(columns)
+        .executeTakeFirst();
+      if (rated !== undefined) await tx.publish(BarberRated, { userId: id, ratingTenths: tenths });
+      return rated;
+    });
   }
 
   async remove(id: number): Promise<boolean> {
-    const removed = await this.#change((tx) =>
-      tx.deleteFrom('users').where('id', '=', id).returning(columns),
+    const removed = await this.#change(
+      (tx) => tx.deleteFrom('users').where('id', '=', id).returning(columns),
+      (tx) => tx.publish(UserDeleted, { userId: id }),
     );
     return removed !== undefined;
   }
@@ -178,10 +191,13 @@ export class Users {
   /** Changes something that other services cache, and records that for them. They do not cache the rating. */
   async #change(
     query: (tx: Transaction<Tables>) => { executeTakeFirst(): Promise<User | undefined> },
+    publish?: (tx: Transaction<Tables>, user: User) => Promise<void>,
   ): Promise<User | undefined> {
     const changed = await this.#database.exclusively(async (tx) => {
       const user = await query(tx).executeTakeFirst();
-      if (user !== undefined) await this.#changes.note(tx, user.id);
+      if (user === undefined) return undefined;
+      await this.#changes.note(tx, user.id);
+      await publish?.(tx, user);
       return user;
     });
     this.#changes.noted();

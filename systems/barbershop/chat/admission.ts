@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { HoldfastError } from 'holdfast/std';
-import { badCredentials } from '../identity/credentials.ts';
+import { badCredentials } from '../tokens.ts';
 import type { Callers } from './callers.ts';
 import { type Chat, type Chats, isMember } from './chats.ts';
 import type { People, Person } from './people.ts';

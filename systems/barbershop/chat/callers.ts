@@ -1,10 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { identityHeader, type PublicKeys } from 'holdfast/identity';
+import { Credentials, type Gateways, identityHeader, type PublicKeys } from 'holdfast/identity';
 import { isLabMode, type ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { badCredentials, Credentials } from '../identity/credentials.ts';
-import type { Gateways } from '../identity/gateways.ts';
 import { idIn } from '../requests.ts';
+import { badCredentials, identityOf, issuerName, tokenAudience } from '../tokens.ts';
 import type { People, Person } from './people.ts';
 
 /** Who asks, and what they may do. */
@@ -24,15 +23,15 @@ export class Callers {
       if (answer.status === 200) return JSON.parse(answer.text()) as PublicKeys;
       throw new HoldfastError('unavailable', `authen answered with status ${answer.status}.`);
     };
-    const gatewayKeys = gateways.publicKeys;
-    this.#credentials = new Credentials({ service: 'chat', tokenKeys, gatewayKeys, clock });
+    const tokens = { issuer: issuerName, audience: tokenAudience, keys: tokenKeys };
+    this.#credentials = new Credentials({ service: 'chat', gateways, tokens, clock });
   }
 
   /** Rejects with `unauthenticated` where it is nobody. */
   async identify(headers: IncomingHttpHeaders): Promise<Person> {
     const claimed = this.isLab ? await this.#claimed(headers['x-user']) : undefined;
     if (claimed !== undefined) return claimed;
-    const { user, claims } = await this.#credentials.identify(headers);
+    const { user, claims } = await identityOf(this.#credentials, headers);
     const id = idIn(user) ?? 0;
     // A gateway hears at once of sessions that have ended; of a token that comes directly authen has to say.
     const isDirect = headers[identityHeader] === undefined;

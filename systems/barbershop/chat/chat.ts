@@ -1,6 +1,6 @@
 import { MemoryShard } from 'holdfast/cache';
+import { Gateways } from 'holdfast/identity';
 import { isLabMode, type ServiceContext } from 'holdfast/service';
-import { Gateways } from '../identity/gateways.ts';
 import { Admission } from './admission.ts';
 import { doubling } from './broken.ts';
 import { Callers } from './callers.ts';
@@ -45,6 +45,7 @@ export async function openChat(
   const { host, database } = context;
   // First, as it throws for a wrong AUTH.
   isLabMode(context.env);
+  const gateways = new Gateways(context);
   const chats = new Chats(database, host.random);
   const tickets = new Tickets(database, host);
   const messages = new Messages(database, host.clock);
@@ -60,7 +61,7 @@ export async function openChat(
   const place = { redis: environment.userCache, shards: peers.shards };
   const userCache = await openUserCache(place, changedUsers, context);
   const people = new People(checkAt(context), userCache);
-  const callers = new Callers({ people, gateways: new Gateways(environment.gateways, context) }, context);
+  const callers = new Callers({ people, gateways }, context);
   const sessions = new Sessions(changedUsers);
   const userChanges = await followUsers({ changedUsers, peers, sessions }, context);
   const conversations = new Conversations({ inbox, readMarks, rooms, presence, peers, sessions }, context);
@@ -85,6 +86,7 @@ export async function openChat(
       await userChanges.close();
       userCache.close();
       rooms.close();
+      gateways.close();
       await peers.close();
     },
   };

@@ -1,6 +1,7 @@
 import { type Database, sql, type Transaction } from 'holdfast/database';
 import type { Random } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
+import { ChatDeleted, ChatStarted } from '../events.ts';
 import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';
 
@@ -54,7 +55,9 @@ export class Chats {
           .onConflict((conflict) => conflict.column('identifier').doNothing())
           .returning(chatColumns)
           .executeTakeFirst();
-        if (chat !== undefined) return chat;
+        if (chat === undefined) continue;
+        await tx.publish(ChatStarted, { chatId: chat.id, customerId, employeeId });
+        return chat;
       }
       throw new HoldfastError('unavailable', 'No identifier is free for a new chat: try again.');
     });
@@ -87,7 +90,9 @@ export class Chats {
 export async function removeChat(tx: Transaction<Tables>, id: number): Promise<boolean> {
   await tx.deleteFrom('messages').where('chat_id', '=', id).execute();
   await tx.deleteFrom('tickets').where('chat_id', '=', id).execute();
-  return (await tx.deleteFrom('chats').where('id', '=', id).executeTakeFirst()).numDeletedRows > 0;
+  const { numDeletedRows } = await tx.deleteFrom('chats').where('id', '=', id).executeTakeFirst();
+  if (numDeletedRows > 0) await tx.publish(ChatDeleted, { chatId: id });
+  return numDeletedRows > 0;
 }
 
 /** `isMember` as a condition on the table of chats. */

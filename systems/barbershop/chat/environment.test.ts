@@ -3,7 +3,6 @@ import { readEnvironment } from './environment.ts';
 
 it('says where authen and the other instances are', () => {
   const alone = {
-    gateways: [],
     authen: undefined,
     userCache: [],
     address: undefined,

@@ -1,13 +1,11 @@
 import { readVariables, type Variables, variable } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { gateways } from '../environment.ts';
 import { limits } from './limits.ts';
 
 const redisUrl = variable.custom('redis://host:6379', (url) => {
   return /^rediss?:\/\/./.test(url) && URL.canParse(url) ? url : undefined;
 });
 const schema = {
-  GATEWAYS: gateways,
   AUTHEN_ADDRESS: variable.address().optional(),
   CHAT_ADDRESS: variable.address().optional(),
   CHAT_ADDRESSES: variable.list(variable.address(), limits.peersMax),
@@ -15,8 +13,6 @@ const schema = {
 };
 
 export interface ChatEnvironment {
-  /** `host:port` of those whose word about users is believed. */
-  readonly gateways: readonly string[];
   /** `host:port` of authen; undefined: where the registry says. */
   readonly authen: string | undefined;
   /** Redis nodes that keep what is known of users; without any the instances do. */
@@ -35,7 +31,6 @@ export function readEnvironment(variables: Variables): ChatEnvironment {
     throw new HoldfastError('invalid_argument', text);
   }
   return {
-    gateways: env.GATEWAYS,
     authen: env.AUTHEN_ADDRESS,
     userCache: env.USER_CACHE,
     address,

@@ -1,7 +1,9 @@
 import type { Database } from 'holdfast/database';
 import { openDatabase } from 'holdfast/database';
+import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { chatEvents } from '../events.ts';
 import { Inbox } from './inbox.ts';
 import { Messages } from './messages.ts';
 import { migrations, type Tables } from './schema.ts';
@@ -12,6 +14,7 @@ let database: Database<Tables>;
 
 beforeEach(async () => {
   database = await openDatabase({ file: ':memory:' }, { host, schema: { owner: 'chat', migrations } });
+  await enablePublishing(database, chatEvents, host);
   await database.insertInto('chats').values({ identifier: 'a', customer_id: 7, employee_id: 8 }).execute();
 });
 afterEach(() => database.destroy());

@@ -1,5 +1,6 @@
 import { type Database, type Selectable, sql, type Transaction } from 'holdfast/database';
 import type { Clock } from 'holdfast/host';
+import { MessageSent } from '../events.ts';
 import type { Tables } from './schema.ts';
 
 /** A message that a member has sent. */
@@ -44,6 +45,13 @@ export class Messages {
       const stored = await append(tx, [...posts.entries()], atMs);
       if (stored.size > 0)
         await advanceChats(tx, chatIdsOf(posts.filter((_, index) => stored.has(index))), atMs);
+      const sent = [...stored.values()].map((row) => ({
+        chatId: row.chat_id,
+        userId: row.user_id,
+        seq: row.seq,
+        atMs,
+      }));
+      await tx.publish(MessageSent, ...sent);
       const verdicts: Verdict[] = [];
       for (const [index, post] of posts.entries()) {
         const row = stored.get(index);

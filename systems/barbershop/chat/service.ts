@@ -1,4 +1,6 @@
+import { withEvents } from 'holdfast/events';
 import { defineService } from 'holdfast/service';
+import { chatEvents } from '../events.ts';
 import { openChat } from './chat.ts';
 import type { ChatEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
@@ -9,7 +11,7 @@ import { migrations } from './schema.ts';
 /** Conversations of customers and employees. Several instances share one database. */
 export function chatService(environment: ChatEnvironment) {
   const { authen } = environment;
-  return defineService({
+  const service = defineService({
     name: 'chat',
     database: { migrations },
     errorBody: ({ message }) => ({ detail: message }),
@@ -28,4 +30,5 @@ export function chatService(environment: ChatEnvironment) {
       readingRoutes(app, chat);
     },
   });
+  return withEvents(service, { publishes: chatEvents });
 }

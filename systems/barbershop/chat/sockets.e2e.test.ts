@@ -1,9 +1,11 @@
 import { openDatabase, sql } from 'holdfast/database';
 import { newSqlite, type TestPlace } from 'holdfast/database/testing';
+import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import type { SignedIn } from '../authen/testing/instances.ts';
+import { chatEvents } from '../events.ts';
 import { limits } from './limits.ts';
 import { Messages } from './messages.ts';
 import { ChatInstances } from './testing/chat-instances.ts';
@@ -28,6 +30,7 @@ async function stage(env = {}) {
 async function database({ place }: TestPlace) {
   const opened = await openDatabase(place, { host });
   ends.push(() => opened.destroy());
+  await enablePublishing(opened, chatEvents, host);
   return opened;
 }
 

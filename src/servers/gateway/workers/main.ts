@@ -11,11 +11,14 @@ const { port, number, sharing } = workerData as WorkerSetting;
 const channel = must(parentPort, 'channel to the first worker');
 
 const instance = `${process.env.HOLDFAST_INSTANCE ?? 'gateway'}.${number}`;
-const service = await startService(gateway(await openGatewaySource(process.env), { sharing }), {
-  host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
-  env: { ...process.env, PORT: String(port), HOLDFAST_INSTANCE: instance },
-  sharesPort: 'further',
-});
+const service = await startService(
+  gateway(await openGatewaySource(process.env), { sharing, isFurtherWorker: true }),
+  {
+    host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
+    env: { ...process.env, PORT: String(port), HOLDFAST_INSTANCE: instance },
+    sharesPort: 'further',
+  },
+);
 // The only word there is: to end.
 channel.once('message', async () => {
   await service.drain();

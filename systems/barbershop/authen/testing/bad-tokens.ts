@@ -2,7 +2,7 @@ import { type DatabasePlace, openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { createSigningKey, KeySet, type TokenContent, TokenIssuer } from 'holdfast/identity';
 import { base64url, decodeJwt, UnsecuredJWT } from 'jose';
-import { issuerName, tokenAudience } from '../../identity/credentials.ts';
+import { issuerName, tokenAudience } from '../../tokens.ts';
 import { SigningKeys } from '../signing-keys.ts';
 
 const host = nodeHost({ faultsAllowed: false });

@@ -1,7 +1,9 @@
 import { openDatabase } from 'holdfast/database';
 import type { TestPlace } from 'holdfast/database/testing';
+import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
 import { afterEach, describe, expect, it } from 'vitest';
+import { chatEvents } from '../../events.ts';
 import { Chats } from '../chats.ts';
 import { ChatInstances } from './chat-instances.ts';
 
@@ -23,6 +25,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
     const ben = await chat.authen.join('ben', 'employee');
     const database = await openDatabase(place.place, { host });
     ends.push(() => database.destroy());
+    await enablePublishing(database, chatEvents, host);
     const countIn = async (table: string) =>
       (await database.selectFrom(table).selectAll().execute()).length;
     /** Chats, messages and tickets. */

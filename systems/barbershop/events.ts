@@ -1,0 +1,46 @@
+import { defineEvent } from 'holdfast/events';
+import { z } from 'zod';
+
+// Events outlive the accounts that they are about, so they carry no message text and no customer's name.
+
+const ofUser = { userId: z.int() };
+const userType = z.enum(['customer', 'employee', 'admin']);
+const byUser = ({ userId }: { readonly userId: number }): number => userId;
+const barber = z.object({ firstName: z.string(), lastName: z.string() });
+
+/** `barber` is set only for an employee. */
+export const UserCreated = defineEvent(
+  'authen.user-created',
+  z.object({ ...ofUser, userType, barber: barber.optional() }),
+  byUser,
+);
+export const UserTypeChanged = defineEvent(
+  'authen.user-type-changed',
+  z.object({ ...ofUser, userType }),
+  byUser,
+);
+export const BarberRated = defineEvent(
+  'authen.barber-rated',
+  z.object({ ...ofUser, ratingTenths: z.int() }),
+  byUser,
+);
+export const UserDeleted = defineEvent('authen.user-deleted', z.object(ofUser), byUser);
+
+export const authenEvents = [UserCreated, UserTypeChanged, BarberRated, UserDeleted];
+
+const ofChat = { chatId: z.int() };
+const byChat = ({ chatId }: { readonly chatId: number }): number => chatId;
+
+export const ChatStarted = defineEvent(
+  'chat.started',
+  z.object({ ...ofChat, customerId: z.int(), employeeId: z.int() }),
+  byChat,
+);
+export const MessageSent = defineEvent(
+  'chat.message-sent',
+  z.object({ ...ofChat, ...ofUser, seq: z.int(), atMs: z.int() }),
+  byChat,
+);
+export const ChatDeleted = defineEvent('chat.deleted', z.object(ofChat), byChat);
+
+export const chatEvents = [ChatStarted, MessageSent, ChatDeleted];
