@@ -4,20 +4,24 @@ import { type EventOptions, planConsumers, usesEvents } from '../events/index.ts
 import type { InputOf, OutputOf } from '../schema/index.ts';
 import type { ServiceContext, ServiceDefinition, VariablesOf, VariablesSchema } from '../service/index.ts';
 import { HoldfastError } from '../std/index.ts';
+import type { TransactionClients, TransactionDefinitions } from '../transactions/index.ts';
 import type { Clients, Send } from './client.ts';
 import type { Api, Operation } from './contract.ts';
 import type { ApiError } from './errors.ts';
 import type { OpenedService, OpenOptions } from './open.ts';
 import type { User } from './wire.ts';
 
+type None = Record<never, never>;
 type Apis = Readonly<Record<string, Api>>;
 
 /** The context of a service, with a typed client for each API that it uses. */
-export type Scope<Uses extends Apis, Tables, Env extends VariablesSchema> = ServiceContext<
-  Tables,
-  VariablesOf<Env>
-> &
-  Clients<Uses>;
+export type Scope<
+  Uses extends Apis,
+  Tables = AnyTables,
+  Env extends VariablesSchema = None,
+  Sagas = None,
+> = ServiceContext<Tables, VariablesOf<Env>> &
+  Clients<Uses> & { readonly sagas: TransactionClients<Sagas> };
 
 /** What a handler gets in addition to the service's context. */
 export type OperationContext<Op extends Operation, Tables = AnyTables> = {
@@ -46,16 +50,26 @@ export type Handlers<A extends Api, Context, Tables = AnyTables> = {
 };
 
 /** The options of `defineService`, except the name and the format of errors, and those below. */
-export interface Implementation<A extends Api, Uses extends Apis, Tables, Env extends VariablesSchema, Ons>
-  extends Omit<ServiceDefinition<Tables, Env>, 'name' | 'errorBody' | 'http'>,
-    EventOptions<Ons, NoInfer<Scope<Uses, Tables, Env>>, NoInfer<Tables>> {
+export interface Implementation<
+  A extends Api,
+  Uses extends Apis,
+  Tables,
+  Env extends VariablesSchema,
+  Ons,
+  Sagas = None,
+> extends Omit<ServiceDefinition<Tables, Env>, 'name' | 'errorBody' | 'http'>,
+    EventOptions<Ons, NoInfer<Scope<Uses, Tables, Env, Sagas>>, NoInfer<Tables>> {
   /** The APIs that the service calls. Handlers get a typed client for each, under the same name. */
   readonly uses?: Uses | undefined;
-  readonly handlers: NoInfer<Handlers<A, Scope<Uses, Tables, Env>, Tables>>;
+  readonly handlers: NoInfer<Handlers<A, Scope<Uses, Tables, Env, Sagas>, Tables>>;
+  /** The sagas and two-phase commits that the service coordinates. Handlers get them as `sagas`. */
+  readonly sagas?: Sagas | undefined;
+  /** How long a finished saga is kept. The default is 7 days. */
+  readonly sagaRetentionMs?: number | undefined;
   /** How long the result for an idempotency key is kept. The default is 7 days. */
   readonly idempotencyRetentionMs?: number | undefined;
   /** Adds routes that are not in the contract. */
-  http?(app: FastifyInstance, context: NoInfer<Scope<Uses, Tables, Env>>): void | Promise<void>;
+  http?(app: FastifyInstance, context: NoInfer<Scope<Uses, Tables, Env, Sagas>>): void | Promise<void>;
 }
 
 export interface TypedService<A extends Api = Api> extends ServiceDefinition {
@@ -71,7 +85,8 @@ export function implement<
   Tables = AnyTables,
   Env extends VariablesSchema = Record<never, never>,
   Ons = unknown,
->(api: A, implementation: Implementation<A, Uses, Tables, Env, Ons>): TypedService<A> {
+  Sagas extends TransactionDefinitions = None,
+>(api: A, implementation: Implementation<A, Uses, Tables, Env, Ons, Sagas>): TypedService<A> {
   const options = implementation as unknown as OpenOptions & Omit<ServiceDefinition, 'name'>;
   check(api, options);
   planConsumers(api.name, options);
@@ -79,7 +94,9 @@ export function implement<
   const open: TypedService['open'] = async (context, send) =>
     (await import('./open.ts')).openService(api, options, context, send);
   const needsDatabase =
-    usesEvents(options) || api.bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
+    usesEvents(options) ||
+    options.sagas !== undefined ||
+    api.bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
   return {
     ...options,
     name: api.name,

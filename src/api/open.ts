@@ -1,6 +1,7 @@
 import { type AnyEventOptions, openEvents, usesEvents } from '../events/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { HoldfastError } from '../std/index.ts';
+import type { TransactionDefinitions } from '../transactions/index.ts';
 import { createClient, type Send } from './client.ts';
 import type { Api } from './contract.ts';
 import { limits } from './limits.ts';
@@ -13,6 +14,8 @@ export interface OpenOptions extends AnyEventOptions {
   readonly handlers: Readonly<Record<string, AnyHandler>>;
   readonly uses?: Readonly<Record<string, Api>> | undefined;
   readonly idempotencyRetentionMs?: number | undefined;
+  readonly sagas?: TransactionDefinitions | undefined;
+  readonly sagaRetentionMs?: number | undefined;
 }
 
 /** A typed service that is running, but not yet attached to a server. */
@@ -34,7 +37,7 @@ export async function openService(
   const scope = Object.assign(Object.create(context), context);
   const call: Send = send ?? ((service, request) => context.calls.request(service, request));
   for (const [alias, used] of Object.entries(uses)) {
-    if (alias in context || ['user', 'fail', 'tx'].includes(alias)) {
+    if (alias in context || ['user', 'fail', 'tx', 'sagas'].includes(alias)) {
       const text = `uses.${alias} of ${name} would hide the context's own ${alias}: choose another name.`;
       throw new HoldfastError('invalid_argument', text);
     }
@@ -49,6 +52,12 @@ export async function openService(
     return part;
   };
   try {
+    const transactions = options.sagas && (await import('../transactions/index.ts'));
+    const retentionMs = options.sagaRetentionMs;
+    const sagas =
+      transactions &&
+      owned(await transactions.prepareCoordinator(scope, options.sagas ?? {}, { retentionMs }));
+    scope.sagas = sagas?.clients;
     const events = usesEvents(options) ? owned(await openEvents(name, options, scope, send)) : undefined;
     const hasAuth = bindings.some(({ auth }) => auth !== 'none');
     const users = hasAuth ? owned(await openUsers(name, context)) : undefined;
@@ -58,7 +67,10 @@ export async function openService(
       endpointOf(binding, handlers[binding.name] as AnyHandler, { context, scope, users, store }),
     );
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));
-    return { endpoints: [...endpoints, ...(events?.endpoints ?? []), listing(api)], scope, close };
+    // Steps may publish, so they resume only now that the outbox is open.
+    sagas?.resume();
+    const internal = [...(events?.endpoints ?? []), ...(sagas?.endpoints ?? []), listing(api)];
+    return { endpoints: [...endpoints, ...internal], scope, close };
   } catch (error) {
     await close();
     throw error;

@@ -62,10 +62,14 @@ function fail(reason: string, data: unknown, message?: string): ApiError {
   return new ApiError(reason, data, message);
 }
 
+/** An `ApiError`, or the error of a saga that was aborted by one. */
+const hasReason = (error: unknown): error is HoldfastError & Pick<ApiError, 'reason' | 'data'> =>
+  error instanceof HoldfastError && typeof (error as ApiError).reason === 'string';
+
 /** Returns the response for a failure that the operation declares, and throws any other. */
 async function declaredFailure({ name, operation }: Binding, error: unknown): Promise<EndpointResponse> {
   const { errors = {} } = operation;
-  if (error instanceof ApiError && Object.hasOwn(errors, error.reason)) {
+  if (hasReason(error) && Object.hasOwn(errors, error.reason)) {
     const { code, message, reason } = error;
     const data = await checked(
       errors[reason] as Schema,

@@ -22,9 +22,9 @@ it('writes nothing when a file is in the way', async () => {
   expect(read('app/orders.ts')).toBe('mine');
 });
 
-it('writes a shop of at most 80 lines, with its config', async () => {
+it('writes a shop of at most 80 lines, with its config and without its saga', async () => {
   expect((await folder.run('init')).code).toBe(0);
-  const sources = files().filter((name) => /\.ts$/.test(name) && !/test|drill/.test(name));
+  const sources = files().filter((name) => /\.ts$/.test(name) && !/test|drill|checkout/.test(name));
   expect(sources).toHaveLength(5);
   expect(sources.map(read).join('').split('\n').length - 1).toBeLessThanOrEqual(80);
   expect(Object.keys(JSON.parse(read('package.json')).dependencies)).toEqual(['holdfast', 'zod']);

@@ -35,14 +35,10 @@ export async function openDatabase<Tables = AnyTables>(
   place: DatabasePlace,
   options: OpenOptions<Tables>,
 ): Promise<Database<Tables>> {
-  const { host, schema, plugins = [] } = options;
   let engine: Engine | undefined;
   try {
     engine = await openEngine(place, options);
-    const telemetry = new DatabaseTelemetry(engine, host.clock, options);
-    const database = new Database<Tables>({ engine, host, telemetry }, [...plugins]);
-    if (schema !== undefined) await database.migrate(schema.owner, schema.migrations);
-    return database;
+    return await openDatabaseOn(engine, options);
   } catch (error) {
     await engine?.close();
     if (error instanceof HoldfastError && !(error instanceof DatabaseUnavailable)) throw error;
@@ -52,8 +48,19 @@ export async function openDatabase<Tables = AnyTables>(
   }
 }
 
+export async function openDatabaseOn<Tables = AnyTables>(
+  engine: Engine,
+  options: OpenOptions<Tables>,
+): Promise<Database<Tables>> {
+  const { host, schema, plugins = [] } = options;
+  const telemetry = new DatabaseTelemetry(engine, host.clock, options);
+  const database = new Database<Tables>({ engine, host, telemetry }, [...plugins]);
+  if (schema !== undefined) await database.migrate(schema.owner, schema.migrations);
+  return database;
+}
+
 /** Only the engine that is used is loaded. */
-async function openEngine(place: DatabasePlace, options: OpenOptions<AnyTables>): Promise<Engine> {
+export async function openEngine(place: DatabasePlace, options: OpenOptions<AnyTables>): Promise<Engine> {
   const { host, log, statementTimeoutMs = limits.statementTimeoutMs } = options;
   if (!Number.isInteger(statementTimeoutMs) || statementTimeoutMs < 1 || statementTimeoutMs > 2 ** 30) {
     const text = `statementTimeoutMs must be a whole number from 1 to ${2 ** 30}, not ${statementTimeoutMs}.`;

@@ -1,6 +1,6 @@
-import type { Calls, RequestOptions } from '../calls/index.ts';
+import type { RequestOptions } from '../calls/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
-import { HoldfastError, keyHeader, must } from '../std/index.ts';
+import { HoldfastError, keyHeader } from '../std/index.ts';
 import { consumerStatus } from './consumer/dead-letters.ts';
 import { joinGroup } from './consumer/group.ts';
 import type { WorkerParts } from './consumer/worker.ts';
@@ -37,11 +37,11 @@ export async function open(
   const metrics = eventMetrics(scope);
   const producer = publishes.length === 0 ? undefined : await Producer.open(service, publishes, scope);
   // Long polls get their own client. They would distort the latency by which other calls are balanced.
-  const needsClient = plans.length > 0 && send === undefined;
+  const needsClient = plans.length > 0 && send === undefined && host.isSimulated !== true;
   const calls = needsClient
     ? (await import('../calls/index.ts')).createCalls({ host, discovery: scope.discovery })
     : undefined;
-  const pull = puller(send ?? ((...request) => must<Calls>(calls, 'a client').request(...request)), scope);
+  const pull = puller(send ?? ((...request) => (calls ?? scope.calls).request(...request)), scope);
   const group = plans.length === 0 ? undefined : await joinGroup(plans, { service, scope, metrics, pull });
   const status = async (): Promise<EventsStatus> => ({
     log: await producer?.status(),

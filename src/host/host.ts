@@ -11,4 +11,6 @@ export interface Host {
   readonly network: Network;
   readonly disk: Disk;
   readonly faults: Faults;
+  /** Code that would use real sockets or files beside these ports must not run on such a host. */
+  readonly isSimulated?: boolean | undefined;
 }

@@ -52,3 +52,10 @@ function whyNot(cause: unknown, host: string, port: number): string {
   const { code = '' } = cause as NodeJS.ErrnoException;
   return texts[code] ?? `The service cannot listen on ${where}.`;
 }
+
+export function checkRealHost({ isSimulated }: { readonly isSimulated?: boolean | undefined }): void {
+  if (isSimulated !== true) return;
+  const text =
+    'startService opens a real socket: on a simulated host, use simulate() of holdfast/simulate.';
+  throw new HoldfastError('failed_precondition', text);
+}

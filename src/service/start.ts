@@ -22,7 +22,7 @@ import { Intake } from './intake.ts';
 import { keyGuard } from './key.ts';
 import { limits as defaultLimits, type ServiceLimits } from './limits.ts';
 import { PortListener } from './listener.ts';
-import { addressOf, checkPort, openPort } from './open-port.ts';
+import { addressOf, checkPort, checkRealHost, openPort } from './open-port.ts';
 import { noOutbound, openOutbound } from './outbound.ts';
 import { addSettingsRoute, settingsOf } from './settings.ts';
 import { messageHandler } from './telemetry/messages.ts';
@@ -85,6 +85,7 @@ export async function startService(
   definition: ServiceDefinition,
   options: StartOptions,
 ): Promise<RunningService> {
+  checkRealHost(options.host);
   return outside(startOutside, definition, options);
 }
 

@@ -31,6 +31,7 @@ export type DiskDamage =
  * with the power on and an empty process, so that tests may use its ports at once.
  */
 export class SimulatedHost implements Host, Node {
+  readonly isSimulated = true;
   readonly name: string;
   readonly index: number;
   readonly stack: Stack;

@@ -13,6 +13,7 @@ export type ReceiveMessage = (message: unknown, from: string) => void;
 
 /** One life of a process on a simulated machine. When it ends nothing it holds does anything any more. */
 export class Process implements Host {
+  readonly isSimulated = true;
   readonly life = new Life();
   readonly clock: Clock;
   readonly random: Random;

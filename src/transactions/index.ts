@@ -20,6 +20,7 @@
 export type { CoordinatorOptions, StartOptions, TransactionClient } from './coordinator/coordinator.ts';
 export {
   openCoordinator,
+  prepareCoordinator,
   type TransactionClients,
   type TransactionDefinitions,
 } from './coordinator/open.ts';

@@ -2,7 +2,9 @@
 export const limits = {
   /** Another coordinator takes a transaction over when its owner has not written for this long. */
   leaseMs: 5_000,
-  leaseRenewalMs: 1_500,
+  leaseRenewalMs: 500,
+  /** A coordinator with a caller waiting for a saga takes it over sooner: after two missed renewals. */
+  awaitedLeaseMs: 1_200,
   /** How often a coordinator looks for due timers, retries and expired leases. */
   pollMs: 500,
   /** How soon it looks after a change inside a caller's transaction, whose commit it cannot observe. */

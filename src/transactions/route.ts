@@ -3,7 +3,7 @@ import type { ServiceContext } from '../service/index.ts';
 import { HoldfastError, keyHeader } from '../std/index.ts';
 import type { Coordinator } from './coordinator/coordinator.ts';
 import { notFound } from './coordinator/log.ts';
-import { serveCoordinator } from './coordinator/open.ts';
+import { prepareCoordinator, serve } from './coordinator/open.ts';
 import { detailsOf, statusOf, type TransactionStatus } from './coordinator/status.ts';
 import type { TransactionDefinition } from './define.ts';
 import { misuse } from './errors.ts';
@@ -57,11 +57,8 @@ export async function serveTransactionRoutes(
   routedOf: (request: FastifyRequest) => RoutedRequest,
 ): Promise<void> {
   const all = [...routes.values()];
-  const coordinator = await serveCoordinator(
-    app,
-    context,
-    all.flatMap(({ transactions }) => transactions),
-  );
+  const definitions = Object.fromEntries(all.flatMap(({ transactions }) => transactions).entries());
+  const { coordinator } = serve(app, context, await prepareCoordinator(context, definitions));
   const others = [...new Set(all.flatMap(({ alsoShow = [] }) => alsoShow))];
   app.all('/*', async (request, reply) => {
     const routed = routedOf(request);

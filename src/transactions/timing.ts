@@ -25,7 +25,7 @@ export function settlesWithin(
   });
 }
 
-/** Runs background work now, then at an interval or sooner on request, never twice at once. */
+/** Runs background work on request, and from then on at an interval, never twice at once. */
 export class Poller {
   readonly #context: Pick<ServiceContext, 'host' | 'log'>;
   readonly #intervalMs: number;
@@ -44,7 +44,6 @@ export class Poller {
     this.#context = context;
     this.#intervalMs = intervalMs;
     this.#work = work;
-    this.within(0);
   }
 
   within(delayMs: number): void {

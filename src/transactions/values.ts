@@ -1,4 +1,4 @@
-import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { describeProblems, type Schema, validate } from '../schema/index.ts';
 import { HoldfastError } from '../std/index.ts';
 import { misuse } from './errors.ts';
 import { limits } from './limits.ts';
@@ -17,13 +17,9 @@ const numberOf = (value: bigint): number | string =>
   Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
 
 /** Rejects with `invalid_argument` if the value does not match. */
-export async function validated(schema: StandardSchemaV1 | undefined, value: unknown): Promise<unknown> {
+export async function validated(schema: Schema | undefined, value: unknown): Promise<unknown> {
   if (schema === undefined) return value;
-  const result = await schema['~standard'].validate(value);
-  if (result.issues === undefined) return result.value;
-  const problems = result.issues.map(({ path = [], message }) => {
-    const keys = path.map((part) => String(typeof part === 'object' ? part.key : part));
-    return `${['input', ...keys].join('.')}: ${message}`;
-  });
-  throw new HoldfastError('invalid_argument', problems.join('; ').slice(0, limits.errorLengthMax));
+  const result = await validate(schema, value);
+  if (result.problems === undefined) return result.value;
+  throw new HoldfastError('invalid_argument', `Invalid input: ${describeProblems(result.problems)}`);
 }

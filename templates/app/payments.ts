@@ -2,12 +2,17 @@ import { implement } from 'holdfast/api';
 import { Payments } from './contracts.ts';
 
 export default implement(Payments, {
-  database: { migrations: ['CREATE TABLE charges (payment {id}, order_id TEXT, cents INTEGER)'] },
+  database: { migrations: ['CREATE TABLE charges (payment {id}, id TEXT, cents INTEGER)'] },
   handlers: {
-    charge({ id, cents }, { tx, fail }) {
-      if (cents > 10_000) throw fail('declined', { limit: 10_000 });
-      const insert = tx.insertInto('charges').values({ order_id: id, cents });
-      return insert.returning('payment').executeTakeFirstOrThrow();
+    async charge({ id, cents }, { tx, fail }) {
+      // A refund leaves a row with 0 cents, because a delayed charge can arrive after it.
+      const refund = tx.selectFrom('charges').select('id').where('id', '=', id).where('cents', '=', 0);
+      if (cents > 10_000 || (await refund.executeTakeFirst())) throw fail('declined', { limit: 10_000 });
+      return tx.insertInto('charges').values({ id, cents }).returning('payment').executeTakeFirstOrThrow();
+    },
+    async refund({ id }, { tx }) {
+      await tx.deleteFrom('charges').where('id', '=', id).execute();
+      await tx.insertInto('charges').values({ id, cents: 0 }).execute();
     },
   },
 });

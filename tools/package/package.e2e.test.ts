@@ -159,7 +159,7 @@ describe('the package', { timeout }, () => {
     expect(fs.readdirSync(path.join(user.cwd, 'node_modules')).join()).not.toMatch(
       /node-linux|vitest|playwright/,
     );
-    expect(await user.run('npm test')).toMatch(/pass 2/);
+    expect(await user.run('npm test')).toMatch(/pass 3/);
     await expectAppToWork(user);
   });
 
@@ -175,7 +175,7 @@ describe('the package', { timeout }, () => {
     const user = terminal('third', 22);
     await user.run(`pnpm init && pnpm add --allow-build=holdfast ${gitUrl} zod && pnpm exec holdfast init`);
     await expectLibraryToWork(user);
-    expect(await user.run('pnpm exec holdfast node --test')).toMatch(/pass 2/);
+    expect(await user.run('pnpm exec holdfast node --test')).toMatch(/pass 3/);
   });
 
   // pnpm lets a project import only what it declares.

@@ -11,7 +11,7 @@ export const ranks: readonly (readonly string[])[] = [
   ['events'],
   ['transactions'],
   ['api'],
-  ['topology'],
+  ['topology', 'simulate'],
   ['control', 'engines'],
   ['servers'],
   ['cli'],
@@ -26,6 +26,7 @@ export const subEntries: readonly string[] = [
   'src/registry/incarnation',
   'src/host/acceptance',
   'src/servers/gateway/config',
+  'src/database/engines',
   'src/database/testing/postgres',
   'src/database/testing',
   'src/grpc/testing',
@@ -38,7 +39,7 @@ export const subEntries: readonly string[] = [
 ];
 
 /** What proves the platform and is no part of what runs: for tests and simulations. */
-export const proofFolders: readonly string[] = ['simulator', 'checkers'];
+export const proofFolders: readonly string[] = ['simulator', 'checkers', 'simulate'];
 
 export function rankOf(folder: string): number | undefined {
   const rank = ranks.findIndex((row) => row.includes(folder));

@@ -18,8 +18,6 @@ import { detailsOf, type TransactionDetails } from './status.ts';
 export interface CoordinatorOptions {
   /** How long a finished transaction, and so its idempotency key, is kept. The default is 7 days. */
   readonly retentionMs?: number | undefined;
-  /** What steps receive besides their input; by default the context of the service. */
-  readonly stepContext?: object | undefined;
 }
 
 export interface WithinOptions {
@@ -65,13 +63,17 @@ export class Coordinator {
     context: ServiceContext,
     log: TransactionLog,
     definitions: ReadonlyMap<string, TransactionDefinition>,
-    { retentionMs = limits.retentionMs, stepContext = context }: CoordinatorOptions,
+    { retentionMs = limits.retentionMs }: CoordinatorOptions,
   ) {
     this.log = log;
     this.#context = context;
-    this.#outcomes = new Outcomes(context.host.clock, log);
+    this.#outcomes = new Outcomes(context.host.clock, async (id) => {
+      const record = await log.get(id);
+      await this.#scheduler.hasten(record);
+      return record;
+    });
     const stored = (record: TransactionRecord): void => this.#outcomes.stored(record);
-    this.#scheduler = new Scheduler({ context, stepContext, log, definitions, retentionMs, stored });
+    this.#scheduler = new Scheduler({ context, log, definitions, retentionMs, stored });
   }
 
   clientOf(definition: TransactionDefinition): TransactionClient<unknown, Record<string, unknown>> {
@@ -111,6 +113,11 @@ export class Coordinator {
       if (draft.failures > 0) wake(draft, nowMs);
       return draft.failures > 0;
     });
+  }
+
+  /** Starts looking for unfinished transactions. */
+  resume(): void {
+    this.#scheduler.resume();
   }
 
   close(): Promise<void> {

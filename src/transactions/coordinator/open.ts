@@ -1,6 +1,11 @@
 import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
-import type { ServiceContext } from '../../service/index.ts';
+import {
+  addEndpoints,
+  type Endpoint,
+  type EndpointRequest,
+  type ServiceContext,
+} from '../../service/index.ts';
 import { HoldfastError } from '../../std/index.ts';
 import { transactionStates } from '../core/record.ts';
 import type { TransactionDefinition } from '../define.ts';
@@ -31,19 +36,36 @@ export async function openCoordinator<Definitions extends TransactionDefinitions
   definitions: Definitions,
   options: CoordinatorOptions = {},
 ): Promise<TransactionClients<Definitions>> {
-  const coordinator = await serveCoordinator(app, context, Object.values(definitions), options);
-  const clients = Object.entries(definitions).map(([key, each]) => [key, coordinator.clientOf(each)]);
-  return Object.fromEntries(clients);
+  return serve(app, context, await prepareCoordinator(context, definitions, options)).clients;
 }
 
-export async function serveCoordinator(
+/** A coordinator that is not attached to a server yet, and does not look for unfinished transactions yet. */
+export interface PreparedCoordinator<Definitions> {
+  readonly coordinator: Coordinator;
+  readonly clients: TransactionClients<Definitions>;
+  readonly endpoints: readonly Endpoint[];
+  resume(): void;
+  close(): Promise<void>;
+}
+
+export function serve<Definitions>(
   app: FastifyInstance,
   context: ServiceContext,
-  definitions: readonly TransactionDefinition[],
+  prepared: PreparedCoordinator<Definitions>,
+): PreparedCoordinator<Definitions> {
+  app.addHook('onClose', prepared.close);
+  addEndpoints(app, prepared.endpoints, context);
+  prepared.resume();
+  return prepared;
+}
+
+export async function prepareCoordinator<Definitions extends TransactionDefinitions>(
+  context: ServiceContext,
+  definitions: Definitions,
   options: CoordinatorOptions = {},
-): Promise<Coordinator> {
+): Promise<PreparedCoordinator<Definitions>> {
   const byName = new Map<string, TransactionDefinition>();
-  for (const definition of definitions) {
+  for (const definition of Object.values(definitions)) {
     const { name, steps } = definition;
     if (steps.length === 0)
       throw new HoldfastError('invalid_argument', `The transaction ${name} has no steps.`);
@@ -58,9 +80,14 @@ export async function serveCoordinator(
   }
   const log = await TransactionLog.open(context.database, context.host, context.name);
   const coordinator = new Coordinator(context, log, byName, options);
-  app.addHook('onClose', () => coordinator.close());
-  addRoutes(app, context, coordinator);
-  return coordinator;
+  const clients = Object.entries(definitions).map(([key, each]) => [key, coordinator.clientOf(each)]);
+  return {
+    coordinator,
+    clients: Object.fromEntries(clients),
+    endpoints: endpointsOf(coordinator, context.name),
+    resume: () => coordinator.resume(),
+    close: () => coordinator.close(),
+  };
 }
 
 const ListQuery = z.object({
@@ -68,33 +95,44 @@ const ListQuery = z.object({
   limit: z.coerce.number().int().min(1).max(limits.listLengthMax).default(50),
 });
 
-function addRoutes(app: FastifyInstance, context: ServiceContext, coordinator: Coordinator): void {
-  type ById = { Params: { id: string } };
+function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
   const { log } = coordinator;
-  const internal = { onRequest: context.requireKey };
-  app.post(paths.inquiry, internal, async ({ body }): Promise<InquiryResponse> => {
-    const inquiry = parse(Inquiry, body);
-    if (inquiry.log !== log.id) {
-      const text = `This instance of ${context.name} has another log: all must share one database.`;
-      throw new HoldfastError('failed_precondition', text);
-    }
-    const records = await log.find(inquiry.ids);
-    return Object.fromEntries(records.map(({ id, decision }) => [id, decision ?? 'undecided']));
-  });
-  app.get(paths.transactions, internal, async ({ query }) => {
-    const { state, limit } = parse(ListQuery, query);
-    return (await log.list(state, limit)).map(detailsOf);
-  });
-  app.get<ById>(`${paths.transactions}/:id`, internal, async ({ params }) =>
-    detailsOf(await log.get(params.id)),
-  );
-  for (const [action, problem] of [
-    ['retry', 'has no failing step'],
-    ['cancel', 'can no longer be cancelled'],
-  ] as const) {
-    app.post<ById>(`${paths.transactions}/:id/${action}`, internal, async ({ params: { id } }) => {
+  const control = (action: 'retry' | 'cancel', problem: string): Endpoint =>
+    internal('POST', `${paths.transactions}/:id/${action}`, async ({ params: { id = '' } }) => {
       if (await coordinator[action](id)) return detailsOf(await log.get(id));
       throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
     });
-  }
+  return [
+    internal('POST', paths.inquiry, async ({ body }): Promise<InquiryResponse> => {
+      const inquiry = parse(Inquiry, body);
+      if (inquiry.log !== log.id) {
+        const text = `This instance of ${service} has another log: all must share one database.`;
+        throw new HoldfastError('failed_precondition', text);
+      }
+      const records = await log.find(inquiry.ids);
+      return Object.fromEntries(records.map(({ id, decision }) => [id, decision ?? 'undecided']));
+    }),
+    internal('GET', paths.transactions, async ({ query }) => {
+      const { state, limit } = parse(ListQuery, query);
+      return (await log.list(state, limit)).map(detailsOf);
+    }),
+    internal('GET', `${paths.transactions}/:id`, async ({ params: { id = '' } }) =>
+      detailsOf(await log.get(id)),
+    ),
+    control('retry', 'has no failing step'),
+    control('cancel', 'can no longer be cancelled'),
+  ];
+}
+
+function internal(
+  method: string,
+  path: string,
+  handle: (request: EndpointRequest) => Promise<unknown>,
+): Endpoint {
+  return {
+    method,
+    path,
+    isInternal: true,
+    handle: async (request) => ({ status: 200, body: await handle(request) }),
+  };
 }

@@ -3,7 +3,6 @@ import type { TransactionRecord } from '../core/record.ts';
 import { TransactionError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { waitEndMs } from '../timing.ts';
-import type { TransactionLog } from './log.ts';
 import { resultsOf } from './run.ts';
 
 export interface WaitOptions<Results> {
@@ -16,12 +15,12 @@ export interface WaitOptions<Results> {
 /** Lets callers wait for transactions, whichever coordinator executes them. */
 export class Outcomes {
   readonly #clock: Clock;
-  readonly #log: TransactionLog;
+  readonly #read: (id: string) => Promise<TransactionRecord>;
   readonly #listeners = new Map<string, Set<(record: TransactionRecord) => void>>();
 
-  constructor(clock: Clock, log: TransactionLog) {
+  constructor(clock: Clock, read: (id: string) => Promise<TransactionRecord>) {
     this.#clock = clock;
-    this.#log = log;
+    this.#read = read;
   }
 
   stored(record: TransactionRecord): void {
@@ -81,7 +80,7 @@ export class Outcomes {
         if (isReading) return;
         isReading = true;
         // While the log cannot be read the outcome is unknown, which is reported at the deadline.
-        await this.#log.get(id).then(listener, () => {});
+        await this.#read(id).then(listener, () => {});
         isReading = false;
       };
       const later = () => clock.setTimer(Math.min(limits.outcomePollMs, endMs - clock.nowMs()), poll);

@@ -15,8 +15,6 @@ import type { Change, TransactionLog } from './log.ts';
 
 export interface RunParts {
   readonly context: ServiceContext;
-  /** What steps receive besides their own input. */
-  readonly stepContext: object;
   readonly log: TransactionLog;
   /** Called with every version that the run has stored. */
   stored(record: TransactionRecord, before: TransactionRecord): void;
@@ -178,7 +176,7 @@ export class Run {
     const { id, input } = this.#record;
     // Copies, so that a step that modifies them does not change what is stored.
     const own = JSON.parse(JSON.stringify({ input, results: resultsOf(this.#record) }));
-    return { ...this.#parts.stepContext, ...own, transactionId: id, stepKey: `${id}:${step}` };
+    return { ...this.#parts.context, ...own, transactionId: id, stepKey: `${id}:${step}` };
   }
 
   #stepNamed(name: string): StepDefinition | undefined {

@@ -8,7 +8,7 @@ import { limits } from '../limits.ts';
 import { Poller, settlesWithin } from '../timing.ts';
 import { Fenced, Run, type RunParts } from './run.ts';
 
-export interface SchedulerOptions extends Pick<RunParts, 'context' | 'stepContext' | 'log'> {
+export interface SchedulerOptions extends Pick<RunParts, 'context' | 'log'> {
   readonly definitions: ReadonlyMap<string, TransactionDefinition>;
   readonly retentionMs: number;
   stored(record: TransactionRecord): void;
@@ -19,6 +19,14 @@ export function claim(draft: TransactionRecord, nowMs: number): void {
   draft.epoch += 1;
   (draft.kind === 'saga' ? resumeSaga : resumeTwoPhase)(draft, nowMs);
 }
+
+const isDue = ({ dueMs }: TransactionRecord, nowMs: number): boolean => dueMs !== null && dueMs <= nowMs;
+
+/** Not for a two-phase commit, which a takeover aborts. */
+const isOwnerSilent: typeof isDue = (record, nowMs) =>
+  record.kind === 'saga' &&
+  record.isLeased &&
+  isDue(record, nowMs + limits.leaseMs - limits.awaitedLeaseMs);
 
 /** Claims the transactions that are due, runs them, and removes old ones. */
 export class Scheduler {
@@ -70,6 +78,11 @@ export class Scheduler {
     return this.#state === 'open' ? limits.runsMax - this.#runs.size : 0;
   }
 
+  resume(): void {
+    this.#poller.within(0);
+    this.#maintenance.within(0);
+  }
+
   pollWithin(delayMs: number): void {
     this.#poller.within(delayMs);
   }
@@ -90,6 +103,15 @@ export class Scheduler {
     this.#runs.set(id, running);
   }
 
+  /**
+   * Takes over a transaction for a waiting caller, which is usually retrying because the owner has failed.
+   */
+  async hasten(record: TransactionRecord): Promise<void> {
+    if (this.capacity <= 0 || this.#runs.has(record.id)) return;
+    if (isOwnerSilent(record, this.#options.context.host.clock.wallMs()))
+      await this.#claim(record, isOwnerSilent);
+  }
+
   async close(): Promise<void> {
     this.#state = 'closing';
     this.#poller.close();
@@ -108,13 +130,13 @@ export class Scheduler {
     const next = records.find(({ dueMs }) => (dueMs as number) > nowMs);
     if (next !== undefined) this.#poller.within((next.dueMs as number) - nowMs);
     else if (records.length === count && due.length > 0) this.#poller.within(0);
-    await Promise.all(due.map((record) => this.#claim(record)));
+    await Promise.all(due.map((record) => this.#claim(record, isDue)));
   }
 
-  async #claim(known: TransactionRecord): Promise<void> {
+  async #claim(known: TransactionRecord, mayClaim: typeof isDue): Promise<void> {
     try {
       const record = await this.#options.log.change(known, (draft, nowMs) => {
-        if (draft.dueMs === null || draft.dueMs > nowMs) throw new Fenced();
+        if (!mayClaim(draft, nowMs)) throw new Fenced();
         claim(draft, nowMs);
       });
       this.#stored(record, known);

@@ -33,6 +33,7 @@ export async function openParticipant<Tables, Inputs>(
     lockAgeMs = await locks.oldestAgeMs();
     if (await participant.inquire()) poller.within(0);
   });
+  poller.within(0);
   meter.gauge(
     { name: 'holdfast.transactions.lock.age', unit: 's', description: 'Age of the oldest key lock.' },
     [],

@@ -1,0 +1,13 @@
+import { simulate } from 'holdfast/simulate';
+import { expect, it } from 'vitest';
+import { libraryWith, mutants } from './mutants.ts';
+import { transactionsScenario } from './scenario.ts';
+
+it.each(mutants)(
+  'finds the planted bug: $bug',
+  async (mutant) => {
+    const run = simulate({ ...transactionsScenario(libraryWith(mutant)), seeds: 500 });
+    await expect(run).rejects.toMatchObject({ cause: { message: expect.stringMatching(mutant.foundBy) } });
+  },
+  60_000,
+);

@@ -1,0 +1,63 @@
+import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
+import type { Library } from './services.ts';
+
+export interface Mutant extends SourceMutant {
+  /** What the failure must say. */
+  readonly foundBy: RegExp;
+}
+
+export const mutants: readonly Mutant[] = [
+  {
+    name: 'early-commit',
+    bug: 'participants are committed before the decision is durable',
+    file: 'coordinator/run.ts',
+    from: '    return { prepared: steps.length };',
+    to: "    await this.#announce('commit');\n    return { prepared: steps.length };",
+    foundBy: /All or nothing: 2pc|Atomic visibility/,
+  },
+  {
+    name: 'unknown-not-compensated',
+    bug: 'a step with an unknown outcome is not compensated',
+    file: 'core/saga.ts',
+    from: "if (step.kind === 'step' || step.kind === 'remote') step.hasEffect = true;",
+    to: '',
+    foundBy: /All or nothing: saga/,
+  },
+  {
+    name: 'late-action',
+    bug: 'an action is accepted after its compensation',
+    file: 'core/participation.ts',
+    from: 'compensated: late',
+    to: "compensated: apply('done')",
+    foundBy: /(All or nothing|Each effect once): saga/,
+  },
+  {
+    name: 'no-fencing',
+    bug: 'a coordinator that has lost its lease still writes',
+    file: 'coordinator/run.ts',
+    from: 'if (draft.epoch !== epoch) throw new Fenced();',
+    to: '',
+    // Assertions in the core would find it first.
+    besides: [
+      {
+        file: 'coordinator/scheduler.ts',
+        from: 'if (error instanceof AssertionFailure) throw error;',
+        to: '',
+      },
+    ],
+    foundBy: /All or nothing|Each effect once/,
+  },
+  {
+    name: 'no-guard',
+    bug: 'a list does not wait for locks',
+    file: 'participant/locks.ts',
+    from: 'if (blocking.length === 0) return result;',
+    to: 'return result;',
+    foundBy: /Atomic visibility/,
+  },
+];
+
+const uses = ['std', 'host', 'calls', 'database', 'service', 'schema'];
+
+export const libraryWith = (mutant: Mutant): Library =>
+  loadMutant({ folder: 'transactions', entry: 'index.ts', uses }, mutant) as Library;

@@ -1,0 +1,18 @@
+/**
+ * Runs your own services in one process on virtual time, with crashes and lost messages chosen by a seed.
+ *
+ * ```ts
+ * await simulate({
+ *   services: [orders, payments],
+ *   seeds: 500,
+ *   workload: ({ client }) => client(Orders).place(order).catch(() => {}),
+ *   async invariant({ database }) {
+ *     const charges = await database('payments').selectFrom('charges').selectAll().execute();
+ *     assert.ok(charges.length <= 1);
+ *   },
+ * });
+ * ```
+ */
+export type { Simulated } from './run.ts';
+export { type SimulateOptions, type SimulateSummary, SimulationFailure, simulate } from './simulate.ts';
+export type { FaultKind } from './world.ts';
