@@ -24,6 +24,8 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   telemetry: async () => (await import('./telemetry/bench.ts')).benchTelemetry(),
   chat: async () => (await import('./chat/bench.ts')).benchChat(),
   database: async () => (await import('./database/bench.ts')).benchDatabase(),
+  api: async () => (await import('./api/bench.ts')).benchApi(),
+  events: async () => (await import('./events/bench.ts')).benchEvents(),
   growth: async () => (await import('./growth/bench.ts')).benchGrowth(),
 };
 

@@ -15,6 +15,8 @@ export const limits = {
   /** How long a consumer's request waits for events, and how much longer for the response. */
   waitMs: 1_000,
   responseGraceMs: 2_000,
+  /** A consumer that has caught up pulls at most this often, so that a steady stream forms batches. */
+  pullIntervalMs: 10,
   /** While consumers wait, an instance looks this often for events that other instances have committed. */
   pollMs: 10,
   /** The interval after `idleAfterMs` without an event. */

@@ -47,5 +47,5 @@ export async function enablePublishing<Tables>(
     import('./producer/outbox.ts'),
   ]);
   await migrate(database);
-  database.useOutbox({ add: outboxWriter(publishes, host), committed() {} });
+  database.useOutbox({ add: outboxWriter(database.status().system, publishes, host), committed() {} });
 }

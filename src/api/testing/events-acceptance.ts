@@ -111,8 +111,10 @@ function publishing(test: Test): void {
     await tx.commit().execute();
     const many = Array.from({ length: 1_200 }, (_, n) => n);
     await publish(Opened, steps('b', ...many));
+    const odd = '"\\ü😀';
+    await publish(Opened, steps(odd, 1));
     await shop.delivered();
-    expect([await seen('a'), await seen('b')]).toEqual([[1, 2, 3], many]);
+    expect([await seen('a'), await seen('b'), await seen(odd)]).toEqual([[1, 2, 3], many, [1]]);
   });
 
   test('refuses a bad event, and the transaction with it', async () => {

@@ -107,7 +107,8 @@ export class TestServices {
   async delivered(timeoutMs = 10_000): Promise<void> {
     const { clock } = this.#host;
     const endMs = clock.nowMs() + timeoutMs;
-    for (let previous = ''; ; await after(clock, 10)) {
+    // The pause grows, because each round queries the databases that the consumers are working on.
+    for (let previous = '', round = 1; ; await after(clock, Math.min(10 * round++, 250))) {
       const names = [...new Set(this.#started.map(({ service }) => service.name))];
       const all = await Promise.all(names.map((name) => this.events(name)));
       const heads = all.map((status) => status?.log?.head ?? 0);

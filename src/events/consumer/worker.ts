@@ -4,7 +4,7 @@ import { describeError, must } from '../../std/index.ts';
 import { limits } from '../limits.ts';
 import type { EventMetrics } from '../metrics.ts';
 import type { ConsumerPlan } from '../options.ts';
-import { repeat, type Task } from '../repeat.ts';
+import { pause, repeat, type Task } from '../repeat.ts';
 import { inTransaction, type Tables } from '../schema.ts';
 import type { Page, Pull, StoredEvent } from '../wire.ts';
 import { Delivery } from './delivery.ts';
@@ -60,6 +60,7 @@ export class PartitionWorker {
       const { stream, position: after } = cursor.row;
       const waitMs = Math.max(0, Math.min(limits.waitMs, cursor.dueMs - this.#nowMs()));
       const page = await this.#parts.pull(source, { ...own, stream, after, waitMs }, signal);
+      const nextPullMs = scope.host.clock.nowMs() + limits.pullIntervalMs;
       cursor = await this.#store.load();
       const isCurrent = cursor.row.position === after && cursor.row.stream === stream;
       if (isCurrent && (page.next !== after || page.stream !== stream)) {
@@ -67,6 +68,8 @@ export class PartitionWorker {
       }
       if (this.#outage?.isLogged) scope.log.info('consuming events again', { consumer: name });
       this.#outage = undefined;
+      const restMs = nextPullMs - scope.host.clock.nowMs();
+      if (page.next - after < limits.batchMax && restMs > 0) await pause(scope.host.clock, restMs, signal);
     }
   }
 

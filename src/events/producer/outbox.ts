@@ -8,8 +8,15 @@ import type { EventType } from '../event.ts';
 import { limits } from '../limits.ts';
 import { ownTables } from '../schema.ts';
 
+/** A batch travels as one JSON array, which costs far less than parameters. `key` is an element's index. */
+const elementsOf = {
+  sqlite: (json: string) => sql`json_each(${json})`,
+  postgresql: (json: string) => sql`jsonb_array_elements(${json}) WITH ORDINALITY AS elements (value, key)`,
+};
+
 /** Returns the function behind `tx.publish`, which inserts events that have no position yet. */
 export function outboxWriter(
+  system: keyof typeof elementsOf,
   publishes: readonly EventType[],
   { clock, random }: Pick<Host, 'clock' | 'random'>,
 ): Outbox['add'] {
@@ -23,10 +30,12 @@ export function outboxWriter(
       for (const given of payloads.slice(start, start + limits.batchMax)) {
         const { key, payload } = await encode(type, given);
         const hash = (type.key === undefined ? random.u32() : hash32(key)) >>> 1;
-        rows.push(sql`(${type.source}, ${name}, ${key}, ${hash}, ${payload}, ${trace}, ${created})`);
+        rows.push([key.toWellFormed(), hash, payload]);
       }
-      await sql`INSERT INTO holdfast_events (service, name, key, hash, payload, trace, created)
-        VALUES ${sql.join(rows)}`.execute(ownTables(tx));
+      await sql`INSERT INTO holdfast_events (service, name, trace, created, key, hash, payload)
+        SELECT ${type.source}, ${name}, ${trace}, CAST(${created} AS BIGINT),
+          value ->> 0, CAST(value ->> 1 AS INTEGER), value ->> 2
+        FROM ${elementsOf[system](JSON.stringify(rows))} ORDER BY key`.execute(ownTables(tx));
     }
   };
 }

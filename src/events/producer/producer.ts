@@ -45,7 +45,10 @@ export class Producer {
       this.#hasCommitted = true;
       this.#wake?.();
     };
-    context.database.useOutbox({ add: outboxWriter(publishes, context.host), committed });
+    context.database.useOutbox({
+      add: outboxWriter(context.database.status().system, publishes, context.host),
+      committed,
+    });
   }
 
   async pull(pull: Pull): Promise<Page> {

@@ -53,7 +53,7 @@ function Contract({ service }: { readonly service: string }) {
       />
       {log !== undefined && (
         <Table
-          title={`${service}: ${count(log.head)} events published (${log.names.join(', ')})`}
+          title={`${service}: events (${log.names.join(', ')}), ${count(log.head)} published`}
           columns={['Read by', 'Unread', 'Lag']}
           rows={readers.length > 0 ? readers : [['no consumer', '–', '–']]}
         />

@@ -1,0 +1,101 @@
+import { setTimeout } from 'node:timers/promises';
+import { must } from 'holdfast/std';
+import { percentile } from '../measure/percentile.ts';
+import { report, table, target } from '../measure/report.ts';
+import { inRounds, type Row, rows, type Sample } from '../measure/rounds.ts';
+import { candidates } from './candidates.ts';
+
+const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
+const roundMs = Number(process.env.HOLDFAST_BENCH_ROUND_MS ?? 6_000);
+const publishers = 8;
+const drainMsMax = 120_000;
+
+interface Measured extends Sample {
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+}
+
+/** Measures events from the start of their transaction to their handler, on the local PostgreSQL. */
+export async function benchEvents(): Promise<void> {
+  const sections = [];
+  const targets = [];
+  for (const size of [1, 100]) {
+    const measured = rows(
+      await inRounds(Object.keys(candidates), rounds, (name) => measure(name, size)),
+      'pg-boss',
+    );
+    const atHalf = new Map<Row, Measured>();
+    for (const row of measured) atHalf.set(row, await measure(row.name, size, row.perS / 2));
+    const latencies = [...atHalf].map(
+      ([{ name }, { p50Ms, p99Ms }]) =>
+        `- ${name} at half its load: p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms`,
+    );
+    const title = `${size} in each transaction`;
+    sections.push({
+      title,
+      lines: [
+        ...table(measured, 'pg-boss').map((line) => line.replaceAll('request', 'event')),
+        '',
+        ...latencies,
+      ],
+    });
+    const [{ ratio }, { p99Ms }] = must(
+      [...atHalf].find(([{ name }]) => name === 'holdfast'),
+      'our row',
+    );
+    targets.push(
+      target(`3 times the events/s of pg-boss, ${title}`, ratio >= 3, ratio.toFixed(2)),
+      target(`p99 under 50 ms at half load, ${title}`, p99Ms < 50, `${p99Ms.toFixed(1)} ms`),
+    );
+  }
+  report('events', [...sections, { title: 'Targets', lines: targets }, { title: 'Method', lines: method }]);
+}
+
+const method = [
+  `\`npm run bench -- events\`, with PostgreSQL at 127.0.0.1:5432. ${publishers} publishers commit`,
+  `read-committed transactions for ${roundMs} ms, and the clock stops when the last event is handled.`,
+  `Medians of ${rounds} rounds.`,
+  'Publishers and the consumer share a process, whose CPU time is shown; the handler is empty. pg-boss has',
+  'one worker with batches of 500, LISTEN/NOTIFY and burst mode. It keeps no order for each key, and its',
+  'handler runs outside a transaction. Latency counts from when an event was due to be published.',
+];
+
+/** Publishes as fast as possible, or at `perS`. */
+async function measure(name: string, size: number, perS = Number.POSITIVE_INFINITY): Promise<Measured> {
+  const dueMs: number[] = [];
+  const latenciesMs = new Map<number, number>();
+  const candidate = await must(
+    candidates[name],
+    name,
+  )(({ n }) => {
+    latenciesMs.set(n, performance.now() - must(dueMs[n], 'a published event'));
+  });
+  const run = async (durationMs: number): Promise<void> => {
+    const [startMs, first] = [performance.now(), dueMs.length];
+    const publisher = async (): Promise<void> => {
+      while (performance.now() < startMs + durationMs) {
+        const atMs = startMs + ((dueMs.length - first) * 1_000) / perS;
+        const payloads = Array.from({ length: size }, () => ({ n: dueMs.push(atMs) - 1, item: 'tea' }));
+        if (atMs > performance.now()) await setTimeout(atMs - performance.now());
+        await candidate.publish(payloads);
+      }
+    };
+    await Promise.all(Array.from({ length: publishers }, publisher));
+    while (latenciesMs.size < dueMs.length) {
+      if (performance.now() > startMs + drainMsMax)
+        throw new Error(`${name} has not delivered every event.`);
+      await setTimeout(1);
+    }
+  };
+  try {
+    await run(roundMs / 4);
+    const [startMs, cpuBefore, warm] = [performance.now(), process.cpuUsage(), dueMs.length];
+    await run(roundMs);
+    const [tookMs, { user, system }] = [performance.now() - startMs, process.cpuUsage(cpuBefore)];
+    const all = [...latenciesMs].flatMap(([n, latencyMs]) => (n < warm ? [] : latencyMs));
+    const latency = { p50Ms: percentile(all, 0.5), p99Ms: percentile(all, 0.99) };
+    return { perS: (all.length * 1_000) / tookMs, cpuUs: (user + system) / all.length, ...latency };
+  } finally {
+    await candidate.stop();
+  }
+}
