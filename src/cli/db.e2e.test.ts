@@ -67,5 +67,5 @@ it('of the examples, it finds the services with a database', async () => {
   onTestFinished(() => folder.close());
   const { code, out, err } = await folder.run('db', 'migrate');
   expect([code, err]).toEqual([0, '']);
-  expect(out).toMatch(/^authen was migrated from version 0 .*\nchat was migrated from version 0 .*\n$/);
+  expect(out.replace(/ was migrated from version 0 .*/g, '')).toBe('authen\nchat\nbooking\n');
 }, 60_000);

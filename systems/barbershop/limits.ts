@@ -4,4 +4,6 @@ export const limits = {
   idMax: 2_147_483_647,
   /** After changes of users could not be had, or told. */
   followRetryMs: 500,
+  /** The longest grace period of an account deletion. */
+  graceSMax: 90 * 86_400,
 } as const;

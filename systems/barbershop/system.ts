@@ -9,6 +9,7 @@ const forUsers = {
     '/authen/refresh',
     '/authen/password',
     '/authen/signout',
+    '/authen/deletions',
     '/users/list/all',
     '/users/patch/rating',
     '/users/delete/:id',
@@ -32,7 +33,7 @@ const userRoutes = (service: 'authen' | 'chat') =>
 
 export default defineSystem({
   name: 'barbershop',
-  summary: 'a barbershop: accounts of customers and barbers, and live chat between them',
+  summary: 'a barbershop: accounts of customers and barbers, appointments, and live chat',
   services: {
     authen: {
       main: new URL('./authen/main.ts', import.meta.url),
@@ -52,6 +53,12 @@ export default defineSystem({
         CHAT_ADDRESSES: '{addresses}',
       },
     },
+    booking: {
+      main: new URL('./booking/main.ts', import.meta.url),
+      port: 8220,
+      instances: 2,
+      env: { DATABASE_URL: '{postgres}' },
+    },
   },
   routes: [
     { prefix: '/authen', service: 'authen' },
@@ -67,6 +74,23 @@ export default defineSystem({
       hashBy: { param: 'identifier' },
       attemptTimeoutMs: 1_000,
     },
+    { prefix: '/booking', service: 'booking', auth: 'required' },
+    { prefix: '/booking', path: '/utilities/status', service: 'booking' },
+    // It is sent only once, so its one attempt gets the whole time.
+    {
+      prefix: '/booking',
+      path: '/appointments',
+      methods: ['POST'],
+      service: 'booking',
+      auth: 'required',
+      timeoutMs: 6_000,
+    },
+    {
+      path: '/accounts/:id',
+      methods: ['DELETE'],
+      auth: 'required',
+      transaction: fileURLToPath(new URL('./deletion/route.ts', import.meta.url)),
+    },
   ],
   pages: [{ prefix: '/barbershop', files: fileURLToPath(new URL('./page/dist', import.meta.url)) }],
   gateway: {
@@ -74,6 +98,7 @@ export default defineSystem({
     services: {
       authen: { label: 'authenService', inFlightMax: 10, loadAlertPerS: 5 },
       chat: { label: 'chatService', inFlightMax: 10, loadAlertPerS: 5 },
+      booking: { label: 'bookingService' },
     },
     auth: { service: 'authen' },
   },

@@ -47,6 +47,14 @@ export function accountRoutes(app: FastifyInstance, authen: Authen, context: Ser
     return reply.code(204).send();
   });
 
+  app.get('/authen/deletions', async ({ headers }) => {
+    const { user } = await callers.identify(headers);
+    return (await authen.users.deletionsOf(user.id)).map(({ transactionId, erasesAtMs }) => ({
+      transaction_id: transactionId,
+      erases_at: new Date(erasesAtMs).toISOString(),
+    }));
+  });
+
   app.put<{ Params: { username: string } }>(
     '/_holdfast/admins/:username',
     { onRequest: context.requireKey },

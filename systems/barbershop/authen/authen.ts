@@ -1,10 +1,13 @@
 import type { IncomingMessage } from 'node:http';
+import type { FastifyInstance } from 'fastify';
 import { Gateways } from 'holdfast/identity';
 import type { ServiceContext } from 'holdfast/service';
+import { openParticipant } from 'holdfast/transactions';
 import { Accounts } from './accounts.ts';
 import { Attempts } from './attempts.ts';
 import { Callers } from './callers.ts';
 import { Changes } from './changes.ts';
+import { deletionActions } from './deletion.ts';
 import { limits } from './limits.ts';
 import { Passwords } from './passwords.ts';
 import { Revocations } from './revocations.ts';
@@ -24,12 +27,17 @@ export interface Authen {
   close(): Promise<void>;
 }
 
-export async function openAuthen(context: ServiceContext<Tables>): Promise<Authen> {
+export async function openAuthen(app: FastifyInstance, context: ServiceContext<Tables>): Promise<Authen> {
   const { clock, random } = context.host;
   const { database } = context;
   const keys = await SigningKeys.open(database, clock);
   const changes = new Changes(database, clock);
-  const users = new Users(database, changes);
+  const announce = async (userId: number): Promise<void> => {
+    await users.noteErased(userId);
+    await revocations.told();
+  };
+  const guard = await openParticipant(app, context, deletionActions(clock, announce));
+  const users: Users = new Users(database, changes, guard);
   await users.fillKeys();
   const attempts = new Attempts(database, clock);
   const gateways = new Gateways(context);

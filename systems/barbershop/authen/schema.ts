@@ -16,6 +16,7 @@ export interface Tables {
   sign_in_attempts: { subject: string; count: number; ends_at_ms: number };
   signing_keys: { id: string; secret: string; created_at_ms: number };
   changes: { user_id: number; at_ms: number; until_ms: Generated<number> };
+  deactivations: { user_id: number; transaction_id: string; erases_at_ms: number };
 }
 
 /** Each entry takes the tables one version further. Released ones stay as they are. */
@@ -54,5 +55,14 @@ export const migrations: Migrations<Tables> = [
     // `Users.fillKeys` has seen a row that a program without the column inserted.
     'ALTER TABLE users ADD COLUMN username_key TEXT',
     'CREATE INDEX users_by_username_key ON users (username_key)',
+  ],
+  [
+    // One row for each pending deletion, so that cancelling one does not undo another.
+    `CREATE TABLE deactivations (
+      user_id INTEGER NOT NULL,
+      transaction_id TEXT NOT NULL,
+      erases_at_ms BIGINT NOT NULL,
+      PRIMARY KEY (user_id, transaction_id)
+    )`,
   ],
 ];

@@ -1,6 +1,6 @@
 import { withEvents } from 'holdfast/events';
 import { grpcService } from 'holdfast/grpc';
-import { defineService, type ServiceContext } from 'holdfast/service';
+import { defineService } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { authenEvents } from '../events.ts';
 import { accountRoutes } from './account-routes.ts';
@@ -9,24 +9,22 @@ import { changeRoutes } from './change-routes.ts';
 import type { AuthenEnvironment } from './environment.ts';
 import { Authen as AuthenCalls } from './gen/authen_pb.js';
 import { limits } from './limits.ts';
-import { migrations, type Tables } from './schema.ts';
+import { migrations } from './schema.ts';
 import { statusRoutes } from './status-routes.ts';
 import { userRoutes } from './user-routes.ts';
 
 /** Who there is, and who somebody is. Several instances share one database. */
 export function authenService(environment: AuthenEnvironment) {
-  let opened: Promise<Authen> | undefined;
-  const open = (context: ServiceContext<Tables>): Promise<Authen> => {
-    opened ??= openAuthen(context);
-    return opened;
-  };
+  // Opening needs the HTTP app, which the platform creates after the gRPC services.
+  const opened = Promise.withResolvers<Authen>();
   const service = defineService({
     name: 'authen',
     database: { migrations },
     errorBody: ({ message }) => ({ detail: message }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
     async http(app, context) {
-      const authen = await open(context);
+      const authen = await openAuthen(app, context);
+      opened.resolve(authen);
       app.addHook('onClose', () => authen.close());
       if (authen.callers.isLab) {
         context.log.warn('AUTH=lab: EVERYBODY may see, rate and delete users, and say who they are.');
@@ -37,11 +35,11 @@ export function authenService(environment: AuthenEnvironment) {
       const { clock } = context.host;
       statusRoutes(app, authen, { clock, sleepMs: environment.sleepS * 1_000 });
     },
-    async grpc(context) {
-      const { users, callers } = await open(context);
+    grpc() {
       return [
         grpcService(AuthenCalls, {
           async check({ userId }, { headers }) {
+            const { users, callers } = await opened.promise;
             if (!callers.isService(headers, 'grpc')) {
               throw new HoldfastError('unauthenticated', 'This is for services: send the cluster key.');
             }

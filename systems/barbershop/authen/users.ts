@@ -1,4 +1,7 @@
 import { type Database, isOutcomeUnknown, sql, type Transaction } from 'holdfast/database';
+import type { Guard } from 'holdfast/transactions';
+import { unguarded } from '../deletion/unguarded.ts';
+import { userKey } from '../deletion/wire.ts';
 import { BarberRated, UserCreated, UserDeleted, UserTypeChanged } from '../events.ts';
 import type { Changes } from './changes.ts';
 import { type Registration, type UserType, usernameKey } from './core/fields.ts';
@@ -38,8 +41,10 @@ const nextSession = sql<number>`session + 1`;
 export class Users {
   readonly #database: Database<Tables>;
   readonly #changes: Changes;
+  readonly #guard: Guard<Tables>;
 
-  constructor(database: Database<Tables>, changes: Changes) {
+  constructor(database: Database<Tables>, changes: Changes, guard = unguarded(database)) {
+    this.#guard = guard;
     this.#database = database;
     this.#changes = changes;
   }
@@ -95,7 +100,8 @@ export class Users {
     }
   }
 
-  find(id: number): Promise<User | undefined> {
+  async find(id: number): Promise<User | undefined> {
+    await this.#guard.wait([userKey(id)]);
     return this.#database
       .replica()
       .selectFrom('users')
@@ -104,20 +110,35 @@ export class Users {
       .executeTakeFirst();
   }
 
-  /** Lists users by id, starting after the given one. */
+  /** Lists the users who are not deactivated by id, starting after the given one. */
   list(after: number, userType?: UserType): Promise<readonly User[]> {
-    const all = this.#database.replica().selectFrom('users').select(columns).where('id', '>', after);
+    const all = this.#database
+      .replica()
+      .selectFrom('users')
+      .select(columns)
+      .where('id', '>', after)
+      .where(sql<boolean>`NOT EXISTS (SELECT 1 FROM deactivations WHERE user_id = users.id)`);
     const chosen = userType === undefined ? all : all.where('user_type', '=', userType);
-    return chosen.orderBy('id').limit(limits.usersListedMax).execute();
+    return this.#guard.read(() => chosen.orderBy('id').limit(limits.usersListedMax).execute(), keysOf);
+  }
+
+  /** Lists the deletions of a user that are in their grace period, the earliest first. */
+  deletionsOf(id: number): Promise<readonly { transactionId: string; erasesAtMs: number }[]> {
+    return this.#database
+      .selectFrom('deactivations')
+      .select(['transaction_id as transactionId', 'erases_at_ms as erasesAtMs'])
+      .where('user_id', '=', id)
+      .orderBy('erases_at_ms')
+      .execute();
   }
 
   /** Finds the account with exactly this username, or else the only account with the same key. */
   async withPassword(username: string): Promise<Account | undefined> {
-    const rows = await this.#database
+    const named = this.#database
       .selectFrom('users')
       .select([...columns, 'password'])
-      .where((eb) => eb.or({ username, username_key: usernameKey(username) }))
-      .execute();
+      .where((eb) => eb.or({ username, username_key: usernameKey(username) }));
+    const rows = await this.#guard.read(() => named.execute(), keysOf);
     const row = rows.length === 1 ? rows[0] : rows.find((each) => each.username === username);
     return row && accountIn(row);
   }
@@ -181,11 +202,20 @@ export class Users {
   }
 
   async remove(id: number): Promise<boolean> {
-    const removed = await this.#change(
-      (tx) => tx.deleteFrom('users').where('id', '=', id).returning(columns),
-      (tx) => tx.publish(UserDeleted, { userId: id }),
-    );
-    return removed !== undefined;
+    await this.#guard.wait([userKey(id)]);
+    const wasThere = await this.#database.exclusively(async (tx) => {
+      const isErased = await eraseUser(tx, id);
+      if (isErased) await this.#changes.note(tx, id);
+      return isErased;
+    });
+    this.#changes.noted();
+    return wasThere;
+  }
+
+  /** Records for the followers of changes that a deletion has erased the user. */
+  async noteErased(id: number): Promise<void> {
+    await this.#database.exclusively((tx) => this.#changes.note(tx, id));
+    this.#changes.noted();
   }
 
   /** Changes something that other services cache, and records that for them. They do not cache the rating. */
@@ -204,6 +234,16 @@ export class Users {
     return changed;
   }
 }
+
+/** Returns false if there was no such user. */
+export async function eraseUser(tx: Transaction<Tables>, id: number): Promise<boolean> {
+  const { numDeletedRows } = await tx.deleteFrom('users').where('id', '=', id).executeTakeFirst();
+  await tx.deleteFrom('deactivations').where('user_id', '=', id).execute();
+  if (numDeletedRows > 0) await tx.publish(UserDeleted, { userId: id });
+  return numDeletedRows > 0;
+}
+
+const keysOf = (users: readonly Pick<User, 'id'>[]): string[] => users.map(({ id }) => userKey(id));
 
 const accountIn = ({ password, ...user }: User & Pick<Account, 'password'>): Account => ({
   user,

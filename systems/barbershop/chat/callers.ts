@@ -1,5 +1,11 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { Credentials, type Gateways, identityHeader, type PublicKeys } from 'holdfast/identity';
+import {
+  Credentials,
+  type CredentialsOptions,
+  type Gateways,
+  identityHeader,
+  type PublicKeys,
+} from 'holdfast/identity';
 import { isLabMode, type ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { idIn } from '../requests.ts';
@@ -18,13 +24,7 @@ export class Callers {
   ) {
     this.isLab = isLabMode(env);
     this.#people = people;
-    const tokenKeys = async (): Promise<PublicKeys> => {
-      const answer = await calls.request('authen', { path: '/.well-known/jwks.json' });
-      if (answer.status === 200) return JSON.parse(answer.text()) as PublicKeys;
-      throw new HoldfastError('unavailable', `authen answered with status ${answer.status}.`);
-    };
-    const tokens = { issuer: issuerName, audience: tokenAudience, keys: tokenKeys };
-    this.#credentials = new Credentials({ service: 'chat', gateways, tokens, clock });
+    this.#credentials = new Credentials({ service: 'chat', gateways, tokens: tokensOf(calls), clock });
   }
 
   /** Rejects with `unauthenticated` where it is nobody. */
@@ -61,6 +61,16 @@ export class Callers {
     const id = typeof header === 'string' ? idIn(header) : undefined;
     return id === undefined ? undefined : this.#people.find(id);
   }
+}
+
+/** How to verify tokens that come directly, with the keys that authen publishes. */
+export function tokensOf(calls: ServiceContext['calls']): CredentialsOptions['tokens'] {
+  const keys = async (): Promise<PublicKeys> => {
+    const response = await calls.request('authen', { path: '/.well-known/jwks.json' });
+    if (response.status === 200) return JSON.parse(response.text()) as PublicKeys;
+    throw new HoldfastError('unavailable', `authen answered with status ${response.status}.`);
+  };
+  return { issuer: issuerName, audience: tokenAudience, keys };
 }
 
 export const notAllowed = (): HoldfastError =>

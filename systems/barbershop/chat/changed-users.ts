@@ -1,6 +1,6 @@
-import type { Database } from 'holdfast/database';
+import { type Database, sql } from 'holdfast/database';
 import type { ChangedUser } from '../changes/changed-user.ts';
-import { hasMember, removeChat } from './chats.ts';
+import { eraseUser } from './deletion.ts';
 import type { Person } from './people.ts';
 import type { Tables } from './schema.ts';
 
@@ -38,7 +38,7 @@ export class ChangedUsers {
   async take(changed: readonly ChangedUser[]): Promise<readonly number[]> {
     // All instances hear the same, and one has to write it down.
     if ((await this.last()) >= (changed.at(-1)?.at ?? 0)) return [];
-    return this.#database.exclusively(async (tx) => {
+    return this.#database.transaction().execute(async (tx) => {
       const removed: number[] = [];
       for (const { id, session, at } of changed) {
         await tx
@@ -48,15 +48,15 @@ export class ChangedUsers {
           .onConflict((conflict) =>
             conflict
               .column('user_id')
-              .doUpdateSet({ session, at_ms: at })
+              // A deletion may have left its tombstone before an earlier change is heard of.
+              .doUpdateSet({
+                session: sql`CASE WHEN changed_users.session IS NOT NULL THEN excluded.session END`,
+                at_ms: at,
+              })
               .where('changed_users.at_ms', '<', at),
           )
           .execute();
-        if (session !== null) continue;
-        for (const chat of await tx.selectFrom('chats').select('id').where(hasMember(id)).execute()) {
-          await removeChat(tx, chat.id);
-          removed.push(chat.id);
-        }
+        if (session === null) removed.push(...(await eraseUser(tx, id)));
       }
       return removed;
     });

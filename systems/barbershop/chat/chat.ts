@@ -1,15 +1,20 @@
+import type { FastifyInstance } from 'fastify';
 import { MemoryShard } from 'holdfast/cache';
 import { Gateways } from 'holdfast/identity';
 import { isLabMode, type ServiceContext } from 'holdfast/service';
+import { openParticipant } from 'holdfast/transactions';
+import { userKey } from '../deletion/wire.ts';
 import { Admission } from './admission.ts';
 import { doubling } from './broken.ts';
 import { Callers } from './callers.ts';
 import { ChangedUsers } from './changed-users.ts';
 import { Chats } from './chats.ts';
 import { Conversations } from './conversations.ts';
+import { deletionActions } from './deletion.ts';
 import type { ChatEnvironment } from './environment.ts';
 import { Inbox } from './inbox.ts';
 import { Messages } from './messages.ts';
+import { noticeAction } from './notices.ts';
 import { Overviews } from './overviews.ts';
 import { Peers } from './peers.ts';
 import { checkAt, People } from './people.ts';
@@ -39,27 +44,36 @@ export interface ChatParts {
 }
 
 export async function openChat(
+  app: FastifyInstance,
   environment: ChatEnvironment,
   context: ServiceContext<Tables>,
 ): Promise<ChatParts> {
   const { host, database } = context;
   // First, as it throws for a wrong AUTH.
   isLabMode(context.env);
+  const guard = await openParticipant(app, context, {
+    ...deletionActions((chatId) => peers.chatDeleted(chatId)),
+    'post-notice': noticeAction(host, (chatId) => peers.announce(chatId, [])),
+  });
   const gateways = new Gateways(context);
-  const chats = new Chats(database, host.random);
+  const chats = new Chats(database, host.random, guard);
   const tickets = new Tickets(database, host);
-  const messages = new Messages(database, host.clock);
+  const messages = new Messages(database, host.clock, guard);
   const rooms = new Rooms(messages, context);
   const presence = new Presence(rooms);
   const ownShard = new MemoryShard(host.clock);
-  const peers = new Peers(environment, { rooms, presence, ownShard }, context);
+  const peers: Peers = new Peers(environment, { rooms, presence, ownShard }, context);
   const readMarks = new ReadMarks(database, ({ chat, userId, seq }) =>
     peers.tellLive(chat.id, readFrame(userId, seq)),
   );
   const inbox = new Inbox(messages, host.clock, (chatId, stored) => peers.announce(chatId, stored));
   const changedUsers = new ChangedUsers(database);
   const place = { redis: environment.userCache, shards: peers.shards };
-  const userCache = await openUserCache(place, changedUsers, context);
+  const isCurrent: ChangedUsers['isCurrent'] = async (person) => {
+    await guard.wait([userKey(person.id)]);
+    return changedUsers.isCurrent(person);
+  };
+  const userCache = await openUserCache(place, { isCurrent }, context);
   const people = new People(checkAt(context), userCache);
   const callers = new Callers({ people, gateways }, context);
   const sessions = new Sessions(changedUsers);
@@ -73,7 +87,7 @@ export async function openChat(
   return {
     chats,
     messages,
-    overviews: new Overviews(database, people),
+    overviews: new Overviews(database, people, guard),
     readMarks,
     tickets,
     people,

@@ -1,6 +1,9 @@
 import { type Database, sql, type Transaction } from 'holdfast/database';
 import type { Random } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
+import type { Guard } from 'holdfast/transactions';
+import { unguarded } from '../deletion/unguarded.ts';
+import { memberKeys } from '../deletion/wire.ts';
 import { ChatDeleted, ChatStarted } from '../events.ts';
 import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';
@@ -28,53 +31,45 @@ export const chatColumns = [
   'employee_read as employeeRead',
 ] as const;
 
-/** The chats in the database. */
+/** The chats in the database, except the hidden ones. Each call waits for prepared deletions of members. */
 export class Chats {
   readonly #database: Database<Tables>;
   readonly #random: Random;
+  readonly #guard: Guard<Tables>;
 
-  constructor(database: Database<Tables>, random: Random) {
+  constructor(database: Database<Tables>, random: Random, guard = unguarded(database)) {
     this.#database = database;
     this.#random = random;
+    this.#guard = guard;
   }
 
-  /** Undefined when one of the two has been deleted since authen was asked, and all chats with it. */
+  /** Returns undefined if one of the two is gone by now, or the employee is deactivated. */
   start(customerId: number, employeeId: number): Promise<Chat | undefined> {
-    return this.#database.exclusively(async (tx) => {
-      const gone = tx
-        .selectFrom('changed_users')
+    const members = { customerId, employeeId };
+    return this.#guard.write(memberKeys(members), async (tx) => {
+      const hidden = await tx
+        .selectFrom('hidden_users')
         .select('user_id')
         .where('user_id', 'in', [customerId, employeeId])
-        .where('session', 'is', null);
-      if ((await gone.execute()).length > 0) return undefined;
-      for (let tries = 0; tries < limits.identifierTriesMax; tries++) {
-        const identifier = Buffer.from(this.#random.bytes(4)).toString('hex');
-        const chat = await tx
-          .insertInto('chats')
-          .values({ identifier, customer_id: customerId, employee_id: employeeId })
-          .onConflict((conflict) => conflict.column('identifier').doNothing())
-          .returning(chatColumns)
-          .executeTakeFirst();
-        if (chat === undefined) continue;
-        await tx.publish(ChatStarted, { chatId: chat.id, customerId, employeeId });
-        return chat;
-      }
-      throw new HoldfastError('unavailable', 'No identifier is free for a new chat: try again.');
+        .execute();
+      if (hidden.some((row) => row.user_id === customerId))
+        throw new HoldfastError('permission_denied', 'Your account is being deleted.');
+      return hidden.length > 0 ? undefined : addChat(tx, members, this.#random);
     });
   }
 
-  find(id: number): Promise<Chat | undefined> {
-    return this.#all().where('id', '=', id).executeTakeFirst();
+  async find(id: number): Promise<Chat | undefined> {
+    return (await this.#read(this.#all().where('id', '=', id)))[0];
   }
 
-  named(identifier: string): Promise<Chat | undefined> {
-    return this.#all().where('identifier', '=', identifier).executeTakeFirst();
+  async named(identifier: string): Promise<Chat | undefined> {
+    return (await this.#read(this.#all().where('identifier', '=', identifier)))[0];
   }
 
   /** Lists the chats of all users or of one by id, starting after the given id. */
   list(after: number, userId?: number): Promise<readonly Chat[]> {
     const all = this.#all().where('id', '>', after).orderBy('id').limit(limits.chatsListedMax);
-    return (userId === undefined ? all : all.where(hasMember(userId))).execute();
+    return this.#read(userId === undefined ? all : all.where(hasMember(userId)));
   }
 
   /** Removes the chat with its messages and tickets. Returns false if there was none. */
@@ -83,17 +78,57 @@ export class Chats {
   }
 
   #all() {
-    return this.#database.selectFrom('chats').select(chatColumns);
+    return this.#database.selectFrom('chats').select(chatColumns).where(isVisible);
+  }
+
+  #read(query: { execute(): Promise<Chat[]> }): Promise<Chat[]> {
+    return this.#guard.read(
+      () => query.execute(),
+      (chats) => chats.flatMap(memberKeys),
+    );
   }
 }
 
+/** Returns undefined if a member is gone. `tx` must be serializable, like those that erase users. */
+export async function addChat(
+  tx: Transaction<Tables>,
+  { customerId, employeeId }: Pick<Chat, 'customerId' | 'employeeId'>,
+  random: Random,
+): Promise<Chat | undefined> {
+  const gone = tx
+    .selectFrom('changed_users')
+    .select('user_id')
+    .where('user_id', 'in', [customerId, employeeId])
+    .where('session', 'is', null);
+  if ((await gone.execute()).length > 0) return undefined;
+  for (let tries = 0; tries < limits.identifierTriesMax; tries++) {
+    const identifier = Buffer.from(random.bytes(4)).toString('hex');
+    const chat = await tx
+      .insertInto('chats')
+      .values({ identifier, customer_id: customerId, employee_id: employeeId })
+      .onConflict((conflict) => conflict.column('identifier').doNothing())
+      .returning(chatColumns)
+      .executeTakeFirst();
+    if (chat === undefined) continue;
+    await tx.publish(ChatStarted, { chatId: chat.id, customerId, employeeId });
+    return chat;
+  }
+  throw new HoldfastError('unavailable', 'No identifier is free for a new chat: try again.');
+}
+
 export async function removeChat(tx: Transaction<Tables>, id: number): Promise<boolean> {
+  // The chat's row goes first: its lock waits for a transaction that is adding a message.
+  const { numDeletedRows } = await tx.deleteFrom('chats').where('id', '=', id).executeTakeFirst();
   await tx.deleteFrom('messages').where('chat_id', '=', id).execute();
   await tx.deleteFrom('tickets').where('chat_id', '=', id).execute();
-  const { numDeletedRows } = await tx.deleteFrom('chats').where('id', '=', id).executeTakeFirst();
+
   if (numDeletedRows > 0) await tx.publish(ChatDeleted, { chatId: id });
   return numDeletedRows > 0;
 }
+
+/** A condition on the table of chats: no member's deletion is in its grace period. */
+export const isVisible = sql<boolean>`NOT EXISTS (
+  SELECT 1 FROM hidden_users WHERE hidden_users.user_id IN (customer_id, employee_id))`;
 
 /** `isMember` as a condition on the table of chats. */
 export const hasMember = (userId: number) =>

@@ -27,6 +27,8 @@ export class Inbox {
   /** While something waits. */
   #storing: Promise<void> | undefined;
   #gathersUntilMs = -Infinity;
+  /** By chat, the messages that wait for the outcome of a deletion. Other chats go on meanwhile. */
+  readonly #held = new Map<number, Waiting[]>();
 
   constructor(messages: Messages, clock: Clock, onStored: OnStored) {
     this.#messages = messages;
@@ -56,7 +58,7 @@ export class Inbox {
     if (gatherMs > 0) await after(this.#clock, gatherMs);
     // What else has come in this turn goes along.
     else await nextTurn();
-    while (this.#waiting.length > 0) await this.#store(this.#waiting.splice(0, limits.messagesStoredMax));
+    while (this.#waiting.length > 0) await this.#store(this.#nextBatch());
     this.#gathersUntilMs = this.#clock.nowMs() + limits.gatherMs;
     this.#storing = undefined;
   }
@@ -66,9 +68,11 @@ export class Inbox {
     const stored = new Map<number, Message[]>();
     try {
       const verdicts = await this.#messages.store(batch.map(({ post }) => post));
-      for (const [index, { post, settle }] of batch.entries()) {
+      for (const [index, waiting] of batch.entries()) {
+        const { post, settle } = waiting;
         const verdict = verdicts[index] as Verdict;
-        settle(verdict);
+        if (verdict.kind === 'locked') this.#hold(waiting, verdict.unlocked);
+        else settle(verdict);
         if (verdict.kind !== 'stored') continue;
         const ofChat = stored.get(post.chatId);
         if (ofChat === undefined) stored.set(post.chatId, [verdict.message]);
@@ -82,6 +86,33 @@ export class Inbox {
     // Whoever waits for a verdict goes on first: receipts come in the order in which messages were sent.
     await Promise.resolve();
     for (const [chatId, messages] of stored) this.#onStored(chatId, messages);
+  }
+
+  #hold(waiting: Waiting, unlocked: () => Promise<void>): void {
+    const { chatId } = waiting.post;
+    const isFirst = !this.#held.has(chatId);
+    const held = this.#held.get(chatId) ?? [];
+    this.#held.set(chatId, held);
+    held.push(waiting);
+    if (!isFirst) return;
+    const resume = (): void => {
+      this.#held.delete(chatId);
+      this.#waiting.unshift(...held);
+      this.#storing ??= this.#storeAll();
+    };
+    unlocked().then(resume, (error: unknown) => {
+      this.#held.delete(chatId);
+      for (const { fail } of held) fail(error);
+    });
+  }
+
+  /** Takes the next batch. Messages of a held chat join the held ones, so that none overtakes another. */
+  #nextBatch(): Waiting[] {
+    return this.#waiting.splice(0, limits.messagesStoredMax).filter((waiting) => {
+      const held = this.#held.get(waiting.post.chatId);
+      held?.push(waiting);
+      return held === undefined;
+    });
   }
 
   /** A post with an id can safely be stored again. The sender of one without is told that it is unknown. */

@@ -1,6 +1,10 @@
 import { type Database, type Selectable, sql, type Transaction } from 'holdfast/database';
 import type { Clock } from 'holdfast/host';
+import type { Guard } from 'holdfast/transactions';
+import { unguarded } from '../deletion/unguarded.ts';
+import { memberKeys } from '../deletion/wire.ts';
 import { MessageSent } from '../events.ts';
+import { type Chat, chatColumns, isVisible } from './chats.ts';
 import type { Tables } from './schema.ts';
 
 /** A message that a member has sent. */
@@ -22,7 +26,9 @@ export type Verdict =
   | { readonly kind: 'stored'; readonly message: Message }
   /** It was sent before with the same id, and this is what was stored then. */
   | { readonly kind: 'known'; readonly message: Message }
-  /** The chat was deleted. */
+  /** It was not stored, because a deletion of a member is prepared. `unlocked` waits for its outcome. */
+  | { readonly kind: 'locked'; readonly unlocked: () => Promise<void> }
+  /** The chat was deleted or hidden. */
   | { readonly kind: 'gone' };
 
 type Tx = Transaction<Tables>;
@@ -32,8 +38,10 @@ type Row = Selectable<Tables['messages']>;
 export class Messages {
   readonly #database: Database<Tables>;
   readonly #clock: Clock;
+  readonly #guard: Guard<Tables>;
 
-  constructor(database: Database<Tables>, clock: Clock) {
+  constructor(database: Database<Tables>, clock: Clock, guard = unguarded(database)) {
+    this.#guard = guard;
     this.#database = database;
     this.#clock = clock;
   }
@@ -42,7 +50,14 @@ export class Messages {
   store(posts: readonly Post[]): Promise<readonly Verdict[]> {
     const atMs = Math.round(this.#clock.wallMs());
     return this.#database.exclusively(async (tx) => {
-      const stored = await append(tx, [...posts.entries()], atMs);
+      const chats = await takeChats(tx, chatIdsOf(posts));
+      const locked = await this.#lockedAmong(tx, chats);
+      const stored = await append(
+        tx,
+        chats.filter(({ id }) => !locked.has(id)),
+        [...posts.entries()],
+        atMs,
+      );
       if (stored.size > 0)
         await advanceChats(tx, chatIdsOf(posts.filter((_, index) => stored.has(index))), atMs);
       const sent = [...stored.values()].map((row) => ({
@@ -55,17 +70,40 @@ export class Messages {
       const verdicts: Verdict[] = [];
       for (const [index, post] of posts.entries()) {
         const row = stored.get(index);
-        verdicts.push(
-          row === undefined ? await whyNot(tx, post) : { kind: 'stored', message: messageIn(row) },
-        );
+        if (row !== undefined) verdicts.push({ kind: 'stored', message: messageIn(row) });
+        else verdicts.push(locked.get(post.chatId) ?? (await whyNot(tx, post)));
       }
       return verdicts;
     });
   }
 
+  async #lockedAmong(tx: Tx, chats: readonly Chat[]): Promise<ReadonlyMap<number, Verdict>> {
+    // A failed statement is not lost here: it fails the whole transaction.
+    const isFree = (keys: readonly string[]): Promise<boolean> =>
+      this.#guard.check(tx, keys).then(
+        () => true,
+        () => false,
+      );
+    const locked = new Map<number, Verdict>();
+    if (await isFree(chats.flatMap(memberKeys))) return locked;
+    for (const chat of chats) {
+      const keys = memberKeys(chat);
+      if (!(await isFree(keys)))
+        locked.set(chat.id, { kind: 'locked', unlocked: () => this.#guard.wait(keys) });
+    }
+    return locked;
+  }
+
   async isChatThere(chatId: number): Promise<boolean> {
     return (
-      (await this.#database.selectFrom('chats').select('id').where('id', '=', chatId).execute()).length > 0
+      (
+        await this.#database
+          .selectFrom('chats')
+          .select('id')
+          .where('id', '=', chatId)
+          .where(isVisible)
+          .execute()
+      ).length > 0
     );
   }
 
@@ -97,20 +135,28 @@ export class Messages {
   }
 }
 
-/** Inserts the posts that are new and whose chat exists. Returns their rows by the index of the post. */
+/** Reads chats and locks their rows: deletions and notices are not written by exclusive transactions. */
+async function takeChats(tx: Tx, ids: readonly number[]): Promise<Chat[]> {
+  if (ids.length === 0) return [];
+  return tx
+    .updateTable('chats')
+    .set({ last_seq: sql`last_seq` })
+    .where('id', 'in', ids)
+    .where(isVisible)
+    .returning(chatColumns)
+    .execute();
+}
+
+/** Inserts the posts that are new and in one of the chats. Returns their rows by the index of the post. */
 async function append(
   tx: Tx,
+  chats: readonly Chat[],
   posts: readonly [number, Post][],
   atMs: number,
 ): Promise<ReadonlyMap<number, Row>> {
   if (posts.length === 0) return new Map();
   const chatIds = chatIdsOf(posts.map(([, post]) => post));
-  const chats = await tx
-    .selectFrom('chats')
-    .select(['id', 'last_seq'])
-    .where('id', 'in', chatIds)
-    .execute();
-  const lastSeqs = new Map(chats.map((chat) => [chat.id, chat.last_seq]));
+  const lastSeqs = new Map(chats.map((chat) => [chat.id, chat.lastSeq]));
   const rows = new Map<number, Row>();
   for (const [index, post] of posts) {
     const { chatId, userId, author, text, clientId = null } = post;
@@ -145,7 +191,7 @@ async function append(
   const keyOf = (row?: Pick<Row, 'chat_id' | 'seq'>): string => `${row?.chat_id} ${row?.seq}`;
   const inserted = new Set(undone.map(keyOf));
   const others = posts.filter(([index]) => inserted.has(keyOf(rows.get(index))));
-  return append(tx, others, atMs);
+  return append(tx, chats, others, atMs);
 }
 
 /** Brings the chats up to their new messages. A member who writes has read everything before. */

@@ -1,5 +1,7 @@
 import { type Database, sql } from 'holdfast/database';
-import { type Chat, chatColumns, hasMember } from './chats.ts';
+import type { Guard } from 'holdfast/transactions';
+import { memberKeys } from '../deletion/wire.ts';
+import { type Chat, chatColumns, hasMember, isVisible } from './chats.ts';
 import { limits } from './limits.ts';
 import type { People, Person } from './people.ts';
 import type { Tables } from './schema.ts';
@@ -19,8 +21,10 @@ export interface Overview {
 export class Overviews {
   readonly #database: Database<Tables>;
   readonly #people: Pick<People, 'find'>;
+  readonly #guard: Guard<Tables>;
 
-  constructor(database: Database<Tables>, people: Pick<People, 'find'>) {
+  constructor(database: Database<Tables>, people: Pick<People, 'find'>, guard: Guard<Tables>) {
+    this.#guard = guard;
     this.#database = database;
     this.#people = people;
   }
@@ -33,18 +37,22 @@ export class Overviews {
       .selectFrom('chats')
       .selectAll()
       .where(hasMember(userId))
+      .where(isVisible)
       .orderBy('last_at_ms', 'desc')
       .orderBy('id', 'desc')
       .limit(overviewsMax)
       .offset(offset);
-    const rows = await this.#database
+    const query = this.#database
       .selectFrom(shown.as('shown'))
       .leftJoin('messages', (join) => join.onRef('chat_id', '=', 'id').onRef('seq', '=', 'last_seq'))
       .select([...chatColumns, 'user_id as senderId', 'at_ms as atMs'])
       .select(sql<string | null>`SUBSTR(text, 1, ${previewLengthMax})`.as('text'))
       .orderBy('last_at_ms', 'desc')
-      .orderBy('id', 'desc')
-      .execute();
+      .orderBy('id', 'desc');
+    const rows = await this.#guard.read(
+      () => query.execute(),
+      (chats) => chats.flatMap(memberKeys),
+    );
     return Promise.all(
       rows.map(({ senderId, text, atMs, ...chat }) => {
         const isEmpty = senderId === null || text === null || atMs === null;

@@ -22,6 +22,7 @@ export interface Tables {
   };
   tickets: { digest: string; chat_id: number; user_id: number; session: number; ends_at_ms: number };
   changed_users: { user_id: number; session: number | null; at_ms: number };
+  hidden_users: { user_id: number; transaction_id: string };
 }
 
 /** Each entry takes the tables one version further. Released ones stay as they are. */
@@ -80,5 +81,13 @@ export const migrations: Migrations<Tables> = [
       at_ms BIGINT NOT NULL
     )`,
     'CREATE INDEX changed_users_by_time ON changed_users (at_ms)',
+  ],
+  [
+    // One row for each pending deletion, so that cancelling one does not undo another.
+    `CREATE TABLE hidden_users (
+      user_id INTEGER NOT NULL,
+      transaction_id TEXT NOT NULL,
+      PRIMARY KEY (user_id, transaction_id)
+    )`,
   ],
 ];

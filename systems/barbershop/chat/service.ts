@@ -19,7 +19,7 @@ export function chatService(environment: ChatEnvironment) {
     upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },
     addresses: () => ({ authen: authen === undefined ? undefined : `http://${authen}` }),
     async http(app, context) {
-      const chat = await openChat(environment, context);
+      const chat = await openChat(app, environment, context);
       app.addHook('onClose', () => chat.close());
       context.onDrain(() => chat.sockets.drain());
       context.acceptWebSockets(chat.sockets.accept);

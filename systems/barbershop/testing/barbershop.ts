@@ -62,7 +62,7 @@ export class Barbershop {
   }
 
   /** Where a service keeps its data. */
-  databaseOf(service: 'authen' | 'chat'): DatabasePlace {
+  databaseOf(service: 'authen' | 'chat' | 'booking'): DatabasePlace {
     return { file: path.join(this.#folder, '.holdfast/data', service, `${service}.sqlite`) };
   }
 
@@ -79,6 +79,11 @@ export class Barbershop {
   /** Ends all instances of a service, and starts none. */
   halt(service: string): Promise<void> {
     return this.#tell('stop', service);
+  }
+
+  /** Starts a service that was halted. */
+  resume(service: string): Promise<void> {
+    return this.#tell('start', service);
   }
 
   async stop(): Promise<void> {
@@ -101,7 +106,8 @@ export class Barbershop {
       import barbershop from '${new URL('../system.ts', import.meta.url).href}';
       export default defineConfig({
         systems: [barbershop],
-        services: { authen: ${JSON.stringify(settings)}, chat: ${JSON.stringify(settings)} },
+        services: { authen: ${JSON.stringify(settings)}, chat: ${JSON.stringify(settings)},
+          booking: ${JSON.stringify(settings)} },
         registry: ${JSON.stringify(settings)},
         gateway: ${JSON.stringify({ ...settings, port: this.#gatewayPort })},
         collector: false,

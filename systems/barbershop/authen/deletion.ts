@@ -1,0 +1,48 @@
+import type { Clock } from 'holdfast/host';
+import { HoldfastError } from 'holdfast/std';
+import type { Action, ActionContext } from 'holdfast/transactions';
+import { type Deletion, onAccount } from '../deletion/wire.ts';
+import type { Tables } from './schema.ts';
+import { eraseUser } from './users.ts';
+
+type Context = ActionContext<Deletion, Tables>;
+
+/** Authen's part in both kinds of account deletion. `announce` revokes the tokens of an erased user. */
+export function deletionActions(
+  clock: Clock,
+  announce: (userId: number) => Promise<void>,
+): Record<string, Action<Deletion, Tables>> {
+  const erase = ({ tx, input }: Context): Promise<boolean> => eraseUser(tx, input.userId);
+  // Changes are ordered by an exclusive transaction, which an action's own is not.
+  const after = ({ input }: Pick<Context, 'input'>): Promise<void> => announce(input.userId);
+  return {
+    'delete-account': { ...onAccount, prepare: authorize, commit: erase, after },
+    deactivate: {
+      ...onAccount,
+      async run(context) {
+        const { tx, input, transactionId } = context;
+        await authorize(context);
+        const erasesAtMs = Math.round(clock.wallMs() + (input.graceS ?? 0) * 1_000);
+        await tx
+          .insertInto('deactivations')
+          .values({ user_id: input.userId, transaction_id: transactionId, erases_at_ms: erasesAtMs })
+          .execute();
+      },
+      compensate: ({ tx, input, transactionId }) =>
+        tx
+          .deleteFrom('deactivations')
+          .where((eb) => eb.and({ user_id: input.userId, transaction_id: transactionId }))
+          .execute(),
+    },
+    'erase-account': { ...onAccount, run: erase, after },
+  };
+}
+
+/** A gateway that has just started may not know yet that the caller's session has ended. */
+async function authorize({ tx, input: { userId, by } }: Context): Promise<void> {
+  const sessionOf = async (id: number): Promise<number | undefined> =>
+    (await tx.selectFrom('users').select('session').where('id', '=', id).executeTakeFirst())?.session;
+  if ((await sessionOf(userId)) === undefined) throw new HoldfastError('not_found', 'User not found.');
+  if (by !== undefined && (await sessionOf(by.id)) !== by.session)
+    throw new HoldfastError('permission_denied', 'Your session has ended: sign in again.');
+}

@@ -1,0 +1,110 @@
+import { type Database, sql, type Transaction } from 'holdfast/database';
+import { AppointmentChanged } from './events.ts';
+import type { Slot } from './hours.ts';
+import { limits } from './limits.ts';
+import type { Tables } from './schema.ts';
+import { liveStates, openStates, type State } from './states.ts';
+
+export interface Appointment extends Slot {
+  readonly id: number;
+  readonly employeeId: number;
+  readonly customerId: number;
+  /** The barber's zone when it was booked. */
+  readonly timeZone: string;
+  readonly price: number;
+  readonly state: State;
+  readonly transactionId: string;
+}
+
+export type Tx = Transaction<Tables>;
+export type Reader = Pick<Database<Tables>, 'selectFrom'>;
+
+const columns = [
+  'id',
+  'employee_id as employeeId',
+  'customer_id as customerId',
+  'starts_at_ms as startsAtMs',
+  'ends_at_ms as endsAtMs',
+  'time_zone as timeZone',
+  'price',
+  'state',
+  'transaction_id as transactionId',
+] as const;
+
+const all = (from: Reader) => from.selectFrom('appointments').select(columns);
+
+export const involves = (userId: number) =>
+  sql<boolean>`(customer_id = ${userId} OR employee_id = ${userId})`;
+
+export const findAppointment = (from: Reader, id: number): Promise<Appointment | undefined> =>
+  all(from).where('id', '=', id).executeTakeFirst();
+
+/** Lists a user's appointments: the next one first, and then the past ones from the latest back. */
+export const appointmentsOf = (from: Reader, userId: number, nowMs: number): Promise<Appointment[]> =>
+  all(from)
+    .where(involves(userId))
+    .orderBy(sql`ends_at_ms <= ${nowMs}`)
+    .orderBy(sql`CASE WHEN ends_at_ms > ${nowMs} THEN starts_at_ms ELSE -starts_at_ms END`)
+    .orderBy('id', 'desc')
+    .limit(limits.appointmentsListedMax)
+    .execute();
+
+export const openAppointmentsOf = (from: Reader, userId: number): Promise<Appointment[]> =>
+  all(from).where(involves(userId)).where('state', 'in', openStates).execute();
+
+/** Looks for overlap and not for equal times, because a barber may have changed the length of slots. */
+export const occupying = (from: Reader, employeeId: number, period: Slot): Promise<Appointment[]> =>
+  all(from)
+    .where('employee_id', '=', employeeId)
+    .where('ends_at_ms', '>', period.startsAtMs)
+    .where('starts_at_ms', '<', period.endsAtMs)
+    .where('state', 'in', liveStates)
+    .execute();
+
+/** Stores a request. `startSaga` returns the id of the saga that sees it through. */
+export async function addAppointment(
+  tx: Tx,
+  wanted: Omit<Appointment, 'id' | 'state' | 'transactionId'>,
+  startSaga: (appointment: Appointment) => Promise<string>,
+): Promise<Appointment> {
+  const added = await tx
+    .insertInto('appointments')
+    .values({
+      employee_id: wanted.employeeId,
+      customer_id: wanted.customerId,
+      starts_at_ms: wanted.startsAtMs,
+      ends_at_ms: wanted.endsAtMs,
+      time_zone: wanted.timeZone,
+      price: wanted.price,
+      state: 'requested',
+      transaction_id: '',
+    })
+    .returning(columns)
+    .executeTakeFirstOrThrow();
+  const transactionId = await startSaga(added);
+  await tx
+    .updateTable('appointments')
+    .set({ transaction_id: transactionId })
+    .where('id', '=', added.id)
+    .execute();
+  return published(tx, { ...added, transactionId });
+}
+
+export async function setState(tx: Tx, appointment: Appointment, state: State): Promise<Appointment> {
+  await tx.updateTable('appointments').set({ state }).where('id', '=', appointment.id).execute();
+  return published(tx, { ...appointment, state });
+}
+
+async function published(tx: Tx, appointment: Appointment): Promise<Appointment> {
+  const { id: appointmentId, employeeId, customerId, startsAtMs, endsAtMs, price, state } = appointment;
+  await tx.publish(AppointmentChanged, {
+    appointmentId,
+    employeeId,
+    customerId,
+    startsAtMs,
+    endsAtMs,
+    price,
+    state,
+  });
+  return appointment;
+}

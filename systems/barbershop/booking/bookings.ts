@@ -1,0 +1,147 @@
+import type { Database } from 'holdfast/database';
+import { HoldfastError } from 'holdfast/std';
+import type { Guard } from 'holdfast/transactions';
+import { notAllowed } from '../chat/callers.ts';
+import type { Check } from '../chat/people.ts';
+import { memberKeys, userKey } from '../deletion/wire.ts';
+import { badCredentials } from '../tokens.ts';
+import {
+  type Appointment,
+  addAppointment,
+  appointmentsOf,
+  findAppointment,
+  occupying,
+  type Reader,
+  setState,
+} from './appointments.ts';
+import { type DeletionParts, isDeactivated, isErased } from './deletion.ts';
+import { type Hours, type Slot, slotAt, slotsOn } from './hours.ts';
+import { limits } from './limits.ts';
+import { noticeOf } from './sagas.ts';
+import type { Tables } from './schema.ts';
+import type { Transition } from './states.ts';
+
+export interface BookingParts extends DeletionParts {
+  readonly database: Database<Tables>;
+  readonly guard: Guard<Tables>;
+  readonly check: Check;
+  readonly confirmMs: number;
+}
+
+/** What barbers and customers do with working hours and appointments. */
+export class Bookings {
+  readonly #parts: BookingParts;
+
+  constructor(parts: BookingParts) {
+    this.#parts = parts;
+  }
+
+  /** Existing appointments keep their time and price. */
+  setHours(employeeId: number, given: Hours): Promise<void> {
+    const hours = JSON.stringify(given);
+    return this.#parts.guard.write([userKey(employeeId)], async (tx) => {
+      if (await isErased(tx, employeeId)) throw badCredentials();
+      await tx
+        .insertInto('working_hours')
+        .values({ employee_id: employeeId, hours })
+        .onConflict((conflict) => conflict.column('employee_id').doUpdateSet({ hours }))
+        .execute();
+    });
+  }
+
+  /** Returns undefined for a barber who has set none. Rejects with `not_found` for any other user. */
+  async hoursOf(employeeId: number): Promise<Hours | undefined> {
+    const { database, guard } = this.#parts;
+    await guard.wait([userKey(employeeId)]);
+    const hours = await bookableHours(database, employeeId);
+    if (hours === undefined) await this.#requireBarber(employeeId);
+    return hours;
+  }
+
+  async freeSlots(employeeId: number, date: string): Promise<Slot[]> {
+    const { database, guard, clock } = this.#parts;
+    const hours = await this.hoursOf(employeeId);
+    const nowMs = clock.wallMs();
+    const slots = hours === undefined ? [] : slotsOn(hours, date).filter((slot) => slot.startsAtMs > nowMs);
+    const day = { startsAtMs: slots[0]?.startsAtMs ?? 0, endsAtMs: slots.at(-1)?.endsAtMs ?? 0 };
+    const taken = await guard.read(
+      () => occupying(database, employeeId, day),
+      (rows) => rows.flatMap(memberKeys),
+    );
+    return slots.filter((slot) =>
+      taken.every((each) => each.endsAtMs <= slot.startsAtMs || each.startsAtMs >= slot.endsAtMs),
+    );
+  }
+
+  async book(customerId: number, employeeId: number, startsAtMs: number): Promise<Appointment> {
+    const { database, guard, sagas, clock, confirmMs } = this.#parts;
+    const offerIn = async (from: Reader, hours: Hours | undefined) => {
+      const slot = hours && slotAt(hours, startsAtMs);
+      if (startsAtMs <= clock.wallMs())
+        throw new HoldfastError('invalid_argument', 'This time is in the past.');
+      if (hours === undefined || slot === undefined)
+        throw new HoldfastError('invalid_argument', "This time is not one of the barber's slots.");
+      if ((await occupying(from, employeeId, slot)).length > 0)
+        throw new HoldfastError('already_exists', 'This slot is taken.');
+      return { customerId, employeeId, ...slot, price: hours.price, timeZone: hours.time_zone };
+    };
+    // Most losers of a race are refused here, without a write lock or a call to authen.
+    await offerIn(database, await this.hoursOf(employeeId));
+    await this.#requireBarber(employeeId);
+    const appointment = await guard.write(memberKeys({ customerId, employeeId }), async (tx) => {
+      if (await isErased(tx, customerId)) throw badCredentials();
+      if (await isDeactivated(tx, customerId))
+        throw new HoldfastError('permission_denied', 'Your account is being deleted.');
+      const offer = await offerIn(tx, await bookableHours(tx, employeeId));
+      const expiresAtMs = clock.wallMs() + confirmMs;
+      return addAppointment(tx, offer, (added) => sagas.booking.start({ ...added, expiresAtMs }, { tx }));
+    });
+    // The slot is booked whether or not chat is available.
+    await sagas.booking
+      .wait(appointment.transactionId, { until: 'post-request', timeoutMs: limits.noticeWaitMs })
+      .catch(() => {});
+    return appointment;
+  }
+
+  change(userId: number, id: number, { from, to, isForCustomer }: Transition): Promise<Appointment> {
+    const { guard, sagas } = this.#parts;
+    return guard.write([], async (tx) => {
+      const appointment = await findAppointment(tx, id);
+      if (appointment?.customerId !== userId && appointment?.employeeId !== userId)
+        throw new HoldfastError('not_found', 'Appointment not found.');
+      await guard.check(tx, memberKeys(appointment));
+      if (userId !== appointment.employeeId && !isForCustomer) throw notAllowed();
+      const { state, transactionId } = appointment;
+      if (!from.includes(state))
+        throw new HoldfastError('aborted', `The appointment is ${state}, and cannot become ${to}.`);
+      if (state === 'requested') await sagas.booking.signal(transactionId, 'reply', to, { tx });
+      else if (to === 'cancelled') await sagas.notice.start(noticeOf(appointment, to), { tx });
+      return setState(tx, appointment, to);
+    });
+  }
+
+  list(userId: number): Promise<Appointment[]> {
+    const { database, guard, clock } = this.#parts;
+    return guard.read(
+      () => appointmentsOf(database, userId, Math.floor(clock.wallMs())),
+      (rows) => rows.flatMap(memberKeys),
+    );
+  }
+
+  async #requireBarber(id: number): Promise<void> {
+    if ((await this.#parts.check(id))?.userType !== 'employee') throw noSuchBarber();
+  }
+}
+
+async function bookableHours(from: Reader, employeeId: number): Promise<Hours | undefined> {
+  if (await isDeactivated(from, employeeId)) throw noSuchBarber();
+  const row = await from
+    .selectFrom('working_hours')
+    .select('hours')
+    .where('employee_id', '=', employeeId)
+    .executeTakeFirst();
+  if (row === undefined && (await isErased(from, employeeId))) throw noSuchBarber();
+  return row && JSON.parse(row.hours);
+}
+
+const noSuchBarber = (): HoldfastError => new HoldfastError('not_found', 'Barber not found.');

@@ -1,0 +1,69 @@
+import type { Clock } from 'holdfast/host';
+import { HoldfastError } from 'holdfast/std';
+import type { Action } from 'holdfast/transactions';
+import { type Deletion, onAccount } from '../deletion/wire.ts';
+import { involves, openAppointmentsOf, type Reader, setState, type Tx } from './appointments.ts';
+import type { Sagas } from './sagas.ts';
+import type { Tables } from './schema.ts';
+
+export interface DeletionParts {
+  readonly sagas: Sagas;
+  readonly clock: Clock;
+}
+
+/** Booking's part in both kinds of account deletion. */
+export function deletionActions(parts: DeletionParts): Record<string, Action<Deletion, Tables>> {
+  return {
+    'delete-account': {
+      ...onAccount,
+      async prepare({ tx, input }) {
+        const open = await openAppointmentsOf(tx, input.userId);
+        if (open.some(({ endsAtMs }) => endsAtMs > parts.clock.wallMs()))
+          throw new HoldfastError('aborted', 'The user has upcoming appointments.');
+      },
+      commit: ({ tx, input }) => eraseUser(tx, input.userId, parts),
+    },
+    'stop-bookings': {
+      ...onAccount,
+      async run({ tx, input, transactionId }) {
+        await tx
+          .insertInto('booking_stops')
+          .values({ user_id: input.userId, transaction_id: transactionId })
+          .execute();
+      },
+      compensate: ({ tx, input, transactionId }) =>
+        tx
+          .deleteFrom('booking_stops')
+          .where((eb) => eb.and({ user_id: input.userId, transaction_id: transactionId }))
+          .execute(),
+    },
+    'erase-appointments': { ...onAccount, run: ({ tx, input }) => eraseUser(tx, input.userId, parts) },
+  };
+}
+
+/** Cancels what is upcoming, and removes all that booking has of the user. */
+export async function eraseUser(tx: Tx, userId: number, { sagas, clock }: DeletionParts): Promise<void> {
+  for (const appointment of await openAppointmentsOf(tx, userId)) {
+    const isRequested = appointment.state === 'requested';
+    if (isRequested) await sagas.booking.signal(appointment.transactionId, 'reply', 'cancelled', { tx });
+    if (isRequested || appointment.endsAtMs > clock.wallMs()) await setState(tx, appointment, 'cancelled');
+  }
+  await tx.deleteFrom('appointments').where(involves(userId)).execute();
+  await tx.deleteFrom('working_hours').where('employee_id', '=', userId).execute();
+  await tx.deleteFrom('booking_stops').where('user_id', '=', userId).execute();
+  await tx
+    .insertInto('erased_users')
+    .values({ user_id: userId })
+    .onConflict((conflict) => conflict.doNothing())
+    .execute();
+}
+
+const isIn =
+  (table: 'erased_users' | 'booking_stops') =>
+  async (from: Reader, userId: number): Promise<boolean> =>
+    (await from.selectFrom(table).select('user_id').where('user_id', '=', userId).execute()).length > 0;
+
+export const isErased = isIn('erased_users');
+
+/** Whether a deletion of the user is in its grace period. */
+export const isDeactivated = isIn('booking_stops');

@@ -1,0 +1,18 @@
+import { defineEvent } from 'holdfast/events';
+import { z } from 'zod';
+import { states } from './states.ts';
+
+/** Published when an appointment is requested, and whenever its state changes. It carries no names. */
+export const AppointmentChanged = defineEvent(
+  'booking.appointment-changed',
+  z.object({
+    appointmentId: z.int(),
+    employeeId: z.int(),
+    customerId: z.int(),
+    startsAtMs: z.int(),
+    endsAtMs: z.int(),
+    price: z.number(),
+    state: z.enum(states),
+  }),
+  ({ appointmentId }) => appointmentId,
+);

@@ -1,0 +1,86 @@
+import { z } from 'zod';
+
+const minuteMs = 60_000;
+const dayMs = 86_400_000;
+const weekdays = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const;
+
+const Time = z.string().regex(/^(([01]\d|2[0-3]):[0-5]\d|24:00)$/, 'must be a time from 00:00 to 24:00');
+const Range = z.tuple([Time, Time]).refine(([from, to]) => from < to, 'a range must end after it starts');
+const Day = z
+  .array(Range)
+  .max(48)
+  .refine((ranges) => {
+    const sorted = ranges.toSorted(([one], [other]) => one.localeCompare(other));
+    return sorted.every(([from], index) => from >= (sorted[index - 1]?.[1] ?? ''));
+  }, 'ranges must not overlap');
+
+/** A barber's working hours, in the wall-clock time of the barber's zone. */
+export const Hours = z.object({
+  time_zone: z.string().refine(isZone, 'must be a time zone such as Europe/Chisinau'),
+  slot_minutes: z.int().min(1).max(1_440),
+  price: z.number().min(0).max(1e9),
+  week: z.partialRecord(z.enum(weekdays), Day),
+});
+export type Hours = z.infer<typeof Hours>;
+
+export interface Slot {
+  readonly startsAtMs: number;
+  readonly endsAtMs: number;
+}
+
+/**
+ * Returns the slots of a date, `2027-03-28`, in order. Each lasts `slot_minutes` of elapsed time, so a range
+ * that spans a daylight saving change has fewer or more of them.
+ */
+export function slotsOn({ time_zone: zone, slot_minutes: minutes, week }: Hours, date: string): Slot[] {
+  const midnightMs = Date.parse(date);
+  const lengthMs = minutes * minuteMs;
+  const slots: Slot[] = [];
+  for (const range of week[weekdays[new Date(midnightMs).getUTCDay()] as keyof typeof week] ?? []) {
+    const [fromMs = 0, toMs = 0] = range.map((time) => instantOf(zone, midnightMs + clockMs(time)));
+    for (let atMs = fromMs; atMs + lengthMs <= toMs; atMs += lengthMs)
+      slots.push({ startsAtMs: atMs, endsAtMs: atMs + lengthMs });
+  }
+  return slots.sort((one, other) => one.startsAtMs - other.startsAtMs);
+}
+
+export function slotAt(hours: Hours, atMs: number): Slot | undefined {
+  const date = wallTimeOf(hours.time_zone, atMs).split(' ')[0] as string;
+  return slotsOn(hours, date).find(({ startsAtMs }) => startsAtMs === atMs);
+}
+
+/** `2027-03-28 09:30` */
+export function wallTimeOf(zone: string, atMs: number): string {
+  return new Date(atMs + offsetMs(zone, atMs)).toISOString().slice(0, -8).replace('T', ' ');
+}
+
+/** The first instant at which the zone's clocks show this time or a later one. */
+function instantOf(zone: string, wallMs: number): number {
+  const [before, after] = [offsetMs(zone, wallMs - dayMs), offsetMs(zone, wallMs + dayMs)];
+  let atMs = wallMs - Math.max(before, after);
+  while (atMs + offsetMs(zone, atMs) < wallMs) atMs += minuteMs;
+  return atMs;
+}
+
+/** By lower-case zone, of which there are a few thousand at most. Creating one is slow. */
+const formats = new Map<string, Intl.DateTimeFormat>();
+
+function offsetMs(zone: string, atMs: number): number {
+  const key = zone.toLowerCase();
+  const format =
+    formats.get(key) ?? new Intl.DateTimeFormat('en', { timeZone: zone, timeZoneName: 'longOffset' });
+  formats.set(key, format);
+  const [, sign, time = '00:00'] = /GMT([+-])(\d\d:\d\d)/.exec(format.format(atMs)) ?? [];
+  return sign === '-' ? -clockMs(time) : clockMs(time);
+}
+
+const clockMs = (time: string): number =>
+  (Number(time.slice(0, 2)) * 60 + Number(time.slice(3))) * minuteMs;
+
+function isZone(zone: string): boolean {
+  try {
+    return Number.isFinite(offsetMs(zone, 0));
+  } catch {
+    return false;
+  }
+}

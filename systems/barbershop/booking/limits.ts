@@ -1,0 +1,11 @@
+/** Bounds and defaults of the booking service. */
+export const limits = {
+  port: 8220,
+  bodyBytesMax: 16 * 1024,
+  /** How long a barber has to confirm. */
+  confirmS: 86_400,
+  confirmSMax: 365 * 86_400,
+  /** How long the response to a booking waits for its notice in the chat. */
+  noticeWaitMs: 500,
+  appointmentsListedMax: 1_000,
+} as const;

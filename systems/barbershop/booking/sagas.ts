@@ -1,0 +1,69 @@
+import type { ServiceContext } from 'holdfast/service';
+import { HoldfastError } from 'holdfast/std';
+import { defineSaga, type TransactionClients } from 'holdfast/transactions';
+import { z } from 'zod';
+import type { Notice } from '../chat/notices.ts';
+import { type Appointment, findAppointment, setState, type Tx } from './appointments.ts';
+import { wallTimeOf } from './hours.ts';
+import type { Tables } from './schema.ts';
+import { type State, states } from './states.ts';
+
+const Booking = z.object({
+  id: z.int(),
+  customerId: z.int(),
+  employeeId: z.int(),
+  startsAtMs: z.int(),
+  timeZone: z.string(),
+  expiresAtMs: z.number(),
+});
+
+// An outage of chat delays a notice, and does not cost the customer the slot.
+const inChat = { service: 'chat', action: 'post-notice', attemptsMax: Number.POSITIVE_INFINITY };
+
+/** Commits if the barber confirms, and is aborted otherwise. */
+const booking = defineSaga('booking', Booking)
+  .using<ServiceContext<Tables>>()
+  // The transaction that starts the saga has taken the slot, so only the winner of a race has a saga.
+  .local('hold', { run() {}, compensate: ({ tx, input }) => release(tx, input.id, 'cancelled') })
+  .remote('post-request', { ...inChat, input: ({ input }) => noticeOf(input, 'requested') })
+  .waitFor('reply', {
+    timeoutMs: ({ input, host }) => input.expiresAtMs - host.clock.wallMs(),
+    payload: z.enum(states),
+  })
+  .local('settle', { run: ({ tx, input, results }) => results.reply ?? release(tx, input.id, 'expired') })
+  .remote('post-outcome', { ...inChat, input: ({ input, results }) => noticeOf(input, results.settle) })
+  .step('conclude', {
+    run({ results: { settle } }) {
+      if (settle !== 'confirmed') throw new HoldfastError('aborted', `The appointment is ${settle}.`);
+    },
+  });
+
+/** Posts a notice after the booking saga has ended. */
+const notice = defineSaga<Notice>('booking-notice').remote('post', inChat);
+
+export const sagas = { booking, notice };
+export type Sagas = TransactionClients<typeof sagas>;
+
+/** Frees the slot unless the barber has replied meanwhile. Returns what became of the request. */
+async function release(tx: Tx, id: number, state: State): Promise<State> {
+  const appointment = await findAppointment(tx, id);
+  if (appointment?.state === 'requested') return (await setState(tx, appointment, state)).state;
+  const found = appointment?.state ?? 'cancelled';
+  return found === 'completed' || found === 'no_show' ? 'confirmed' : found;
+}
+
+export function noticeOf(
+  {
+    customerId,
+    employeeId,
+    startsAtMs,
+    timeZone,
+  }: Pick<Appointment, 'customerId' | 'employeeId' | 'startsAtMs' | 'timeZone'>,
+  state: State,
+): Notice {
+  return {
+    customerId,
+    employeeId,
+    text: `Appointment ${state}: ${wallTimeOf(timeZone, startsAtMs)} (${timeZone}).`,
+  };
+}

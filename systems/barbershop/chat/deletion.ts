@@ -1,0 +1,53 @@
+import { sql, type Transaction } from 'holdfast/database';
+import type { Action, ActionContext } from 'holdfast/transactions';
+import { type Deletion, onAccount } from '../deletion/wire.ts';
+import { hasMember, removeChat } from './chats.ts';
+import type { Tables } from './schema.ts';
+
+type Context = ActionContext<Deletion, Tables>;
+
+/** Chat's part in both kinds of account deletion. `end` closes the connections to a chat. */
+export function deletionActions(
+  end: (chatId: number) => void,
+): Record<'delete-account' | 'hide-chats' | 'erase-chats', Action<Deletion, Tables>> {
+  const common = {
+    ...onAccount,
+    after({ result, phase }: Pick<Context, 'result'> & { readonly phase: string }): void {
+      if (phase !== 'compensate') for (const chatId of result as number[]) end(chatId);
+    },
+  };
+  const erase = ({ tx, input }: Context): Promise<number[]> => eraseUser(tx, input.userId);
+  return {
+    'delete-account': { ...common, commit: erase },
+    'hide-chats': {
+      ...common,
+      async run({ tx, input, transactionId }) {
+        await tx
+          .insertInto('hidden_users')
+          .values({ user_id: input.userId, transaction_id: transactionId })
+          .execute();
+        return chatIdsOf(tx, input.userId);
+      },
+      compensate: ({ tx, input, transactionId }) =>
+        tx
+          .deleteFrom('hidden_users')
+          .where((eb) => eb.and({ user_id: input.userId, transaction_id: transactionId }))
+          .execute(),
+    },
+    'erase-chats': { ...common, run: erase },
+  };
+}
+
+/** Removes the user's chats, returns their ids, and leaves a tombstone for new chats and the cache. */
+export async function eraseUser(tx: Transaction<Tables>, userId: number): Promise<number[]> {
+  // `at_ms` is a position among authen's changes, which this must not advance.
+  await sql`INSERT INTO changed_users (user_id, session, at_ms) VALUES (${userId}, NULL, 0)
+    ON CONFLICT (user_id) DO UPDATE SET session = NULL`.execute(tx);
+  await tx.deleteFrom('hidden_users').where('user_id', '=', userId).execute();
+  const chatIds = await chatIdsOf(tx, userId);
+  for (const chatId of chatIds) await removeChat(tx, chatId);
+  return chatIds;
+}
+
+const chatIdsOf = async (tx: Transaction<Tables>, userId: number): Promise<number[]> =>
+  (await tx.selectFrom('chats').select('id').where(hasMember(userId)).execute()).map(({ id }) => id);

@@ -1,0 +1,52 @@
+import type { Host } from 'holdfast/host';
+import type { Action } from 'holdfast/transactions';
+import { z } from 'zod';
+import { memberKeys } from '../deletion/wire.ts';
+import { addChat } from './chats.ts';
+import type { Tables } from './schema.ts';
+
+export const Notice = z.object({ customerId: z.int(), employeeId: z.int(), text: z.string() });
+export type Notice = z.infer<typeof Notice>;
+
+/** No user has this id. */
+const sender = { user_id: 0, author: 'Barbershop' };
+
+/**
+ * Posts a message of the barbershop itself in the latest chat of two users, and starts one if there is none.
+ * It publishes no `MessageSent`, which is for what people type.
+ */
+export function noticeAction(
+  { clock, random }: Host,
+  announce: (chatId: number) => void,
+): Action<Notice, Tables> {
+  return {
+    input: Notice,
+    keys: memberKeys,
+    async run({ tx, input: { customerId, employeeId, text } }) {
+      const latest = await tx
+        .selectFrom('chats')
+        .select(['id', 'last_seq as lastSeq'])
+        .where((eb) => eb.and({ customer_id: customerId, employee_id: employeeId }))
+        .orderBy('last_at_ms', 'desc')
+        .orderBy('id', 'desc')
+        .limit(1)
+        .executeTakeFirst();
+      const chat = latest ?? (await addChat(tx, { customerId, employeeId }, random));
+      if (chat === undefined) return undefined;
+      const [seq, atMs] = [chat.lastSeq + 1, Math.round(clock.wallMs())];
+      await tx
+        .updateTable('chats')
+        .set({ last_seq: seq, last_at_ms: atMs })
+        .where('id', '=', chat.id)
+        .execute();
+      await tx
+        .insertInto('messages')
+        .values({ chat_id: chat.id, seq, ...sender, text, at_ms: atMs })
+        .execute();
+      return chat.id;
+    },
+    after({ result, phase }) {
+      if (phase === 'run' && typeof result === 'number') announce(result);
+    },
+  };
+}

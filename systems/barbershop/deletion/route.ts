@@ -1,0 +1,58 @@
+import { HoldfastError } from 'holdfast/std';
+import {
+  defineSaga,
+  defineTransactionRoute,
+  defineTwoPhaseCommit,
+  type RouteCaller,
+} from 'holdfast/transactions';
+import { limits } from '../limits.ts';
+import { firstOf, idIn } from '../requests.ts';
+import { Deletion } from './wire.ts';
+
+const now = defineTwoPhaseCommit('delete-account', {
+  input: Deletion,
+  participants: ['authen', 'chat', 'booking'],
+});
+
+// The request has been accepted, so an outage delays the deletion and does not end it.
+const at = (service: string) => ({ service, attemptsMax: Number.POSITIVE_INFINITY });
+
+const later = defineSaga('delete-account-later', Deletion)
+  .remote('deactivate', at('authen'))
+  .remote('stop-bookings', at('booking'))
+  .remote('hide-chats', at('chat'))
+  .sleep('grace', ({ input }) => (input.graceS ?? 0) * 1_000)
+  .remote('erase-appointments', { service: 'booking', pivot: true })
+  .remote('erase-chats', { service: 'chat' })
+  .remote('erase-account', { service: 'authen' });
+
+const isAdmin = ({ user, isLab }: RouteCaller): boolean => isLab || user?.claims.user_type === 'admin';
+
+/** `DELETE /accounts/:id`, which the gateway coordinates. */
+export default defineTransactionRoute({
+  transactions: [now, later],
+  alsoShow: ['booking'],
+  mayCancel: isAdmin,
+  start(request) {
+    const { user, isLab, params, query } = request;
+    if (!isAdmin(request) && user?.id !== params.id)
+      throw new HoldfastError('permission_denied', 'You are not allowed to do that.');
+    const userId = idIn(params.id ?? '');
+    if (userId === undefined) throw new HoldfastError('not_found', 'User not found.');
+    const by = isLab ? undefined : { id: Number(user?.id), session: user?.claims.session };
+    const mode = firstOf(query.mode ?? '2pc');
+    if (mode === 'saga')
+      return { transaction: later, input: { userId, by, graceS: graceIn(firstOf(query.grace_s ?? '0')) } };
+    if (mode !== '2pc') throw invalid('mode must be 2pc or saga.');
+    // Ignoring it would delete at once what the caller expects to be able to bring back.
+    if (query.grace_s !== undefined) throw invalid('grace_s needs mode=saga.');
+    return { transaction: now, input: { userId, by } };
+  },
+});
+
+function graceIn(text: string): number {
+  if (/^\d+(\.\d+)?$/.test(text) && Number(text) <= limits.graceSMax) return Number(text);
+  throw invalid(`grace_s must be a number of seconds from 0 to ${limits.graceSMax} (90 days).`);
+}
+
+const invalid = (text: string): HoldfastError => new HoldfastError('invalid_argument', text);
