@@ -299,6 +299,82 @@ it('an account is made by keyboard alone, gets another password, rates, and is d
   await eva.context.close();
 });
 
+/** With SCREENSHOTS set to a folder, it also saves what the page looks like. */
+async function inspect(visitor: Visitor, name: string): Promise<void> {
+  const { page } = visitor;
+  expect(await visitor.barriers('light')).toEqual([]);
+  expect(await page.evaluate('document.documentElement.scrollWidth - innerWidth')).toBe(0);
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}.png` });
+}
+
+it('a barber sets hours and confirms what a customer books, who later cancels and leaves', async () => {
+  const people = [
+    { ...ben, username: 'otto', first_name: 'Otto' },
+    customer('lena', 'Lena', 'Moss'),
+  ] as const;
+  for (const person of people) await Guest.signUp(gateway, person);
+  const [otto, lena] = [
+    await Visitor.come(gateway, browser, 800),
+    await Visitor.come(gateway, browser, 375),
+  ];
+  const press = ({ page }: Visitor, name: string | RegExp) => page.getByRole('button', { name }).click();
+  await otto.signIn(people[0], '/appointments');
+  await otto.page.getByRole('link', { name: 'Set your working hours' }).click();
+  await otto.page.getByLabel('Monday').fill('mornings');
+  await otto.page.getByLabel('Price').fill('20');
+  await press(otto, 'Save working hours');
+  await otto.page.getByText('Write hours as 9:00-17:00.').waitFor();
+  await inspect(otto, 'hours');
+  await otto.page.getByLabel('Monday').fill('9:00-11:00, 13:00-15:00');
+  await press(otto, 'Save working hours');
+  await otto.page.getByText('You have no appointments.').waitFor();
+
+  await lena.signIn(people[1]);
+  await press(lena, 'Book Otto');
+  await lena.page.getByLabel('Day').fill('2097-01-07');
+  const times = lena.page.getByRole('group', { name: 'Free times' }).getByRole('button');
+  await expect.poll(() => times.count()).toBe(8);
+  await times.nth(1).click();
+  await inspect(lena, 'slots');
+  await press(lena, /^Book Monday/);
+  await lena.page.getByText(/Otto Kowalski.*Not confirmed yet/).waitFor();
+  await otto.open('/appointments');
+  await press(otto, 'Confirm');
+  await otto.page.getByText(/Lena Moss.*Confirmed/).waitFor();
+  await inspect(otto, 'appointments');
+  await otto.openChat('Lena Moss');
+  await expect
+    .poll(() => otto.said())
+    .toEqual(
+      ['requested', 'confirmed'].map((state) =>
+        expect.stringContaining(`Appointment ${state}: 2097-01-07 09:30`),
+      ),
+    );
+
+  await lena.open('/account');
+  await press(lena, 'Delete account');
+  await press(lena, 'Delete it now');
+  await lena.page.getByText('The user has upcoming appointments.').waitFor();
+  await inspect(lena, 'deletion');
+  await press(lena, 'In 30 days');
+  await lena.page.getByText('Your account will be deleted on').waitFor();
+  await lena.open('/account');
+  await lena.page.getByRole('button', { name: 'Keep my account' }).scrollIntoViewIfNeeded();
+  await inspect(lena, 'grace');
+  await press(lena, 'Keep my account');
+  await lena.page.getByText('Your account, appointments and conversations go').waitFor();
+  await lena.open('/appointments');
+  await press(lena, 'Cancel');
+  await lena.page.getByText('Cancelled').waitFor();
+  await lena.open('/account');
+  await press(lena, 'Delete account');
+  await press(lena, 'Delete it now');
+  await lena.page.getByText('Your account is deleted').waitFor();
+  await otto.open('/appointments');
+  await otto.page.getByText('You have no appointments.').waitFor();
+  await Promise.all([otto.context.close(), lena.context.close()]);
+});
+
 it('every place can be read, heard and touched, in light and dark, on a phone and at a desk', async () => {
   const { page } = barber;
   const sizes = [
@@ -310,7 +386,7 @@ it('every place can be read, heard and touched, in light and dark, on a phone an
   await finn.say(await finn.talkTo(ofBen), 'Hello');
   await barber.openChat('Finn Olsen');
   const chat = page.url().replace(/.*barbershop/, '');
-  for (const place of ['/barbers', '/account', chat]) {
+  for (const place of ['/barbers', '/account', '/appointments/hours', chat]) {
     await barber.open(place);
     for (const [width, scheme] of sizes) {
       await page.setViewportSize({ width, height: 700 });

@@ -49,7 +49,8 @@ async function seenBy(username: string): Promise<unknown[]> {
   return Promise.all(
     chats.map(async ({ id, with: { first_name } }) => {
       const messages = await guest?.ask('GET', `/chat/chats/messages?id=${id}`);
-      return [first_name, ...(messages as { text: string }[]).map(({ text }) => text.slice(0, 11))];
+      const typed = (messages as { text: string; user_id: number }[]).filter(({ user_id }) => user_id > 0);
+      return [first_name, ...typed.map(({ text }) => text.slice(0, 11))];
     }),
   );
 }
@@ -93,4 +94,9 @@ it('is completed by later starts, wherever earlier ones ended and whichever answ
   ]);
   expect(await start()).toEqual([expect.stringContaining('/barbershop as anna, a customer, or rosa')]);
   expect([await barbers(), await seenBy('anna'), await seenBy('carl')]).toEqual(all);
+  const rosa = await Guest.signIn(gateway, { username: 'rosa', password } as Person);
+  expect(await rosa?.ask('GET', '/booking/appointments')).toMatchObject([
+    { state: 'requested' },
+    { state: 'confirmed' },
+  ]);
 });

@@ -32,7 +32,7 @@ async function fill(gateway: string): Promise<void> {
   const rosa = await come('rosa', 'Rosa Marchetti', 'employee');
   const theo = await come('theo', 'Theo Lindqvist', 'employee');
   const amara = await come('amara', 'Amara Okafor', 'employee');
-  await come('jun', 'Jun Watanabe', 'employee');
+  const jun = await come('jun', 'Jun Watanabe', 'employee');
   const barbers = await barbersAt(gateway);
   for (const [{ id }, rating] of [[rosa, 4.8] as const, [theo, 4.5] as const, [amara, 4.2] as const]) {
     // Somebody else may have rated them since this was begun.
@@ -50,6 +50,28 @@ async function fill(gateway: string): Promise<void> {
   await rosa.say(saturday, 'Morning! 10:30 or 14:00.', 'The afternoon is quieter, we could take our time.');
   await anna.say(saturday, '14:00 then. I want it shorter at the sides, and I have a picture.');
   await rosa.say(saturday, 'Bring it along. See you on Saturday!');
+
+  for (const barber of [rosa, theo, amara, jun]) await openHours(barber);
+  // The ninth slot is at 14:00.
+  await rosa.confirm((await anna.book(rosa, nextSaturday(), 8))?.id);
+  await (await come('mia', 'Mia Novak', 'customer')).book(rosa, nextSaturday(), 1);
+}
+
+/** Leaves hours alone that the barber has set. */
+async function openHours(barber: Guest): Promise<void> {
+  if ('week' in ((await barber.ask('GET', `/booking/hours?employee_id=${barber.id}`)) as object)) return;
+  const week = Object.fromEntries(
+    ['mon', 'tue', 'wed', 'thu', 'fri', 'sat'].map((day) => [day, [['10:00', '18:00']]]),
+  );
+  const { timeZone = 'UTC' } = Intl.DateTimeFormat().resolvedOptions();
+  const time_zone = timeZone === 'Etc/Unknown' ? 'UTC' : timeZone;
+  await barber.ask('PUT', '/booking/hours', { time_zone, slot_minutes: 30, price: 15, week });
+}
+
+function nextSaturday(): string {
+  const day = new Date();
+  day.setDate(day.getDate() + (6 - day.getDay() || 7));
+  return new Date(Date.UTC(day.getFullYear(), day.getMonth(), day.getDate())).toISOString().slice(0, 10);
 }
 
 /** Whoever comes first tells later starts that all of this was begun, whoever else has come since. */

@@ -47,8 +47,33 @@ export class Guest {
   }
 
   /** Resolves with the body of the answer. Rejects with a `HoldfastError` when that is an error. */
-  ask(method: string, path: string): Promise<unknown> {
-    return persist(() => this.#askOnce(method, path));
+  ask(method: string, path: string, body?: object): Promise<unknown> {
+    return persist(() => this.#askOnce(method, path, body));
+  }
+
+  /** Resolves with an appointment that the two have, or books the free slot of that day with this index. */
+  book(barber: Guest, date: string, index: number): Promise<Appointment | undefined> {
+    return persist(async () => {
+      const own = (await this.#askOnce('GET', '/booking/appointments')) as readonly Appointment[];
+      const known = own.find(({ employee_id }) => employee_id === barber.id);
+      if (known !== undefined) return known;
+      const slots = await this.#askOnce('GET', `/booking/slots?employee_id=${barber.id}&date=${date}`);
+      const starts_at = (slots as readonly { starts_at: string }[])[index]?.starts_at;
+      if (starts_at === undefined) return undefined;
+      return (await this.#askOnce('POST', '/booking/appointments', {
+        employee_id: barber.id,
+        starts_at,
+      })) as Appointment;
+    });
+  }
+
+  /** Confirms the appointment unless it has left the state `requested`. */
+  confirm(id: number | undefined): Promise<void> {
+    return persist(async () => {
+      const own = (await this.#askOnce('GET', '/booking/appointments')) as readonly Appointment[];
+      if (own.some((each) => each.id === id && each.state === 'requested'))
+        await this.#askOnce('POST', `/booking/appointments/${id}/confirm`);
+    });
   }
 
   /** Resolves with where the two talk: in the first chat that they have, or a new one. */
@@ -68,8 +93,8 @@ export class Guest {
     return persist(() => this.#say(chat, texts));
   }
 
-  #askOnce(method: string, path: string): Promise<unknown> {
-    return ask(this.#gateway, method, path, undefined, this.#token);
+  #askOnce(method: string, path: string, body?: object): Promise<unknown> {
+    return ask(this.#gateway, method, path, body, this.#token);
   }
 
   async #say(chat: string, texts: readonly string[]): Promise<void> {
@@ -97,6 +122,12 @@ export class Guest {
       socket.close();
     }
   }
+}
+
+interface Appointment {
+  readonly id: number;
+  readonly employee_id: number;
+  readonly state: string;
 }
 
 interface Chat {

@@ -1,6 +1,9 @@
 import { useEffect } from 'react';
 import { Account } from './account/account.tsx';
 import { address, go } from './address.ts';
+import { Appointments } from './appointments/appointments.tsx';
+import { WorkingHours } from './appointments/hours.tsx';
+import { Booking } from './appointments/slots.tsx';
 import { Barbers } from './barbers/barbers.tsx';
 import { chats, refreshChats } from './chats/chats.ts';
 import { ChatsView } from './chats/chats-view.tsx';
@@ -17,7 +20,12 @@ export function App() {
   return current === undefined ? <Entrance /> : <Inside key={current.userId} session={current} />;
 }
 
-const places = { '/chats': 'Chats', '/barbers': 'Barbers', '/account': 'Account' } as const;
+const places = {
+  '/chats': 'Chats',
+  '/barbers': 'Barbers',
+  '/appointments': 'Appointments',
+  '/account': 'Account',
+} as const;
 
 function Inside({ session: current }: { readonly session: Session }) {
   const path = useStore(address);
@@ -26,6 +34,7 @@ function Inside({ session: current }: { readonly session: Session }) {
     if (place === undefined) go(current.userType === 'customer' ? '/barbers' : '/chats', { replace: true });
   }, [place, current]);
   useUpkeep();
+  const part = path.split('/')[2];
   return (
     <div className="inside">
       <a className="skip" href="#main">
@@ -45,8 +54,15 @@ function Inside({ session: current }: { readonly session: Session }) {
         </nav>
       </header>
       <main id="main" tabIndex={-1}>
-        {place === '/chats' && <ChatsView session={current} identifier={path.split('/')[2]} />}
-        {place === '/barbers' && <Barbers session={current} />}
+        {place === '/chats' && <ChatsView session={current} identifier={part} />}
+        {place === '/barbers' &&
+          (part === undefined ? <Barbers session={current} /> : <Booking barberId={Number(part)} />)}
+        {place === '/appointments' &&
+          (part === 'hours' ? (
+            <WorkingHours barberId={current.userId} />
+          ) : (
+            <Appointments session={current} />
+          ))}
         {place === '/account' && <Account session={current} />}
       </main>
     </div>

@@ -8,6 +8,11 @@ export const limits = {
 
   /** How often the list of chats is asked for while somebody looks at the page. */
   chatsRefreshMs: 10_000,
+  appointmentsRefreshMs: 10_000,
+  /** Until a deletion that is not immediate erases the account. */
+  graceDays: 30,
+  /** How often the page checks whether a deletion, or its cancellation, has taken effect. */
+  deletionPollMs: 500,
   /** Messages that are asked for at once. */
   historyCount: 50,
   /** Characters; with every one of them escaped it still fits into a frame. */

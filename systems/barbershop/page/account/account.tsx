@@ -23,7 +23,7 @@ export function Account({ session }: { readonly session: Session }) {
           Sign out
         </button>
       </section>
-      <Deletion />
+      <Deletion session={session} />
     </div>
   );
 }

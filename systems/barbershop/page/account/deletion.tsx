@@ -1,30 +1,78 @@
-import { useRef, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
+import { limits } from '../limits.ts';
 import { deleteAccount } from '../session/account.ts';
-import { RequestError } from '../session/request.ts';
+import { request } from '../session/request.ts';
+import type { Session } from '../session/session.ts';
+import { dayOf, timeOf } from '../times.ts';
+import { useAttempt } from '../use-attempt.ts';
+import { useLoaded } from '../use-loaded.ts';
 
-/** Asks first: nobody can bring an account back. */
-export function Deletion() {
-  const dialog = useRef<HTMLDialogElement>(null);
-  const [problem, setProblem] = useState('');
-  const close = (): void => dialog.current?.close();
-  const confirm = async (): Promise<void> => {
-    try {
-      await deleteAccount();
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      setProblem(error.message);
-    }
+const listDeletions = () =>
+  request<readonly { transaction_id: string; erases_at: string }[]>('GET', '/authen/authen/deletions');
+
+/** Deletes the account now or after a grace period, during which it can be kept. */
+export function Deletion({ session }: { readonly session: Session }) {
+  const { value: [first, ...others] = [], reload } = useLoaded(listDeletions);
+  const [isAccepted, setAccepted] = useState(false);
+  const [problem, attempt] = useAttempt();
+  // A saga takes effect shortly after its request is accepted.
+  useEffect(() => {
+    const timer = setInterval(reload, isAccepted ? limits.deletionPollMs : limits.appointmentsRefreshMs);
+    return () => clearInterval(timer);
+  }, [isAccepted, reload]);
+  const isPending = first !== undefined;
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a change shows that the request took effect.
+  useEffect(() => setAccepted(false), [isPending]);
+  const keep = async (): Promise<void> => {
+    for (const each of [first, ...others])
+      await request('POST', `/transactions/${each?.transaction_id}/cancel`);
+    setAccepted(true);
   };
+  const schedule = async (): Promise<void> => {
+    await request('DELETE', `/accounts/${session.userId}?mode=saga&grace_s=${limits.graceDays * 86_400}`);
+    setAccepted(true);
+  };
+  const at = new Date(first?.erases_at ?? 0);
+  const when = `${dayOf(at, new Date())} at ${timeOf(at)}`;
   return (
     <section>
       <h2>Delete account</h2>
-      <p>Your account and all your conversations go, for you and for those you talked to.</p>
+      <p role="status">
+        {isPending
+          ? `Your account will be deleted on ${when}. Until then your conversations are hidden.`
+          : 'Your account, appointments and conversations go, for you and for those you talked to.'}
+        {isAccepted && ' One moment …'}
+      </p>
+      {isPending && (
+        <button type="button" className="main" onClick={() => attempt(keep)}>
+          Keep my account
+        </button>
+      )}
+      {problem !== '' && (
+        <p className="problem" role="alert">
+          {problem}
+        </p>
+      )}
+      <Confirmation schedule={isPending || isAccepted ? undefined : schedule} />
+    </section>
+  );
+}
+
+function Confirmation({ schedule }: { readonly schedule: (() => Promise<void>) | undefined }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [problem, attempt] = useAttempt();
+  const close = (): void => dialog.current?.close();
+  return (
+    <>
       <button type="button" className="grave" onClick={() => dialog.current?.showModal()}>
         Delete account
       </button>
       <dialog ref={dialog} aria-labelledby="deletion">
         <h2 id="deletion">Delete your account?</h2>
-        <p>Everything you have written here is deleted with it. This cannot be undone.</p>
+        <p>Deleting it now cannot be undone, and you must cancel upcoming appointments first.</p>
+        {schedule && (
+          <p>If you delete it in {limits.graceDays} days, you can change your mind until then.</p>
+        )}
         <p className="problem" role="alert">
           {problem}
         </p>
@@ -32,11 +80,16 @@ export function Deletion() {
           <button type="button" onClick={close}>
             Keep it
           </button>
-          <button type="button" className="grave" onClick={confirm}>
-            Delete it
+          {schedule && (
+            <button type="button" onClick={() => attempt(() => schedule().then(close))}>
+              In {limits.graceDays} days
+            </button>
+          )}
+          <button type="button" className="grave" onClick={() => attempt(deleteAccount)}>
+            Delete it now
           </button>
         </div>
       </dialog>
-    </section>
+    </>
   );
 }

@@ -16,7 +16,7 @@ export function Barbers({ session }: { readonly session: Session }) {
     <div className="sheet">
       <Title>Barbers</Title>
       <p className="lead">
-        {isCustomer ? 'Ask for a time, a style, or a second opinion.' : 'Everybody who cuts hair here.'}
+        {isCustomer ? 'Book a time, or ask about a style.' : 'Everybody who cuts hair here.'}
       </p>
       <BarberList
         barbers={barbers}
@@ -58,6 +58,11 @@ function BarberActions({ barber, canChat, rated }: BarberActionsProps) {
   const name = <span className="aside"> {barber.first_name}</span>;
   return (
     <div className="actions">
+      {canChat && (
+        <button type="button" onClick={() => go(`/barbers/${barber.id}`)}>
+          Book{name}
+        </button>
+      )}
       {canChat && (
         <button type="button" onClick={() => attempt(async () => go(await chatWith(barber.id)))}>
           Talk{name}

@@ -58,7 +58,7 @@ export async function changePassword(from: string, to: string): Promise<void> {
 
 export async function deleteAccount(): Promise<void> {
   const userId = session.value?.userId;
-  await request('DELETE', `/authen/users/delete/${userId}`);
+  await request('DELETE', `/accounts/${userId}`);
   forgetMessages();
   dropSession('Your account is deleted, and your conversations with it.');
 }

@@ -1,0 +1,115 @@
+import { useCallback, useEffect } from 'react';
+import { limits } from '../limits.ts';
+import { Link } from '../link.tsx';
+import { Notice } from '../notice.tsx';
+import { Pending } from '../pending.tsx';
+import { request } from '../session/request.ts';
+import type { Session } from '../session/session.ts';
+import { dayOf, timeOf } from '../times.ts';
+import { Title } from '../title.tsx';
+import { useAttempt } from '../use-attempt.ts';
+import { useLoaded } from '../use-loaded.ts';
+import { type Appointment, nameOf } from './wire.ts';
+
+const labels: Readonly<Record<Appointment['state'], string>> = {
+  requested: 'Not confirmed yet',
+  confirmed: 'Confirmed',
+  declined: 'Declined',
+  expired: 'Not confirmed in time',
+  cancelled: 'Cancelled',
+  completed: 'Completed',
+  no_show: 'No-show',
+};
+
+type Actions = Partial<Record<Appointment['state'], Readonly<Record<string, string>>>>;
+const ofCustomer: Actions = { requested: { cancel: 'Cancel' }, confirmed: { cancel: 'Cancel' } };
+const ofBarber: Actions = {
+  requested: { confirm: 'Confirm', decline: 'Decline' },
+  confirmed: { complete: 'Complete', 'no-show': 'No-show', cancel: 'Cancel' },
+};
+
+const list = (): Promise<readonly Appointment[]> => request('GET', '/booking/appointments');
+
+export function Appointments({ session }: { readonly session: Session }) {
+  const loaded = useLoaded(list);
+  const { value, reload } = loaded;
+  useEffect(() => {
+    const timer = setInterval(reload, limits.appointmentsRefreshMs);
+    return () => clearInterval(timer);
+  }, [reload]);
+  const isBarber = session.userType === 'employee';
+  return (
+    <div className="sheet">
+      <Title>Appointments</Title>
+      <p className="lead">
+        {isBarber ? (
+          <Link to="/appointments/hours">Set your working hours</Link>
+        ) : (
+          <Link to="/barbers">Choose a barber to book one</Link>
+        )}
+      </p>
+      {value === undefined && <Pending what="your appointments" loaded={loaded} />}
+      {value?.length === 0 && <Notice>You have no appointments.</Notice>}
+      <ul className="appointments">
+        {value?.map((each) => (
+          <Row key={each.id} appointment={each} isBarber={isBarber} changed={reload} />
+        ))}
+      </ul>
+    </div>
+  );
+}
+
+interface RowProps {
+  readonly appointment: Appointment;
+  readonly isBarber: boolean;
+  readonly changed: () => void;
+}
+
+function Row({ appointment, isBarber, changed }: RowProps) {
+  const { id, state, price } = appointment;
+  const otherId = isBarber ? appointment.customer_id : appointment.employee_id;
+  const name = useLoaded(useCallback(() => cachedNameOf(otherId), [otherId])).value;
+  const [problem, attempt] = useAttempt();
+  const [from, to] = [new Date(appointment.starts_at), new Date(appointment.ends_at)];
+  const act = (action: string) =>
+    attempt(() => request('POST', `/booking/appointments/${id}/${action}`).finally(changed));
+  return (
+    <li data-state={state}>
+      <div>
+        <p className="name">
+          {dayOf(from, new Date())}, {timeOf(from)}–{timeOf(to)}
+        </p>
+        <p>
+          {name ?? (isBarber ? 'A customer' : 'A barber')} · Price {price} ·{' '}
+          <strong role="status">{labels[state]}</strong>
+        </p>
+        <p className="problem" role="alert">
+          {problem}
+        </p>
+      </div>
+      <div className="buttons">
+        {Object.entries((isBarber ? ofBarber : ofCustomer)[state] ?? {}).map(([action, label]) => (
+          <button
+            key={action}
+            type="button"
+            className={action === 'confirm' ? 'main' : undefined}
+            onClick={() => act(action)}
+          >
+            {label}
+          </button>
+        ))}
+      </div>
+    </li>
+  );
+}
+
+const names = new Map<number, Promise<string>>();
+let last: Promise<unknown> = Promise.resolve();
+
+/** Asks for one name at a time: a long list would exceed the gateway's limit on concurrent requests. */
+function cachedNameOf(userId: number): Promise<string> {
+  const name = names.get(userId) ?? last.then(() => nameOf(userId));
+  if (!names.has(userId)) last = name.catch(() => names.delete(userId));
+  names.set(userId, name);
+  return name;
+}

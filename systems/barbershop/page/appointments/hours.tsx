@@ -1,0 +1,85 @@
+import { useCallback } from 'react';
+import { go } from '../address.ts';
+import { Field, Form, Submit } from '../form.tsx';
+import { Pending } from '../pending.tsx';
+import { RequestError, request } from '../session/request.ts';
+import { Title } from '../title.tsx';
+import { useLoaded } from '../use-loaded.ts';
+import { hoursOf, type Range } from './wire.ts';
+
+const days = {
+  mon: 'Monday',
+  tue: 'Tuesday',
+  wed: 'Wednesday',
+  thu: 'Thursday',
+  fri: 'Friday',
+  sat: 'Saturday',
+  sun: 'Sunday',
+};
+
+export function WorkingHours({ barberId }: { readonly barberId: number }) {
+  const loaded = useLoaded(useCallback(() => hoursOf(barberId), [barberId]));
+  const hours = loaded.value;
+  return (
+    <div className="sheet hours">
+      <Title>Working hours</Title>
+      <p className="lead">For example 9:00-12:00, 13:00-17:00. Leave a day off empty.</p>
+      {hours === undefined ? (
+        <Pending what="your working hours" loaded={loaded} />
+      ) : (
+        <Form send={save}>
+          {Object.entries(days).map(([day, label]) => (
+            <Field
+              key={day}
+              label={label}
+              name={day}
+              required={false}
+              defaultValue={hours.week?.[day]?.map((range) => range.join('-')).join(', ')}
+            />
+          ))}
+          <Field
+            label="Time zone"
+            name="time_zone"
+            list="zones"
+            defaultValue={hours.time_zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone}
+          />
+          <datalist id="zones">
+            {Intl.supportedValuesOf('timeZone').map((zone) => (
+              <option key={zone} value={zone} />
+            ))}
+          </datalist>
+          <Field
+            label="Minutes each"
+            name="slot_minutes"
+            type="number"
+            min={1}
+            max={1440}
+            defaultValue={hours.slot_minutes ?? 30}
+          />
+          <Field label="Price" name="price" type="number" min={0} step="any" defaultValue={hours.price} />
+          <Submit>Save working hours</Submit>
+        </Form>
+      )}
+    </div>
+  );
+}
+
+async function save(fields: Readonly<Record<string, string>>): Promise<void> {
+  const week = Object.fromEntries(Object.keys(days).map((day) => [day, rangesIn(day, fields[day] ?? '')]));
+  await request('PUT', '/booking/hours', {
+    time_zone: fields.time_zone,
+    slot_minutes: Number(fields.slot_minutes),
+    price: Number(fields.price),
+    week,
+  });
+  go('/appointments');
+}
+
+function rangesIn(day: string, text: string): Range[] {
+  const parts = text.replace(/\s/g, '').split(',').filter(Boolean);
+  return parts.map((part) => {
+    const [, from, to] = /^(\d\d?:\d\d)[-–](\d\d?:\d\d)$/.exec(part) ?? [];
+    if (from !== undefined && to !== undefined) return [from.padStart(5, '0'), to.padStart(5, '0')];
+    throw new RequestError(400, 'The hours were not saved.', { [day]: 'Write hours as 9:00-17:00.' });
+  });
+}

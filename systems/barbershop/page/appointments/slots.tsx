@@ -1,0 +1,89 @@
+import { useCallback, useState } from 'react';
+import { go } from '../address.ts';
+import { Field } from '../form.tsx';
+import { Notice } from '../notice.tsx';
+import { Pending } from '../pending.tsx';
+import { request } from '../session/request.ts';
+import { dayOf, timeOf } from '../times.ts';
+import { Title } from '../title.tsx';
+import { useAttempt } from '../use-attempt.ts';
+import { useLoaded } from '../use-loaded.ts';
+import { hoursOf, nameOf, type Slot } from './wire.ts';
+
+/** A customer picks a day, and one of the barber's free slots on it. */
+export function Booking({ barberId }: { readonly barberId: number }) {
+  const loaded = useLoaded(
+    useCallback(() => Promise.all([nameOf(barberId), hoursOf(barberId)]), [barberId]),
+  );
+  const [name, hours] = loaded.value ?? [];
+  const [chosen, setChosen] = useState<string>();
+  // Swedish dates have the form 2027-03-28.
+  const today = new Date().toLocaleDateString('sv', { timeZone: hours?.time_zone });
+  const date = chosen ?? today;
+  return (
+    <div className="sheet booking">
+      <Title>Book an appointment</Title>
+      {hours === undefined && <Pending what="this barber" loaded={loaded} />}
+      {hours !== undefined && hours.week === undefined && (
+        <Notice>{name} has not set working hours yet.</Notice>
+      )}
+      {hours?.week !== undefined && (
+        <>
+          <p className="lead">
+            With {name} · {hours.slot_minutes} minutes · Price {hours.price}. Times are in your own time
+            zone.
+          </p>
+          <Field
+            label="Day"
+            name="date"
+            type="date"
+            min={today}
+            value={date}
+            onChange={({ target }) => setChosen(target.value)}
+          />
+          {date >= today && <Slots key={date} barberId={barberId} date={date} />}
+        </>
+      )}
+    </div>
+  );
+}
+
+function Slots({ barberId, date }: { readonly barberId: number; readonly date: string }) {
+  const path = `/booking/slots?employee_id=${barberId}&date=${date}`;
+  const loaded = useLoaded(useCallback(() => request<readonly Slot[]>('GET', path), [path]));
+  const [picked, setPicked] = useState<string>();
+  const [problem, attempt] = useAttempt();
+  if (loaded.value === undefined) return <Pending what="the free times" loaded={loaded} />;
+  const book = async (): Promise<void> => {
+    await request('POST', '/booking/appointments', { employee_id: barberId, starts_at: picked }).finally(
+      loaded.reload,
+    );
+    go('/appointments');
+  };
+  const at = loaded.value.some((slot) => slot.starts_at === picked) ? new Date(picked ?? '') : undefined;
+  return (
+    <>
+      {loaded.value.length === 0 && <Notice>Nothing is free on this day. Try another one.</Notice>}
+      <fieldset className="buttons slots" aria-label="Free times">
+        {loaded.value.map(({ starts_at: startsAt }) => (
+          <button
+            key={startsAt}
+            type="button"
+            aria-pressed={startsAt === picked}
+            onClick={() => setPicked(startsAt)}
+          >
+            {timeOf(new Date(startsAt))}
+          </button>
+        ))}
+      </fieldset>
+      <p className="problem" role="alert">
+        {problem}
+      </p>
+      {at !== undefined && (
+        <button type="button" className="main" onClick={() => attempt(book)}>
+          Book {dayOf(at, new Date())}, {timeOf(at)}
+        </button>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,22 @@
+import { useState } from 'react';
+import { RequestError } from './session/request.ts';
+
+/** Returns why the last attempt failed, and a function that makes one unless another is in flight. */
+export function useAttempt(): [string, (work: () => Promise<unknown>) => Promise<void>] {
+  const [problem, setProblem] = useState('');
+  const [isBusy, setBusy] = useState(false);
+  const attempt = async (work: () => Promise<unknown>): Promise<void> => {
+    if (isBusy) return;
+    setProblem('');
+    setBusy(true);
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      setProblem(error.message);
+    } finally {
+      setBusy(false);
+    }
+  };
+  return [problem, attempt];
+}
