@@ -93,7 +93,8 @@ function Row({ appointment, isBarber, changed }: RowProps) {
             key={action}
             type="button"
             className={action === 'confirm' ? 'main' : undefined}
-            onClick={() => act(action)}
+            // The second click of a double click would hit whichever button has taken this one's place.
+            onClick={({ detail }) => detail < 2 && act(action)}
           >
             {label}
           </button>
