@@ -26,6 +26,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   database: async () => (await import('./database/bench.ts')).benchDatabase(),
   api: async () => (await import('./api/bench.ts')).benchApi(),
   events: async () => (await import('./events/bench.ts')).benchEvents(),
+  transactions: async () => (await import('./transactions/bench.ts')).benchTransactions(),
   growth: async () => (await import('./growth/bench.ts')).benchGrowth(),
 };
 

@@ -193,6 +193,21 @@ export const builtins: readonly Builtin[] = [
     load: async () => (await import('./commands/events.ts')).run,
   },
   {
+    name: 'transactions',
+    args: '<what> [id]',
+    summary: 'list sagas and commits (ls), or show, retry or cancel one',
+    group: looking,
+    yieldsToSystem: true,
+    options: [['--json', 'for programs']],
+    examples: [
+      ['npx holdfast transactions ls', 'the newest 50, stuck ones first; "ls waiting" for one state'],
+      ['npx holdfast transactions show <id>', 'each step with its attempts and last error'],
+      ['npx holdfast transactions retry <id>', 'make the next attempt at a failing step now'],
+      ['npx holdfast transactions cancel <id>', 'compensate it, unless its pivot has begun'],
+    ],
+    load: async () => (await import('./commands/transactions.ts')).run,
+  },
+  {
     name: 'drill',
     args: '[drill] [system]',
     summary: 'inject faults under load, and check what was lost',

@@ -1,26 +1,11 @@
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
-import { startMs, TestFolder } from './testing/harness.ts';
-
-const root = join(import.meta.dirname, '../..');
+import { expect, it } from 'vitest';
+import { startMs } from './testing/harness.ts';
+import { startExample } from './testing/transactions-example.ts';
 
 it(
   'the example of the transactions guide runs as written',
   async () => {
-    const guide = readFileSync(join(root, 'docs/guides/transactions.md'), 'utf8');
-    const folder = new TestFolder();
-    onTestFinished(() => folder.close());
-    mkdirSync(join(folder.path, 'node_modules'));
-    symlinkSync(root, join(folder.path, 'node_modules/holdfast'), 'junction');
-    symlinkSync(join(root, 'node_modules/zod'), join(folder.path, 'node_modules/zod'), 'junction');
-    folder.write('package.json', '{ "type": "module" }');
-    const freePorts = 'registry: { port: 0 }, gateway: { port: 0 }, collector: false, console: false,';
-    for (const [, name = '', code = ''] of guide.matchAll(/```ts\n\/\/ (\S+)\n(.*?)```/gs)) {
-      folder.write(name, code.replace('defineConfig({', `$& ${freePorts}`));
-    }
-    await folder.up();
-    const gateway = `http://127.0.0.1:${(await folder.row('gateway')).port}`;
+    const { guide, gateway } = await startExample();
     const send = (method, path, headers = {}) => fetch(`${gateway}${path}`, { method, headers });
     const json = async (path) => (await send('GET', path)).json();
     const poll = (read) => expect.poll(read, { timeout: 10_000 });
@@ -54,4 +39,40 @@ it(
     expect((await send('POST', '/users/_holdfast/participant/v1')).status).toBe(404);
   },
   startMs,
+);
+
+it(
+  'kill -9 of the gateway between prepare and commit deletes nothing, and releases the locks',
+  async () => {
+    const { folder, gateway } = await startExample();
+    const [users, notes, front] = await Promise.all(
+      ['users-1', 'notes-1', 'gateway'].map((name) => folder.row(name)),
+    );
+    const list = (timeoutMs) =>
+      fetch(`http://127.0.0.1:${users.port}/all`, { headers: { 'x-holdfast-timeout-ms': timeoutMs } });
+    process.kill(notes.pid, 'SIGSTOP');
+    try {
+      const deleting = fetch(`${gateway}/accounts/ada`, { method: 'DELETE' }).catch(() => 'reset');
+      await expect.poll(async () => (await list('150')).status, { interval: 10 }).toBe(503);
+      process.kill(front.pid, 'SIGKILL');
+      expect(await deleting).toBe('reset');
+    } finally {
+      process.kill(notes.pid, 'SIGCONT');
+    }
+    await expect.poll(async () => (await fetch(`${gateway}/status`)).status).toBe(200);
+    expect(await (await list('10000')).json()).toHaveLength(3);
+    expect(await (await fetch(`${gateway}/notes/of/ada`)).json()).toEqual([{ text: 'hi' }]);
+
+    const [{ id, state }] = JSON.parse((await folder.run('transactions', 'ls', '--json')).out);
+    expect(state).toBe('aborted');
+    expect((await folder.run('transactions', 'show', id)).out).toMatch(/was interrupted.*users +aborted/s);
+    const refused = await folder.run('transactions', 'retry', id);
+    expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('has no failing step') });
+    const saga = await (await fetch(`${gateway}/accounts/bob?grace_s=60`, { method: 'DELETE' })).json();
+    expect((await folder.run('transactions', 'cancel', saga.transaction_id)).out).toMatch(
+      /^Cancelling delete-user-later/,
+    );
+    expect((await folder.run('transactions', 'show', 'nonsense')).code).toBe(2);
+  },
+  2 * startMs,
 );

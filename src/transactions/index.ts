@@ -46,3 +46,4 @@ export {
   serveTransactionRoutes,
   type TransactionRoute,
 } from './route.ts';
+export { transactionsPath } from './wire.ts';

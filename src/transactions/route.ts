@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { ServiceContext } from '../service/index.ts';
 import { HoldfastError, keyHeader } from '../std/index.ts';
-import type { Coordinator } from './coordinator/coordinator.ts';
+import type { Coordinator, CoordinatorOptions } from './coordinator/coordinator.ts';
 import { notFound } from './coordinator/log.ts';
 import { prepareCoordinator, serve } from './coordinator/open.ts';
 import { detailsOf, statusOf, type TransactionStatus } from './coordinator/status.ts';
@@ -54,11 +54,11 @@ export async function serveTransactionRoutes(
   app: FastifyInstance,
   context: ServiceContext,
   routes: ReadonlyMap<string, TransactionRoute>,
-  routedOf: (request: FastifyRequest) => RoutedRequest,
+  { routedOf, ...options }: CoordinatorOptions & { routedOf(request: FastifyRequest): RoutedRequest },
 ): Promise<void> {
   const all = [...routes.values()];
   const definitions = Object.fromEntries(all.flatMap(({ transactions }) => transactions).entries());
-  const { coordinator } = serve(app, context, await prepareCoordinator(context, definitions));
+  const { coordinator } = serve(app, context, await prepareCoordinator(context, definitions, options));
   const others = [...new Set(all.flatMap(({ alsoShow = [] }) => alsoShow))];
   app.all('/*', async (request, reply) => {
     const routed = routedOf(request);

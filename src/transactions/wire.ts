@@ -3,11 +3,14 @@ import { internalPrefix, type ServiceContext } from '../service/index.ts';
 import { HoldfastError, keyHeader } from '../std/index.ts';
 import type { Failure } from './core/record.ts';
 
+/** `GET` lists a coordinator's transactions, and `/<id>` shows one. `POST /<id>/retry` and `/cancel` act. */
+export const transactionsPath = `${internalPrefix}transactions`;
+
 /** The gateway passes on nothing below the internal prefix, and each endpoint needs the cluster key. */
 export const paths = {
   participant: `${internalPrefix}participant/v1`,
   inquiry: `${internalPrefix}coordinator/v1/inquiry`,
-  transactions: `${internalPrefix}transactions`,
+  transactions: transactionsPath,
 } as const;
 
 export const isTransactionId = (id: unknown): id is string =>

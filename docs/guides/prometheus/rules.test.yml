@@ -81,3 +81,27 @@ tests:
             exp_annotations:
               summary: 'kvs-1 misses members of its store: 2 are live.'
               action: 'Start them again, or take one out for good: npx holdfast kvs view remove <host:port>'
+  - interval: 1m
+    input_series:
+      - series: 'holdfast_transactions_stuck{service="orders", instance="orders-1"}'
+        values: '0 2 2'
+      - series: 'holdfast_transactions_lock_age_seconds{service="chat", instance="chat-1"}'
+        values: '0.01 1 45'
+    alert_rule_test:
+      - alertname: TransactionStuck
+        eval_time: 0m
+        exp_alerts: []
+      - alertname: TransactionStuck
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical, service: orders }
+            exp_annotations:
+              summary: 'orders has stuck transactions: 2.'
+              action: 'npx holdfast transactions ls stuck'
+      - alertname: TransactionLockHeld
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical, service: chat }
+            exp_annotations:
+              summary: 'chat has held a lock for 45s.'
+              action: 'It cannot reach its coordinator, or its commit fails: npx holdfast transactions ls'

@@ -79,3 +79,15 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} misses members of its store: {{ $value }} are live.'
           action: 'Start them again, or take one out for good: npx holdfast kvs view remove <host:port>'
+      - alert: TransactionStuck
+        expr: max by (service) (holdfast_transactions_stuck) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.service }} has stuck transactions: {{ $value }}.'
+          action: 'npx holdfast transactions ls stuck'
+      - alert: TransactionLockHeld
+        expr: max by (service) (holdfast_transactions_lock_age_seconds) > 30
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.service }} has held a lock for {{ $value | humanizeDuration }}.'
+          action: 'It cannot reach its coordinator, or its commit fails: npx holdfast transactions ls'

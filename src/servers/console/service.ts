@@ -11,6 +11,7 @@ import { Platform } from './platform.ts';
 import { addActions, addReads } from './routes.ts';
 import { consoleSettings } from './settings.ts';
 import { addTelemetry } from './telemetry.ts';
+import { addTransactions } from './transactions.ts';
 import { addKeyVersions } from './versions.ts';
 import { Viewers } from './viewers.ts';
 
@@ -50,6 +51,13 @@ export function consoleService(): ServiceDefinition {
       addEffectiveConfig(app, asking);
       addKeyVersions(app, asking);
       addContracts(app, asking);
+      const coordinators = (): Set<string> => {
+        const rows = Object.values(gatherer.tables.instances);
+        return new Set(
+          rows.flatMap(({ service, protocol }) => ('transactions.stuck' in protocol ? service : [])),
+        );
+      };
+      addTransactions(app, { coordinators, processesOf, clusterKey, audit });
       addPage(app);
       gatherer.start();
       drills.follow();

@@ -49,6 +49,7 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
       const { calls, host, log, env, meter, requireKey, serveWith } = context;
       const coordinator = new CoordinatorThread(context);
       app.addHook('onClose', () => coordinator.close());
+      coordinator.addRoutes(app);
       await coordinator.adopt(rules.transactions);
       const sharing = options.sharing ?? (await createSharing(1, host.random));
       const keys = new KeySet([sharing.signingKey]);

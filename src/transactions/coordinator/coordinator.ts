@@ -18,6 +18,8 @@ import { detailsOf, type TransactionDetails } from './status.ts';
 export interface CoordinatorOptions {
   /** How long a finished transaction, and so its idempotency key, is kept. The default is 7 days. */
   readonly retentionMs?: number | undefined;
+  /** Called every few seconds with the number of stuck transactions. */
+  readonly onStuckCount?: ((count: number) => void) | undefined;
 }
 
 export interface WithinOptions {
@@ -63,7 +65,7 @@ export class Coordinator {
     context: ServiceContext,
     log: TransactionLog,
     definitions: ReadonlyMap<string, TransactionDefinition>,
-    { retentionMs = limits.retentionMs }: CoordinatorOptions,
+    { retentionMs = limits.retentionMs, onStuckCount }: CoordinatorOptions,
   ) {
     this.log = log;
     this.#context = context;
@@ -73,7 +75,7 @@ export class Coordinator {
       return record;
     });
     const stored = (record: TransactionRecord): void => this.#outcomes.stored(record);
-    this.#scheduler = new Scheduler({ context, log, definitions, retentionMs, stored });
+    this.#scheduler = new Scheduler({ context, log, definitions, retentionMs, onStuckCount, stored });
   }
 
   clientOf(definition: TransactionDefinition): TransactionClient<unknown, Record<string, unknown>> {

@@ -11,6 +11,7 @@ import { Fenced, Run, type RunParts } from './run.ts';
 export interface SchedulerOptions extends Pick<RunParts, 'context' | 'log'> {
   readonly definitions: ReadonlyMap<string, TransactionDefinition>;
   readonly retentionMs: number;
+  readonly onStuckCount: ((count: number) => void) | undefined;
   stored(record: TransactionRecord): void;
 }
 
@@ -50,6 +51,7 @@ export class Scheduler {
     this.#poller = new Poller(context, limits.pollMs, () => this.#poll());
     this.#maintenance = new Poller(context, limits.maintenanceMs, async () => {
       this.#stuckCount = await log.countStuck();
+      options.onStuckCount?.(this.#stuckCount);
       if (await log.removeFinished(context.host.clock.wallMs() - retentionMs)) {
         this.#maintenance.within(limits.pollMs);
       }

@@ -36,6 +36,7 @@ export interface TransactionDetails extends TransactionStatus {
   /** When a timer ends or the next attempt is made. */
   readonly nextMs?: number | undefined;
   readonly mayCancel: boolean;
+  readonly mayRetry: boolean;
 }
 
 export function detailsOf(record: TransactionRecord): TransactionDetails {
@@ -48,6 +49,7 @@ export function detailsOf(record: TransactionRecord): TransactionDetails {
     cause: record.cause?.message,
     traceId: parseTraceparent(record.traceparent, undefined)?.traceId,
     nextMs: record.isLeased ? undefined : (record.dueMs ?? undefined),
+    mayRetry: record.failures > 0,
     mayCancel: decision === undefined && record.isCancelled !== true && !isPastPivot(record),
   };
 }

@@ -39,13 +39,14 @@ const durationNames = [
   'holdfast_message_duration_seconds',
 ];
 const callNames = ['http_client_request_duration_seconds', 'rpc_client_call_duration_seconds'];
-const protocolName = /^holdfast_(store|log|db|api|events)_/;
+const protocolName = /^holdfast_(store|log|db|api|events|transactions)_/;
 const beginnings = [
   ...durationNames,
   ...callNames,
   ...['holdfast_server_shed', 'holdfast_call_retries_total', 'process_cpu_time', 'process_memory_usage'],
   ...['nodejs_eventloop_delay_p99', 'holdfast_store_', 'holdfast_log_', 'holdfast_db_'],
   ...['holdfast_api_operations', 'holdfast_events_retained', 'holdfast_events_parked'],
+  'holdfast_transactions_stuck',
 ];
 
 /** Undefined where none of our metrics is: a program of somebody else has its own, or shows its page. */

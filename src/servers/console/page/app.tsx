@@ -14,6 +14,7 @@ import { Requests } from './requests/requests.tsx';
 import { groupsOf, protocols } from './state/replicas.ts';
 import { State } from './state/state.tsx';
 import { Topology } from './topology/topology.tsx';
+import { hasTransactions, Transactions } from './transactions/transactions.tsx';
 
 const screens = [
   { path: '/', name: 'Overview', Screen: Overview },
@@ -24,6 +25,7 @@ const screens = [
   { path: '/logs', name: 'Logs', Screen: Logs },
   { path: '/state', name: 'State', Screen: State },
   { path: '/apis', name: 'APIs', Screen: Apis },
+  { path: '/transactions', name: 'Transactions', Screen: Transactions },
   { path: '/config', name: 'Config', Screen: Config },
 ] as const;
 
@@ -32,7 +34,11 @@ export function App() {
   // Many topologies keep nothing in common: they have one screen less.
   const instances = Object.values(useCell(now)?.tables.instances ?? {});
   const hasState = protocols.some((protocol) => groupsOf(instances, protocol).length > 0);
-  const hidden = [!hasState && '/state', servicesWithContracts(instances).length === 0 && '/apis'];
+  const hidden = [
+    !hasState && '/state',
+    servicesWithContracts(instances).length === 0 && '/apis',
+    !hasTransactions(instances) && '/transactions',
+  ];
   const Screen = screens.find((screen) => isWithin(path, screen.path))?.Screen;
   return (
     <Frame screens={screens.filter(({ path: to }) => !hidden.includes(to))}>

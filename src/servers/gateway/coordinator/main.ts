@@ -3,14 +3,18 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { faultsAllowedBy, nodeHost } from '../../../host/node/index.ts';
 import { startService } from '../../../service/index.ts';
-import { describeError, must } from '../../../std/index.ts';
+import { describeError, HoldfastError, must } from '../../../std/index.ts';
 import { coordinatorService } from './service.ts';
 import type { CoordinatorReport, CoordinatorSetting } from './wire.ts';
 
 const channel = must(parentPort, 'channel to the gateway');
 const report = (message: CoordinatorReport): void => channel.postMessage(message);
+let isReported = false;
+const onStuckCount = (count: number): void => {
+  if (isReported) channel.postMessage(count);
+};
 try {
-  const service = await startService(coordinatorService(workerData as CoordinatorSetting), {
+  const service = await startService(coordinatorService(workerData as CoordinatorSetting, onStuckCount), {
     host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
     env: { ...process.env, PORT: '0', HOLDFAST_INSTANCE: undefined },
   });
@@ -20,6 +24,9 @@ try {
     process.exit(0);
   });
   report({ address: service.address });
+  isReported = true;
 } catch (error) {
-  report({ error: describeError(error) });
+  // That is the code of a database that cannot be opened.
+  const mayRecover = error instanceof HoldfastError && error.code === 'failed_precondition';
+  report({ error: describeError(error), mayRecover });
 }

@@ -8,7 +8,10 @@ import { coordinatorName } from '../config/index.ts';
 import { type CoordinatorSetting, type Routing, routingHeader } from './wire.ts';
 
 /** It registers like any service, so that a participant can ask the coordinator of any gateway. */
-export function coordinatorService({ modules, secret }: CoordinatorSetting): ServiceDefinition {
+export function coordinatorService(
+  { modules, secret }: CoordinatorSetting,
+  onStuckCount: (count: number) => void,
+): ServiceDefinition {
   const isSecret = keyCheck(secret);
   const routingOf = ({ headers }: FastifyRequest): Routing | undefined => {
     const [given, json = ''] = String(headers[routingHeader]).split(' ');
@@ -34,11 +37,12 @@ export function coordinatorService({ modules, secret }: CoordinatorSetting): Ser
           .code(status)
           .send(style === 'detail' ? { detail: message } : { error: { code, message, requestId } });
       });
-      await serveTransactionRoutes(app, context, routes, (request) => {
+      const routedOf = (request: FastifyRequest): Routing => {
         const routing = routingOf(request);
         if (routing !== undefined) return routing;
         throw new HoldfastError('permission_denied', 'Transactions are started through the gateway.');
-      });
+      };
+      await serveTransactionRoutes(app, context, routes, { routedOf, onStuckCount });
     },
   });
 }

@@ -1,12 +1,13 @@
 import { Worker } from 'node:worker_threads';
+import type { FastifyInstance } from 'fastify';
 import { type Calls, type DiscoveryView, instanceAt, type Upstream } from '../../../calls/index.ts';
-import type { ServiceContext } from '../../../service/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
+import { internalPrefix, type ServiceContext } from '../../../service/index.ts';
+import { HoldfastError, keyHeader } from '../../../std/index.ts';
 import { coordinatorName } from '../config/index.ts';
 import { limits } from '../limits.ts';
 import { type CoordinatorReport, type CoordinatorSetting, type Routing, routingHeader } from './wire.ts';
 
-type Context = Pick<ServiceContext, 'callsBy' | 'env' | 'host' | 'log'>;
+type Context = Pick<ServiceContext, 'callsBy' | 'env' | 'host' | 'log' | 'meter' | 'requireKey'>;
 
 /**
  * The gateway's transaction coordinator: a service in a worker thread, to which requests are proxied like any
@@ -17,6 +18,7 @@ export class CoordinatorThread {
   readonly #secret: string;
   #calls: Calls | undefined;
   #modules: readonly string[] = [];
+  #stuckCount = 0;
   #worker: Worker | undefined;
   #view: DiscoveryView = { status: 'known', instances: [] };
   #listener: ((view: DiscoveryView) => void) | undefined;
@@ -51,6 +53,33 @@ export class CoordinatorThread {
     });
   }
 
+  /**
+   * Lets operators and Prometheus reach the coordinator at the gateway's own port, where they know to find
+   * it.
+   */
+  addRoutes(app: FastifyInstance): void {
+    const { env, meter, requireKey } = this.#context;
+    const description = 'Stuck transactions in the log.';
+    meter.gauge({ name: 'holdfast.transactions.stuck', unit: '{transaction}', description }, [], (tell) => {
+      if (this.#modules.length > 0) tell(this.#stuckCount);
+    });
+    const headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
+    for (const url of [`${internalPrefix}transactions`, `${internalPrefix}transactions/*`]) {
+      app.route({
+        method: ['GET', 'POST'],
+        url,
+        onRequest: requireKey,
+        handler: async ({ method, url: path }, reply) => {
+          if (this.#calls === undefined || this.#modules.length === 0) {
+            throw new HoldfastError('not_found', 'No route names a transaction.');
+          }
+          const response = await this.#calls.request(coordinatorName, { method, path, headers });
+          return reply.code(response.status).send(response.json());
+        },
+      });
+    }
+  }
+
   headerLine(routing: Routing): string {
     const encoded = Buffer.from(JSON.stringify(routing)).toString('base64url');
     return `${routingHeader}: ${this.#secret} ${encoded}\r\n`;
@@ -74,11 +103,19 @@ export class CoordinatorThread {
     if ('error' in report || this.#modules !== modules) {
       await worker.terminate();
       if (!('error' in report)) return;
+      if (report.mayRecover === true && this.#worker === undefined) {
+        // The other routes must not depend on the coordinator's database.
+        log.error({ status: 'coordinator failed', error: report.error });
+        return this.#restart();
+      }
       throw new HoldfastError(
         'failed_precondition',
         `The transaction coordinator cannot start: ${report.error}`,
       );
     }
+    worker.on('message', (count: number) => {
+      this.#stuckCount = count;
+    });
     worker.once('exit', () => {
       if (this.#worker !== worker) return;
       this.#worker = undefined;

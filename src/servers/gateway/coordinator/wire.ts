@@ -13,4 +13,7 @@ export interface CoordinatorSetting {
   readonly secret: string;
 }
 
-export type CoordinatorReport = { readonly address: string } | { readonly error: string };
+/** The first message of the thread. Each later one is the number of stuck transactions. */
+export type CoordinatorReport =
+  | { readonly address: string }
+  | { readonly error: string; readonly mayRecover?: boolean };

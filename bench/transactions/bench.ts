@@ -1,0 +1,130 @@
+import { cpus } from 'node:os';
+import { setTimeout } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { newSqlite } from 'holdfast/database/testing';
+import { PostgresCluster } from 'holdfast/database/testing/postgres';
+import { report, table, target } from '../measure/report.ts';
+import { inRounds, type Row, rows, type Sample } from '../measure/rounds.ts';
+import { inFlight, overHttp, type Subject, startDbos, startHoldfast, startRestate } from './subjects.ts';
+
+const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
+const roundMs = 3_000;
+const waitingCount = 100_000;
+const idleMs = 10_000;
+const ratioMin = 5;
+
+/** Measures durable workflows beside DBOS and Restate, and what waiting sagas cost. */
+export async function benchTransactions(): Promise<void> {
+  const waiting = await measureWaiting();
+  const postgres = await onPostgres();
+  const embedded = await onSqlite();
+  const faster = (peer: string, measured: readonly Row[]): string => {
+    const ratio = measured.find(({ name }) => name === 'holdfast')?.ratio ?? Number.NaN;
+    return target(`at least ${ratioMin} times ${peer}`, ratio >= ratioMin, ratio.toFixed(1));
+  };
+  report('transactions', [
+    { title: 'On the same PostgreSQL, called in process', lines: table(postgres, 'DBOS') },
+    { title: 'On SQLite, called over HTTP', lines: table(embedded, 'Restate') },
+    { title: 'Targets', lines: [faster('DBOS', postgres), faster('Restate', embedded), ...waiting] },
+    { title: 'Method', lines: method },
+  ]);
+}
+
+const method = [
+  '`npm run bench -- transactions`. A request is one workflow of three empty steps, each durable before',
+  `the next, with ${inFlight} in flight. Medians of ${rounds} rounds of ${roundMs} ms.`,
+  'PostgreSQL is one server with fsync on, and the peers have their default settings. CPU time is that of',
+  `the whole machine. The waiting sagas are measured for ${idleMs} ms, in this process alone.`,
+];
+
+async function onPostgres(): Promise<Row[]> {
+  const cluster = await PostgresCluster.start({ replicas: 0 });
+  try {
+    await cluster.primary.ask('ALTER SYSTEM SET fsync = on');
+    await cluster.primary.ask('SELECT pg_reload_conf()');
+    await cluster.primary.until("current_setting('fsync') = 'on'");
+    return await compare({
+      DBOS: await startDbos(cluster.primary.url),
+      holdfast: await startHoldfast(cluster.env),
+    });
+  } finally {
+    await cluster.remove();
+  }
+}
+
+async function onSqlite(): Promise<Row[]> {
+  const place = await newSqlite();
+  try {
+    const { address, close } = await startHoldfast(place.env);
+    return await compare({ Restate: await startRestate(), holdfast: overHttp(address, '/run', close) });
+  } finally {
+    await place.remove();
+  }
+}
+
+/** The first subject is the reference. */
+async function compare(subjects: Readonly<Record<string, Subject>>): Promise<Row[]> {
+  const names = Object.keys(subjects);
+  try {
+    for (const subject of Object.values(subjects)) await measure(subject);
+    return rows(
+      await inRounds(names, rounds, (name) => measure(subjects[name] as Subject)),
+      names[0] as string,
+    );
+  } finally {
+    for (const subject of Object.values(subjects)) await subject.close();
+  }
+}
+
+const busyMs = (): number => cpus().reduce((sum, { times }) => sum + times.user + times.sys + times.irq, 0);
+
+async function measure(subject: Subject): Promise<Sample> {
+  const [startMs, busyBeforeMs] = [performance.now(), busyMs()];
+  let done = 0;
+  const client = async (): Promise<void> => {
+    for (; performance.now() < startMs + roundMs; done++) await subject.run();
+  };
+  await Promise.all(Array.from({ length: inFlight }, client));
+  return {
+    perS: (done * 1_000) / (performance.now() - startMs),
+    cpuUs: ((busyMs() - busyBeforeMs) * 1_000) / done,
+  };
+}
+
+async function measureWaiting(): Promise<string[]> {
+  setFlagsFromString('--expose-gc');
+  const heapBytes = (): number => {
+    runInNewContext('gc')();
+    return process.memoryUsage().heapUsed;
+  };
+  const place = await newSqlite();
+  const { sagas, close } = await startHoldfast(place.env);
+  const start = async (count: number): Promise<void> => {
+    for (let left = count; left > 0; left -= 250) {
+      await Promise.all(Array.from({ length: 250 }, () => sagas.month.start(1)));
+    }
+    await setTimeout(2_000);
+  };
+  try {
+    // Garbage from the start-up would hide a growth of the heap.
+    await start(2_000);
+    heapBytes();
+    await setTimeout(idleMs);
+    const bytesBefore = heapBytes();
+    await start(waitingCount);
+    const cpuBefore = process.cpuUsage();
+    await setTimeout(idleMs);
+    const { user, system } = process.cpuUsage(cpuBefore);
+    const percent = (user + system) / (10 * idleMs);
+    const bytesEach = (heapBytes() - bytesBefore) / waitingCount;
+    const about = `${waitingCount.toLocaleString('en')} waiting sagas take`;
+    return [
+      target(`${about} under 2 % of a core`, percent < 2, `${percent.toFixed(2)} %`),
+      target(`${about} no memory each`, bytesEach < 8, `${bytesEach.toFixed(1)} bytes of heap each`),
+    ];
+  } finally {
+    await close();
+    await place.remove();
+  }
+}

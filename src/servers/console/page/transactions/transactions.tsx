@@ -1,0 +1,162 @@
+import { useState } from 'react';
+import type { TransactionDetails } from '../../../../transactions/index.ts';
+import type { ListedTransaction, TransactionList } from '../../transactions.ts';
+import type { InstanceRow } from '../../wire.ts';
+import { notice, tellOutcome } from '../live/act.ts';
+import { useCell } from '../live/cell.ts';
+import { request } from '../live/request.ts';
+import { useAnswer } from '../live/use-answer.ts';
+import { useBeat } from '../live/use-beat.ts';
+import { Heading, Nothing } from '../parts/heading.tsx';
+import { Way } from '../parts/way.tsx';
+import { goTo, place, queryOf, withParameter } from '../place.ts';
+
+const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'aborted'];
+
+export const hasTransactions = (instances: readonly InstanceRow[]): boolean =>
+  instances.some(({ protocol }) => 'transactions.stuck' in protocol);
+
+const timeOf = (atMs: number): string => new Date(atMs).toLocaleString();
+
+/** The transactions of all coordinators, stuck ones first, and the steps of the chosen one. */
+export function Transactions() {
+  const query = queryOf(useCell(place));
+  const [state, id, service] = [query.get('state') ?? '', query.get('id'), query.get('service')];
+  const [actions, setActions] = useState(0);
+  const again = useBeat(true) + actions;
+  const { answer, trouble } = useAnswer<TransactionList>(
+    `/api/transactions?${new URLSearchParams({ state })}`,
+    again,
+  );
+  return (
+    <>
+      <Heading title="Transactions">
+        <label>
+          State{' '}
+          <select value={state} onChange={({ target }) => goTo(withParameter('state', target.value))}>
+            <option value="">all</option>
+            {states.map((each) => (
+              <option key={each}>{each}</option>
+            ))}
+          </select>
+        </label>
+      </Heading>
+      {id !== null && service !== null && (
+        <Chosen key={id} {...{ id, service, again }} onAction={() => setActions(actions + 1)} />
+      )}
+      {[...(trouble === undefined ? [] : [trouble]), ...(answer?.problems ?? [])].map((problem) => (
+        <Nothing key={problem} title={problem} />
+      ))}
+      {answer?.transactions.length === 0 && <Nothing title="There are no such transactions." />}
+      {answer !== undefined && answer.transactions.length > 0 && (
+        <List transactions={answer.transactions} chosen={id} state={state} />
+      )}
+    </>
+  );
+}
+
+function Columns({ names }: { readonly names: readonly string[] }) {
+  return (
+    <thead>
+      <tr>
+        {names.map((name) => (
+          <th key={name} scope="col">
+            {name}
+          </th>
+        ))}
+      </tr>
+    </thead>
+  );
+}
+
+interface ListProps {
+  readonly transactions: readonly ListedTransaction[];
+  readonly chosen: string | null;
+  readonly state: string;
+}
+
+function List({ transactions, chosen, state: filter }: ListProps) {
+  return (
+    <div className="wide">
+      <table className="transactions" aria-label="Transactions">
+        <Columns names={['Transaction', 'State', 'Kind', 'Coordinator', 'Started', 'Step']} />
+        <tbody>
+          {transactions.map(({ id, name, state, kind, service, createdMs, steps }) => (
+            <tr key={id} data-chosen={id === chosen || undefined}>
+              <th scope="row">
+                <Way to={`/transactions?${new URLSearchParams({ state: filter, service, id })}`}>
+                  {name} {id.slice(0, 8)}
+                </Way>
+              </th>
+              <td data-bad={state === 'stuck' || undefined}>{state}</td>
+              <td>{kind}</td>
+              <td>{service}</td>
+              <td>{timeOf(createdMs)}</td>
+              <td>
+                {steps.find((step) => /^(running|waiting|compensating|prepared)$/.test(step.state))?.name ??
+                  '–'}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+interface ChosenProps {
+  readonly id: string;
+  readonly service: string;
+  readonly again: number;
+  onAction(): void;
+}
+
+function Chosen({ id, service, again, onAction }: ChosenProps) {
+  const path = `/api/transactions/${encodeURIComponent(service)}/${encodeURIComponent(id)}`;
+  const { answer, trouble } = useAnswer<TransactionDetails>(path, again);
+  if (answer === undefined) return trouble === undefined ? null : <Nothing title={trouble} />;
+  const { name, state, decision, cause, nextMs, traceId, mayCancel, mayRetry, steps } = answer;
+  const act = (action: string, text: string) => () =>
+    tellOutcome(async () => {
+      await request(`${path}/${action}`, {});
+      notice.set({ text, isBad: false });
+      onAction();
+    });
+  return (
+    <section className="transaction" aria-label="Chosen transaction">
+      <h2>
+        {name} <code>{id}</code>
+      </h2>
+      <p>
+        It is {state}
+        {state === 'stuck' && decision !== undefined && ` after the decision to ${decision}`}. {cause}{' '}
+        {nextMs !== undefined && `It continues at ${timeOf(nextMs)}. `}
+        {traceId !== undefined && <Way to={`/requests/${traceId}`}>Show the trace</Way>}
+      </p>
+      <p className="actions">
+        <button type="button" disabled={!mayRetry} onClick={act('retry', `Retrying ${name}.`)}>
+          Retry now
+        </button>
+        <button type="button" disabled={!mayCancel} onClick={act('cancel', `Cancelling ${name}.`)}>
+          Cancel and compensate
+        </button>
+      </p>
+      <div className="wide">
+        <table className="transactions" aria-label="Steps">
+          <Columns names={['Step', 'State', 'Attempts', 'Compensations', 'Last error']} />
+          <tbody>
+            {steps.map((step) => (
+              <tr key={step.name}>
+                <th scope="row">{step.name}</th>
+                <td>{step.state}</td>
+                <td>{step.attempts}</td>
+                <td>{step.compensationAttempts ?? '–'}</td>
+                <td>{step.error ?? '–'}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+}
