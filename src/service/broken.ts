@@ -28,6 +28,7 @@ export function breakService(app: FastifyInstance, how: Breakage, ownAddress: ()
     'double-order': ['POST'],
     // No request: whoever holds the connections sees to it.
     'double-message': [],
+    'early-commit': [],
   }[how] as readonly string[];
   /** What was answered first to each read, or last to each kind of write. */
   const given = new Map<string, Given>();

@@ -11,6 +11,13 @@ export interface SystemDrill<Name extends string = string> {
   readonly stores?: readonly Name[] | undefined;
   /** Drills that take a whole service away for a while: `{ 'catalog-down': 'toystore-catalog' }`. */
   readonly outages?: Readonly<Record<string, Name>> | undefined;
+  /**
+   * For drills that interrupt a two-phase commit of the gateway: its participants in order, two or more, and
+   * clients that keep starting it.
+   */
+  readonly transactions?:
+    | { readonly participants: readonly Name[]; readonly clients: SystemDrill['clients'] }
+    | undefined;
   /** Which instance leads, where one does: drills break that one first. Undefined while there is none. */
   readonly leader?: ((context: CommandContext) => Promise<RunningInstance | undefined>) | undefined;
 }

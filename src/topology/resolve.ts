@@ -164,7 +164,10 @@ function referenceProblems(config: Config): Problem[] {
     system.routes?.forEach(({ service }, position) => {
       if (service !== undefined) refer(service, ['systems', index, 'routes', position, 'service']);
     });
-    const { stores = [], outages = {} } = system.drill ?? {};
+    const { stores = [], outages = {}, transactions } = system.drill ?? {};
+    transactions?.participants.forEach((service, position) => {
+      refer(service, ['systems', index, 'drill', 'transactions', 'participants', position]);
+    });
     stores.forEach((service, position) => {
       refer(service, ['systems', index, 'drill', 'stores', position]);
     });

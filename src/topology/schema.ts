@@ -105,8 +105,13 @@ const load = object('a load { summary, run }', {
 const outage = leaf<string>(nameRule, isName).refine((name) => /(?<!^registry)-down$/.test(name), {
   error: ({ input }: Failure) => `${show(input)} must end in -down, and registry-down is there already`,
 });
+const clients = leaf<() => unknown>("a function such as () => import('./load/drill.ts')", isFunction);
 const drill = object('a drill { clients }', {
-  clients: leaf<() => unknown>("a function such as () => import('./load/drill.ts')", isFunction),
+  clients,
+  transactions: object('{ participants, clients }', {
+    participants: list('services', text, limits.servicesMax),
+    clients,
+  }).optional(),
   stores: list('services', text, limits.servicesMax).optional(),
   outages: record('services', outage, text).optional(),
   leader: aFunction.optional(),

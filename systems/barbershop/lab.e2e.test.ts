@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { authenAtGateway } from './testing/authen-acceptance.ts';
+import { at, bookingOn } from './testing/booking.ts';
 import { chatAtGateway } from './testing/chat-acceptance.ts';
 import { refusalsAtGateway } from './testing/refusal-acceptance.ts';
 import { serversAcceptance } from './testing/servers-acceptance.ts';
@@ -13,9 +14,20 @@ describe('the barbershop in a lab, where people are who they say they are', () =
   serversAcceptance(stage);
 
   it('warns that everybody may do everything', () => {
-    for (const service of ['registry', 'authen', 'chat'])
+    for (const service of ['registry', 'authen', 'chat', 'booking'])
       expect(stage().shop.log).toMatch(new RegExp(`WARN service=${service} .*AUTH=lab: EVERYBODY `));
   });
+
+  it('books for the user in X-User, and lets anybody delete an account', async () => {
+    const { newUser, newBarber, book, act, ask, reaches } = bookingOn(stage);
+    const [anna, ben] = [await newUser(), await newBarber()];
+    expect((await ask(undefined, 'GET', '/booking/appointments')).status).toBe(403);
+    expect((await act(ben, (await book(anna, ben, at(10))).body, 'decline')).status).toBe(200);
+    expect((await ask(undefined, 'DELETE', `/accounts/${anna.id}`)).status).toBe(204);
+    const { body } = await ask(ben, 'DELETE', `/accounts/${ben.id}?mode=saga&grace_s=600`);
+    expect((await ask(undefined, 'POST', `/transactions/${body.transaction_id}/cancel`)).status).toBe(202);
+    await reaches(body.transaction_id, 'aborted');
+  }, 30_000);
 
   refusalsAtGateway(stage);
 });

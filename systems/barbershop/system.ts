@@ -103,7 +103,13 @@ export default defineSystem({
     auth: { service: 'authen' },
   },
   commands: [admin],
-  drill: { clients: () => import('./load/drill.ts') },
+  drill: {
+    clients: () => import('./load/drill.ts'),
+    transactions: {
+      participants: ['authen', 'chat', 'booking'],
+      clients: () => import('./load/deletion-drill.ts'),
+    },
+  },
   demo,
   try: ['http://{gateway}/barbershop in a browser: talk to a barber'],
 });

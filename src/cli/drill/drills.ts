@@ -3,6 +3,7 @@ import type { EngineName, ResolvedSystem, Topology } from '../../topology/index.
 import { engineDrills } from './engine-drills.ts';
 import type { Ground } from './ground.ts';
 import { limits } from './limits.ts';
+import { transactionDrills } from './transaction-drills.ts';
 
 /** Something that happens to machines, done on purpose. What it leaves broken is healed after it. */
 export interface Drill {
@@ -13,6 +14,8 @@ export interface Drill {
   readonly isSpared: boolean;
   /** The engine that must be running, under `holdfast up --engines`. */
   readonly engine?: EngineName;
+  /** It runs the clients of the system's `transactions` in place of the usual ones. */
+  readonly isTransactional?: boolean;
   isFor(system: ResolvedSystem, topology: Topology): boolean;
   run(ground: Ground): Promise<void>;
 }
@@ -195,9 +198,13 @@ export function drillsFor(system: ResolvedSystem, topology: Topology): readonly 
   const hasCommand = topology.processes.some(({ service, program }) => {
     return program?.command !== undefined && system.services.includes(service);
   });
-  return [...processes, ...(hasCommand ? [] : machines), ...engineDrills, ...outages].filter((each) =>
-    each.isFor(system, topology),
-  );
+  return [
+    ...processes,
+    ...(hasCommand ? [] : machines),
+    ...engineDrills,
+    ...transactionDrills,
+    ...outages,
+  ].filter((each) => each.isFor(system, topology));
 }
 
 /** Some service of it has more than one instance. */

@@ -56,7 +56,7 @@ export const engineDrills: readonly Drill[] = [
   },
 ];
 
-function needs(engine: EngineName): Pick<Drill, 'engine' | 'isFor'> {
+export function needs(engine: EngineName): Pick<Drill, 'engine' | 'isFor'> {
   return {
     engine,
     isFor: ({ services }, { processes }) =>
@@ -65,7 +65,7 @@ function needs(engine: EngineName): Pick<Drill, 'engine' | 'isFor'> {
 }
 
 /** Polls the nodes in a role until they are as expected. Throws `unavailable` if they are not in time. */
-async function waitFor(
+export async function waitFor(
   ground: Ground,
   engine: EngineName,
   role: 'primary' | 'replica',

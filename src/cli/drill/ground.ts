@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Action, FaultPlan, ProcessRow } from '../../control/index.ts';
 import type { Fault } from '../../host/index.ts';
-import { HoldfastError, must } from '../../std/index.ts';
+import { HoldfastError, keyHeader, must } from '../../std/index.ts';
 import type { CommandContext, ResolvedSystem } from '../../topology/index.ts';
 import type { ControlClient } from '../up/driver/control-client.ts';
 import { loopback } from '../up/options.ts';
@@ -40,6 +40,14 @@ export class Ground {
   /** All instances of the system. */
   get instances(): readonly ProcessRow[] {
     return this.#options.rows.filter(({ service }) => this.system.services.includes(service));
+  }
+
+  /** Returns an instance's metrics in the Prometheus text format. */
+  async metricsOf({ port }: ProcessRow): Promise<string> {
+    const { clusterKey } = this.#options.context;
+    const headers = clusterKey === undefined ? {} : { [keyHeader]: clusterKey };
+    const signal = AbortSignal.timeout(limits.metricsTimeoutMs);
+    return (await fetch(`http://${loopback}:${port}/metrics`, { headers, signal })).text();
   }
 
   /** Tells what is broken next. */

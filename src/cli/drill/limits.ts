@@ -14,6 +14,13 @@ export const limits = {
   /** Until an engine has failed over, or a node has rejoined. */
   engineWaitMaxMs: 50_000,
   enginePollMs: 300,
+  /** Prepared records must be released within this time after the coordinator and participants are back. */
+  releaseMaxMs: 10_000,
+  /** Participants sample the age of their oldest lock about this often. */
+  lockSampleMs: 1_200,
+  /** A lock of this age belongs to a transaction that waits for a vote. */
+  preparedMs: 100,
+  metricsTimeoutMs: 2_000,
 
   slowLinkMs: 150,
   /** A lossy link takes nothing for so long, then everything for so long, again and again. */

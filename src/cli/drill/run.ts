@@ -137,8 +137,9 @@ class RunningDrill {
   }
 
   async #startClients(): Promise<Clients> {
-    const { system, context } = this.#options;
-    const { startClients } = await must(system.drill, 'a system with a drill').clients();
+    const { drill, system, context } = this.#options;
+    const source = drill.isTransactional ? system.drill?.transactions : system.drill;
+    const { startClients } = await must(source, 'a system with a drill').clients();
     const clients = await startClients({
       ...context,
       record: (operation) => this.#tally.record(operation, performance.now()),

@@ -25,11 +25,12 @@ it.each([
   ['toystore', 'lost-write', 'exactly-once'],
   ['toystore', 'double-order', 'exactly-once'],
   ['barbershop', 'double-message', 'exactly-once'],
-])('%s with %s fails every drill: %s is broken', { timeout }, async (name, how, promise) => {
+])('%s with %s fails its drills: %s is broken', { timeout }, async (name, how, promise) => {
   folder = new TestFolder(systemConfigText(name));
   await folder.up(['--break', how]);
   const { code, out } = await folder.run('drill', 'all');
   expect(code, out).toBe(1);
-  expect(out).toMatch(/\n0 of \d+ drills passed\./);
+  // The barbershop's three drills of transactions have clients that send no messages.
+  expect(out).toContain(`\n${name === 'barbershop' ? 3 : 0} of `);
   expect(out).toMatch(new RegExp(`\\n {4}${promise} +BROKEN\\n`));
 });

@@ -1,3 +1,4 @@
+import type { Action } from 'holdfast/transactions';
 import type { Connection } from './member.ts';
 
 /** Every so many times: few enough that the chat seems to work. */
@@ -17,3 +18,9 @@ export function doubling({ socket, stream }: Connection): Connection {
     },
   };
 }
+
+/** For `holdfast up --break early-commit`: the change is applied with the vote, and stays after an abort. */
+export const committingEarly = <Input, Tables>(action: Action<Input, Tables>): Action<Input, Tables> => ({
+  ...action,
+  prepare: (context) => action.commit?.(context),
+});

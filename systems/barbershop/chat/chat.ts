@@ -5,7 +5,7 @@ import { isLabMode, type ServiceContext } from 'holdfast/service';
 import { openParticipant } from 'holdfast/transactions';
 import { userKey } from '../deletion/wire.ts';
 import { Admission } from './admission.ts';
-import { doubling } from './broken.ts';
+import { committingEarly, doubling } from './broken.ts';
 import { Callers } from './callers.ts';
 import { ChangedUsers } from './changed-users.ts';
 import { Chats } from './chats.ts';
@@ -51,8 +51,12 @@ export async function openChat(
   const { host, database } = context;
   // First, as it throws for a wrong AUTH.
   isLabMode(context.env);
+  const deletions = deletionActions((chatId) => peers.chatDeleted(chatId));
   const guard = await openParticipant(app, context, {
-    ...deletionActions((chatId) => peers.chatDeleted(chatId)),
+    ...deletions,
+    ...(context.env.broken === 'early-commit' && {
+      'delete-account': committingEarly(deletions['delete-account']),
+    }),
     'post-notice': noticeAction(host, (chatId) => peers.announce(chatId, [])),
   });
   const gateways = new Gateways(context);

@@ -2,11 +2,13 @@ import { expect, it } from 'vitest';
 import { Chatter } from '../load/chatter.ts';
 import { allDay, at, bookingOn, date } from './booking.ts';
 import { password, type Stage, signIn } from './stage.ts';
+import { visibilityAcceptance } from './visibility-acceptance.ts';
 
 /** Appointments and account deletion through the gateway. Barbers must have 4 s to confirm. */
 export function bookingAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>): void {
   const shop = bookingOn(stage);
   const timeout = 60_000;
+  visibilityAcceptance(stage);
   it('books, confirms, cancels and completes, with notices in the chat', { timeout }, () => confirms(shop));
   it('refuses what is wrong or not allowed', { timeout }, () => refuses(shop));
   it('frees a slot that is declined or not confirmed in time', { timeout }, () => releases(shop));
@@ -23,6 +25,9 @@ export function bookingAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>): v
   it('removes appointments after a plain delete', { timeout }, () => erasesAfterPlainDelete(shop));
   it('deletes nothing while a participant is down; a saga waits for it', { timeout }, () =>
     survivesOutage(shop, stage()),
+  );
+  it('keeps a 30-day grace period through a kill of the gateway', { timeout }, () =>
+    keepsTimer(shop, stage()),
   );
 }
 
@@ -281,4 +286,17 @@ async function survivesOutage(
   await reaches(body.transaction_id, 'committed');
   expect(await get(ben, '/chat/chats/list/my')).toEqual([]);
   expect((await ask(admin, 'POST', `/transactions/${body.transaction_id}/cancel`)).status).toBe(409);
+}
+
+async function keepsTimer({ newUser, ask, reaches }: Shop, { shop }: Pick<Stage, 'shop'>): Promise<void> {
+  const anna = await newUser();
+  const { body } = await ask(anna, 'DELETE', `/accounts/${anna.id}?mode=saga&grace_s=${30 * 86_400}`);
+  await reaches(body.transaction_id, 'waiting');
+  await shop.kill('gateway');
+  await reaches(body.transaction_id, 'waiting');
+  await expect
+    .poll(async () => (await ask(anna, 'GET', '/authen/authen/deletions')).body, patience)
+    .toHaveLength(1);
+  expect((await ask(anna, 'POST', `/transactions/${body.transaction_id}/cancel`)).status).toBe(202);
+  await reaches(body.transaction_id, 'aborted');
 }

@@ -14,9 +14,10 @@ export const at = (hour: number): string => `${date}T${String(hour).padStart(2, 
 // biome-ignore lint/suspicious/noExplicitAny: tests compare whole bodies
 type Body = any;
 
+let count = 0;
+
 /** Short ways to use appointments and deletions through the gateway. */
 export function bookingOn(stage: () => Pick<Stage, 'shop' | 'isLab'>) {
-  let count = 0;
   async function ask(by: User | undefined, method: string, path: string, body?: object, headers = {}) {
     const response = await fetch(`http://${stage().shop.gateway}${path}`, {
       method,

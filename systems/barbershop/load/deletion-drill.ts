@@ -1,0 +1,164 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Clients, DrillContext } from 'holdfast/topology';
+import { behind, type Guest, Guests } from './guests.ts';
+
+const leaverCount = 10;
+const leaveRestMs = 700;
+const restMs = 100;
+const requestMs = 8_000;
+const settleMs = 20_000;
+const views = ['account', 'chat', 'appointment'] as const;
+type View = (typeof views)[number];
+
+/**
+ * Customers delete their accounts while their barber watches. Each has a chat and an appointment. That of
+ * one customer is upcoming, so that deletion is refused again and again.
+ */
+export async function startClients({ addressOf, record }: DrillContext): Promise<Clients> {
+  const shop = new Shop(addressOf('gateway'));
+  const { barber, stayer, leavers } = await shop.fill();
+  const history = new History();
+  const deleted = new Set<Guest>();
+  let isOver = false;
+  const repeat = async (
+    client: string,
+    work: () => Promise<unknown>,
+    isDone = () => false,
+  ): Promise<void> => {
+    while (!isOver && !isDone()) {
+      const startMs = performance.now();
+      record({ client, startMs, error: await work().then(() => undefined, String) });
+      await sleep(restMs);
+    }
+  };
+  const look = async (view: View, customer: Guest): Promise<boolean> => {
+    const startMs = performance.now();
+    return history.add(customer, view, startMs, await shop.has(barber, view, customer));
+  };
+  const queue = [...leavers];
+  let leaver = queue[0] as Guest;
+  const leave = async (): Promise<void> => {
+    leaver = queue[0] as Guest;
+    // 401: an earlier attempt has committed, and its response was lost.
+    const { status } = await shop.ask(leaver, 'DELETE', `/accounts/${leaver.id}`, [204, 401, 404]);
+    if (status === 204) deleted.add(leaver);
+    queue.shift();
+    await sleep(leaveRestMs);
+  };
+  const running = Promise.all([
+    repeat('leavers', leave, () => queue.length === 0),
+    repeat('stayer', () => shop.ask(stayer, 'DELETE', `/accounts/${stayer.id}`, [409])),
+    ...views.map((view) => repeat(view, () => look(view, leaver))),
+  ]);
+  return {
+    async stop() {
+      isOver = true;
+      await running;
+    },
+    async check() {
+      const partial: string[] = [];
+      for (const customer of [stayer, ...leavers]) {
+        const found = await persist(() => Promise.all(views.map((view) => look(view, customer))));
+        const left = views.filter((_, index) => found[index]);
+        const isWhole = left.length === views.length && !deleted.has(customer);
+        if (isWhole || (left.length === 0 && customer !== stayer)) continue;
+        const told = deleted.has(customer) ? 'was told 204' : 'was never told 204';
+        partial.push(`User ${customer.id} ${told}, and has: ${left.join(', ') || 'nothing'}`);
+      }
+      return [
+        deleted.size > 0
+          ? { name: 'all-or-nothing', counterExample: partial }
+          : { name: 'all-or-nothing', notJudged: 'No deletion was acknowledged.' },
+        { name: 'atomic-visibility', counterExample: [...history.violations] },
+      ];
+    },
+    async cleanUp() {
+      for (const guest of [stayer, ...leavers, barber])
+        await persist(() => shop.ask(guest, 'DELETE', `/authen/users/delete/${guest.id}`, [204, 401, 404]));
+    },
+  };
+}
+
+/** Finds reads that see a part of a user although an earlier read saw a part gone. */
+class History {
+  readonly violations = new Set<string>();
+  readonly #gone = new Map<number, { readonly view: View; readonly atMs: number }>();
+
+  add({ id }: Guest, view: View, startMs: number, isThere: boolean): boolean {
+    const gone = this.#gone.get(id);
+    if (!isThere && gone === undefined) this.#gone.set(id, { view, atMs: performance.now() });
+    if (isThere && gone !== undefined && gone.atMs < startMs)
+      this.violations.add(`User ${id}: the ${view} was seen after the ${gone.view} was gone`);
+    return isThere;
+  }
+}
+
+class Shop {
+  readonly #gateway: string;
+
+  constructor(gateway: string) {
+    this.#gateway = gateway;
+  }
+
+  async fill() {
+    const guests = new Guests(behind(this.#gateway));
+    const run = Date.now().toString(36);
+    const barber = await guests.join(`drill-${run}-barber`, 'employee');
+    const hours = { time_zone: 'UTC', slot_minutes: 60, price: 1, week: { mon: [['00:00', '24:00']] } };
+    await this.ask(barber, 'PUT', '/booking/hours', [200], hours);
+    const customers: Guest[] = [];
+    for (let index = 0; index <= leaverCount; index++) {
+      const customer = await guests.join(`drill-${run}-${index}`, 'customer');
+      await guests.startChat(customer, barber);
+      const wanted = { employee_id: barber.id, starts_at: `2097-01-07T${10 + index}:00:00Z` };
+      const { body } = await this.ask(customer, 'POST', '/booking/appointments', [201], wanted);
+      await this.ask(
+        barber,
+        'POST',
+        `/booking/appointments/${body.id}/${index === 0 ? 'confirm' : 'decline'}`,
+        [200],
+      );
+      customers.push(customer);
+    }
+    return { barber, stayer: customers[0] as Guest, leavers: customers.slice(1) };
+  }
+
+  async has(barber: Guest, view: View, { id }: Guest): Promise<boolean> {
+    if (view === 'account')
+      return (
+        (await this.ask(barber, 'GET', `/authen/utilities/check?user_id=${id}`, [200, 400])).status === 200
+      );
+    const { body } = await this.ask(
+      barber,
+      'GET',
+      view === 'chat' ? '/chat/chats/list/my' : '/booking/appointments',
+      [200],
+    );
+    return body.some((each: { customer_id: number }) => each.customer_id === id);
+  }
+
+  /** Rejects unless the status is one of those expected. */
+  async ask({ headers }: Guest, method: string, path: string, expected: readonly number[], json?: object) {
+    const init = {
+      method,
+      headers,
+      body: JSON.stringify(json) ?? null,
+      signal: AbortSignal.timeout(requestMs),
+    };
+    const response = await fetch(this.#gateway + path, init);
+    const { status } = response;
+    const text = await response.text();
+    if (expected.includes(status)) return { status, body: JSON.parse(text || 'null') };
+    throw new Error(`${method} ${path} got ${status} ${text}`);
+  }
+}
+
+async function persist<Result>(work: () => Promise<Result>): Promise<Result> {
+  for (const endMs = performance.now() + settleMs; ; await sleep(restMs)) {
+    try {
+      return await work();
+    } catch (error) {
+      if (performance.now() > endMs) throw error;
+    }
+  }
+}

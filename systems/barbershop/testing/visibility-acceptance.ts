@@ -1,0 +1,67 @@
+import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { Chatter } from '../load/chatter.ts';
+import { at, bookingOn, date } from './booking.ts';
+import { password, type Stage } from './stage.ts';
+
+const participants = ['authen', 'chat', 'booking'];
+
+/** The test is the coordinator here, so that it can stop between one participant's commit and the next. */
+export function visibilityAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>): void {
+  const { newUser, newBarber, book, act, ask, get, reaches } = bookingOn(stage);
+
+  async function send(service: string, phase: string, id: string, userId: number): Promise<void> {
+    const { shop } = stage();
+    const step = { coordinator: 'test', log: id, id, step: service, action: 'delete-account', phase };
+    const response = await fetch(`http://${shop.addressOf(`${service}-1`)}/_holdfast/participant/v1`, {
+      method: 'POST',
+      headers: { 'x-holdfast-key': await shop.clusterKey() },
+      body: JSON.stringify({ ...step, input: { userId }, mayRefuse: true }),
+    });
+    expect(await response.json()).toMatchObject({ type: 'done' });
+  }
+
+  it.each(participants)(
+    'shows nothing of a user once %s has committed',
+    { timeout: 60_000 },
+    async (first) => {
+      const [anna, ben] = [await newUser(), await newBarber()];
+      const appointment = (await book(anna, ben, at(10))).body;
+      await act(ben, appointment, 'decline');
+      await reaches(appointment.transaction_id, 'aborted');
+      const [chat] = await get(ben, '/chat/chats/list/my');
+      const url = `ws://${stage().shop.gateway}/chat/chat/${chat.identifier}`;
+      const open = new Chatter(url, anna.headers);
+      await open.hears('has joined');
+      const id = randomBytes(16).toString('hex');
+      for (const service of participants) await send(service, 'prepare', id, ben.id);
+      await send(first, 'commit', id, ben.id);
+
+      open.say('Are you there?');
+      const replay = new Chatter(`${url}?after=0`, anna.headers);
+      const statusOf = async (...request: Parameters<typeof ask>) => (await ask(...request)).status;
+      const seen = Promise.all([
+        statusOf(undefined, 'POST', '/authen/authen/signin', { username: ben.username, password }),
+        statusOf(anna, 'GET', `/authen/utilities/check?user_id=${ben.id}`),
+        statusOf(ben, 'GET', '/chat/chats/list/my'),
+        statusOf(anna, 'GET', `/chat/chats/messages?id=${chat.id}`),
+        statusOf(anna, 'POST', `/chat/chats/start?employee_id=${ben.id}`),
+        statusOf(anna, 'GET', `/booking/slots?employee_id=${ben.id}&date=${date}`),
+        book(anna, ben, at(11)).then(({ status }) => status),
+        get(anna, '/authen/list/employee').then((all) =>
+          all.filter((each: { id: number }) => each.id === ben.id),
+        ),
+        ...['/chat/chats/list/my', '/chat/chats/overview', '/booking/appointments'].map((path) =>
+          get(anna, path),
+        ),
+      ]);
+      // A request that did not wait for the outcome would be served in this time.
+      await sleep(200);
+      await Promise.all(participants.map((service) => send(service, 'commit', id, ben.id)));
+      expect(await seen).toEqual([400, 400, 401, 404, 404, 404, 404, [], [], [], []]);
+      await Promise.all([open.closed, replay.closed]);
+      expect([open.messages, replay.messages]).toEqual([[], []]);
+    },
+  );
+}
