@@ -11,7 +11,14 @@ it('compiles with exactly the expected errors', { timeout: 120_000 }, () => {
   const tsc = fileURLToPath(new URL('../../node_modules/typescript/bin/tsc', import.meta.url));
   const options =
     '--ignoreConfig --noEmit --strict --skipLibCheck --allowImportingTsExtensions --types node';
-  const args = [tsc, ...options.split(' '), '--module', 'nodenext', import.meta.filename];
+  const args = [
+    tsc,
+    ...options.split(' '),
+    '--module',
+    'nodenext',
+    '--exactOptionalPropertyTypes',
+    import.meta.filename,
+  ];
   expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({ stdout: '', status: 0 });
 });
 
