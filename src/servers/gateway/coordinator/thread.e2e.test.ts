@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { newSqlite } from '../../../database/testing/index.ts';
 import { nodeHost } from '../../../host/node/index.ts';
 import { startService } from '../../../service/index.ts';
 import { freePort } from '../../../service/testing/index.ts';
@@ -7,20 +8,45 @@ import { fixedSource } from '../config/index.ts';
 import { gateway } from '../service.ts';
 import { afterwards } from '../testing/stage.ts';
 
-const routes = [{ path: '/go', transaction: fileURLToPath(new URL('./wire.ts', import.meta.url)) }];
-const start = (env) =>
-  startService(gateway(fixedSource({ routes })), {
+const start = (env, module = './testing/route.ts') => {
+  const routes = [{ path: '/go/:ms', transaction: fileURLToPath(new URL(module, import.meta.url)) }];
+  return startService(gateway(fixedSource({ routes })), {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent', ...env },
   });
+};
 
 it('a gateway does not start with a module that exports no transaction route', async () => {
-  await expect(start({ HOLDFAST_DATA: ':memory:' })).rejects.toThrow(/wire\.ts exports no route/);
+  await expect(start({ HOLDFAST_DATA: ':memory:' }, './wire.ts')).rejects.toThrow(/wire\.ts exports no route/);
 });
 
 it('a gateway starts while the database of its coordinator is down', async () => {
   const service = await start({ DATABASE_URL: `postgres://postgres@127.0.0.1:${await freePort()}/none` });
   afterwards(() => service.drain(100));
   expect((await fetch(`${service.address}/status`)).status).toBe(200);
-  expect((await fetch(`${service.address}/go`, { method: 'POST' })).status).toBe(503);
+  expect((await fetch(`${service.address}/go/0`, { method: 'POST' })).status).toBe(503);
+});
+
+it('gateways share one log and its sagas, and let only the owner or an admin cancel', async () => {
+  const place = await newSqlite();
+  afterwards(() => place.remove());
+  const [first, second] = [await start({ ...place.env, AUTH: 'lab' }), await start({ ...place.env, AUTH: 'lab' })];
+  afterwards(() => Promise.all([first.drain(), second.drain()]));
+  const post = ({ address }, path, user) =>
+    fetch(`${address}${path}`, { method: 'POST', headers: { 'x-user': user, 'idempotency-key': path } });
+  const begin = async (...request) => (await post(...request)).headers.get('location');
+  const stateOf = async (path) => (await (await fetch(`${second.address}${path}`)).json()).state;
+
+  const own = await begin(first, '/go/60000', 'ada');
+  const other = await begin(first, '/go/60000', 'bob');
+  expect(other).not.toBe(own);
+  expect(await begin(second, '/go/60000', 'ada')).toBe(own);
+  expect((await post(second, `${own}/cancel`, 'bob')).status).toBe(403);
+  expect((await post(second, `${own}/cancel`, 'ada')).status).toBe(202);
+  expect((await post(second, `${other}/cancel`, 'admin')).status).toBe(202);
+  await expect.poll(() => stateOf(own)).toBe('aborted');
+
+  const left = await begin(first, '/go/2000', 'ada');
+  await first.drain();
+  await expect.poll(() => stateOf(left)).toBe('committed');
 });
