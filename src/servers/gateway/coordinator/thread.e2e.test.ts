@@ -17,7 +17,9 @@ const start = (env, module = './testing/route.ts') => {
 };
 
 it('a gateway does not start with a module that exports no transaction route', async () => {
-  await expect(start({ HOLDFAST_DATA: ':memory:' }, './wire.ts')).rejects.toThrow(/wire\.ts exports no route/);
+  await expect(start({ HOLDFAST_DATA: ':memory:' }, './wire.ts')).rejects.toThrow(
+    /wire\.ts exports no route/,
+  );
 });
 
 it('a gateway starts while the database of its coordinator is down', async () => {
@@ -30,7 +32,10 @@ it('a gateway starts while the database of its coordinator is down', async () =>
 it('gateways share one log and its sagas, and let only the owner or an admin cancel', async () => {
   const place = await newSqlite();
   afterwards(() => place.remove());
-  const [first, second] = [await start({ ...place.env, AUTH: 'lab' }), await start({ ...place.env, AUTH: 'lab' })];
+  const [first, second] = [
+    await start({ ...place.env, AUTH: 'lab' }),
+    await start({ ...place.env, AUTH: 'lab' }),
+  ];
   afterwards(() => Promise.all([first.drain(), second.drain()]));
   const post = ({ address }, path, user) =>
     fetch(`${address}${path}`, { method: 'POST', headers: { 'x-user': user, 'idempotency-key': path } });
