@@ -5,10 +5,10 @@ import type { InputOf, OutputOf } from '../schema/index.ts';
 import type { ServiceContext, ServiceDefinition, VariablesOf, VariablesSchema } from '../service/index.ts';
 import { HoldfastError } from '../std/index.ts';
 import type { TransactionClients, TransactionDefinitions } from '../transactions/index.ts';
-import type { Clients, Send } from './client.ts';
+import type { Clients } from './client.ts';
 import type { Api, Operation } from './contract.ts';
 import type { ApiError } from './errors.ts';
-import type { OpenedService, OpenOptions } from './open.ts';
+import type { OpenOptions } from './open.ts';
 import type { User } from './wire.ts';
 
 type None = Record<never, never>;
@@ -74,8 +74,6 @@ export interface Implementation<
 
 export interface TypedService<A extends Api = Api> extends ServiceDefinition {
   readonly api: A;
-  /** Starts the service's logic without a server. Its calls go through `send`, by default `calls.request`. */
-  open(context: ServiceContext, send?: Send): Promise<OpenedService>;
 }
 
 /** Defines a service that serves `api`. Throws `invalid_argument` if a handler is missing or unknown. */
@@ -90,9 +88,6 @@ export function implement<
   const options = implementation as unknown as OpenOptions & Omit<ServiceDefinition, 'name'>;
   check(api, options);
   planConsumers(api.name, options);
-  // The contract's module is also imported by configs and clients, so the rest is loaded at the start.
-  const open: TypedService['open'] = async (context, send) =>
-    (await import('./open.ts')).openService(api, options, context, send);
   const needsDatabase =
     usesEvents(options) ||
     options.sagas !== undefined ||
@@ -101,12 +96,13 @@ export function implement<
     ...options,
     name: api.name,
     api,
-    open,
     database: options.database ?? (needsDatabase ? { migrations: [] } : undefined),
     upstreams: upstreamsOf(options),
     async http(app, context) {
+      // The contract's module is also imported by configs and clients, so the rest is loaded at the start.
       const { addEndpoints } = await import('../service/index.ts');
-      const { endpoints, scope, close } = await open(context);
+      const { openService } = await import('./open.ts');
+      const { endpoints, scope, close } = await openService(api, options, context);
       app.addHook('onClose', close);
       addEndpoints(app, endpoints, context);
       await options.http?.(app, scope);

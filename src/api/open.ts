@@ -30,12 +30,11 @@ export async function openService(
   api: Api,
   options: OpenOptions,
   context: ServiceContext,
-  send?: Send,
 ): Promise<OpenedService> {
   const { name, bindings } = api;
   const { handlers, uses = {}, idempotencyRetentionMs = limits.idempotencyRetentionMs } = options;
   const scope = Object.assign(Object.create(context), context);
-  const call: Send = send ?? ((service, request) => context.calls.request(service, request));
+  const call: Send = (service, request) => context.calls.request(service, request);
   for (const [alias, used] of Object.entries(uses)) {
     if (alias in context || ['user', 'fail', 'tx', 'sagas'].includes(alias)) {
       const text = `uses.${alias} of ${name} would hide the context's own ${alias}: choose another name.`;
@@ -58,7 +57,7 @@ export async function openService(
       transactions &&
       owned(await transactions.prepareCoordinator(scope, options.sagas ?? {}, { retentionMs }));
     scope.sagas = sagas?.clients;
-    const events = usesEvents(options) ? owned(await openEvents(name, options, scope, send)) : undefined;
+    const events = usesEvents(options) ? owned(await openEvents(name, options, scope)) : undefined;
     const hasAuth = bindings.some(({ auth }) => auth !== 'none');
     const users = hasAuth ? owned(await openUsers(name, context)) : undefined;
     const keys = hasIdempotencyKeys(api) ? await import('./idempotency.ts') : undefined;

@@ -14,7 +14,7 @@ import { migrate } from './schema.ts';
 import { type EventsStatus, feedPath, type Page } from './wire.ts';
 
 /** Sends one request to a service, like `calls.request`. */
-export type SendPull = (
+type SendPull = (
   service: string,
   request: RequestOptions,
 ) => Promise<{ readonly status: number; json(): unknown }>;
@@ -28,7 +28,6 @@ export async function open(
   service: string,
   options: AnyEventOptions,
   scope: ServiceContext,
-  send: SendPull | undefined,
 ): Promise<OpenedEvents> {
   const { publishes = [], eventRetentionMs = limits.retentionMs } = options;
   const { database, host, log } = scope;
@@ -37,11 +36,11 @@ export async function open(
   const metrics = eventMetrics(scope);
   const producer = publishes.length === 0 ? undefined : await Producer.open(service, publishes, scope);
   // Long polls get their own client. They would distort the latency by which other calls are balanced.
-  const needsClient = plans.length > 0 && send === undefined && host.isSimulated !== true;
+  const needsClient = plans.length > 0 && host.isSimulated !== true;
   const calls = needsClient
     ? (await import('../calls/index.ts')).createCalls({ host, discovery: scope.discovery })
     : undefined;
-  const pull = puller(send ?? ((...request) => (calls ?? scope.calls).request(...request)), scope);
+  const pull = puller((...request) => (calls ?? scope.calls).request(...request), scope);
   const group = plans.length === 0 ? undefined : await joinGroup(plans, { service, scope, metrics, pull });
   const status = async (): Promise<EventsStatus> => ({
     log: await producer?.status(),

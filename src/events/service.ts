@@ -2,18 +2,17 @@ import type { AnyTables, Database } from '../database/index.ts';
 import type { Host } from '../host/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
 import type { EventType } from './event.ts';
-import type { OpenedEvents, SendPull } from './open.ts';
+import type { OpenedEvents } from './open.ts';
 import { type AnyEventOptions, type EventOptions, planConsumers } from './options.ts';
 
-/** Starts publishing and consuming without a server. Consumers get `scope`, and pull through `send`. */
+/** Starts publishing and consuming without a server. Consumers get `scope`. */
 export async function openEvents(
   service: string,
   options: AnyEventOptions,
   scope: ServiceContext,
-  send?: SendPull,
 ): Promise<OpenedEvents> {
   // Contracts import this folder too, and should not load the database.
-  return (await import('./open.ts')).open(service, options, scope, send);
+  return (await import('./open.ts')).open(service, options, scope);
 }
 
 /** Adds events to a service made with `defineService`. `implement` takes the same options directly. */
