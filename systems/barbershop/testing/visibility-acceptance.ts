@@ -45,6 +45,7 @@ export function visibilityAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>)
         statusOf(undefined, 'POST', '/authen/authen/signin', { username: ben.username, password }),
         statusOf(anna, 'GET', `/authen/utilities/check?user_id=${ben.id}`),
         statusOf(ben, 'GET', '/chat/chats/list/my'),
+        statusOf(ben, 'DELETE', `/authen/users/delete/${ben.id}`),
         statusOf(anna, 'GET', `/chat/chats/messages?id=${chat.id}`),
         statusOf(anna, 'POST', `/chat/chats/start?employee_id=${ben.id}`),
         statusOf(anna, 'GET', `/booking/slots?employee_id=${ben.id}&date=${date}`),
@@ -59,7 +60,7 @@ export function visibilityAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>)
       // A request that did not wait for the outcome would be served in this time.
       await sleep(200);
       await Promise.all(participants.map((service) => send(service, 'commit', id, ben.id)));
-      expect(await seen).toEqual([400, 400, 401, 404, 404, 404, 404, [], [], [], []]);
+      expect(await seen).toEqual([400, 400, 401, 401, 404, 404, 404, 404, [], [], [], []]);
       await Promise.all([open.closed, replay.closed]);
       expect([open.messages, replay.messages]).toEqual([[], []]);
     },
