@@ -51,12 +51,12 @@ export async function chooseNode(packageFolder) {
   // A checkout has the pinned Node as a dev dependency.
   const installed = path.join(packageFolder, 'node_modules', name ?? '', executable);
   if (fs.existsSync(installed)) return installed;
-  if (isSupported(own)) return process.execPath;
+  if (isSupported(own) && process.env.HOLDFAST_NODE !== 'pinned') return process.execPath;
   if (name === undefined) throw new Error(`Node ${own} is too old for Holdfast on ${platform}. ${advice}.`);
   const cache = path.join(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'holdfast');
   const folder = path.join(cache, `${name}-${pinned.version}`);
   if (!fs.existsSync(path.join(folder, executable))) {
-    say(`Node ${own} is too old for Holdfast. Fetching Node ${pinned.version} through npm, once ...`);
+    say(`Fetching Node ${pinned.version} through npm, once, to run Holdfast in place of Node ${own} ...`);
     fetchNode(`${name}@${pinned.version}`, integrity, folder);
     say(`Its integrity is verified. It is in ${folder}, and only holdfast uses it.`);
   }

@@ -77,6 +77,10 @@ async function up({ cwd, env, run }, config = 'holdfast.config.ts') {
         response.text(),
       ),
     async stop() {
+      const address = new URL(/See it all: (\S+)/.exec(output)[1]);
+      const logs = new URL(`/api/telemetry/logs${address.search}`, address);
+      const collected = () => fetch(logs).then((response) => response.text());
+      await expect.poll(collected, { timeout: 30_000 }).toContain('listening');
       await holdfast('down');
       expect(await exit).toEqual([0, null]);
     },
@@ -188,6 +192,8 @@ describe('the package', { timeout }, () => {
     await terminal('.', 22).run(`first/node_modules/.bin/holdfast init ${name} --example ${name}`);
     const user = terminal(name, 22);
     await user.run('pnpm install && pnpm run --if-present build && pnpm run check');
+    // Its password hashes need a newer Node.
+    if (name === 'barbershop') user.env.HOLDFAST_NODE = 'pinned';
     const example = await up(user);
     await expect.poll(() => example.get(target), { timeout: 60_000 }).toMatch(expected);
     if (name === 'barbershop') expect(await example.get('/barbershop/')).toContain('/barbershop/assets/');

@@ -1,4 +1,4 @@
-import { argon2, timingSafeEqual } from 'node:crypto';
+import crypto, { timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
 import type { Random } from 'holdfast/host';
 import { HoldfastError, ignore, type Observe } from 'holdfast/std';
@@ -22,7 +22,13 @@ interface Hashed {
   readonly hash: Buffer;
 }
 
-const derive = promisify(argon2);
+if (crypto.argon2 === undefined) {
+  throw new Error(
+    `The barbershop hashes passwords with Argon2, which needs Node 24.7 or newer, not ${process.version}. ` +
+      'Start it with HOLDFAST_NODE=pinned, and holdfast fetches a newer Node for its own use.',
+  );
+}
+const derive = promisify(crypto.argon2);
 
 /**
  * Passwords as argon2id hashes (RFC 9106), each with what it cost in its own text

@@ -85,16 +85,16 @@ function countSlice(
   if (match === undefined) {
     const perStep = stepMs / limits.countStepMs;
     const rows = slice.all(
-      `SELECT step / ?1 * ${perPlace} + origin AS counted, sum(count) AS count FROM log_counts
-         WHERE step >= ?2 AND step < ?3 GROUP BY 1`,
+      `SELECT step / ? * ${perPlace} + origin AS counted, sum(count) AS count FROM log_counts
+         WHERE step >= ? AND step < ? GROUP BY 1`,
       ...[perStep, startMs / limits.countStepMs, endMs / limits.countStepMs],
     );
     return { slice, rows };
   }
   const rows = slice.all(
-    `SELECT (rowid / ${idParts.perMs} + ?1) / ?2 * ${perPlace} + rowid % ${perPlace} AS counted,
+    `SELECT (rowid / ${idParts.perMs} + ?) / ? * ${perPlace} + rowid % ${perPlace} AS counted,
        count(*) AS count
-     FROM logs_text WHERE logs_text MATCH ?3 AND rowid >= ?4 AND rowid < ?5 GROUP BY 1`,
+     FROM logs_text WHERE logs_text MATCH ? AND rowid >= ? AND rowid < ? GROUP BY 1`,
     ...[epochMs, stepMs, match, lowestId(startMs, epochMs), lowestId(endMs, epochMs)],
   );
   return { slice, rows };

@@ -157,11 +157,12 @@ function readingsOf(
   isDelta: boolean,
   { startMs, endMs, stepMs }: Steps,
 ): Reading<Distribution>[] {
-  const range = [series, startMs, endMs, limits.pointGapMs];
+  const gapMs = limits.pointGapMs;
+  const range = [series, series, startMs - gapMs, startMs, startMs, series, endMs, endMs + gapMs, endMs];
   // Quarters begin where steps do: none holds the point before as well.
   const isThinned = !isDelta && stepMs % 4 === 0;
   const rows = isThinned
-    ? slice.all(`${latestOfEach} ${within} GROUP BY time / ?5, start ORDER BY at`, ...range, stepMs / 4)
+    ? slice.all(`${latestOfEach} ${within} GROUP BY time / ?, start ORDER BY at`, ...range, stepMs / 4)
     : slice.all(`${each} ${within} ORDER BY at`, ...range);
   return rows.map(({ at, start, value, count, buckets }) => ({
     timeMs: Number(at),
@@ -177,9 +178,10 @@ function readingsOf(
 const each = 'SELECT time AS at, start, value, count, buckets FROM points';
 // With max(), SQLite takes the other columns from the row that has it.
 const latestOfEach = 'SELECT max(time) AS at, start, value, count, buckets FROM points';
-const within = `WHERE series = ?1
-  AND time >= ifnull((SELECT max(time) FROM points WHERE series = ?1 AND time < ?2 AND time >= ?2 - ?4), ?2)
-  AND time <= ifnull((SELECT min(time) FROM points WHERE series = ?1 AND time >= ?3 AND time < ?3 + ?4), ?3)`;
+// Node 22.19 cannot bind numbered parameters.
+const within = `WHERE series = ?
+  AND time >= ifnull((SELECT max(time) FROM points WHERE series = ? AND time >= ? AND time < ?), ?)
+  AND time <= ifnull((SELECT min(time) FROM points WHERE series = ? AND time >= ? AND time < ?), ?)`;
 
 function bucketsOf(json: string): Distribution['buckets'] {
   return (JSON.parse(json) as StoredBucket[]).map(([lower, upper, count]) => ({

@@ -59,7 +59,7 @@ export class Slice {
     try {
       this.#active.clear();
       const refused = this.#insert(batches);
-      for (const source of this.#active) this.#statements.heard.run(nowMs, source);
+      for (const source of this.#active) this.#statements.heard.run(nowMs, nowMs, source);
       this.#database.exec('COMMIT');
       return refused;
     } catch (error) {
@@ -201,7 +201,7 @@ const statements = {
     ON CONFLICT DO UPDATE SET name = name RETURNING id`,
   knownSeries: `SELECT id FROM series
     WHERE source = ? AND name = ? AND unit = ? AND kind = ? AND is_delta = ? AND fields = ?`,
-  heard: 'UPDATE sources SET first = ifnull(first, ?1), last = ?1 WHERE id = ?2',
+  heard: 'UPDATE sources SET first = ifnull(first, ?), last = ? WHERE id = ?',
   latestLog: 'SELECT max(id) AS id FROM logs WHERE id >= ? AND id < ?',
   log: 'INSERT INTO logs (id, trace, span, body, fields) VALUES (?, ?, ?, ?, ?)',
   logText: 'INSERT INTO logs_text (rowid, body, words) VALUES (?, ?, ?)',
