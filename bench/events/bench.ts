@@ -6,7 +6,7 @@ import { inRounds, type Row, rows, type Sample } from '../measure/rounds.ts';
 import { candidates } from './candidates.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
-const roundMs = Number(process.env.HOLDFAST_BENCH_ROUND_MS ?? 6_000);
+const roundMs = Number(process.env.HOLDFAST_BENCH_ROUND_MS ?? 2_000);
 const publishers = 8;
 const drainMsMax = 120_000;
 

@@ -40,6 +40,8 @@ export interface StartOptions {
    * port that somebody else listens on is refused. further: it is the first one's.
    */
   readonly sharesPort?: 'first' | 'further' | undefined;
+  /** It runs in another service's process, and leaves the log line `listening` to that service. */
+  readonly isAuxiliary?: boolean | undefined;
   /** Environment variables; none by default. */
   readonly env?: Variables | undefined;
   /** Finds other services in place of the registry. */
@@ -215,7 +217,8 @@ class Service implements RunningService {
       underWay: () => this.#intake.underWay + (this.#grpc?.underWay ?? 0),
       underWayMax: this.#limits.requestsInFlightMax,
     });
-    this.log.info('listening', { port: this.#port, address: this.address, instance: this.instance });
+    const phrase = this.#options.isAuxiliary ? 'started' : 'listening';
+    this.log.info(phrase, { port: this.#port, address: this.address, instance: this.instance });
   }
 
   drain(timeoutMs?: number): Promise<void> {

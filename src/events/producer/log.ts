@@ -68,11 +68,12 @@ export class EventLog {
           .returning('head')
           .executeTakeFirstOrThrow();
       const locked = await move(0);
+      // With `position = 0 ORDER BY id`, PostgreSQL may walk the primary key through all numbered events.
       const { numAffectedRows } =
         await sql`UPDATE holdfast_events SET position = numbered.n + ${locked.head}
         FROM (SELECT id, row_number() OVER (ORDER BY id) AS n FROM (
-          SELECT id FROM holdfast_events WHERE service = ${service} AND position = 0
-          ORDER BY id LIMIT ${sql.lit(limits.batchMax)}) AS pending) AS numbered
+          SELECT id FROM holdfast_events WHERE service = ${service} AND position <= 0
+          ORDER BY position, id LIMIT ${sql.lit(limits.batchMax)}) AS pending) AS numbered
         WHERE holdfast_events.id = numbered.id`.execute(tx);
       const count = Number(numAffectedRows);
       return { count, ...(count === 0 ? locked : await move(count)) };

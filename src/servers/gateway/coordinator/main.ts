@@ -16,6 +16,7 @@ const onStuckCount = (count: number): void => {
 try {
   const service = await startService(coordinatorService(workerData as CoordinatorSetting, onStuckCount), {
     host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
+    isAuxiliary: true,
     env: { ...process.env, PORT: '0', HOLDFAST_INSTANCE: undefined },
   });
   channel.once('message', async () => {
