@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ServiceDefinition } from './define.ts';
-import type { StartOptions } from './start.ts';
+import type { StartOptions } from './running.ts';
 import { isRefused } from './testing/raw-connection.ts';
 import { startUnderTest } from './testing/service-under-test.ts';
 

@@ -3,7 +3,7 @@ import type { InstanceState } from '../calls/index.ts';
 import { HoldfastError } from '../std/index.ts';
 import type { DrainParts } from './drain.ts';
 import { internalPrefix } from './health.ts';
-import type { RunningService } from './start.ts';
+import type { RunningService } from './running.ts';
 import { within } from './waiting.ts';
 
 const ejectionPath = `${internalPrefix}ejection`;

@@ -9,7 +9,7 @@ import { type CallContext, currentContext } from '../calls/index.ts';
 import { type GrpcService, grpcService } from '../grpc/index.ts';
 import { textService } from '../grpc/testing/index.ts';
 import { type AssertionFailure, HoldfastError, must } from '../std/index.ts';
-import type { StartOptions } from './start.ts';
+import type { StartOptions } from './running.ts';
 import { type ServiceUnderTest, startUnderTest } from './testing/service-under-test.ts';
 
 let subject: ServiceUnderTest;

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { type CallContext, currentContext } from '../calls/index.ts';
 import { type AssertionFailure, assert, HoldfastError } from '../std/index.ts';
 import type { ServiceDefinition } from './define.ts';
-import type { StartOptions } from './start.ts';
+import type { StartOptions } from './running.ts';
 import { type ServiceUnderTest, startUnderTest } from './testing/service-under-test.ts';
 
 let subject: ServiceUnderTest | undefined;

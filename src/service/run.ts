@@ -3,13 +3,8 @@ import { createLogger, type Logger } from '../telemetry/index.ts';
 import type { ServiceDefinition } from './define.ts';
 import { parseEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
-import {
-  type RunningService,
-  type StartOptions,
-  type StateNews,
-  serviceLogger,
-  startService,
-} from './start.ts';
+import type { RunningService, StartOptions, StateNews } from './running.ts';
+import { serviceLogger, startService } from './start.ts';
 
 export type RunOptions = Omit<StartOptions, 'env' | 'log' | 'onState' | 'onBug'>;
 

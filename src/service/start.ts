@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { FastifyInstance } from 'fastify';
-import type { Discovery, InstanceState } from '../calls/index.ts';
+import type { InstanceState } from '../calls/index.ts';
 import { currentContext } from '../calls/serving/index.ts';
 import type { Accept, Host } from '../host/index.ts';
 import { type AssertionFailure, assert, must } from '../std/index.ts';
@@ -12,7 +12,7 @@ import { ServiceDatabase } from './database.ts';
 import type { ServiceContext, ServiceDefinition } from './define.ts';
 import { type DrainParts, drainService } from './drain.ts';
 import { addEjectionRoutes, setEjected } from './ejection.ts';
-import { isLoopback, parseEnvironment, type ServiceEnvironment, type Variables } from './environment.ts';
+import { isLoopback, parseEnvironment, type ServiceEnvironment } from './environment.ts';
 import { defaultErrorBody } from './errors.ts';
 import { addFaultRoutes } from './faults.ts';
 import type { GrpcSide } from './grpc.ts';
@@ -24,59 +24,11 @@ import { limits as defaultLimits, type ServiceLimits } from './limits.ts';
 import { PortListener } from './listener.ts';
 import { addressOf, checkPort, checkRealHost, openPort } from './open-port.ts';
 import { noOutbound, openOutbound } from './outbound.ts';
+import type { RunningService, StartOptions } from './running.ts';
 import { addSettingsRoute, settingsOf } from './settings.ts';
 import { messageHandler } from './telemetry/messages.ts';
 import { ServiceTelemetry } from './telemetry/telemetry.ts';
 import { readVariables } from './variables.ts';
-
-export interface StartOptions {
-  readonly host: Host;
-  /** The service's own port, where `PORT` says no other; 0, the default, takes a free one. */
-  readonly port?: number | undefined;
-  /** The address to listen on, where `HOST` says no other; loopback by default. */
-  readonly listenOn?: string | undefined;
-  /**
-   * Several workers listen on one port, and the system deals the connections out (SO_REUSEPORT). first: a
-   * port that somebody else listens on is refused. further: it is the first one's.
-   */
-  readonly sharesPort?: 'first' | 'further' | undefined;
-  /** It runs in another service's process, and leaves the log line `listening` to that service. */
-  readonly isAuxiliary?: boolean | undefined;
-  /** Environment variables; none by default. */
-  readonly env?: Variables | undefined;
-  /** Finds other services in place of the registry. */
-  readonly discovery?: Discovery | undefined;
-  /** Overrides the definition's, which override the defaults. */
-  readonly limits?: Partial<ServiceLimits> | undefined;
-  /** Instead of the one the environment asks for. */
-  readonly log?: Logger | undefined;
-  readonly onState?: ((news: StateNews) => void) | undefined;
-  /** A handler's broken assertion, logged and answered. By default thrown where nothing catches it. */
-  readonly onBug?: ((error: AssertionFailure) => void) | undefined;
-}
-
-export interface StateNews {
-  readonly state: InstanceState;
-  readonly port: number;
-  /** What the registry knows this life of the instance by. */
-  readonly incarnation: string;
-  /** Whether a registry lists it by now; undefined for a service that is not announced to any. */
-  readonly listed?: boolean | undefined;
-}
-
-export interface RunningService {
-  readonly name: string;
-  /** What the registry knows it by. */
-  readonly instance: string;
-  readonly host: string;
-  readonly port: number;
-  /** `http://127.0.0.1:8080` */
-  readonly address: string;
-  readonly state: InstanceState;
-  readonly log: Logger;
-  /** Finishes what is under way and stops, all within `timeoutMs`. Asked twice, it is one drain. */
-  drain(timeoutMs?: number): Promise<void>;
-}
 
 /**
  * Starts a service inside this process and resolves when it listens and is ready. Throws a

@@ -1,7 +1,8 @@
 import { faultsAllowedBy, nodeHost } from '../../host/node/index.ts';
 import { createLogger } from '../../telemetry/index.ts';
 import { defineService, type ServiceDefinition } from '../define.ts';
-import { type RunningService, type StartOptions, startService } from '../start.ts';
+import type { RunningService, StartOptions } from '../running.ts';
+import { startService } from '../start.ts';
 import { RawConnection } from './raw-connection.ts';
 
 export interface ServiceUnderTest {

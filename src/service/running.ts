@@ -1,0 +1,55 @@
+import type { Discovery, InstanceState } from '../calls/index.ts';
+import type { Host } from '../host/index.ts';
+import type { AssertionFailure } from '../std/index.ts';
+import type { Logger } from '../telemetry/index.ts';
+import type { Variables } from './environment.ts';
+import type { ServiceLimits } from './limits.ts';
+
+export interface StartOptions {
+  readonly host: Host;
+  /** The service's own port, where `PORT` says no other; 0, the default, takes a free one. */
+  readonly port?: number | undefined;
+  /** The address to listen on, where `HOST` says no other; loopback by default. */
+  readonly listenOn?: string | undefined;
+  /**
+   * Several workers listen on one port, and the system deals the connections out (SO_REUSEPORT). first: a
+   * port that somebody else listens on is refused. further: it is the first one's.
+   */
+  readonly sharesPort?: 'first' | 'further' | undefined;
+  /** It runs in another service's process, and leaves the log line `listening` to that service. */
+  readonly isAuxiliary?: boolean | undefined;
+  /** Environment variables; none by default. */
+  readonly env?: Variables | undefined;
+  /** Finds other services in place of the registry. */
+  readonly discovery?: Discovery | undefined;
+  /** Overrides the definition's, which override the defaults. */
+  readonly limits?: Partial<ServiceLimits> | undefined;
+  /** Instead of the one the environment asks for. */
+  readonly log?: Logger | undefined;
+  readonly onState?: ((news: StateNews) => void) | undefined;
+  /** A handler's broken assertion, logged and answered. By default thrown where nothing catches it. */
+  readonly onBug?: ((error: AssertionFailure) => void) | undefined;
+}
+
+export interface StateNews {
+  readonly state: InstanceState;
+  readonly port: number;
+  /** What the registry knows this life of the instance by. */
+  readonly incarnation: string;
+  /** Whether a registry lists it by now; undefined for a service that is not announced to any. */
+  readonly listed?: boolean | undefined;
+}
+
+export interface RunningService {
+  readonly name: string;
+  /** What the registry knows it by. */
+  readonly instance: string;
+  readonly host: string;
+  readonly port: number;
+  /** `http://127.0.0.1:8080` */
+  readonly address: string;
+  readonly state: InstanceState;
+  readonly log: Logger;
+  /** Finishes what is under way and stops, all within `timeoutMs`. Asked twice, it is one drain. */
+  drain(timeoutMs?: number): Promise<void>;
+}
