@@ -59,7 +59,7 @@ function figuresTable({ signIns, checks }: Accounts, stored: Measured['stored'])
     '| | a second | CPU us of authen |',
     '|---|---:|---:|',
     line('sign-ins', signIns),
-    line('checks of who somebody is', checks),
+    line('identity checks', checks),
     ...Object.entries(stored).map(
       ([database, perS]) => `| messages stored, ${database} | ${Math.round(perS).toLocaleString('en')} | |`,
     ),

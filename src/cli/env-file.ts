@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseEnv } from 'node:util';
+import { decodeTextFile } from '../std/index.ts';
 import { findWorkspace, shown, type WorkspaceOptions } from './workspace.ts';
 
 /** A `.env` that cannot be used. The message names the file and the line. */
@@ -26,21 +27,11 @@ const assignment =
 
 /** Node's `.env` syntax. Throws on a line that Node would skip or misread, without showing its secrets. */
 export function parseEnvFile(bytes: Uint8Array): NodeJS.Dict<string> {
-  const text = decode(bytes).replace(/\r\n?/g, '\n');
+  const text = decodeTextFile(bytes).text.replace(/\r\n?/g, '\n');
   const rest = text.replace(assignment, (found) => found.replace(/[^\n]/g, ''));
   const wrong = rest.split('\n').flatMap((line, index) => (/^\s*(#|$)/.test(line) ? [] : index + 1));
   // One at a time: Node takes an indented comment for an assignment.
   const entries = (text.match(assignment) ?? []).flatMap((each) => Object.entries(parseEnv(each.trim())));
   if (wrong.length === 0) return Object.fromEntries(entries);
   throw new Error(`line ${wrong.join(', ')} must be NAME=value with its quotes closed, or a # comment.`);
-}
-
-/** PowerShell writes UTF-16, and older Windows editors Windows-1252. */
-function decode(bytes: Uint8Array): string {
-  const byMark: Readonly<Record<string, string>> = { '255,254': 'utf-16le', '254,255': 'utf-16be' };
-  try {
-    return new TextDecoder(byMark[bytes.subarray(0, 2).join()], { fatal: true }).decode(bytes);
-  } catch {
-    return new TextDecoder('windows-1252').decode(bytes);
-  }
 }

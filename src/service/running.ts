@@ -13,7 +13,7 @@ export interface StartOptions {
   readonly listenOn?: string | undefined;
   /**
    * Several workers listen on one port, and the system deals the connections out (SO_REUSEPORT). first: a
-   * port that somebody else listens on is refused. further: it is the first one's.
+   * port that another process listens on is refused. further: it is the first one's.
    */
   readonly sharesPort?: 'first' | 'further' | undefined;
   /** It runs in another service's process, and leaves the log line `listening` to that service. */
@@ -50,6 +50,6 @@ export interface RunningService {
   readonly address: string;
   readonly state: InstanceState;
   readonly log: Logger;
-  /** Finishes what is under way and stops, all within `timeoutMs`. Asked twice, it is one drain. */
+  /** Finishes the requests in flight and stops, all within `timeoutMs`. Two calls share one drain. */
   drain(timeoutMs?: number): Promise<void>;
 }
