@@ -19,13 +19,13 @@ export interface FetchInit extends RequestInit {
   readonly holdfast?: ResponsePreferences | undefined;
 }
 
-/** What a caller may want of one call. */
+/** Per-call options. */
 export interface CallPreferences {
-  /** For the whole call, attempts included; never beyond the deadline of the request being handled. */
+  /** Timeout of the whole call, including retries. It never extends the current request's deadline. */
   readonly timeoutMs?: number | undefined;
-  /** For each attempt; by default as the service's policy says. */
+  /** Timeout of each attempt. The default comes from the service's policy. */
   readonly attemptTimeoutMs?: number | undefined;
-  /** Sending it twice does no more than once. By default so for the methods RFC 9110 9.2.2 names. */
+  /** Whether the call is safe to send twice. By default true for the methods in RFC 9110, 9.2.2. */
   readonly idempotent?: boolean | undefined;
   /** Calls with the same key go to the same instance, where the policy's balance is ring-hash. */
   readonly key?: string | undefined;
@@ -33,7 +33,7 @@ export interface CallPreferences {
   readonly hedge?: boolean | undefined;
 }
 
-/** What a caller may want of a call through `request` or `fetch`. */
+/** Options of a call made with `request` or `fetch`. */
 export interface ResponsePreferences extends CallPreferences {
   /** Limits a response body that is buffered or decompressed, in bytes; 16 MiB by default. */
   readonly responseBytesMax?: number | undefined;
@@ -55,7 +55,7 @@ export interface RequestOptions extends ResponsePreferences {
   readonly link?: LinkTerms | undefined;
 }
 
-/** For all calls through one gRPC transport. What is idempotent the method's description says. */
+/** Options for all calls of one gRPC transport. Idempotency comes from each method's descriptor. */
 export type TransportOptions = Pick<CallPreferences, 'attemptTimeoutMs' | 'key' | 'hedge'> & {
   /** Compresses request messages of 1 KiB or more. Compressed responses are always accepted. */
   readonly compression?: 'gzip' | 'deflate' | undefined;
@@ -84,8 +84,7 @@ export interface Calls {
   /** For typed gRPC clients: `createClient(ServiceA, calls.transport('echo-a'))`. */
   transport(service: string, options?: TransportOptions): Transport;
   /**
-   * For a transport of one's own, such as a gateway's: what its exchanges carry is balanced, repeated and
-   * learnt from as any call is.
+   * Returns the upstream for a custom transport, whose calls get the usual balancing, retries and ejection.
    */
   upstream(service: string): Upstream;
   /**
@@ -93,11 +92,11 @@ export interface Calls {
    * instances. Throws `invalid_argument` for an invalid policy.
    */
   adopt(policies: Readonly<Record<string, UpstreamPolicy>>): void;
-  /** For such a transport, where it speaks gRPC: the connections that all calls of this process share. */
+  /** Returns the gRPC connections that all calls of this process share, for a custom transport. */
   grpcConnections(): Promise<GrpcConnections>;
-  /** Looks a service up now: its first call need not wait, nor fail when the registry dies meanwhile. */
+  /** Resolves a service now, so that its first call neither waits nor fails if the registry goes down. */
   prepare(service: string): void;
-  /** What is known and decided about the services called so far, or about one of them. */
+  /** Returns the client-side state of one service, or of all services called so far. */
   explain(service?: string): readonly UpstreamState[];
   close(): Promise<void>;
 }
@@ -105,38 +104,38 @@ export interface Calls {
 export interface CallsOptions {
   readonly host: Host;
   readonly discovery: Discovery;
-  /** How services are called, by name, where the defaults will not do. */
+  /** Policies by service name, which override the defaults. */
   readonly policies?: Readonly<Record<string, UpstreamPolicy>> | undefined;
-  /** This process's own: instances in it are preferred. */
+  /** The zone of this process. Instances in the same zone are preferred. */
   readonly zone?: string | undefined;
   /** Lets typed calls use links, which are authenticated with this key. Without it they use HTTP. */
   readonly links?: { readonly clusterKey: string | undefined } | undefined;
   readonly observe?: Observe<CallsEvent> | undefined;
   readonly detail?: Detail | undefined;
-  /** How the traces of calls begin that belong to no request. */
+  /** Starts the traces of calls that are made outside a request. */
   readonly startTrace?: StartTrace | undefined;
 }
 
-/** What a transport needs of the calls it belongs to. */
+/** The part of `Calls` that a transport uses. */
 export interface Caller {
   readonly clock: Clock;
   /** Starts a call; it fails with `failed_precondition` after `close`. */
   start(service: string, exchange: Exchange, options: CallOptions): void;
-  /** What is asked for, within the deadline of the request being handled, which is never extended. */
+  /** Returns the requested timeout, capped by the deadline of the current request. */
   timeoutMs(asked: number | undefined, context: CallContext | undefined): number;
-  /** The terms of a call, from what its caller wants, the service's policy and the request it belongs to. */
+  /** Combines the caller's options, the service's policy and the request context. */
   terms(
     service: string,
     preferences: CallPreferences,
     context: CallContext | undefined,
     idempotent: boolean,
   ): CallTerms;
-  /** By its method, or because the service's policy declares the route. `path` with or without a query. */
+  /** Whether the method is idempotent or the policy declares the route so. `path` may include a query. */
   isIdempotent(service: string, method: string, path: string): boolean;
-  /** Whether what was sent may be sent again by whoever carries it out. */
+  /** Whether the transport may resend a request that it has already sent. */
   mayRepeat(service: string, terms: CallTerms): boolean;
-  /** What a call belongs to: the given request, or the one being handled; else it is on its own. */
+  /** Returns the given context, else that of the current request, else a new one. */
   contextOf(given?: CallContext): CallContext;
-  /** The headers of an attempt that go from hop to hop, names in lower case. */
+  /** Returns the headers that an attempt propagates to the next hop, with lower-case names. */
   travelling(context: CallContext, target: Target): Record<string, string>;
 }

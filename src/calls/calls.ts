@@ -116,7 +116,7 @@ class ProcessCalls implements Calls, Caller {
       headers: (target: Target) => {
         const headers = this.travelling(context, target);
         if (options.json !== undefined) headers['content-type'] = 'application/json';
-        // As it is when the caller gives none: every call comes through here.
+        // Fast path for calls without custom headers.
         if (options.headers === undefined) return headers;
         return mergeHeaders(listHeaders(options.headers), headers, attemptNames);
       },
@@ -189,7 +189,7 @@ class ProcessCalls implements Calls, Caller {
     const { host, discovery, zone, observe, detail } = this.#options;
     const policy = this.#policyOf(service);
     const onInstances = (instances: readonly Instance[]): void => this.#retain(service, instances);
-    // Outside: a watch serves many requests and must not belong to the one that began it.
+    // A watch serves many requests, so it must not inherit the context of the first.
     const made = this.#outside(
       () => new UpstreamDriver({ service, host, discovery, policy, zone, observe, detail, onInstances }),
     );
@@ -209,7 +209,7 @@ class ProcessCalls implements Calls, Caller {
     return idempotent && isWithinRetry !== true && this.#policyOf(service)?.attemptsMax !== 1;
   }
 
-  /** Connections to instances that are gone are let go. */
+  /** Closes the connections to instances that are no longer listed. */
   #retain(service: string, instances: readonly Instance[]): void {
     this.#instances.set(service, instances);
     const all = [...this.#instances.values()].flat();

@@ -11,13 +11,12 @@ import { formatTraceparent, NewTrace, newSpanId, parseTraceparent, type TraceCon
 export const timeoutHeader = 'x-holdfast-timeout-ms';
 
 /**
- * Which attempt at something a request is, when it is not the first; a retry of a retry counts on. Whoever
- * serves a retry repeats nothing of what it sends itself: retries of several hops add up, but never multiply.
- * @internal
+ * The attempt number of a retry; it keeps counting across hops. A service that handles a retry does not retry
+ * its own calls, so the retries of several hops add up but never multiply. @internal
  */
 export const attemptHeader = 'x-holdfast-attempt';
 
-/** @internal gRPC's form of it: how many attempts came before (proposal A6, "Exposed Retry Metadata"). */
+/** @internal The gRPC equivalent: the number of earlier attempts (proposal A6, "Exposed Retry Metadata"). */
 export const previousAttemptsHeader = 'grpc-previous-rpc-attempts';
 
 /** The response to a request, over any protocol. A `ServerResponse` of node:http is one. */
@@ -29,7 +28,7 @@ export interface ResponseState {
 export class CallContext {
   /** 1 unless the request is a retry. */
   readonly attempt: number;
-  /** There is to be a span for it, the parent of those of its calls. */
+  /** Whether the request gets a span, which is the parent of the spans of its calls. */
   isServed = false;
   /** The span has not ended: finished calls are buffered until the sampling decision is made. */
   isOpen = false;
@@ -41,7 +40,7 @@ export class CallContext {
   readonly #traceparent: unknown;
   readonly #tracestate: unknown;
   #trace: TraceContext | undefined;
-  /** In the process that has sent it. */
+  /** The id of the caller's span. */
   #parentSpanId: string | undefined;
   #spanId: string | undefined;
 
@@ -95,7 +94,7 @@ export class CallContext {
     return this.trace.traceId;
   }
 
-  /** What stands for the request in its trace, here: the parent of what it calls. */
+  /** The id of this request's span, which is the parent of its calls. */
   get spanId(): string {
     const { spanId } = this.trace;
     this.#spanId ??= this.#parentSpanId === undefined ? spanId : newSpanId(this.#random);
@@ -106,13 +105,13 @@ export class CallContext {
     return newSpanId(this.#random);
   }
 
-  /** The span that the request was sent from; undefined where its trace begins here. */
+  /** The id of the caller's span, or undefined if the trace starts here. */
   get parentSpanId(): string | undefined {
     return this.trace.spanId === this.#parentSpanId ? this.#parentSpanId : undefined;
   }
 }
 
-/** @internal Decides on the trace of a request: the one that was sent with it, if any, or a new one. */
+/** @internal Chooses the trace of a request: the incoming one, if any, or a new one. */
 export type StartTrace = (sent: TraceContext | undefined, random: Random) => TraceContext;
 
 const sentOrNew: StartTrace = (sent, random) => sent ?? new NewTrace(random, random.u32(), false);
@@ -132,7 +131,7 @@ export function currentContext(): CallContext | undefined {
   return storage.getStore();
 }
 
-/** For a message to another of our processes that has no headers: the trace of the request being handled. */
+/** Returns the current request's `traceparent`, for internal messages that have no headers. */
 export function currentTraceparent(): string | undefined {
   const context = currentContext();
   return context && formatTraceparent(context.trace, context.spanId);
@@ -142,7 +141,7 @@ export function currentTraceparent(): string | undefined {
 export type IncomingHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;
 
 /**
- * The context of an incoming HTTP request. A timeout that is no whole number of milliseconds is ignored.
+ * The context of an incoming HTTP request. A timeout that is not a whole number of milliseconds is ignored.
  * @internal
  */
 export function contextFromHeaders(
@@ -163,7 +162,7 @@ export function contextFromHeaders(
   });
 }
 
-/** @internal From a text; 1 when it is no attempt's number. */
+/** @internal Parses an attempt number. Returns 1 if it is invalid. */
 export function readAttempt(text: unknown): number {
   return typeof text === 'string' && /^\d{1,3}$/.test(text) ? Math.max(1, Number(text)) : 1;
 }

@@ -4,7 +4,7 @@ import { HoldfastError } from '../std/index.ts';
 export class DeclaredRoutes {
   readonly #patterns: readonly RegExp[];
 
-  /** Throws `invalid_argument` on what is no route. */
+  /** Throws `invalid_argument` for an invalid route. */
   constructor(routes: readonly string[]) {
     this.#patterns = routes.map(patternOf);
   }
@@ -13,7 +13,7 @@ export class DeclaredRoutes {
   has(method: string, path: string): boolean {
     if (this.#patterns.length === 0) return false;
     const [bare = ''] = path.split('?', 1);
-    // Whoever normalises the path would end up at another route than the one that was declared.
+    // A server that normalises the path would reach a route other than the declared one.
     if (dotSegment.test(bare)) return false;
     const line = `${method} ${bare}`;
     return this.#patterns.some((pattern) => pattern.test(line));

@@ -13,7 +13,7 @@ export type DiscoveryView =
   | { readonly status: 'known'; readonly instances: readonly Instance[] }
   | { readonly status: 'unreachable'; readonly why: string };
 
-/** ejected: it is well, and an operator wants callers to pass it over. */
+/** `ejected` means that the instance is healthy, but an operator wants callers to skip it. */
 export type InstanceState = 'starting' | 'ready' | 'ejected' | 'draining';
 
 export interface Instance {
@@ -26,7 +26,7 @@ export interface Instance {
   /** A fixed `https://` address: a server outside the cluster, verified by its name. */
   readonly isHttps?: boolean | undefined;
   readonly state: InstanceState;
-  /** Its share of the traffic beside the others; 1 by default, 0 takes none. */
+  /** Its relative share of the traffic: 1 by default, 0 for none. */
   readonly weight: number;
   readonly zone?: string | undefined;
   readonly metadata?: Readonly<Record<string, string>> | undefined;

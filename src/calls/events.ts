@@ -27,7 +27,7 @@ export interface AttemptEnded {
   readonly attempt: number;
   /** Why this instance was chosen. */
   readonly by: ChosenBy;
-  /** What stood in the way of others; undefined when nothing did. */
+  /** Why other instances were skipped; undefined if none was. */
   readonly passedOver: readonly PassedOver[] | undefined;
   /** Monotonic, on this host's clock. */
   readonly endedAtMs: number;
@@ -49,13 +49,13 @@ export interface CallEnded {
   /** The HTTP path, with or without the query; empty for gRPC. */
   readonly path: string;
   readonly attempts: number;
-  /** How each of them ended, in that order. */
+  /** The outcome of each attempt, in the order in which they ended. */
   readonly ended: readonly AttemptEnded[];
   /** Monotonic, on this host's clock. */
   readonly endedAtMs: number;
   readonly latencyMs: number;
   readonly error?: HoldfastError | undefined;
-  /** What it belongs to. */
+  /** The request context of the call. */
   readonly context: CallContext | undefined;
 }
 
@@ -63,5 +63,5 @@ export interface CallEnded {
 export type CallsEvent =
   | AttemptEnded
   | CallEnded
-  /** An instance was ejected, is probed, is back. */
+  /** An instance was ejected, probed or restored. */
   | (UpstreamReport & { readonly service: string });

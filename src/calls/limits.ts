@@ -2,30 +2,30 @@
 export const limits = {
   /** A whole call, attempts included, unless the caller or an incoming deadline says otherwise. */
   callTimeoutMs: 1_000,
-  /** No caller may ask for more. */
+  /** The longest timeout that a caller may set. */
   callTimeoutMsMax: 3_600_000,
   /** The first attempt and at most two more. */
   attemptsMax: 3,
   /**
-   * An attempt that may be repeated is waited for so many times the service's p99, at least the minimum (a
-   * collection of garbage is no illness), at most this share of what remains of its call.
+   * A retryable attempt times out after this multiple of the service's p99: no sooner than the minimum (a GC
+   * pause is not a failure), and no later than this share of the call's remaining time.
    */
   attemptTimeoutFactor: 3,
   attemptTimeoutMinMs: 100,
   attemptShareMax: 0.5,
-  /** A hedged call asks a second instance after the service's p95; if unknown, after this share. */
+  /** A hedged call goes to a second instance after the service's p95; if unknown, after this share. */
   hedgeAfterMinMs: 10,
   hedgeShare: 0.25,
-  /** Answers that must have been seen before a quantile of their latencies means anything. */
+  /** The samples needed before a latency quantile is used. */
   latencySamplesMin: 20,
   /** Latencies are remembered for one to two of these. */
   latencyGenerationMs: 30_000,
-  /** A quantile is worked out anew after this. */
+  /** How long a computed quantile is cached. */
   quantileKeptMs: 250,
-  /** Retries of one upstream, earned by each call and by each second. What provably never left costs none. */
+  /** Retries that one upstream earns per call and per second. A provably unsent request costs none. */
   retryBudgetShare: 0.2,
   retryBudgetPerS: 10,
-  /** The most that are saved up: this, and what the calls of the last one or two periods earned. */
+  /** The budget's cap is this plus what the calls of the last one or two periods earned. */
   retryBudgetSavedMin: 50,
   retryBudgetPeriodMs: 1_000,
   /** Full-jitter backoff before a retry of what may have been sent: below base x 2^n, at most the cap. */
@@ -35,7 +35,7 @@ export const limits = {
   callsWaitingMax: 1_000,
   /** How long a measured latency weighs on the choice of an instance (time constant of its decay). */
   latencyDecayMs: 10_000,
-  /** Instances quicker than this are equally quick: else a tenth of a millisecond would decide for ever. */
+  /** Latencies below this count as equal, so that a tenth of a millisecond does not decide every choice. */
   latencyToldApartMs: 5,
   /** A stream that was cut off after an hour does not make its instance an hour slow. */
   latencyLearntMaxMs: 10_000,
@@ -46,49 +46,48 @@ export const limits = {
    */
   failurePenaltyMs: 1_000,
   penaltyDecayMs: 1_000,
-  /** By least-in-flight, which knows no latency, it gets so much less at first; felt for so long. */
+  /** For least-in-flight, which ignores latency: the initial loss of appetite, and how long it lasts. */
   penaltyAppetite: 0.9,
   penaltyFeltMs: 5_000,
   /** An instance that refused is passed over for base x 2^n, at most the cap, if others are there. */
   unreachableBaseMs: 250,
   unreachableMaxMs: 4_000,
-  /** An instance that asks for time (Retry-After) is passed over for as long, but no longer than this. */
+  /** The cap on how long an instance is skipped after it sends Retry-After. */
   retryAfterMaxMs: 10_000,
-  /** Calls of this process under way at one instance, streams aside. */
+  /** Calls in flight from this process to one instance, excluding streams. */
   inFlightMax: 256,
-  /** Calls that wait for an instance with room, of one service, and for how long. */
+  /** How many calls of one service may wait for capacity, and for how long. */
   queueLengthMax: 256,
   queueWaitMs: 250,
-  /** No policy may ask for a longer queue: every call that waits holds its request and a timer. */
+  /** No policy may set a longer queue: every call that waits holds its request and a timer. */
   queueLengthAskedMax: 16_384,
   /**
-   * A timer that fires so late means that this process stood still: what has arrived meanwhile is read, for
-   * so long, before anything is judged by the clock.
+   * A timer this late means that the process was paused. Pending input is then read for a grace period before
+   * any timeout is applied.
    */
   lateWakeMs: 20,
   lateGraceMs: 5,
-  /** What callers that find no room are told to wait. */
+  /** The Retry-After of a call that is rejected for lack of capacity. */
   tooBusyRetryAfterMs: 1_000,
-  /** How an instance's attempts ended is remembered for so long, in so many slices. */
+  /** The sliding window of an instance's outcomes, and its number of slices. */
   outcomesWindowMs: 10_000,
   outcomesSlices: 10,
   /**
-   * An instance is ejected after so many failures in a row, or so many silences (nothing came within the time
-   * of an attempt) without an answer in between, if that would happen by chance to one as good as its peers
-   * less often than this.
+   * An instance is ejected after this many consecutive failures or attempt timeouts, if the chance of that
+   * for an instance as healthy as its peers is below this probability.
    */
   failuresInARow: 5,
   silencesInARow: 3,
   rowChanceMax: 1e-6,
   /**
-   * Or when of so many attempts within the window less than this share went well, and its share of failures
-   * is higher than its peers' by so much, and by so many standard deviations.
+   * It is also ejected if, with enough attempts in the window, its success rate is below this share and its
+   * failure rate exceeds its peers' by this margin and this many standard deviations.
    */
   ejectionSamplesMin: 20,
   ejectionGoodShare: 0.5,
   failureDifferenceMin: 0.25,
   failureDeviationsMin: 4.5,
-  /** Peers are believed to have had some good attempts already, and half a bad one. */
+  /** The prior for peers: a few successes and half a failure. */
   peersGoodPrior: 3,
   peersBadPrior: 0.5,
   /** Ejected for base x 2^n and up to a quarter longer, at most the cap. A quiet minute takes one off n. */
@@ -96,34 +95,34 @@ export const limits = {
   ejectionMaxMs: 300_000,
   ejectionJitter: 0.25,
   ejectionForgivenMs: 60_000,
-  /** A call that must not be repeated becomes a probe only when for so long no other call came. */
+  /** A non-retryable call becomes a probe only if no other call has come for this long. */
   probePatienceMs: 5_000,
-  /** After a probe that was given up before it could tell. */
+  /** The pause after a probe that was abandoned without a result. */
   probePauseMs: 1_000,
   /** Instances that are not listed any more are remembered, in case they come back. */
   departedKept: 256,
   /** A newcomer's load grows from this share to all of it within this time. */
   slowStartMs: 5_000,
   slowStartMin: 0.1,
-  /** Ring hash: an instance takes so many times its fair share of the calls under way. */
+  /** Ring hash: an instance takes at most this multiple of its fair share of the calls in flight. */
   ringLoadFactor: 1.25,
-  /** The caller's own zone is preferred with at least these shares: of a fair share, and of it usable. */
+  /** The local zone is preferred if it has this part of a fair share, and this part of it is usable. */
   zoneShareMin: 0.5,
   zoneUsableMin: 0.5,
-  /** It is not preferred for a while when so many calls to it failed, and most of them. */
+  /** The local zone is not preferred for a while after this many failures, if most calls to it failed. */
   zoneFailuresMin: 10,
   zoneAvoidedMs: 10_000,
   /** Instances named as passed over in the report of one attempt. */
   passedOverToldMax: 8,
-  /** Choices that `explain` can tell of. */
+  /** Recent choices that `explain` reports. */
   choicesKept: 8,
   /**
-   * Connections of this process to one instance over HTTP/1.1, and the most that a policy's `inFlightMax` may
-   * be: that one counts. What flows on when its call has ended, such as the body of a bad answer, comes on
-   * top; beyond this a request waits for a connection until its own time is over.
+   * HTTP/1.1 connections from this process to one instance, and the cap on a policy's `inFlightMax`, which is
+   * the effective limit. Transfers that outlive their call, such as the body of a failure response, use extra
+   * connections. Beyond this limit a request waits for a connection until its deadline.
    */
   connectionsPerInstanceMax: 4_096,
-  /** An unused connection is closed after this: sooner than a service does, so rarely closed on us. */
+  /** An idle connection is closed after this, which is sooner than a service closes it. */
   connectionIdleMs: 4_000,
   /**
    * How often a request that may be repeated is sent again within one attempt because an idle connection was
@@ -146,6 +145,6 @@ export const limits = {
   fetchBufferMs: 50,
   /** Silence after which `fetch` gives up on an event stream; the same as in Node's fetch. */
   eventStreamSilenceMs: 300_000,
-  /** Messages of a streamed answer that wait for their reader before the peer is asked to stop. */
+  /** Unread messages of a streamed response before backpressure applies. */
   messagesUnreadMax: 16,
 } as const;

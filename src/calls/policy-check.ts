@@ -6,7 +6,7 @@ import type { UpstreamPolicy } from './policy.ts';
 
 const balances = ['p2c', 'round-robin', 'least-in-flight', 'ring-hash'];
 
-/** What a setting must be; undefined when the value is that. */
+/** Returns what the setting must be, or undefined if the value is valid. */
 type Check = (value: unknown) => string | undefined;
 
 const wholeFrom =
@@ -56,7 +56,7 @@ export function checkPolicies(policies: Readonly<Record<string, UpstreamPolicy>>
   }
 }
 
-/** The same for what a caller wants of one call. */
+/** Validates the options of one call in the same way. */
 export function checkPreferences({ attemptTimeoutMs, responseBytesMax }: ResponsePreferences): void {
   if (responseBytesMax !== undefined && !(responseBytesMax >= 1)) {
     throw new HoldfastError(

@@ -1,6 +1,6 @@
 import type { Balance } from './core/balance/balancer.ts';
 
-/** How one service is called. Every field has a default that is meant to be right. */
+/** How one service is called. Every field has a default. */
 export interface UpstreamPolicy {
   /** p2c by default. */
   readonly balance?: Balance | undefined;

@@ -2,10 +2,10 @@ import { attemptHeader, previousAttemptsHeader, timeoutHeader } from './context.
 
 export type HeaderValue = string | string[];
 
-/** What says of an attempt where it stands: its deadline and its number. */
+/** The headers that carry an attempt's deadline and number. */
 export const attemptNames: ReadonlySet<string> = new Set([timeoutHeader, attemptHeader]);
 
-/** The same over gRPC, in its own words too. Over HTTP those mean nothing here, and gRPC-Web needs them. */
+/** The same for gRPC, plus gRPC's own names. Over HTTP those pass through, because gRPC-Web needs them. */
 export const grpcAttemptNames: ReadonlySet<string> = new Set([
   ...attemptNames,
   'grpc-timeout',
@@ -13,9 +13,9 @@ export const grpcAttemptNames: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The headers of one attempt over any transport, names and values in turn: `own`, the caller's, in the same
- * form, and those that travel from hop to hop, their names in lower case. Where both have a name the caller's
- * counts; but those in `never`, in lower case too, are never the caller's.
+ * Merges the caller's headers (`own`) with the propagated ones, whose names are in lower case. Both, and the
+ * result, are flat lists of names and values. The caller's value wins, except for the lower-case names in
+ * `never`.
  */
 export function mergeHeaders(
   own: readonly HeaderValue[],

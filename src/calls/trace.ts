@@ -33,9 +33,8 @@ export function formatTraceparent({ traceId, sampled }: TraceContext, spanId: st
 }
 
 /**
- * A trace that begins here. Most are never asked for their ids, so these are made when somebody does. Only
- * the `lot` is drawn at once, the last 32 bits of the trace's id: it decides whether the trace is kept.
- * @internal
+ * A trace that starts here. Its ids are generated lazily, because most are never read. Only `lot`, the last
+ * 32 bits of the trace id, is drawn at once: it decides whether the trace is sampled. @internal
  */
 export class NewTrace implements TraceContext {
   readonly sampled: boolean;
@@ -78,8 +77,8 @@ export function newSpanId(random: Random): string {
 }
 
 /**
- * Ids are cut from a text of random digits that is made for many at a time: so one costs next to nothing.
- * One that is all zero, and so not valid, is as likely as a guess that hits another.
+ * Cuts ids from a batch of random digits, which makes each one cheap. An all-zero id, which is invalid, is as
+ * unlikely as a collision.
  */
 class Digits {
   readonly #random: Random;

@@ -10,8 +10,8 @@ export class AttemptTimeout {
   }
 
   /**
-   * How long an attempt may take before its instance is taken for sick: a multiple of the service's p99, and
-   * while that is not known, or is long, a share of what remains of the call.
+   * Returns the attempt timeout: a multiple of the service's p99, or a share of the call's remaining time if
+   * the p99 is unknown or too long.
    */
   attemptMs(remainingMs: number, nowMs: number): number {
     const shareMs = remainingMs * limits.attemptShareMax;
@@ -20,14 +20,14 @@ export class AttemptTimeout {
     return Math.min(shareMs, Math.max(limits.attemptTimeoutMinMs, p99Ms * limits.attemptTimeoutFactor));
   }
 
-  /** After how long a hedged call asks a second instance: when nearly all would have answered. */
+  /** Returns the delay before a hedged call is sent to a second instance. */
   hedgeAfterMs(remainingMs: number, nowMs: number): number {
     const p95Ms = this.#latencies.quantile(0.95, nowMs);
     if (p95Ms === undefined) return remainingMs * limits.hedgeShare;
     return Math.max(limits.hedgeAfterMinMs, p95Ms);
   }
 
-  /** Whether half of the answers would have been there: after less, silence says nothing of an instance. */
+  /** Whether the wait has reached the median latency. A shorter one says nothing about an instance. */
   isLong(waitedMs: number, nowMs: number): boolean {
     const usualMs = this.#latencies.quantile(0.5, nowMs);
     return usualMs === undefined || waitedMs >= usualMs;

@@ -2,16 +2,13 @@ import type { Balance } from './balance/balancer.ts';
 import type { Call } from './call.ts';
 import type { Endpoint } from './endpoint.ts';
 
-/**
- * Why an instance was chosen: the balancer's choice, the breaker's probe, or for want of a better one.
- * @internal
- */
+/** Why an instance was chosen: by the balancer, as a breaker probe, or as a last resort. @internal */
 export type ChosenBy = Balance | 'probe' | 'last-resort';
 
-/** @internal What a driver made of an attempt, so that it can be given up. Opaque to the core. */
+/** @internal The driver's handle for aborting an attempt. It is opaque to the core. */
 export interface Sending {
   abort(): void;
-  /** Its answer has begun, and for a while nothing more of it has come though it was wanted. */
+  /** The response has begun, but no data has arrived for a while although the reader wants more. */
   readonly isStalled?: boolean | undefined;
 }
 
@@ -21,32 +18,32 @@ export interface PassedOver {
   readonly why: 'ejected' | 'avoided' | 'full' | 'tried';
 }
 
-/** One sending of a call to one instance. Made and ended by the core. */
+/** One try of a call at one instance. The core creates and ends it. */
 export class Attempt<Token> {
   readonly call: Call<Token>;
   readonly endpoint: Endpoint;
   /** 1 for the first of its call. */
   readonly number: number;
-  /** The latest part of it, where it is sent in parts: what follows is the instance's time. */
+  /** When the request, or its latest chunk, was sent. Time after that counts against the instance. */
   sentAtMs: number;
-  /** Of the instance's breaker when it began. */
+  /** The epoch of the instance's breaker when the attempt began. */
   readonly epoch: number;
   readonly isProbe: boolean;
   by: ChosenBy = 'p2c';
-  /** How long an answer of this service may take before the instance is taken for sick. */
+  /** How long a response may take before the instance is considered unhealthy. */
   patienceMs = 0;
   /** When the call looks for another instance; infinite when it stays with this one. */
   dueMs = Number.POSITIVE_INFINITY;
   isUnderWay = true;
-  /** When the head of a good answer came: nobody waits for it any more. Undefined until then. */
+  /** When the headers of a successful response arrived; undefined until then. */
   answeringSinceMs: number | undefined;
   passedOver: readonly PassedOver[] | undefined;
   sending: Sending | undefined;
-  /** The driver's own: what the instance is told to be called from. */
+  /** The parent span id that the driver sends to the instance. */
   spanId = '';
   #isKeptWaiting = false;
 
-  /** The number counts from what the call has sent already. */
+  /** The attempt number follows from the call's earlier attempts. */
   constructor(call: Call<Token>, endpoint: Endpoint, nowMs: number) {
     this.call = call;
     this.endpoint = endpoint;
@@ -61,15 +58,14 @@ export class Attempt<Token> {
   }
 
   /**
-   * A part of the request has just left: nobody could answer before. `isKept`: the next one has yet to come
-   * from the caller.
+   * Restarts the timing after a request chunk is sent. `isKept`: the caller has yet to supply the next one.
    */
   keepWaiting(isKept: boolean, nowMs: number): void {
     this.#countFrom(nowMs);
     this.#isKeptWaiting = isKept;
   }
 
-  /** Counts no time for which the caller keeps it waiting, neither against the instance nor the call. */
+  /** Excludes time spent waiting for the caller from the timeouts of the attempt and the call. */
   discount(nowMs: number): void {
     if (this.#isKeptWaiting) this.#countFrom(nowMs);
   }

@@ -48,7 +48,7 @@ export class Breaker {
     this.isProbing = true;
   }
 
-  /** The probe ended without saying anything of the instance: after a moment another call may be one. */
+  /** Releases a probe that was inconclusive. Another call may probe after a short pause. */
   freeProbe(nowMs: number): void {
     assert(this.isProbing, 'a probe is freed once');
     this.#turn('open');
@@ -61,7 +61,7 @@ export class Breaker {
     this.epoch += 1;
   }
 
-  /** Time without trouble makes up for earlier openings. */
+  /** Time without failures reduces the backoff from earlier openings. */
   #forgive(nowMs: number): void {
     const quietMs = nowMs - this.#closedAtMs;
     this.#openings = Math.max(0, this.#openings - Math.floor(quietMs / limits.ejectionForgivenMs));

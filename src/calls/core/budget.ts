@@ -6,7 +6,7 @@ import { limits } from '../limits.ts';
  * which is enough to retry the calls in flight at one lost instance.
  */
 export class RetryBudget {
-  /** What the first second earns is there from the start: the very first call may have to be repeated. */
+  /** Starts with one second's tokens, because the very first call may need a retry. */
   #tokens: number = limits.retryBudgetPerS;
   #filledAtMs: number | undefined;
   /** Earned by calls in the present period and in the one before it. */

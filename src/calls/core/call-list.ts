@@ -19,7 +19,7 @@ export class CallList<Token> {
     call.previous = undefined;
   }
 
-  /** In the order in which they came. */
+  /** Returns the calls in arrival order. */
   all(): Call<Token>[] {
     const calls: Call<Token>[] = [];
     for (let call = this.#first; call !== undefined; call = call.next) calls.push(call);

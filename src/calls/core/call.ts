@@ -2,31 +2,31 @@ import type { HoldfastError } from '../../std/index.ts';
 import type { Attempt } from './attempt.ts';
 import type { Endpoint } from './endpoint.ts';
 
-/** @internal What a caller wants of one call. */
+/** @internal The resolved options of one call. */
 export interface CallTerms {
-  /** Sending it twice does no more than sending it once: by its method, or declared. */
+  /** The call is safe to send twice, by its method or by declaration. */
   readonly idempotent: boolean;
   /** It belongs to a request that is a retry itself: it is not repeated once it was sent. */
   readonly isWithinRetry?: boolean | undefined;
-  /** A stream: it lasts as long as it is wanted, and takes no place among the calls under way. */
+  /** A stream is long-lived and does not count towards the in-flight limit. */
   readonly isStream?: boolean | undefined;
-  /** A stream that takes a place there all the same: it may well turn out to be a call. */
+  /** The stream counts towards the in-flight limit anyway, because it may turn out to be a unary call. */
   readonly isCounted?: boolean | undefined;
-  /** A good answer makes it a stream, as with a WebSocket: before that it is a call like any. */
+  /** A successful response turns the call into a stream, as with a WebSocket. */
   readonly becomesStream?: boolean | undefined;
-  /** The deadline is for the head of a good answer: its body may last. */
+  /** The deadline covers only the headers of a successful response, not its body. */
   readonly mayLast?: boolean | undefined;
   /** Attempts of this call, where that is fewer than the service's policy allows. */
   readonly attemptsMax?: number | undefined;
   /** Calls with the same key go to the same instance, where the balancer goes by keys. */
   readonly key?: string | undefined;
-  /** An attempt ends after this, whatever else is tried then. By default it depends on the service. */
+  /** A fixed timeout for each attempt. By default it is derived from the service's latency. */
   readonly attemptTimeoutMs?: number | undefined;
-  /** A second instance is asked when the first has not answered for as long as nearly all answers take. */
+  /** Sends the call to a second instance when the first takes longer than the service's p95. */
   readonly hedge?: boolean | undefined;
 }
 
-/** Whether it takes a place among the calls under way, of which an instance has only so many. */
+/** Whether the call counts towards the in-flight limit of an instance. */
 export function takesPlace(terms: CallTerms, isAnswering = false): boolean {
   if (terms.becomesStream === true) return !isAnswering;
   return terms.isStream !== true || terms.isCounted === true;
@@ -45,16 +45,16 @@ export class Call<Token> {
   /** The deadline of the request being handled, if that is what limits this call. Set by the driver. */
   inheritedDeadlineMs: number | undefined;
   readonly terms: CallTerms;
-  /** looking-up: where the service is; queued: until an instance has room. */
+  /** `looking-up` waits for discovery; `queued` waits for an instance with capacity. */
   state: 'new' | 'looking-up' | 'queued' | 'sending' | 'backing-off' | 'ended' = 'new';
   attempts = 0;
   first: Attempt<Token> | undefined;
   second: Attempt<Token> | undefined;
-  /** The attempt whose answer is, or may become, the call's. */
+  /** The attempt whose response is, or may become, the result of the call. */
   answered: Attempt<Token> | undefined;
-  /** An answer has begun to reach the caller: nothing is tried elsewhere any more. */
+  /** A response has begun to reach the caller, so there are no more retries. */
   isCommitted = false;
-  /** An attempt of it was answered with a failure, broke off or timed out. */
+  /** An attempt got a failure response, broke off or timed out. */
   hasFailed = false;
   /** Some attempt of it may have taken effect. */
   mayHaveExecuted = false;
@@ -64,9 +64,9 @@ export class Call<Token> {
   /** When backing off or queueing ends. */
   resumeAtMs = Number.POSITIVE_INFINITY;
   hedgeAtMs = Number.POSITIVE_INFINITY;
-  /** When the core wants to hear of it again. */
+  /** When the driver must next wake the core for this call. */
   wakeAtMs: number;
-  /** Its neighbours among the calls under way of its upstream. */
+  /** Links in the upstream's list of calls in flight. */
   next: Call<Token> | undefined;
   previous: Call<Token> | undefined;
 
@@ -90,13 +90,13 @@ export class Call<Token> {
     this.second = undefined;
   }
 
-  /** Nothing more of this call goes to that instance. */
+  /** Excludes the instance from further attempts of this call. */
   noteTried({ instance }: Endpoint): void {
     this.tried ??= [];
     this.tried.push(instance.id);
   }
 
-  /** One timer a call: for whatever comes first. */
+  /** Sets the call's single timer to its earliest due time. */
   plan(): void {
     let atMs = this.deadlineMs;
     if (this.state === 'sending') {

@@ -14,7 +14,7 @@ export class Endpoint {
   instance: Instance;
   inFlight = 0;
   streams = 0;
-  /** Of those in flight: nobody waits for the head of their answer, as it has come, or may never come. */
+  /** Attempts in flight that are not waiting for response headers, which have arrived or may never arrive. */
   #answering = 0;
   readonly breaker = new Breaker();
   readonly recent = new RecentOutcomes();
@@ -23,19 +23,19 @@ export class Endpoint {
   share = 1;
   /** Round-robin's place in the queue. */
   turn = 0;
-  /** Passed over until then: it refused connections, or asked for time. */
+  /** The instance is skipped until then, because it refused connections or sent Retry-After. */
   avoidUntilMs = Number.NEGATIVE_INFINITY;
   picks = 0;
-  /** Attempts waited for in vain, one after the other, since it last said anything. */
+  /** Consecutive attempt timeouts since the last response. */
   silences = 0;
   #silenceGrewAtMs = Number.NEGATIVE_INFINITY;
-  /** Not listed any more, or replaced by a later incarnation: what its attempts bring concerns nobody. */
+  /** The instance is unlisted or was replaced by a later incarnation, so its outcomes are ignored. */
   isGone = false;
   #failedAtMs = Number.NEGATIVE_INFINITY;
   #rampEndsMs = Number.NEGATIVE_INFINITY;
   #refusals = 0;
   #refusedAtMs = Number.NEGATIVE_INFINITY;
-  /** Since its last answer, or since it was sent a call after having had none. Streams may be silent. */
+  /** The last response, or the first call after an idle period. Streams do not count: they may be silent. */
   #silentSinceMs = Number.NEGATIVE_INFINITY;
 
   /** A newcomer starts with what its peers show, so that it is neither flooded nor starved. */
@@ -48,7 +48,7 @@ export class Endpoint {
     return this.breaker.state !== 'closed';
   }
 
-  /** It takes on load little by little from now on: caches are cold and code is not compiled yet. */
+  /** Begins slow start, because the instance's caches are cold and its code is not compiled yet. */
   warmUp(nowMs: number): void {
     this.#rampEndsMs = nowMs + limits.slowStartMs;
   }
@@ -60,7 +60,7 @@ export class Endpoint {
     return this.share * Math.max(limits.slowStartMin, ramp);
   }
 
-  /** The same for those who do not go by the score: less for a while after a failure. */
+  /** The appetite for balancers that ignore the score. It is reduced for a while after a failure. */
   appetiteAfterFailures(nowMs: number): number {
     const sinceMs = nowMs - this.#failedAtMs;
     if (sinceMs >= limits.penaltyFeltMs) return this.appetite(nowMs);
@@ -72,10 +72,7 @@ export class Endpoint {
     return nowMs < this.#rampEndsMs;
   }
 
-  /**
-   * It refused a connection, and so will do for a while: nobody listens there. Those that tried at the same
-   * time count once.
-   */
+  /** Backs off after a refused connection. Concurrent refusals count once. */
   refused(sentAtMs: number, nowMs: number): void {
     if (this.#refusals > 0 && sentAtMs < this.#refusedAtMs) return;
     this.#refusedAtMs = nowMs;
@@ -88,17 +85,17 @@ export class Endpoint {
     return this.#refusals > 0;
   }
 
-  /** It was sent another attempt after its pause; until that has ended no second one has to find out. */
+  /** Records the first attempt after a backoff, and keeps others away while that one tests the instance. */
   tryAgain(nowMs: number): void {
     this.avoidUntilMs = nowMs + limits.connectTimeoutMs;
   }
 
-  /** It asked to be left alone for a while. */
+  /** Applies the instance's Retry-After. */
   avoidFor(askedMs: number, nowMs: number): void {
     this.avoidUntilMs = nowMs + Math.min(askedMs, limits.retryAfterMaxMs);
   }
 
-  /** Nothing came within the time of an attempt. Those that waited at the same time count once. */
+  /** Records an attempt timeout. Concurrent timeouts count once. */
   silent(sentAtMs: number, nowMs: number): void {
     if (this.silences > 0 && sentAtMs < this.#silenceGrewAtMs) return;
     this.silences += 1;
@@ -110,7 +107,7 @@ export class Endpoint {
     this.#failedAtMs = nowMs;
   }
 
-  /** It answered, or at least took the request. Time that it asked for is not over by that. */
+  /** Records that the instance responded or accepted the request. A Retry-After stays in effect. */
   reached(nowMs: number): void {
     this.#silentSinceMs = nowMs;
     this.silences = 0;
@@ -130,7 +127,7 @@ export class Endpoint {
     this.inFlight += 1;
   }
 
-  /** The head of a good answer has come. */
+  /** Records the headers of a successful response. */
   answers(terms: CallTerms): void {
     if (terms.becomesStream === true) {
       this.released(terms, false);
@@ -151,20 +148,20 @@ export class Endpoint {
     assert(this.#answering >= 0 && this.#answering <= this.inFlight, 'those that answer are in flight');
   }
 
-  /** For how long it has said nothing though somebody waits. */
+  /** Returns how long the instance has been silent while an attempt is waiting. */
   silentMs(nowMs: number): number {
     return this.inFlight === this.#answering ? 0 : nowMs - this.#silentSinceMs;
   }
 
-  /** What its latest failure makes it count as. */
+  /** Returns the latency penalty for the latest failure. */
   penaltyMs(nowMs: number): number {
     return limits.failurePenaltyMs * Math.exp((this.#failedAtMs - nowMs) / limits.penaltyDecayMs);
   }
 
   /**
-   * Lower is better: the time a further request would have to expect. An instance that has said nothing for
-   * longer than its usual latency while requests are under way counts as that slow: a stall is felt at once,
-   * not when the first deadline passes.
+   * Returns the expected latency of one more request; lower is better. If the instance has been silent for
+   * longer than its usual latency with requests in flight, the silence counts as its latency, so a stall is
+   * noticed before the first deadline passes.
    */
   score(nowMs: number): number {
     const expectedMs = Math.max(

@@ -5,7 +5,7 @@ import type { Attempt } from './attempt.ts';
 import type { Call } from './call.ts';
 
 /**
- * What happens to an upstream. `nowMs` is monotonic; `Token` is the driver's own and opaque to the core.
+ * An input of the upstream core. `nowMs` is monotonic; `Token` is the driver's own and opaque to the core.
  * @internal
  */
 export type UpstreamEvent<Token> =
@@ -18,11 +18,9 @@ export type UpstreamEvent<Token> =
       readonly outcome: Outcome;
       readonly nowMs: number;
     }
-  /** The head of a good answer is there, and its body goes to the caller as it comes. */
+  /** The headers of a successful response have arrived, and its body is streamed to the caller. */
   | { readonly type: 'committed'; readonly attempt: Attempt<Token>; readonly nowMs: number }
-  /**
-   * A part of its request has left, and `isKept` says whether the next one has yet to come from the caller.
-   */
+  /** A request chunk was sent. `isKept` means that the caller has yet to supply the next one. */
   | {
       readonly type: 'kept-waiting';
       readonly attempt: Attempt<Token>;
@@ -31,31 +29,31 @@ export type UpstreamEvent<Token> =
     }
   /** A call's `wakeAtMs` has come. */
   | { readonly type: 'woken'; readonly call: Call<Token>; readonly nowMs: number }
-  /** Other settings from now on, for calls that begin and for those under way. */
+  /** Replaces the policy, for new calls and those in flight. */
   | { readonly type: 'policy'; readonly policy: UpstreamPolicy | undefined; readonly nowMs: number }
-  /** No more calls: those under way fail. */
+  /** Rejects new calls and fails those in flight. */
   | { readonly type: 'closed'; readonly nowMs: number }
   | { readonly type: 'cancel'; readonly call: Call<Token>; readonly nowMs: number; readonly why: string };
 
-/** @internal What an answer says of the instance that gave it. */
+/** @internal What a response indicates about the health of the instance. */
 export type Verdict =
-  /** Nothing is wrong with it, whatever it thinks of the request. */
+  /** The instance is healthy, even if it rejected the request. */
   | 'ok'
-  /** Something is wrong with it: HTTP 5xx and their like. */
+  /** The instance failed: HTTP 5xx or the equivalent. */
   | 'failed'
-  /** It says that it cannot do more (503). What must not be repeated is not repeated on its word. */
+  /** The instance is overloaded (503). That does not make a non-idempotent call safe to retry. */
   | 'overloaded'
-  /** It says that this caller asks too much (429). */
+  /** The instance is rate-limiting this caller (429). */
   | 'limited';
 
-/** @internal How an attempt ended. The answer itself stays with the driver. */
+/** @internal How an attempt ended. The response itself stays with the driver. */
 export type Outcome =
   | {
       readonly type: 'answered';
       readonly verdict: Verdict;
-      /** Of HTTP or gRPC, for observers. */
+      /** The HTTP or gRPC status, for observers. */
       readonly status?: number | undefined;
-      /** When to come back, as the instance asks. */
+      /** The instance's Retry-After. */
       readonly retryAfterMs?: number | undefined;
     }
   | { readonly type: 'failed'; readonly error: HoldfastError };
@@ -63,18 +61,18 @@ export type Outcome =
 /** @internal */
 export type UpstreamEffect<Token> =
   | { readonly type: 'send'; readonly attempt: Attempt<Token> }
-  /** Nothing of the attempt counts any more. `why`: what its observer is told. */
+  /** Aborts the attempt and ignores its outcome. `why` is reported to the observer. */
   | { readonly type: 'abort'; readonly attempt: Attempt<Token>; readonly why: 'timed-out' | 'abandoned' }
   /** Nothing to do before `call.wakeAtMs`. */
   | { readonly type: 'wait'; readonly call: Call<Token> }
-  /** The answer of `call.answered` is the call's. */
+  /** Delivers the response of `call.answered` to the caller. */
   | { readonly type: 'deliver'; readonly call: Call<Token> }
   | { readonly type: 'fail'; readonly call: Call<Token>; readonly error: HoldfastError }
   | { readonly type: 'report'; readonly report: UpstreamReport };
 
-/** @internal What befalls an instance, in the eyes of this process. */
+/** @internal A change in an instance's state, as this process sees it. */
 export type UpstreamReport =
-  /** It gets no calls for so long, then one as a probe. */
+  /** The instance gets no calls for this long, and then one probe. */
   | {
       readonly type: 'ejected';
       readonly instance: string;

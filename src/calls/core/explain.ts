@@ -6,7 +6,7 @@ import type { Balance } from './balance/balancer.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { UpstreamCore } from './upstream.ts';
 
-/** What this process knows and decides about a service right now. Times in ms, rounded. */
+/** A snapshot of the client-side state of a service. Times are in rounded milliseconds. */
 export interface UpstreamState {
   readonly service: string;
   readonly balance: Balance;
@@ -39,7 +39,7 @@ export interface EndpointState {
   readonly weight: number;
   /** Whether it is among those that the balancer chooses from. */
   readonly use: 'preferred' | 'reserve' | 'ejected' | 'avoided' | 'full' | 'not-ready';
-  /** The whole reason, for people. */
+  /** A human-readable reason. */
   readonly why: string;
   readonly inFlight: number;
   readonly streams: number;
@@ -139,7 +139,7 @@ function absenceOf({ state, weight }: Endpoint['instance']): string {
   return weight === 0 ? 'its weight is 0' : `it is ${state}`;
 }
 
-/** What makes a usable instance less wanted than others. */
+/** Describes why a usable instance gets less load than others. */
 function conditionOf(endpoint: Endpoint, nowMs: number): string {
   const silentMs = endpoint.silentMs(nowMs);
   if (silentMs >= limits.attemptTimeoutMinMs)

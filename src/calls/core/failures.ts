@@ -5,7 +5,7 @@ import type { Attempt } from './attempt.ts';
 import type { Call } from './call.ts';
 import type { Endpoint } from './endpoint.ts';
 
-/** What a call fails with when it is not an attempt's own failure. */
+/** Call errors that do not come from an attempt. */
 
 export function nobody(service: string, view: DiscoveryView): HoldfastError {
   const text =
@@ -23,7 +23,7 @@ export function tooManyLookups(service: string): HoldfastError {
   });
 }
 
-/** Every instance has as many calls under way as it may have, and the queue is full or took too long. */
+/** Every instance is at its in-flight limit, and the queue is full or the wait timed out. */
 export function tooBusy(service: string, endpoints: readonly Endpoint[]): HoldfastError {
   const [only] = endpoints;
   const where =

@@ -18,8 +18,8 @@ export interface Chooser {
 }
 
 /**
- * The best that a further attempt may hope for. full: it would have to queue; poor: only where trouble is
- * known, which includes an ejected instance that is restored for want of another.
+ * The best target available to another attempt. `full`: it would have to queue. `poor`: only unhealthy
+ * instances remain, including an ejected one that is restored as a last resort.
  */
 export type Prospect = 'good' | 'full' | 'poor' | 'none';
 
@@ -45,14 +45,14 @@ export class Fleet {
   readonly #report: (report: UpstreamReport) => void;
   readonly #roster = new Roster();
   #ejected: readonly Endpoint[] = [];
-  /** Of those that are not ejected the ones near by, if that is enough of them. */
+  /** The non-ejected instances in the local zone, if there are enough of them. */
   #preferred: readonly Endpoint[] = [];
   #usable: readonly Endpoint[] = [];
-  /** Until then nobody is preferred for being near: most of what goes there fails. */
+  /** Zone preference is off until then, because most calls to the local zone fail. */
   #anywhereUntilMs = Number.NEGATIVE_INFINITY;
-  /** Why the latest choice fell as it did. */
+  /** The reason for the latest choice. */
   chosenBy: ChosenBy;
-  /** Those that may have stood in the way of the latest choice. */
+  /** The instances that the latest choice may have skipped. */
   #inTheWay: readonly Endpoint[] = [];
 
   constructor(
@@ -72,7 +72,7 @@ export class Fleet {
     this.chosenBy = options.balance;
   }
 
-  /** Other settings from now on; what is known of the instances stays. */
+  /** Replaces the settings and keeps the state of the instances. */
   adopt(settings: FleetSettings): void {
     this.#inFlightMax = settings.inFlightMax;
     this.#ejects = settings.ejects;
@@ -111,7 +111,7 @@ export class Fleet {
   /** The instance for the next attempt: `busy` when those left are full, undefined when none is left. */
   choose(call: Chooser, nowMs: number): Endpoint | 'busy' | undefined {
     this.#inTheWay = this.#ejected;
-    // A call that has failed once, or is late, needs an instance that is known to be well.
+    // A call that has failed once, or is late, needs an instance that is known to be healthy.
     const mayProbe = this.#ejected.length > 0 && call.tried === undefined;
     const probed = mayProbe ? this.#probedBy(call, nowMs) : undefined;
     if (probed !== undefined) return probed;
@@ -124,7 +124,7 @@ export class Fleet {
     return this.#search(call, nowMs);
   }
 
-  /** Where the call could go that it has not been. */
+  /** Rates the instances that the call has not tried yet. */
   prospect(call: Chooser, nowMs: number): Prospect {
     let best: Prospect = 'none';
     let isAnyReachable = false;
@@ -141,7 +141,7 @@ export class Fleet {
     return best === 'none' && canRestore && !isAnyReachable ? 'poor' : best;
   }
 
-  /** Opens the instance's breaker if it deserves that and the others can do without it. */
+  /** Opens the instance's breaker if it is an outlier and the ejection limit allows it. */
   judge(endpoint: Endpoint, nowMs: number): void {
     this.#judgeZone(nowMs);
     if (!isSuspect(endpoint)) return;
@@ -153,7 +153,7 @@ export class Fleet {
     if (why !== undefined) this.#eject(endpoint, why, nowMs);
   }
 
-  /** It is silent, and so is everybody else that is not ejected: one that is may be well again. */
+  /** When all non-ejected instances are silent, an ejected one may have recovered. */
   #reinforce(silent: Endpoint, nowMs: number): void {
     if (silent.silences < limits.silencesInARow) return;
     const speaks = (other: Endpoint): boolean =>
@@ -166,14 +166,14 @@ export class Fleet {
     return countsOf(peers, nowMs);
   }
 
-  /** A zone may fall ill as a whole; comparing its instances with each other finds nothing. */
+  /** A whole zone can become unhealthy, which comparing its instances with each other cannot detect. */
   #judgeZone(nowMs: number): void {
     if (this.#preferred.length === this.#usable.length) return;
     const { good, bad } = countsOf(this.#preferred, nowMs);
     if (bad >= limits.zoneFailuresMin && bad > good) this.#anywhereUntilMs = nowMs + limits.zoneAvoidedMs;
   }
 
-  /** The probe of an ejected instance has told: back among the others, or out for longer. */
+  /** Applies a probe's result: restores the instance or ejects it for longer. */
   probed(endpoint: Endpoint, isGood: boolean, why: string, nowMs: number): void {
     if (isGood) {
       this.#restore(endpoint, 'its probe succeeded', nowMs);
@@ -187,7 +187,7 @@ export class Fleet {
     this.#eject(endpoint, why, nowMs);
   }
 
-  /** What stood in the way of the other instances. Undefined, at no cost, while all is well. */
+  /** Lists why other instances were skipped. Returns undefined, at no cost, while all are healthy. */
   passedOver(call: Chooser, chosen: Endpoint, nowMs: number): readonly PassedOver[] | undefined {
     let passed: PassedOver[] | undefined;
     for (const endpoint of this.#inTheWay) {
@@ -223,7 +223,7 @@ export class Fleet {
       if (!endpoint.breaker.takesProbe(isRepeatable, nowMs)) continue;
       if (nowMs < endpoint.avoidUntilMs || this.isFull(endpoint)) continue;
       if (terms.isStream === true) {
-        // A stream may say nothing for hours. When only streams come, somebody has to begin.
+        // A stream may be silent for hours and cannot probe, so stream-only traffic needs a restore.
         this.#restore(endpoint, 'no call came that could be its probe', nowMs);
         return undefined;
       }
@@ -235,7 +235,7 @@ export class Fleet {
     return undefined;
   }
 
-  /** The slow way: the balancer's choice among all would not do. */
+  /** The slow path, for when the balancer's first choice is unusable. */
   #search(call: Chooser, nowMs: number): Endpoint | 'busy' | undefined {
     this.#inTheWay = this.eligible;
     let left = this.eligible.filter((endpoint) => !isTried(endpoint, call));
@@ -247,7 +247,7 @@ export class Fleet {
     const free = (reachable.length > 0 ? reachable : left).filter((each) => this.#hasRoom(each, call));
     if (free.length === 0) return 'busy';
     if (reachable.length === 0) this.chosenBy = 'last-resort';
-    // What failed near by has a better chance elsewhere.
+    // A call that failed in the local zone has a better chance in another.
     const isNearGood = call.tried === undefined && nowMs >= this.#anywhereUntilMs;
     const near = isNearGood ? free.filter((endpoint) => this.#preferred.includes(endpoint)) : [];
     return this.#chosen(this.#balancer.pick(near.length > 0 ? near : free, nowMs, call.terms.key), nowMs);
@@ -257,7 +257,7 @@ export class Fleet {
     return !takesPlace(call.terms) || !this.isFull(endpoint);
   }
 
-  /** Every other instance refuses: one that fails now and then is better than none. */
+  /** Restores an ejected instance when all others refuse connections: a flaky one is better than none. */
   #restoreForWant(left: readonly Endpoint[], nowMs: number): void {
     const soonest = soonestProbed(left.filter((endpoint) => isRestorable(endpoint, nowMs)));
     if (soonest !== undefined) this.#restore(soonest, 'no other instance responds', nowMs);
@@ -316,7 +316,7 @@ function isReachable({ isEjected, avoidUntilMs }: Endpoint, nowMs: number): bool
   return !isEjected && nowMs >= avoidUntilMs;
 }
 
-/** Ejected, and nothing but that keeps it from being tried. */
+/** Whether only its ejection keeps the instance from being tried. */
 function isRestorable({ isEjected, breaker, avoidUntilMs }: Endpoint, nowMs: number): boolean {
   return isEjected && !breaker.isProbing && nowMs >= avoidUntilMs;
 }

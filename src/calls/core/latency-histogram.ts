@@ -15,7 +15,7 @@ export class LatencyHistogram {
   #count = 0;
   #oldCount = 0;
   #turnsAtMs = Number.NEGATIVE_INFINITY;
-  /** Quantiles are asked for at every call and change slowly. */
+  /** Cached, because every call reads quantiles and they change slowly. */
   readonly #known = new Map<number, { readonly valueMs: number | undefined; readonly untilMs: number }>();
 
   record(latencyMs: number, nowMs: number): void {
@@ -26,7 +26,7 @@ export class LatencyHistogram {
     this.#count += 1;
   }
 
-  /** The latency that so large a share of answers stays below, in ms; undefined while too few are known. */
+  /** Returns the latency quantile in milliseconds, or undefined if there are too few samples. */
   quantile(share: number, nowMs: number): number | undefined {
     const known = this.#known.get(share);
     if (known !== undefined && nowMs < known.untilMs) return known.valueMs;

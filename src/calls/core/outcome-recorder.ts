@@ -5,12 +5,12 @@ import type { Outcome } from './events.ts';
 import type { Fleet } from './fleet.ts';
 import { provablyUnsent } from './retry.ts';
 
-/** Its deadline came, its caller left, or another attempt of its call, begun later, answered first. */
+/** `late`: the deadline passed. `left`: the caller cancelled. `beaten`: another attempt responded first. */
 export type GivenUp = 'late' | 'left' | 'beaten';
 
 /**
- * What the end of an attempt says of its instance and of the service. Nothing at all when the instance's
- * breaker has changed since the attempt began, or another incarnation took its place.
+ * Updates the statistics of an instance and its service from each attempt's outcome. An outcome is ignored if
+ * the instance's breaker changed state since the attempt began, or a later incarnation replaced it.
  */
 export class OutcomeRecorder {
   readonly #fleet: Fleet;
@@ -24,14 +24,14 @@ export class OutcomeRecorder {
   ended(attempt: Attempt<unknown>, outcome: Outcome, nowMs: number): void {
     if (isStale(attempt)) return;
     const { endpoint } = attempt;
-    // The request was at fault, or our own bounds: it says nothing of the instance.
+    // An invalid request or a local limit says nothing about the instance.
     if (outcome.type === 'failed' && !outcome.error.retryable) {
       if (attempt.isProbe) endpoint.breaker.freeProbe(nowMs);
       return;
     }
     if (provablyUnsent(outcome)) {
       endpoint.refused(attempt.sentAtMs, nowMs);
-      // Passed over anyway, and sooner tried again than one that is ejected.
+      // The instance is skipped anyway, and is retried sooner than an ejected one.
       if (attempt.isProbe) this.#fleet.probed(endpoint, false, 'it cannot be reached', nowMs);
       return;
     }
@@ -40,7 +40,7 @@ export class OutcomeRecorder {
     else this.#answered(attempt, outcome, nowMs);
   }
 
-  /** The head of a good answer says what there is to learn; its body may take hours. */
+  /** Records a successful response at its headers, because its body may take hours. */
   committed(attempt: Attempt<unknown>, nowMs: number): void {
     if (isStale(attempt)) return;
     const { endpoint, isProbe } = attempt;
@@ -55,7 +55,7 @@ export class OutcomeRecorder {
     this.#attemptTimeout.answered(latencyMs, nowMs);
   }
 
-  /** It kept its call waiting for longer than answers of this service take. */
+  /** Records an attempt that took longer than the service's responses normally do. */
   timedOut(attempt: Attempt<unknown>, nowMs: number): void {
     if (isStale(attempt)) return;
     // The service may have become slower as a whole.
@@ -64,7 +64,7 @@ export class OutcomeRecorder {
     this.#bad(attempt, 'it did not respond in time', nowMs);
   }
 
-  /** It was given up before it ended. True when that speaks against its instance as a timeout does. */
+  /** Records an abandoned attempt. Returns true if it counts against the instance as a timeout. */
   givenUp(attempt: Attempt<unknown>, why: GivenUp, nowMs: number): boolean {
     const isSilent = this.#isSilent(attempt, why, nowMs);
     if (isStale(attempt)) return isSilent;
@@ -76,7 +76,7 @@ export class OutcomeRecorder {
       return true;
     }
     if (attempt.isProbe) endpoint.breaker.freeProbe(nowMs);
-    // It is at least as slow as it has been, and more than that nobody knows.
+    // The wait so far is only a lower bound on the latency.
     const waitedMs = nowMs - attempt.sentAtMs;
     const isAwaited = call.terms.isStream !== true && !attempt.isAnswering;
     if (isAwaited && waitedMs > endpoint.latency.at(nowMs)) endpoint.latency.sample(waitedMs, nowMs);
@@ -84,9 +84,9 @@ export class OutcomeRecorder {
   }
 
   /**
-   * Whether it had its time and did not use it. A caller's deadline may be short: half of the answers should
-   * be there by then; who just left is no witness before nearly all are. How long a stream lasts, or a body
-   * that still comes, says nothing.
+   * Whether the instance had enough time to respond. A deadline may be short, so it counts only after the
+   * median latency; a cancellation counts only after nearly all responses would have arrived. The duration of
+   * a stream, or of a body that is still arriving, does not count.
    */
   #isSilent(attempt: Attempt<unknown>, why: GivenUp, nowMs: number): boolean {
     const { call, isAnswering, sending } = attempt;
@@ -105,7 +105,7 @@ export class OutcomeRecorder {
     const { call, endpoint } = attempt;
     switch (outcome.verdict) {
       case 'ok':
-        // Its head said how quick it is. A stream without one says nothing: a watch may be silent for hours.
+        // The headers gave the latency. A stream without them gives none: a watch may be silent for hours.
         if (!attempt.isAnswering && call.terms.isStream !== true) this.#quick(attempt, nowMs);
         this.#good(attempt, nowMs);
         return;
@@ -136,12 +136,12 @@ export class OutcomeRecorder {
       this.#fleet.probed(endpoint, false, `as a probe, ${why}`, nowMs);
       return;
     }
-    // It failed elsewhere before: that the request is to blame is as likely. Held against this instance, a
-    // few requests that fail wherever they go would single out the one that retries go to.
+    // The call already failed elsewhere, so the request may be at fault. Counting it would let a few requests
+    // that always fail single out the instance that receives the retries.
     if (isEcho) return;
     const saysNothing = call.terms.isStream === true || attempt.isAnswering;
     const waitedMs = saysNothing ? 0 : nowMs - attempt.sentAtMs;
-    // A quick failure says nothing of how quick its answers are.
+    // A fast failure says nothing about the latency of real responses.
     if (waitedMs > endpoint.latency.at(nowMs)) endpoint.latency.sample(waitedMs, nowMs);
     endpoint.failed(nowMs);
     endpoint.recent.record(false, attempt.sentAtMs, nowMs);

@@ -6,7 +6,7 @@ export interface Counts {
   readonly bad: number;
 }
 
-/** Peers of whom nothing is known yet count as good ones, a little. */
+/** A small prior makes peers without samples count as healthy. */
 const withPrior = ({ good, bad }: Counts): Counts => ({
   good: good + limits.peersGoodPrior,
   bad: bad + limits.peersBadPrior,
@@ -29,15 +29,15 @@ export function failsMoreThan(own: Counts, peers: Counts): boolean {
 }
 
 /**
- * Whether so many failures in a row are more than bad luck: the chance that an instance no worse than its
- * peers has them. What it did before the row does not count: it may just have fallen ill.
+ * Whether a run of consecutive failures is unlikely for an instance as healthy as its peers. Its earlier
+ * outcomes do not count, because it may just have become unhealthy.
  */
 export function isNoChance(inARow: number, peers: Counts): boolean {
   const { good, bad } = withPrior(peers);
   return (bad / (good + bad)) ** inARow < limits.rowChanceMax;
 }
 
-/** What they did lately, all together. */
+/** Sums the recent outcomes of the endpoints. */
 export function countsOf(endpoints: readonly Endpoint[], nowMs: number): Counts {
   let good = 0;
   let bad = 0;
@@ -49,7 +49,7 @@ export function countsOf(endpoints: readonly Endpoint[], nowMs: number): Counts 
   return { good, bad };
 }
 
-/** Whether it is worth looking at its peers: most of the time it is not. */
+/** A cheap check that usually avoids the comparison with peers. */
 export function isSuspect({ recent, silences }: Endpoint): boolean {
   return (
     recent.badInARow >= limits.failuresInARow ||

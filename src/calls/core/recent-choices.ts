@@ -9,7 +9,7 @@ export interface Choice {
   /** 1 for the first of its call. */
   readonly attempt: number;
   readonly by: ChosenBy;
-  /** What stood in the way of others; undefined when nothing did. */
+  /** Why other instances were skipped; undefined if none was. */
   readonly passedOver: readonly PassedOver[] | undefined;
 }
 

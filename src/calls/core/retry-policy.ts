@@ -29,19 +29,20 @@ export class RetryPolicy {
     return Math.min(this.#attemptsMax, terms.attemptsMax ?? this.#attemptsMax);
   }
 
-  /** After an attempt that has ended like this, while no other of its call is under way. */
+  /** Decides on a retry after an attempt has ended and no other attempt of the call is in flight. */
   mayTryAgain(attempt: Attempt<unknown>, outcome: Outcome, nowMs: number): boolean {
     const { call } = attempt;
     if (call.attempts >= this.#attemptsOf(call) || nowMs >= call.deadlineMs) return false;
     if (!mayRetry(outcome, call.terms)) return false;
     const prospect = this.#prospectWithout(attempt, nowMs);
-    // Where trouble is known already even what was never sent has its price, or an outage would multiply it.
+    // At an instance known to be unhealthy even an unsent request costs budget, or an outage would multiply
+    // it.
     const isFree = provablyUnsent(outcome) || attempt.isProbe;
     if (isFree && (prospect === 'good' || prospect === 'full')) return true;
     return prospect !== 'none' && this.#budget.spend(nowMs);
   }
 
-  /** Whether the call may go elsewhere while an attempt is under way, for all that its terms say. */
+  /** Whether the call's terms allow it to move to another instance while an attempt is in flight. */
   mayMove(call: Call<unknown>): boolean {
     return mayMove(call, this.#attemptsOf(call));
   }

@@ -2,8 +2,8 @@ import type { Call, CallTerms } from './call.ts';
 import type { Outcome } from './events.ts';
 
 /**
- * Whether sending a request again can neither double its effect nor multiply with the retries of those who
- * sent it here. The budget, the number of attempts and the deadline are asked besides.
+ * Whether a retry can neither duplicate the request's effect nor multiply with the retries of earlier hops.
+ * The budget, the attempt limit and the deadline are checked separately.
  */
 export function mayRetry(outcome: Outcome, terms: CallTerms): boolean {
   if (provablyUnsent(outcome)) return outcome.type === 'failed' && outcome.error.retryable;
@@ -17,7 +17,7 @@ export function provablyUnsent(outcome: Outcome): boolean {
   return outcome.type === 'failed' && !outcome.error.mayHaveExecuted;
 }
 
-/** Whether the call may be sent again though the attempt under way may have taken effect. */
+/** Whether the call may be sent again though the attempt in flight may have taken effect. */
 export function mayMove({ terms, attempts, isCommitted }: Call<unknown>, attemptsMax: number): boolean {
   const { idempotent, isWithinRetry, isStream } = terms;
   return idempotent && !isWithinRetry && !isStream && !isCommitted && attempts < attemptsMax;

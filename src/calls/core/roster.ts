@@ -8,14 +8,14 @@ import { Endpoint } from './endpoint.ts';
  */
 export class Roster {
   #listed = new Map<string, Endpoint>();
-  /** Not listed any more; the one that left first comes first. Bounded. */
+  /** Instances that are no longer listed, oldest first. The map is bounded. */
   readonly #departed = new Map<string, Endpoint>();
   /**
-   * Those that take new calls: ready with weight; when there is none, those that an operator ejected, which
-   * are well; then the draining ones.
+   * The instances that take new calls: ready ones with a weight; failing that, healthy ones that an operator
+   * ejected; failing that, draining ones.
    */
   #eligible: readonly Endpoint[] = [];
-  /** Until then nobody is warm: the first of those that are there came only just now. */
+  /** No instance is warm until then, because the first ones have only just appeared. */
   #coldUntilMs = Number.NEGATIVE_INFINITY;
 
   get endpoints(): ReadonlyMap<string, Endpoint> {
@@ -51,9 +51,9 @@ export class Roster {
 
   #depart(id: string, endpoint: Endpoint, nowMs: number): void {
     endpoint.isGone = true;
-    // Its end will concern nobody, and must not keep the place for ever.
+    // The probe's outcome will be ignored, so it must not hold the probe slot forever.
     if (endpoint.breaker.isProbing) endpoint.breaker.freeProbe(nowMs);
-    // Replaced by a later incarnation: nobody comes back.
+    // An instance that a later incarnation replaced never returns.
     if (this.#listed.has(id)) return;
     this.#departed.set(id, endpoint);
     if (this.#departed.size <= limits.departedKept) return;
@@ -71,7 +71,7 @@ export class Roster {
     for (const endpoint of this.#eligible) endpoint.share = endpoint.instance.weight / heaviest;
     const newcomers = ready.filter((endpoint) => !wereReady.has(endpoint));
     if (newcomers.length === ready.length) this.#coldUntilMs = nowMs + limits.slowStartMs;
-    // Only who is warm can take a newcomer's part of the load meanwhile.
+    // Slow start needs warm instances to take the new one's share of the load.
     if (nowMs >= this.#coldUntilMs) for (const endpoint of newcomers) endpoint.warmUp(nowMs);
   }
 }

@@ -36,7 +36,7 @@ type Effects<Token> = readonly UpstreamEffect<Token>[];
  * @internal
  */
 export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamEffect<Token>> {
-  /** These four are open to observers and tests, who change nothing. */
+  /** Observers and tests may read these four fields. */
   readonly fleet: Fleet;
   readonly attemptTimeout = new AttemptTimeout();
   readonly budget = new RetryBudget();
@@ -55,7 +55,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     readonly service: string;
     readonly seed: number;
     readonly policy?: UpstreamPolicy | undefined;
-    /** The caller's own. */
+    /** The caller's zone. */
     readonly zone?: string | undefined;
   }) {
     const { service, policy = {} } = options;
@@ -137,7 +137,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     this.budget.earn(nowMs);
     this.#calls.add(call);
     if (this.#queue.isEmpty) return this.#attempt(call, nowMs);
-    // Time alone may have made room: an instance need not be passed over any more.
+    // Capacity may have appeared because an instance's backoff has ended.
     return [...this.#admit(nowMs), ...this.#attempt(call, nowMs)];
   }
 
@@ -193,7 +193,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     if (outcome.type === 'failed') call.lastError = outcome.error;
     if (!provablyUnsent(outcome)) {
       call.mayHaveExecuted = true;
-      // What an earlier attempt was told is out of date; what was never sent changes nothing.
+      // This outcome supersedes an earlier response, unless the request was never sent.
       if (!isAnswer) call.answered = undefined;
     }
     if (isAnswer && outcome.verdict === 'ok') {
@@ -217,7 +217,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     const ceilingMs = Math.min(limits.backoffMaxMs, limits.backoffBaseMs * 2 ** call.attempts);
     call.resumeAtMs = nowMs + this.#prng.fraction() * ceilingMs;
     if (call.resumeAtMs < call.deadlineMs) return this.#wait(call);
-    // Nobody gains by waiting for a deadline.
+    // Waiting for the deadline would gain nothing.
     return this.#giveBack(call, pastDeadline(this.#service, call));
   }
 
@@ -262,12 +262,14 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return call.state === 'ended' ? effects : [...effects, ...this.#wait(call)];
   }
 
-  /** Asks another instance instead, if that can be; where the caller set the time, it is over either way. */
+  /**
+   * Moves the call to another instance if possible. An explicit attempt timeout ends the attempt either way.
+   */
   #timedOut(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
     const { call } = attempt;
     const isHard = call.terms.attemptTimeoutMs !== undefined;
     const hasRival = call.second !== undefined;
-    // Its rival may fail yet: then a third instance is wanted.
+    // The hedged attempt may still fail, and then a third instance is needed.
     attempt.dueMs = hasRival ? nowMs + attempt.patienceMs : Number.POSITIVE_INFINITY;
     const moves = !hasRival && this.#retryPolicy.affordsMove(attempt, nowMs);
     if (!isHard && !moves) return [];
@@ -283,7 +285,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return [abort, ...next];
   }
 
-  /** "The tail at scale" (Dean and Barroso 2013): a second instance is asked, and the first answer counts. */
+  /** Hedging as in "The tail at scale" (Dean and Barroso 2013): the first of two responses wins. */
   #hedge(call: Call<Token>, nowMs: number): Effects<Token> {
     call.hedgeAtMs = Number.POSITIVE_INFINITY;
     const { first } = call;
@@ -297,7 +299,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return [...this.#abandonAll(call, why, nowMs), ...this.#fail(call, error)];
   }
 
-  /** Its time is up while nothing is under way: an answer to an earlier attempt is better than none. */
+  /** Handles a deadline with no attempt in flight. An earlier attempt's response is better than none. */
   #late(call: Call<Token>): Effects<Token> {
     return call.answered === undefined
       ? this.#fail(call, pastDeadline(this.#service, call))
@@ -321,19 +323,19 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return this.#calls.all().flatMap((call) => this.#givenUp(call, cancelled(call, text), 'left', nowMs));
   }
 
-  /** What has happened may have made room. */
+  /** Admits queued calls, because the event may have freed capacity. */
   #thenAdmit(effects: Effects<Token>, nowMs: number): Effects<Token> {
     return this.#queue.isEmpty ? effects : [...effects, ...this.#admit(nowMs)];
   }
 
-  /** Those who waited longest go first. One that only few instances may take holds nobody else up. */
+  /** Admits calls in FIFO order. A call that only a few instances may take does not block the others. */
   #admit(nowMs: number): Effects<Token> {
     const effects: UpstreamEffect<Token>[] = [];
     let place = 0;
     for (let call = this.#queue.at(place); call !== undefined; call = this.#queue.at(place)) {
       const isLate = nowMs >= call.deadlineMs;
       const chosen = isLate ? undefined : this.fleet.choose(call, nowMs);
-      // What has been nowhere could go anywhere: there is room for none of those behind it either.
+      // An untried call could use any instance, so there is no capacity for the calls behind it either.
       if (chosen === 'busy' && call.tried === undefined) break;
       if (chosen === 'busy') place += 1;
       else effects.push(...(isLate ? this.#late(call) : this.#place(call, chosen, nowMs)));
@@ -349,7 +351,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     call.attemptEnded(attempt);
   }
 
-  /** What an earlier attempt brought is better than an error that says only why there is no further one. */
+  /** Prefers an earlier attempt's result to an error that only says why there was no retry. */
   #giveBack(call: Call<Token>, error: HoldfastError): Effects<Token> {
     return call.answered === undefined ? this.#fail(call, call.lastError ?? error) : this.#deliver(call);
   }

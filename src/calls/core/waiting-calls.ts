@@ -1,6 +1,6 @@
 import type { Call } from './call.ts';
 
-/** Calls in a state in which they wait, first come first served, and no more than a bound. */
+/** A bounded FIFO queue of the calls in one waiting state. */
 export class WaitingCalls<Token> {
   readonly #state: Call<Token>['state'];
   lengthMax: number;
@@ -20,7 +20,7 @@ export class WaitingCalls<Token> {
     return this.#calls.length;
   }
 
-  /** The call with so many before it that still wait. Those that have left are dropped on the way. */
+  /** Returns the waiting call at this position, and drops calls that no longer wait. */
   at(place: number): Call<Token> | undefined {
     while (place < this.#calls.length && this.#calls[place]?.state !== this.#state) {
       this.#calls.splice(place, 1);
@@ -28,7 +28,7 @@ export class WaitingCalls<Token> {
     return this.#calls[place];
   }
 
-  /** False when there is no room. */
+  /** Returns false if the queue is full. */
   add(call: Call<Token>): boolean {
     if (this.#calls.length >= this.lengthMax) this.#dropGone();
     if (this.#calls.length >= this.lengthMax) return false;

@@ -2,8 +2,8 @@ import { limits } from '../limits.ts';
 import type { Endpoint } from './endpoint.ts';
 
 /**
- * Those near by, as long as they can carry it: at least half of their weight is usable, and they are no less
- * than half a fair share of all zones. Otherwise everybody. What they have no room for goes farther anyway.
+ * Returns the instances in the local zone if at least half of their weight is usable and they have at least
+ * half a fair share of all zones. Otherwise returns all. Overflow goes to other zones anyway.
  */
 export function preferredZone(
   usable: readonly Endpoint[],

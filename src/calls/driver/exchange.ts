@@ -13,34 +13,30 @@ export interface Target {
   readonly remainingMs: number;
   /** 1 for the first of its call. */
   readonly attempt: number;
-  /** What stands for this attempt in the call's trace. */
+  /** The span id of this attempt. */
   readonly spanId: string;
-  /** Whether the call's time is over for the instance: it travels in whole milliseconds. */
+  /** Whether the deadline has passed for the instance, which receives it in whole milliseconds. */
   readonly isLate: boolean;
   /**
-   * Sends the same request to the same instance once more, for its connection broke without an answer: the
-   * number of that sending, as if it were a further attempt, or undefined when the retry budget does not pay.
+   * Requests a resend to the same instance after the connection broke without a response. Returns the attempt
+   * number to send, or undefined if the retry budget is exhausted.
    */
   resend(): number | undefined;
   /**
-   * For a request that is sent in parts, after each: the instance's time, and the call's, begin anew. While
-   * the next part has yet to come from the caller (`isKept`) no time counts: whoever waits for it has to
-   * bound that.
+   * Called after each chunk of a streamed request, to restart the timeouts of the attempt and the call. While
+   * the caller has yet to supply the next chunk (`isKept`) no time counts, so the transport must bound that
+   * wait.
    */
   keptWaiting(isKept: boolean): void;
-  /**
-   * The head of a good answer is there, and its body goes to the caller as it comes: nothing is tried
-   * elsewhere any more. `settled` still follows.
-   */
+  /** Reports the headers of a successful, streamed response, which ends retries. `settled` still follows. */
   committed(): void;
-  /** Once, when the attempt has ended; not at all after `abort`. */
+  /** Called once when the attempt ends, and never after `abort`. */
   settled(outcome: Outcome): void;
 }
 
 /**
- * Who is out of time breaks off, perhaps a moment before that is noticed here: then the deadline is what a
- * stream failed with.
- * @internal
+ * An instance may abort at the deadline just before this process notices it. The stream's error is then
+ * reported as an exceeded deadline. @internal
  */
 export function failureOf(target: Target, error: HoldfastError): HoldfastError {
   if (error.answered || !error.mayHaveExecuted || !target.isLate) return error;
@@ -49,17 +45,17 @@ export function failureOf(target: Target, error: HoldfastError): HoldfastError {
 
 /**
  * One call as a transport carries it out. The driver calls `send` for each attempt, then exactly one of
- * `deliver` (the answer of this attempt is the call's) and `fail`. A hedged call has two attempts at a time.
+ * `deliver` (this attempt's response is the result) and `fail`. A hedged call has two attempts at a time.
  * @internal
  */
 export abstract class Exchange<Sent extends Sending = Sending> {
   timer: Timer | undefined;
   timerAtMs = Number.POSITIVE_INFINITY;
-  /** Takes the caller's abort signal off again. */
+  /** Removes the listener from the caller's abort signal. */
   release: (() => void) | undefined;
-  /** What the call belongs to. */
+  /** The request context of the call. */
   context: CallContext | undefined;
-  /** Its attempts so far, where somebody observes them. */
+  /** The finished attempts, recorded only if there is an observer. */
   ended: AttemptEnded[] | undefined;
 
   /** For observers: an HTTP method, or over gRPC `package.Service/Method`. */
@@ -67,7 +63,7 @@ export abstract class Exchange<Sent extends Sending = Sending> {
     return '';
   }
 
-  /** For observers: of HTTP, with or without the query. */
+  /** For observers: the HTTP path, with or without the query. */
   get path(): string {
     return '';
   }

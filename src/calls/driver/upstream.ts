@@ -27,11 +27,11 @@ export interface UpstreamOptions {
   readonly host: Host;
   readonly discovery: Discovery;
   readonly policy?: UpstreamPolicy | undefined;
-  /** The caller's own. */
+  /** The caller's zone. */
   readonly zone?: string | undefined;
   readonly observe?: Observe<CallsEvent> | undefined;
   readonly detail?: Detail | undefined;
-  /** Told of every list of instances, so that connections to others can be closed. */
+  /** Called with every list of instances, so that connections to others can be closed. */
   readonly onInstances?: ((instances: readonly Instance[]) => void) | undefined;
 }
 
@@ -39,16 +39,16 @@ export interface UpstreamOptions {
 export interface CallOptions extends CallTerms {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** What it belongs to, for observers. */
+  /** The request context, for observers. */
   readonly context?: CallContext | undefined;
 }
 
-/** @internal One service, for transports of their own. */
+/** @internal One upstream service, as a custom transport uses it. */
 export interface Upstream {
   start(exchange: Exchange, options: CallOptions): Call<Exchange>;
-  /** Its caller has left. Nothing for a call that has ended. */
+  /** Cancels the call. Does nothing if it has ended. */
   cancel(call: Call<Exchange>): void;
-  /** Those that take calls now. */
+  /** The instances that currently take calls. */
   readonly instances: readonly Instance[];
 }
 
@@ -62,10 +62,10 @@ export class UpstreamDriver implements Upstream {
   readonly #options: UpstreamOptions;
   readonly #core: UpstreamCore<Exchange>;
   readonly #step: (event: UpstreamEvent<Exchange>) => void;
-  /** Told how attempts and calls end; undefined when nobody asks, which spares each call its events. */
+  /** Receives the ends of attempts and calls. If undefined, those events are not created. */
   readonly #observeEnds: Observe<CallsEvent> | undefined;
   readonly #unwatch: () => void;
-  /** When what is reported happened: a look at the clock costs as much as a report. */
+  /** The time of the current event, cached because reading the clock costs as much as a report. */
   #eventAtMs = 0;
   #policy: UpstreamPolicy | undefined;
 
@@ -114,13 +114,13 @@ export class UpstreamDriver implements Upstream {
     return this.#core.fleet.eligible.map(({ instance }) => instance);
   }
 
-  /** Other settings from now on. What is known of the instances stays. */
+  /** Replaces the policy and keeps the state of the instances. */
   adopt(policy: UpstreamPolicy | undefined): void {
     this.#policy = policy;
     this.#step({ type: 'policy', policy, nowMs: this.nowMs });
   }
 
-  /** What is known and decided right now, for people. */
+  /** Returns a snapshot of the state, for diagnostics. */
   explain(): UpstreamState {
     const { service, host } = this.#options;
     const balance = this.#policy?.balance ?? 'p2c';
@@ -128,7 +128,7 @@ export class UpstreamDriver implements Upstream {
     return explainUpstream(this.#core, { service, balance, inFlightMax }, host.clock.nowMs());
   }
 
-  /** Calls under way fail. */
+  /** Fails the calls in flight. */
   close(): void {
     this.#unwatch();
     this.#step({ type: 'closed', nowMs: this.#options.host.clock.nowMs() });
@@ -206,7 +206,7 @@ export class UpstreamDriver implements Upstream {
       this.#hand(attempt, target);
       return;
     }
-    // What a drill injected for this instance: the attempt is held back or cut off.
+    // A fault that a drill injected for this instance delays or cuts off the attempt.
     host.clock.setTimer(disturbance.delayMs, () => {
       if (!attempt.isUnderWay) return;
       if (!disturbance.drop) {
@@ -218,7 +218,7 @@ export class UpstreamDriver implements Upstream {
     });
   }
 
-  /** What a transport cannot even begin to send must end its own call, and nobody else's. */
+  /** A transport that throws while sending must fail only its own call. */
   #hand(attempt: Attempt<Exchange>, target: Target): void {
     try {
       attempt.sending = attempt.call.token.send(target);
@@ -281,7 +281,7 @@ export class UpstreamDriver implements Upstream {
 
   /** For the targets of attempts. */
   settled(attempt: Attempt<Exchange>, outcome: Outcome): void {
-    // Given up in this very step: that was reported, and its end is nobody's news.
+    // The attempt was aborted in this step, which has been reported already.
     if (!attempt.isUnderWay) return;
     const { nowMs } = this;
     this.#eventAtMs = nowMs;
@@ -313,14 +313,14 @@ export class UpstreamDriver implements Upstream {
       passedOver: attempt.passedOver,
       endedAtMs,
       latencyMs: endedAtMs - attempt.sentAtMs,
-      // What is still sent while the answer comes has moved the beginning.
+      // Request chunks sent during the response move the start time, so this can be negative.
       waitedMs: Math.max(0, (attempt.answeringSinceMs ?? endedAtMs) - attempt.sentAtMs),
       result,
       status,
       error,
       spanId: attempt.spanId,
     };
-    // An empty list would grow to seventeen places for what is one as a rule.
+    // Pushing to an empty array would allocate 17 slots for what is usually one entry.
     if (exchange.ended === undefined) exchange.ended = [event];
     else exchange.ended.push(event);
     this.#observeEnds(event);

@@ -8,7 +8,7 @@ interface Loaded {
   readonly grpcTransport: typeof import('./transport.ts').grpcTransport;
 }
 
-/** gRPC for callers, loaded when the first transport is asked for: those who speak only HTTP do without. */
+/** Loads gRPC when the first transport is requested, so that HTTP-only callers never load it. */
 export class LazyGrpc {
   // Loaded inside a request, it must not belong to it.
   readonly #outside = AsyncLocalStorage.snapshot();

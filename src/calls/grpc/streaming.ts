@@ -16,9 +16,9 @@ export interface StreamRequest {
 }
 
 /**
- * A streaming gRPC call. Its requests are read only once a connection stands: until then it may go to another
- * instance, afterwards not, for a stream cannot be played twice. Its outcome is known when it ends, but what
- * it says of its instance's speed is the time to its first message: how long it lasts is its users' affair.
+ * A streaming gRPC call. Request messages are read only once a connection is established. After that the call
+ * cannot move to another instance, because a stream cannot be replayed. Its outcome is known when it ends,
+ * but its latency is the time to the first message, because the application decides its duration.
  */
 export class StreamExchange extends Exchange {
   readonly answers = new MessageQueue((reading) => this.#attempt?.setReading(reading));
@@ -26,7 +26,7 @@ export class StreamExchange extends Exchange {
   readonly #request: StreamRequest;
   #attempt: ClientCall | undefined;
   #error: HoldfastError | undefined;
-  /** Lets the pump go on: its stream takes more, or none any more. */
+  /** Resumes the pump when the stream drains or closes. */
   #resume: (() => void) | undefined;
 
   constructor(connections: GrpcConnections, request: StreamRequest) {
@@ -73,7 +73,7 @@ export class StreamExchange extends Exchange {
     this.#end(error);
   }
 
-  /** With a first message the instance has answered, however the stream ended. */
+  /** A first message counts as a response, however the stream ended. */
   #outcome(error: HoldfastError | undefined, hasAnswered: boolean): Outcome {
     if (error === undefined) return { type: 'answered', verdict: 'ok', status: 0 };
     if (!error.answered && !hasAnswered) return { type: 'failed', error };
@@ -87,7 +87,7 @@ export class StreamExchange extends Exchange {
     this.#resume?.();
   }
 
-  /** The caller's own messages threw: its call ends with that, and nobody is to blame. */
+  /** The caller's message iterator threw. The call fails with that error, and the instance is not blamed. */
   #unreadable(attempt: ClientCall, target: Target, cause: unknown): void {
     attempt.cancel();
     const text = 'The messages to send could not be read.';

@@ -188,7 +188,7 @@ function parse<O extends DescMessage>(desc: O, bytes: Buffer, service: string): 
   }
 }
 
-/** As over HTTP, but for the names that gRPC has of its own. */
+/** Like the HTTP headers, except where gRPC has its own names. */
 function travellingHeaders(
   { caller, header, preferences }: GrpcOptions,
   context: CallContext,

@@ -20,7 +20,7 @@ export interface UnaryRequest {
   headers(target: Target): readonly string[];
 }
 
-/** One unary gRPC call: an answer with an error status is the call's error, not a failed attempt. */
+/** One unary gRPC call: a response with an error status is the call's error, not a failed attempt. */
 export class UnaryExchange extends Exchange<UnaryAttempt> {
   readonly #connections: GrpcConnections;
   readonly #request: UnaryRequest;
@@ -96,7 +96,7 @@ class UnaryAttempt implements Sending, CallSink {
     this.#target.settled(this.#outcome(error ?? new HoldfastError('internal', text, { answered: true })));
   }
 
-  /** An error with a status is the instance's answer; one without is a failure on the way. */
+  /** An error with a status is the instance's response; one without is a transport failure. */
   #outcome(error: HoldfastError): Outcome {
     if (!error.answered) return { type: 'failed', error };
     this.error = error;

@@ -11,18 +11,18 @@ import type { ResponseHeaders } from './response.ts';
 
 /** What one attempt sends. */
 export interface OutgoingMessage extends Dispatcher.DispatchOptions {
-  /** Sending it twice does no more than once, and it can be sent twice. */
+  /** The request is idempotent and its body can be replayed. */
   readonly isRepeatable: boolean;
 }
 
 /**
- * One attempt over HTTP/1.1, as undici's handler of it. Settles once; after `abort`, never.
+ * One attempt over HTTP/1.1, as an undici handler. It settles once, and never after `abort`.
  *
- * A server closes an idle connection whenever it likes, also while a request is on its way there. When such
- * a connection, one that had served before, breaks without a byte of an answer, the request is sent again at
- * once, to the same instance (RFC 9110, 9.2.2; RFC 9112, 9.3.1): that does not speak against the instance.
- * What had not begun to leave is free. The rest costs what a retry costs, says that it is one, and is sent
- * again only if it may be repeated: whether the server read it nobody can tell from here.
+ * A server may close an idle connection while a request is in transit. If a reused connection breaks before
+ * the first response byte, the request is resent at once to the same instance (RFC 9110, 9.2.2; RFC 9112,
+ * 9.3.1), which does not count against the instance. A request that was not yet written is resent for free.
+ * Otherwise the resend costs retry budget, is marked as a retry, and needs a repeatable request, because the
+ * server may have read it.
  */
 export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler {
   protected readonly target: Target;
@@ -66,7 +66,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
     if (this.isAborted) controller.abort(new Error('aborted'));
   }
 
-  /** The first byte of an answer. */
+  /** The first byte of a response. */
   onResponseStarted(): void {
     this.#hasAnswerBegun = true;
   }

@@ -14,8 +14,8 @@ type Callback = () => void;
 
 /**
  * Calls in the shape of undici's Dispatcher, beside its Pool and Agent, for code that has undici already:
- * every request becomes a call of a service. Answers are streamed. Failures reach handlers as HoldfastErrors;
- * the reason of an abort as it is. Informational answers (1xx) are not passed on.
+ * every request becomes a call of a service. Responses are streamed. Failures reach handlers as
+ * HoldfastErrors; the reason of an abort as it is. Informational responses (1xx) are not passed on.
  */
 export class ServiceDispatcher extends BaseDispatcher {
   readonly #caller: Caller;
@@ -43,7 +43,7 @@ export class ServiceDispatcher extends BaseDispatcher {
     return this.#state === 'destroyed';
   }
 
-  /** True, for it never asks to wait: what finds no room in time fails as too busy. False once closed. */
+  /** Returns true until closed. There is no backpressure: a call that finds no capacity in time fails. */
   override dispatch(options: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): boolean {
     if (typeof handler !== 'object' || typeof handler.onRequestStart !== 'function') {
       const text =
@@ -88,7 +88,7 @@ export class ServiceDispatcher extends BaseDispatcher {
     const preferences = {
       ...this.#preferences,
       ...timesOf(options, this.#preferences),
-      // What cannot be sent again is not sent again, whatever was declared.
+      // A body that cannot be replayed is never resent, even if declared idempotent.
       idempotent: body.isReplayable ? (idempotent ?? undefined) : false,
     };
     const terms = caller.terms(service, preferences, context, caller.isIdempotent(service, method, path));
@@ -120,7 +120,7 @@ export class ServiceDispatcher extends BaseDispatcher {
     if (this.#state !== 'open' && this.#underWay.size === 0) this.#whenIdle.resolve();
   }
 
-  /** Its own calls are finished; the calls that it came from stay open. */
+  /** Waits for this dispatcher's calls to finish. The parent `Calls` stays open. */
   override close(): Promise<void>;
   override close(callback: Callback): void;
   override close(callback?: Callback): Promise<void> | undefined {
@@ -128,7 +128,7 @@ export class ServiceDispatcher extends BaseDispatcher {
     return this.#settled(callback);
   }
 
-  /** Its own calls are given up; the calls that it came from stay open. */
+  /** Aborts this dispatcher's calls. The parent `Calls` stays open. */
   override destroy(): Promise<void>;
   override destroy(error: Error | null): Promise<void>;
   override destroy(callback: Callback): void;

@@ -1,6 +1,6 @@
 import type { ResponseHeaders } from './response.ts';
 
-/** Headers of one connection: a request or answer that is passed on does not take them along. */
+/** Hop-by-hop headers, which are not forwarded. */
 const ofOneHop = new Set([
   'connection',
   'keep-alive',

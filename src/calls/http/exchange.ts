@@ -11,7 +11,7 @@ export interface OutgoingRequest {
   readonly method: Dispatcher.HttpMethod;
   readonly path: string;
   readonly body: string | Uint8Array | undefined;
-  /** Sending it twice does no more than once, and nobody repeats what it belongs to. */
+  /** The request is idempotent and is not part of a retry. */
   readonly isRepeatable: boolean;
   /** Limits the response body where it is buffered or decompressed. */
   readonly responseBytesMax: number;
@@ -64,7 +64,7 @@ export class HttpExchange extends Exchange<WholeAttempt> {
   }
 }
 
-/** Reads its answer whole. */
+/** An attempt that buffers the whole response. */
 export class WholeAttempt extends HttpAttempt {
   status = 0;
   headers: ResponseHeaders = {};

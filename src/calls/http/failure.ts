@@ -9,7 +9,7 @@ const requestFaults = new Set([
   'UND_ERR_REQ_CONTENT_LENGTH_MISMATCH',
 ]);
 
-/** The request can be sent nowhere. */
+/** The error for a request that is invalid for every instance. */
 export function requestFailure(cause: Error): HoldfastError {
   const text = `The request cannot be sent: ${cause.message.replace(/\.$/, '')}.`;
   return new HoldfastError('invalid_argument', text, { cause });

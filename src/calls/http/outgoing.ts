@@ -15,7 +15,7 @@ export function serviceOf(given: string | undefined, origin: string | URL | unde
   return url.hostname;
 }
 
-/** What cannot go to whichever instance is best. */
+/** Rejects requests that cannot be load-balanced. */
 export function refuseUnfit({ method, upgrade, path, query }: Dispatcher.DispatchOptions): void {
   if (method === 'CONNECT' || (upgrade !== undefined && upgrade !== null && upgrade !== false)) {
     const text = 'CONNECT and upgrades, WebSocket among them, cannot be made through calls.dispatcher().';
@@ -31,8 +31,8 @@ export function refuseUnfit({ method, upgrade, path, query }: Dispatcher.Dispatc
 }
 
 /**
- * undici's time limits in terms of a call. `headersTimeout` is how long an attempt waits for the head of its
- * answer. With `bodyTimeout` an answer may take as long as it keeps coming; without, the call's deadline
+ * undici's time limits in terms of a call. `headersTimeout` is how long an attempt waits for the response
+ * headers. With `bodyTimeout` a response may take as long as it keeps coming; without, the call's deadline
  * covers its body too. 0, which is no limit for undici, is the longest time that a call may take.
  */
 export function timesOf(

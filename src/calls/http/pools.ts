@@ -6,11 +6,11 @@ import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import { loadPool } from './undici.ts';
 
-/** Keep-alive connections, one pool an instance. A pool that nobody used for a while holds no connection. */
+/** Keep-alive connections, in one pool per instance. An idle pool holds no connection. */
 export class Pools {
   readonly #pools = new Map<string, Pool>();
   readonly #outside = AsyncLocalStorage.snapshot();
-  /** How connections broke that had brought an answer before. */
+  /** The errors of connections that had already carried a response. */
   readonly #breaksAfterUse = new WeakSet<Error>();
   readonly #connect = connector(limits.connectTimeoutMs);
   #closed = false;
@@ -25,7 +25,7 @@ export class Pools {
     this.#outside(() => pool.dispatch(options, handler));
   }
 
-  /** Whether the connection that broke with this error had brought an answer before. */
+  /** Whether the connection that broke with this error had already carried a response. */
   hadServed(cause: Error): boolean {
     return this.#breaksAfterUse.has(cause);
   }
@@ -43,7 +43,7 @@ export class Pools {
       connections: limits.connectionsPerInstanceMax,
       pipelining: 1,
       keepAliveTimeout: limits.connectionIdleMs,
-      // What a server offers with Keep-Alive may be longer, and counts no more than ours.
+      // Caps a longer timeout that a server offers with Keep-Alive.
       keepAliveMaxTimeout: limits.connectionIdleMs,
       connect: this.#connectAndWatch,
       allowH2: false,
@@ -67,7 +67,7 @@ export class Pools {
     });
   };
 
-  /** Lets go of every instance that is not among these; what is under way there is finished. */
+  /** Closes the pools of all other instances, after their requests in flight. */
   retain(instances: Iterable<Instance>): void {
     const kept = new Set([...instances].map(originOf));
     for (const [origin, pool] of this.#pools) {

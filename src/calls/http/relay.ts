@@ -5,7 +5,7 @@ import type { ResponseHeaders } from './response.ts';
 /** Headers as they came, for handlers that want them so. */
 export type RawHeaders = Exclude<Dispatcher.DispatchController['rawHeaders'], undefined>;
 
-/** The head of an answer as undici's handlers want it. */
+/** The status and headers of a response, in the form that undici's handlers expect. */
 export interface AnswerHead {
   readonly status: number;
   readonly statusText: string | undefined;
@@ -13,7 +13,7 @@ export interface AnswerHead {
   readonly raw: RawHeaders;
 }
 
-/** Where the body of an answer comes from. */
+/** Where the body of a response comes from. */
 export interface BodySource {
   pause(): void;
   resume(): void;
@@ -21,7 +21,7 @@ export interface BodySource {
 
 /**
  * The caller's side of one dispatch: its handler, and the controller that it holds on to while attempts come
- * and go. The handler hears of one request start, at most one answer, and exactly one end. What the handler
+ * and go. The handler sees one request start, at most one response, and exactly one end. What the handler
  * throws ends its own call only.
  */
 export class Relay implements Dispatcher.DispatchController {
@@ -45,7 +45,7 @@ export class Relay implements Dispatcher.DispatchController {
     this.#tell(() => this.#handler.onRequestStart?.(this, null));
   }
 
-  /** The caller wants no more of it. The reason reaches its handler as it is, like undici's own. */
+  /** Cancels the call. As in undici, the reason reaches the handler unchanged. */
   abort(reason: Error): void {
     if (this.isOver) return;
     this.aborted = true;

@@ -38,7 +38,7 @@ export class CallResponse {
     return Buffer.from(buffer, byteOffset, byteLength).toString('utf8');
   }
 
-  /** The body as JSON. Throws `internal` when it is none. */
+  /** Parses the body as JSON. Throws `internal` if it is not valid JSON. */
   json(): unknown {
     const text = this.text();
     try {

@@ -21,9 +21,9 @@ export interface StreamedRequest {
 }
 
 /**
- * A call over HTTP/1.1 whose answer goes to an undici handler as it comes. With the head of a good answer the
- * call is decided. The head of a bad one is held back until it is known whether another attempt follows.
- * Invariant: at most one answer is held back, and none once the call has ended.
+ * A call over HTTP/1.1 whose response is streamed to an undici handler. The headers of a successful response
+ * commit the call. A failure response is held back until it is known whether a retry follows. Invariant: at
+ * most one response is held back, and none once the call has ended.
  */
 export class StreamedExchange extends Exchange<StreamedAttempt> {
   readonly #pools: Pools;
@@ -31,7 +31,7 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
   readonly #request: StreamedRequest;
   readonly #relay: Relay;
   #held: StreamedAttempt | undefined;
-  /** Its answer is the caller's. */
+  /** The attempt whose response is streamed to the caller. */
   #passing: StreamedAttempt | undefined;
   #deadline: Timer | undefined;
 
@@ -68,7 +68,7 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
       attempt.discard();
       return;
     }
-    // For the core the call has ended with the head: the body of a bad answer has what is left of its time.
+    // The core ended the call at the headers. The body of a failure response gets the remaining time.
     const { deadlineMs, service } = this.#request;
     this.#deadline = this.#clock.setTimer(Math.max(0, deadlineMs - this.#clock.nowMs()), () => {
       const text = `${service} did not end its response in time.`;
@@ -83,7 +83,7 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
     this.over();
   }
 
-  /** The caller has all it gets: what still flows is let go. */
+  /** Discards whatever is still in flight once the caller's handler has ended. */
   over(): void {
     this.#deadline?.cancel();
     this.#held?.discard();
@@ -96,25 +96,25 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
     return this.#clock.nowMs();
   }
 
-  /** For its attempts: a good answer begins, and it is the call's. */
+  /** Called by an attempt when a successful response begins. */
   pass(attempt: StreamedAttempt): Relay {
     this.#passing = attempt;
     return this.#relay;
   }
 
-  /** For its attempts: a bad answer begins. */
+  /** Called by an attempt when a failure response begins. */
   hold(attempt: StreamedAttempt): void {
     this.#held?.discard();
     this.#held = attempt;
   }
 
-  /** For its attempts: what the request's own body failed with, if it is to blame. */
+  /** Returns the request body's error, if that caused the attempt to fail. */
   bodyFailure(cause: Error): HoldfastError | undefined {
     return this.#request.body.failureFrom(cause);
   }
 }
 
-/** One attempt of it. Its answer is passed on, held back or let go. */
+/** One streamed attempt. Its response is forwarded, held back or discarded. */
 export class StreamedAttempt extends HttpAttempt implements BodySource {
   trailers: ResponseHeaders = {};
   rawTrailers: RawHeaders = null;
@@ -123,7 +123,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
   #heardAtMs = 0;
   #head: AnswerHead | undefined;
   #relay: Relay | undefined;
-  /** Of a held answer: what came before its connection could be stopped, and how it broke. */
+  /** The chunks of a held response that arrived before its connection was paused, and its error. */
   #chunks: Buffer[] = [];
   #error: HoldfastError | undefined;
 
@@ -189,7 +189,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     return this.#exchange.bodyFailure(cause) ?? super.failureOf(cause);
   }
 
-  /** The answer that was held back is the call's. */
+  /** Delivers the held response to the caller. */
   release(relay: Relay): void {
     this.#relay = relay;
     relay.head(this, must(this.#head, 'head of a held answer'));
@@ -206,7 +206,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     });
   }
 
-  /** Nobody wants the held answer: its connection is kept if the rest of it is there already. */
+  /** Discards the held response. The connection is kept if the rest has already arrived. */
   discard(): void {
     this.#chunks = [];
     queueMicrotask(() => {

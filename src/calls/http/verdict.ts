@@ -1,7 +1,7 @@
 import type { Verdict } from '../core/events.ts';
 import type { ResponseHeaders } from './response.ts';
 
-/** What a status says of the instance that answered with it. */
+/** Classifies an HTTP status by what it indicates about the instance. */
 export function verdictOfStatus(status: number): Verdict {
   if (status === 503) return 'overloaded';
   if (status === 429) return 'limited';
@@ -9,7 +9,7 @@ export function verdictOfStatus(status: number): Verdict {
   return status < 500 || status === 501 || status === 505 ? 'ok' : 'failed';
 }
 
-/** The Retry-After of an answer (RFC 9110, 10.2.3) in ms; a date counts from the answer's own. */
+/** Returns Retry-After (RFC 9110, 10.2.3) in ms. A date is relative to the response's Date header. */
 export function readRetryAfterMs(headers: ResponseHeaders): number | undefined {
   const value = headers['retry-after'];
   if (typeof value !== 'string') return undefined;

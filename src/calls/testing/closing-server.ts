@@ -19,9 +19,9 @@ const swallowChance = 0.02;
 const answer = 'HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok';
 
 /**
- * It closes a connection at once, a few turns or a few milliseconds after an answer, gently or with a reset;
- * and now and then it reads one more request first and resets the connection instead of
- * answering. It never does so with the first request of a connection.
+ * It closes a connection at once, a few turns or a few milliseconds after a response, gently or with a reset;
+ * and now and then it reads one more request first and resets the connection instead of responding. It never
+ * does so with the first request of a connection.
  */
 async function closingServer(stage: Stage, prng: Prng): Promise<ClosingServer> {
   const server = { port: 0, swallowed: 0, seen: new Map<string, number>() };

@@ -10,7 +10,7 @@ export function endpoints(shares: Readonly<Record<string, number>>): Endpoint[] 
   });
 }
 
-/** How often each name comes when so many are asked for. */
+/** Counts how often `next` returns each name. */
 export function countOf(times: number, next: (index: number) => string): (name: string) => number {
   const counts = new Map<string, number>();
   for (let index = 0; index < times; index++) {

@@ -12,7 +12,7 @@ import type { UpstreamPolicy } from '../policy.ts';
 
 export type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** Sends the body back, and what else it heard in headers. */
+/** Echoes the body, and reports the rest of the request in headers. */
 export const echo: Handler = (request, response) => {
   response.setHeader('x-method', request.method ?? '');
   response.setHeader('x-path', request.url ?? '');
@@ -33,7 +33,7 @@ export class Stage {
     for (const cleanup of this.#cleanups.splice(0).reverse()) await cleanup();
   }
 
-  /** The port of a server that answers with `handler`. */
+  /** The port of a server that responds with `handler`. */
   async http(handler: Handler): Promise<number> {
     const server = createServer(handler);
     this.later(() => {
@@ -59,7 +59,7 @@ export class Stage {
     return listening(server);
   }
 
-  /** A port where nobody listens. */
+  /** Returns a port with no listener. */
   async freePort(): Promise<number> {
     const server = createTcpServer();
     const port = await listening(server);

@@ -39,7 +39,7 @@ export interface UnderTest extends UpstreamPolicy {
   readonly zone?: string;
 }
 
-/** A core with its answers as one line each, and the calls by name. */
+/** A core with its effects as one line each, and the calls by name. */
 export class Upstream {
   readonly core: UpstreamCore<string>;
   readonly calls = new Map<string, Call<string>>();
@@ -112,8 +112,8 @@ export class Upstream {
   }
 
   /**
-   * Calls one after the other, each ended at once: at an instance in `sick` as that says, elsewhere well. A
-   * call that is repeated is repeated. Returns where the first attempts went.
+   * Makes calls in sequence, including their retries. Each attempt ends at once, with the outcome in `sick`
+   * or with success. Returns where the first attempts went.
    */
   serve(
     count: number,
@@ -140,7 +140,7 @@ export class Upstream {
     assert(this.endpoint(id).isEjected, `${id} is ejected`);
   }
 
-  /** Lets the service show how long its answers take. What happened meanwhile is not noted. */
+  /** Gives the core latency samples, without recording the events. */
   teach(latencyMs: number, count: number = limits.latencySamplesMin): void {
     for (let index = 0; index < count; index++) {
       this.call('lesson');

@@ -3,15 +3,12 @@ import type { Endpoint } from '../endpoint.ts';
 export type Balance = 'p2c' | 'round-robin' | 'least-in-flight' | 'ring-hash';
 
 /**
- * Chooses an instance. Weights, slow start and failures reach it as each endpoint's appetite; ring-hash,
- * which must not move keys, goes by weight alone.
+ * Chooses an instance. Each endpoint's `appetite` reflects its weight, slow start and failures. Ring-hash
+ * uses the weight alone, because it must not move keys.
  */
 export interface Balancer {
-  /** Told of every instance that may be chosen from now on, before any choice among them. */
+  /** Receives all instances that may be chosen from now on, before any `pick` among them. */
   know(endpoints: readonly Endpoint[]): void;
-  /**
-   * Chooses one of at least one candidate, and may take note of it. `key`: what the call goes by, if
-   * anything.
-   */
+  /** Chooses one of at least one candidate, and may record the choice. `key` is the call's hash key. */
   pick(candidates: readonly Endpoint[], nowMs: number, key: string | undefined): Endpoint;
 }

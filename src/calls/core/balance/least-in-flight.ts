@@ -24,7 +24,7 @@ export class LeastInFlight implements Balancer {
       const appetite = candidate.appetiteAfterFailures(nowMs);
       const load = (candidate.inFlight + candidate.streams) / appetite;
       if (load > leastLoad) continue;
-      // By lot in proportion to appetite, without a list of them: weighted reservoir sampling (Chao 1982).
+      // Weighted reservoir sampling (Chao 1982) breaks ties by appetite without building a list.
       equals = load < leastLoad ? appetite : equals + appetite;
       if (load < leastLoad || this.#prng.fraction() * equals < appetite) least = candidate;
       leastLoad = load;

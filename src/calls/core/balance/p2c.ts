@@ -2,7 +2,7 @@ import { must, type Prng } from '../../../std/index.ts';
 import type { Endpoint } from '../endpoint.ts';
 import type { Balancer } from './balancer.ts';
 
-/** Draws before an instance with little appetite is taken all the same. */
+/** The number of draws after which an instance is accepted despite a low appetite. */
 const drawsMax = 16;
 
 /**
@@ -26,8 +26,8 @@ export class PowerOfTwoChoices implements Balancer {
     const second = this.#draw(candidates, nowMs, first);
     const one = must(candidates[first], 'candidate');
     const two = must(candidates[second], 'candidate');
-    // The first draw is in proportion already. Where there are few to draw from the second is not: it has to
-    // be better by as much as its appetite is smaller.
+    // The first draw is already weighted. With few candidates the second is not, so its score must be better
+    // by the factor by which its appetite is smaller.
     const handicap = Math.min(1, two.appetite(nowMs) / one.appetite(nowMs));
     return two.score(nowMs) < one.score(nowMs) * handicap ? two : one;
   }

@@ -18,7 +18,7 @@ export class RingHash implements Balancer {
     this.#others = others;
   }
 
-  /** By weight as it is, not by share: who else is there must not move a key. */
+  /** Uses absolute weights, not shares, so that other instances joining or leaving do not move a key. */
   know(endpoints: readonly Endpoint[]): void {
     this.#others.know(endpoints);
     this.#endpoints.clear();

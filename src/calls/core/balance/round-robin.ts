@@ -3,9 +3,9 @@ import type { Endpoint } from '../endpoint.ts';
 import type { Balancer } from './balancer.ts';
 
 /**
- * Each in turn. Turns are on a scale of their own: who was chosen waits for 1/appetite, and the one who waits
- * least is next (stride scheduling, Waldspurger and Weihl 1995). With equal appetites that is plain round
- * robin; with others the turns of each are spread out evenly.
+ * Weighted round robin by stride scheduling (Waldspurger and Weihl 1995): a chosen instance waits for
+ * 1/appetite in virtual time, and the one with the earliest turn is next. Equal appetites give plain round
+ * robin; otherwise the turns of each instance are spread evenly.
  */
 export class RoundRobin implements Balancer {
   #known = new Set<Endpoint>();
@@ -17,7 +17,7 @@ export class RoundRobin implements Balancer {
     this.#start = start;
   }
 
-  /** Newcomers stand where the others are now: they have missed nothing that they should catch up with. */
+  /** New instances start at the current virtual time, so that they have no turns to catch up on. */
   know(endpoints: readonly Endpoint[]): void {
     const offset = Math.floor(this.#start * endpoints.length);
     for (const [index, endpoint] of endpoints.entries()) {
