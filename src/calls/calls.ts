@@ -13,8 +13,8 @@ import type {
   TransportOptions,
 } from './caller.ts';
 import { attemptHeader, CallContext, currentContext, timeoutHeader } from './context.ts';
-import type { CallTerms } from './core/call.ts';
 import type { UpstreamState } from './core/explain.ts';
+import type { CallTerms } from './core/terms.ts';
 import { DeclaredRoutes } from './declared-routes.ts';
 import type { Instance } from './discovery.ts';
 import type { Exchange, Target } from './driver/exchange.ts';

@@ -22,10 +22,10 @@ export {
   timeoutHeader,
 } from './context.ts';
 export type { ChosenBy, PassedOver, Sending } from './core/attempt.ts';
-export type { Balance } from './core/balance/balancer.ts';
-export { Call, type CallTerms } from './core/call.ts';
+export { Call } from './core/call.ts';
 export type { Outcome, UpstreamEffect, UpstreamEvent, UpstreamReport, Verdict } from './core/events.ts';
 export type { ChoiceState, EndpointState, UpstreamState } from './core/explain.ts';
+export type { CallTerms } from './core/terms.ts';
 export { UpstreamCore } from './core/upstream.ts';
 export {
   type Discovery,
@@ -58,7 +58,7 @@ export {
   type ResponseHeaders,
 } from './http/response.ts';
 export { limits } from './limits.ts';
-export type { UpstreamPolicy } from './policy.ts';
+export type { Balance, UpstreamPolicy } from './policy.ts';
 export {
   formatTraceparent,
   NewTrace,

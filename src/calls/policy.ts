@@ -1,4 +1,4 @@
-import type { Balance } from './core/balance/balancer.ts';
+export type Balance = 'p2c' | 'round-robin' | 'least-in-flight' | 'ring-hash';
 
 /** How one service is called. Every field has a default. */
 export interface UpstreamPolicy {

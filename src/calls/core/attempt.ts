@@ -1,4 +1,4 @@
-import type { Balance } from './balance/balancer.ts';
+import type { Balance } from '../policy.ts';
 import type { Call } from './call.ts';
 import type { Endpoint } from './endpoint.ts';
 

@@ -2,9 +2,9 @@ import { assert } from '../../std/index.ts';
 import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import { Breaker } from './breaker.ts';
-import { type CallTerms, takesPlace } from './call.ts';
 import { PeakLatency } from './peak-latency.ts';
 import { RecentOutcomes } from './recent-outcomes.ts';
+import { type CallTerms, takesPlace } from './terms.ts';
 
 /**
  * One instance as this process knows it from its own calls.

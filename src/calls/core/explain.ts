@@ -1,8 +1,8 @@
 import { authorityOf } from '../../std/index.ts';
 import type { InstanceState } from '../discovery.ts';
 import { limits } from '../limits.ts';
+import type { Balance } from '../policy.ts';
 import type { ChosenBy, PassedOver } from './attempt.ts';
-import type { Balance } from './balance/balancer.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { UpstreamCore } from './upstream.ts';
 

@@ -1,14 +1,15 @@
 import { authorityOf, must, type Prng } from '../../std/index.ts';
 import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
+import type { Balance } from '../policy.ts';
 import type { ChosenBy, PassedOver } from './attempt.ts';
-import type { Balance, Balancer } from './balance/balancer.ts';
+import type { Balancer } from './balance/balancer.ts';
 import { createBalancer } from './balance/create.ts';
-import { type CallTerms, takesPlace } from './call.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { UpstreamReport } from './events.ts';
 import { type Counts, countsOf, isSuspect, troubleOf } from './outlier.ts';
 import { Roster } from './roster.ts';
+import { type CallTerms, takesPlace } from './terms.ts';
 import { preferredZone } from './zone.ts';
 
 /** What a choice depends on. */

@@ -1,5 +1,6 @@
-import type { Call, CallTerms } from './call.ts';
+import type { Call } from './call.ts';
 import type { Outcome } from './events.ts';
+import type { CallTerms } from './terms.ts';
 
 /**
  * Whether a retry can neither duplicate the request's effect nor multiply with the retries of earlier hops.

@@ -10,9 +10,10 @@ import {
 } from '../../std/index.ts';
 import type { CallContext } from '../context.ts';
 import type { Attempt, Sending } from '../core/attempt.ts';
-import { Call, type CallTerms } from '../core/call.ts';
+import { Call } from '../core/call.ts';
 import type { Outcome, UpstreamEffect, UpstreamEvent } from '../core/events.ts';
 import { explainUpstream, type UpstreamState } from '../core/explain.ts';
+import type { CallTerms } from '../core/terms.ts';
 import { UpstreamCore } from '../core/upstream.ts';
 import type { Discovery, Instance } from '../discovery.ts';
 import type { AttemptEnded, AttemptResult, CallsEvent, Detail } from '../events.ts';

@@ -1,13 +1,13 @@
 import { assert, HoldfastError, must } from '../../std/index.ts';
 import type { Attempt } from '../core/attempt.ts';
-import type { Balance } from '../core/balance/balancer.ts';
-import { Call, type CallTerms } from '../core/call.ts';
+import { Call } from '../core/call.ts';
 import type { Endpoint } from '../core/endpoint.ts';
 import type { Outcome, UpstreamEffect } from '../core/events.ts';
+import type { CallTerms } from '../core/terms.ts';
 import { UpstreamCore } from '../core/upstream.ts';
 import type { Instance, InstanceState } from '../discovery.ts';
 import { limits } from '../limits.ts';
-import type { UpstreamPolicy } from '../policy.ts';
+import type { Balance, UpstreamPolicy } from '../policy.ts';
 
 export const instance = (id: string, state: InstanceState = 'ready', weight = 1): Instance => ({
   id,

@@ -1,7 +1,5 @@
 import type { Endpoint } from '../endpoint.ts';
 
-export type Balance = 'p2c' | 'round-robin' | 'least-in-flight' | 'ring-hash';
-
 /**
  * Chooses an instance. Each endpoint's `appetite` reflects its weight, slow start and failures. Ring-hash
  * uses the weight alone, because it must not move keys.

@@ -1,5 +1,6 @@
 import type { Prng } from '../../../std/index.ts';
-import type { Balance, Balancer } from './balancer.ts';
+import type { Balance } from '../../policy.ts';
+import type { Balancer } from './balancer.ts';
 import { LeastInFlight } from './least-in-flight.ts';
 import { PowerOfTwoChoices } from './p2c.ts';
 import { RingHash } from './ring-hash.ts';

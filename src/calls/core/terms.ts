@@ -1,0 +1,29 @@
+/** @internal The resolved options of one call. */
+export interface CallTerms {
+  /** The call is safe to send twice, by its method or by declaration. */
+  readonly idempotent: boolean;
+  /** It belongs to a request that is a retry itself: it is not repeated once it was sent. */
+  readonly isWithinRetry?: boolean | undefined;
+  /** A stream is long-lived and does not count towards the in-flight limit. */
+  readonly isStream?: boolean | undefined;
+  /** The stream counts towards the in-flight limit anyway, because it may turn out to be a unary call. */
+  readonly isCounted?: boolean | undefined;
+  /** A successful response turns the call into a stream, as with a WebSocket. */
+  readonly becomesStream?: boolean | undefined;
+  /** The deadline covers only the headers of a successful response, not its body. */
+  readonly mayLast?: boolean | undefined;
+  /** Attempts of this call, where that is fewer than the service's policy allows. */
+  readonly attemptsMax?: number | undefined;
+  /** Calls with the same key go to the same instance, where the balancer goes by keys. */
+  readonly key?: string | undefined;
+  /** A fixed timeout for each attempt. By default it is derived from the service's latency. */
+  readonly attemptTimeoutMs?: number | undefined;
+  /** Sends the call to a second instance when the first takes longer than the service's p95. */
+  readonly hedge?: boolean | undefined;
+}
+
+/** Whether the call counts towards the in-flight limit of an instance. */
+export function takesPlace(terms: CallTerms, isAnswering = false): boolean {
+  if (terms.becomesStream === true) return !isAnswering;
+  return terms.isStream !== true || terms.isCounted === true;
+}
