@@ -6,7 +6,7 @@ import type { ResponseHeaders } from './response.ts';
 export type RawHeaders = Exclude<Dispatcher.DispatchController['rawHeaders'], undefined>;
 
 /** The status and headers of a response, in the form that undici's handlers expect. */
-export interface AnswerHead {
+export interface ResponseHead {
   readonly status: number;
   readonly statusText: string | undefined;
   readonly headers: ResponseHeaders;
@@ -63,7 +63,7 @@ export class Relay implements Dispatcher.DispatchController {
     this.#source?.resume();
   }
 
-  head(source: BodySource, { status, statusText, headers, raw }: AnswerHead): void {
+  head(source: BodySource, { status, statusText, headers, raw }: ResponseHead): void {
     this.#source = source;
     this.rawHeaders = raw;
     if (this.paused) source.pause();

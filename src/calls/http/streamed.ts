@@ -5,7 +5,7 @@ import { Exchange, type Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
 import { HttpAttempt, type OutgoingMessage } from './attempt.ts';
 import type { Pools } from './pools.ts';
-import type { AnswerHead, BodySource, RawHeaders, Relay } from './relay.ts';
+import type { BodySource, RawHeaders, Relay, ResponseHead } from './relay.ts';
 import type { RequestBody } from './request-body.ts';
 import type { ResponseHeaders } from './response.ts';
 import { readRetryAfterMs, verdictOfStatus } from './verdict.ts';
@@ -121,7 +121,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
   hasEnded = false;
   readonly #exchange: StreamedExchange;
   #heardAtMs = 0;
-  #head: AnswerHead | undefined;
+  #head: ResponseHead | undefined;
   #relay: Relay | undefined;
   /** The chunks of a held response that arrived before its connection was paused, and its error. */
   #chunks: Buffer[] = [];
