@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { connectionIdleMs } from '../tls/index.ts';
 import { limits } from './limits.ts';
 
 it('stand in the guide as they are', () => {
@@ -11,4 +12,9 @@ it('stand in the guide as they are', () => {
   expect(told.length).toBeGreaterThan(10);
   const known = limits as Readonly<Record<string, number>>;
   expect(told).toEqual(told.map(([name]) => [name, known[name as string]]));
+});
+
+// The cores import limits.ts, so it must stay pure and cannot import the value itself.
+it('the idle timeout of connections is that of all other HTTP clients', () => {
+  expect(limits.connectionIdleMs).toBe(connectionIdleMs);
 });

@@ -122,7 +122,7 @@ export const limits = {
    * connections. Beyond this limit a request waits for a connection until its deadline.
    */
   connectionsPerInstanceMax: 4_096,
-  /** An idle connection is closed after this, which is sooner than a service closes it. */
+  /** An idle connection is closed after this, sooner than a service closes it. Equal to that of `tls`. */
   connectionIdleMs: 4_000,
   /**
    * How often a request that may be repeated is sent again within one attempt because an idle connection was

@@ -1,3 +1,5 @@
+import { connectionIdleMs } from '../tls/index.ts';
+
 /** Bounds of telemetry. */
 export const limits = {
   /** Characters of log lines that wait for their destination; lines beyond are dropped and counted. */
@@ -40,7 +42,7 @@ export const limits = {
   /** For an endpoint to answer, and the longest pause before it is tried again. */
   exportTimeoutMs: 5_000,
   /** Shorter than the idle timeout of common servers, so that the exporter closes first. */
-  connectionIdleMs: 4_000,
+  connectionIdleMs,
   exportBackoffMaxMs: 30_000,
   /** Bytes of a backend's response that are read, and characters of it that are logged. */
   responseBytesMax: 64 * 1024,

@@ -5,11 +5,11 @@ import { dial } from './dial.ts';
 export function memberAgent(maxSockets = Number.POSITIVE_INFINITY): Agent {
   // An import would evaluate every export, and so load Node's own WebSocket and fetch client.
   const { Agent } = process.getBuiltinModule('node:http');
-  return Object.assign(new Agent({ keepAlive: true, maxSockets, timeout: idleMs }), {
+  return Object.assign(new Agent({ keepAlive: true, maxSockets, timeout: connectionIdleMs }), {
     createConnection: ({ host, port }: ClientRequestArgs) =>
       dial({ host: String(host), port: Number(port) }, { noDelay: true, keepAlive: true }),
   });
 }
 
 /** Shorter than the idle timeout of common servers, so that the client closes first. */
-const idleMs = 4_000;
+export const connectionIdleMs = 4_000;

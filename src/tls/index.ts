@@ -1,6 +1,6 @@
 /** TLS at the places where sockets are made: `dial` for clients and `TlsAcceptor` for servers. */
 export { TlsAcceptor } from './acceptor.ts';
-export { memberAgent } from './agent.ts';
+export { connectionIdleMs, memberAgent } from './agent.ts';
 export { clusterServerName, clusterTls, tlsVariables } from './cluster.ts';
 export { describeCertificate } from './describe.ts';
 export { abort, connectedEvent, dial, isEncrypted, isHttpsClient, type Peer } from './dial.ts';
