@@ -16,7 +16,7 @@ import { magic } from './wire.ts';
 
 export type LinkHost = Pick<Host, 'clock' | 'random' | 'network' | 'faults'>;
 
-/** Who uses a channel: the handshake first, then the link. */
+/** The consumer of a channel: first the handshake, then the link. */
 export interface ChannelUser {
   opened?(): void;
   frame(type: number, kind: number, id: number, payload: Uint8Array): void;
@@ -24,16 +24,16 @@ export interface ChannelUser {
   heard?(nowMs: number): void;
   /** Bytes have left. */
   sent?(nowMs: number): void;
-  /** Puts in what has waited for room; true when more waits. */
+  /** Queues data that was waiting for capacity. Returns true if more is waiting. */
   fill?(): boolean;
   /** The channel is broken and dropped; nothing comes after this. */
   broke(reason: DownReason): void;
 }
 
 /**
- * A connection as frames, both ways. What is put out in one turn leaves in one write at its end; while the
- * connection's queue is full, it stays here. Invariant: after `broke`, `finish` or `destroy` the user hears
- * nothing more.
+ * A connection as a two-way stream of frames. Frames queued in one event-loop turn are sent in one write at
+ * its end, and stay here while the connection's queue is full. Invariant: the user gets no callback after
+ * `broke`, `finish` or `destroy`.
  */
 export class Channel implements ConnectionHandlers {
   readonly out = new Outbox();
@@ -61,10 +61,10 @@ export class Channel implements ConnectionHandlers {
     readonly host: LinkHost;
     readonly limits: LinkLimits;
     readonly dialled: boolean;
-    /** The peer's, when it is known already. */
+    /** The peer's address, if already known. */
     readonly address: string | undefined;
     readonly user: ChannelUser;
-    /** Something has come from the connection and is dealt with next. */
+    /** Called before input from the connection is processed. */
     readonly onInput: () => void;
     /** The connection is closed: the last call. */
     readonly onGone: (channel: Channel) => void;
@@ -87,7 +87,7 @@ export class Channel implements ConnectionHandlers {
     this.#connection = connection;
   }
 
-  /** From here on faults for this peer apply. */
+  /** Sets the peer's address, so that faults injected for it apply from now on. */
   identify(address: string): void {
     this.#address = address;
   }
@@ -98,12 +98,12 @@ export class Channel implements ConnectionHandlers {
     this.#reader.payloadBytesMax = this.#limits.payloadBytesMax;
   }
 
-  /** Nothing waits to leave. */
+  /** Whether nothing is waiting to be sent. */
   get idle(): boolean {
     return this.out.bytes === 0 && this.#outward.heldBytes === 0;
   }
 
-  /** What is put out will be written at the end of this turn. */
+  /** Schedules a flush for the end of this turn. */
   touch(): void {
     if (this.out.bytes > this.#limits.queueBytesHardMax) this.#overflow();
     if (this.#flushTimer !== undefined || this.#congested || this.#state === 'gone') return;
@@ -115,7 +115,7 @@ export class Channel implements ConnectionHandlers {
     });
   }
 
-  /** Writes what is put out, as far as the connection takes it. */
+  /** Writes as much queued output as the connection accepts. */
   flush(): void {
     if (this.#state === 'gone' || this.out.bytes === 0) return;
     while (this.#hasRoom) {
@@ -127,7 +127,7 @@ export class Channel implements ConnectionHandlers {
     this.#endIfDone();
   }
 
-  /** Nothing is read: its user has enough for now. */
+  /** Whether reading is paused for backpressure. */
   get held(): boolean {
     return this.#held;
   }
@@ -138,18 +138,18 @@ export class Channel implements ConnectionHandlers {
     this.#readWhileRoom();
   }
 
-  /** Looks at the faults again. */
+  /** Re-evaluates the injected faults. */
   review(): void {
     this.#inward.review();
     this.#outward.review();
   }
 
-  /** Sends what is put out, then ends. */
+  /** Sends the queued output, then ends the connection. */
   finish(): void {
     if (this.#state !== 'open') return;
     this.#state = 'finishing';
     this.#reader.stop();
-    // The end of the peer is to be seen.
+    // Reading resumes so that the peer's end is noticed.
     this.hold(false);
     this.#closeTimer = patientTimer(this.#host.clock, this.#limits, this.#limits.closeMs, () => {
       this.destroy();
@@ -158,11 +158,11 @@ export class Channel implements ConnectionHandlers {
     this.#endIfDone();
   }
 
-  /** At once; what is put out is lost. */
+  /** Closes at once and discards the queued output. */
   destroy(): void {
     if (this.#state === 'gone') return;
     this.#leave();
-    // What an injected fault held back of it, its end, is over now.
+    // A close that an injected fault held back takes effect now.
     if (this.#connectionClosed) this.#onGone(this);
     else must(this.#connection, 'a connection to destroy').destroy();
   }
@@ -254,7 +254,7 @@ export class Channel implements ConnectionHandlers {
     this.user.broke(reason);
   }
 
-  /** Later, for its user may be in the middle of a call. */
+  /** Reported asynchronously, because the user may be in the middle of a call. */
   #overflow(): void {
     if (this.#overflows) return;
     this.#overflows = true;

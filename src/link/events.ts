@@ -12,12 +12,12 @@ export type LinkEvent =
       readonly proved: boolean;
       readonly number: number;
     }
-  /** The link just reported stands without proof: neither side has a cluster key. */
+  /** The link just reported is unauthenticated, because neither side has a cluster key. */
   | { readonly type: 'unproved'; readonly address: string }
   | { readonly type: 'down'; readonly address: string; readonly reason: DownReason }
   /**
-   * A connection did not become a link. `there`: the peer said so. Of one that is dialled again and again,
-   * reported when the reason is another than the last.
+   * A connection was refused, by the peer if `there`. For repeated dials it is reported only when the reason
+   * changes.
    */
   | {
       readonly type: 'refused';
@@ -28,5 +28,5 @@ export type LinkEvent =
     }
   | { readonly type: 'silent'; readonly address: string }
   | { readonly type: 'heard'; readonly address: string; readonly silentMs: number }
-  /** This process did not run for so long: no peer has heard it. */
+  /** This process was paused for this long, and sent nothing to its peers. */
   | { readonly type: 'paused'; readonly pausedMs: number };

@@ -11,7 +11,7 @@ export interface FrameSink {
  * delivered.
  */
 export class FrameReader {
-  /** Of the longest payload taken. Small until the peer has shown who it is. */
+  /** The payload limit. It is small until the peer is authenticated. */
   payloadBytesMax: number;
   #magicLength = 0;
   /** The first part of a header, when the rest has not arrived. */
@@ -100,7 +100,7 @@ export class FrameReader {
     return at;
   }
 
-  /** Makes room for a payload whose beginning may lie in this chunk. Returns where the chunk is used up. */
+  /** Allocates a payload that may begin in this chunk. Returns the offset of the first unused byte. */
   #keep(chunk: Uint8Array, start: number): number {
     this.#payload = new Uint8Array(this.#length);
     this.#payload.set(chunk.subarray(start));

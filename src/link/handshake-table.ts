@@ -19,21 +19,21 @@ export interface ReceptionOptions {
   readonly versions: { readonly min: number; readonly max: number } | undefined;
   readonly seen: (address: string, session: string) => number;
   readonly owner: PendingConnectionOwner;
-  /** Something has come from a connection and is dealt with next. */
+  /** Called before input from a connection is processed. */
   readonly onInput: () => void;
   /** The last channel is gone. */
   readonly onEmpty: () => void;
 }
 
 /**
- * Every connection of a process's links, from its first byte to its last, and the handshakes of those that
- * are no link yet. Invariant: accepted connections that are not a link are at most `handshakesMax`.
+ * Tracks all connections of a process's links, and the handshakes of those that are not links yet. Invariant:
+ * at most `handshakesMax` accepted connections are not links.
  */
 export class HandshakeTable {
   readonly #options: ReceptionOptions;
   readonly #channels = new Set<Channel>();
   readonly #greetings = new Set<PendingConnection>();
-  /** Accepted and no link yet, the oldest first. */
+  /** Accepted connections that are not links yet, oldest first. */
   readonly #strangers = new Map<Channel, PendingConnection>();
   readonly #unwatchFaults: () => void;
   #closed = false;
@@ -72,7 +72,7 @@ export class HandshakeTable {
     if (greeting.channel !== undefined) this.#strangers.delete(greeting.channel);
   }
 
-  /** Gives up the handshakes that are under way. */
+  /** Aborts the handshakes in progress. */
   close(): void {
     this.#closed = true;
     this.#unwatchFaults();
@@ -81,8 +81,8 @@ export class HandshakeTable {
   }
 
   /**
-   * Makes room for a newcomer, which may be a peer, at the cost of who has had the time to say so: the oldest
-   * without a hello, or else the oldest. So strangers that only hold their places keep nobody out.
+   * Evicts one pending connection for a new one: the oldest without a hello, or else the oldest. Idle
+   * unauthenticated connections therefore cannot lock a peer out.
    */
   #turnOneAway(): void {
     const strangers = [...this.#strangers];

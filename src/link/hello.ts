@@ -2,21 +2,21 @@ import { readAddress } from '../std/index.ts';
 import { limits } from './limits.ts';
 import { readU16, readU32, writeU32 } from './wire.ts';
 
-/** Who a process is and what it can do: the payload of the first frame each way. */
+/** The identity and capabilities of a process: the payload of the first frame in each direction. */
 export interface Hello {
   readonly versionMin: number;
   readonly versionMax: number;
   /** It has a cluster key. */
   readonly keyed: boolean;
-  /** Of this connection. */
+  /** A fresh nonce for this connection. */
   readonly nonce: Uint8Array;
   /** What a stream's writer may send to it before it has consumed any. */
   readonly streamWindowBytes: number;
   /** Where it can be dialled. */
   readonly address: string;
-  /** Which life of the process there: printable ASCII. */
+  /** Identifies the incarnation of the process, in printable ASCII. */
   readonly session: string;
-  /** What its user adds. */
+  /** Application data. */
   readonly payload: Uint8Array;
 }
 
@@ -25,7 +25,7 @@ const fixedBytes = 2 + 2 + 1 + nonceBytes + 4;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
-/** Whether it may name a life of a process. It stands in events and logs as it is. */
+/** Whether the text is a valid session. It appears unescaped in events and logs. */
 export function isSession(text: string): boolean {
   return /^[ -~]+$/.test(text) && text.length <= limits.sessionBytesMax;
 }
@@ -56,7 +56,7 @@ export function encodeHello(hello: Hello): Uint8Array {
   return bytes;
 }
 
-/** Undefined when it is none. */
+/** Returns undefined if the bytes are not a valid hello. */
 export function decodeHello(bytes: Uint8Array): Hello | undefined {
   if (bytes.length < fixedBytes) return undefined;
   const keyed = bytes[4] as number;
@@ -80,7 +80,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
   };
 }
 
-/** A text of one byte at least, behind its length. */
+/** Reads a non-empty, length-prefixed string. */
 function readText(
   bytes: Uint8Array,
   at: number,

@@ -1,17 +1,17 @@
 /** Defaults and bounds of links. */
 export const limits = {
-  /** Something is sent at least this often, if only to be heard. */
+  /** The longest interval between sends. An idle link sends heartbeats. */
   heartbeatMs: 250,
   /** A peer not heard for so long is silent: two heartbeats were missed. */
   silenceMs: 750,
   /** A peer not heard for so long is gone: its connection is dropped. */
   deadMs: 2_000,
-  /** What waits for an answer and wakes late, because this process did not run, reads for so long first. */
+  /** A timeout that fires late because this process was paused first reads pending input for this long. */
   graceMs: 50,
 
-  /** From dialling to a connection that stands. */
+  /** The timeout for establishing a connection. */
   connectMs: 1_000,
-  /** From there, or from accepting, to the end of the handshake. */
+  /** The timeout of the handshake, from connecting or accepting. */
   handshakeMs: 2_000,
   /** Before the next dial, at random up to a ceiling that starts at the first and doubles to the second. */
   backoffMinMs: 50,
@@ -20,42 +20,42 @@ export const limits = {
   refusedRetryMs: 2_000,
   /** The same after a peer has closed a link that had not stood, doubled each time up to this. */
   closedRetryMaxMs: 8_000,
-  /** A link that stood for so long makes the next wait a first one again. */
+  /** A link that stays up for this long resets the backoff. */
   stoodMs: 1_000,
   /** What is queued, or a refusal, may take so long to leave before a connection is dropped. */
   closeMs: 1_000,
 
-  /** Accepted connections whose handshake is not over, refused ones on their way out among them. */
+  /** Accepted connections still in their handshake, including refused ones that are closing. */
   handshakesMax: 64,
   /** One frame of a handshake. Each side sends three at most. */
   handshakeFrameBytesMax: 2_048,
   addressBytesMax: 255,
   sessionBytesMax: 64,
-  /** What a user says in its hello. */
+  /** Application data in a hello. */
   helloBytesMax: 1_024,
-  /** A reason told to the peer. */
+  /** A reason sent to the peer. */
   reasonBytesMax: 200,
 
   linksMax: 1_000,
-  /** One message, request, answer, or write to a stream. */
+  /** One message, request, response, or write to a stream. */
   payloadBytesMax: 4 * 1024 * 1024,
   /** What waits to be sent. Beyond this no message or request is taken, and streams wait. */
   queueBytesMax: 4 * 1024 * 1024,
-  /** Answers and control frames are taken beyond that. A peer that leaves so much unread is dropped. */
+  /** Responses and control frames may exceed that. A peer that leaves this much unread is disconnected. */
   queueBytesHardMax: 64 * 1024 * 1024,
-  /** Requests under way, to a peer and from it. */
+  /** Requests in flight, in each direction. */
   requestsMax: 1_024,
   requestsServedMax: 1_024,
-  /** What is held for the latter. Beyond this nothing more is read from that peer. */
+  /** Bytes held for a peer's pending requests. Beyond this, reading from that peer pauses. */
   requestsServedBytesMax: 16 * 1024 * 1024,
-  /** Streams that stand, opened here and opened by the peer. */
+  /** Open streams, opened by this side and by the peer. */
   streamsMax: 256,
   streamsServedMax: 256,
   /** What a stream's writer may send before its reader has consumed any. */
   streamWindowBytes: 256 * 1024,
   /** One piece of a stream: a message waits behind no more than this of each stream. */
   streamFrameBytesMax: 64 * 1024,
-  /** Of all streams together, each time frames are sent. */
+  /** Bytes of all streams together in one flush. */
   streamFlushBytesMax: 256 * 1024,
   /** What an injected fault holds back before nothing more is read. */
   heldBytesMax: 1024 * 1024,

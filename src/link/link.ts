@@ -1,25 +1,25 @@
 import type { Introduction } from './core/handshake-events.ts';
 
 /**
- * The one connection to another process of ours, or what keeps it up. No callback of a link comes inside a
- * call to it. A payload handed out is the receiver's to keep; it may share memory with its neighbours in a
- * received chunk, so what is kept for long should be copied.
+ * The connection to one other process of the cluster, across reconnects. Callbacks are never re-entrant. A
+ * payload handed out is the receiver's to keep; it may share memory with its neighbours in a received chunk,
+ * so what is kept for long should be copied.
  */
 export interface Link {
-  /** Where the peer can be dialled, `host:port`: who it is. */
+  /** The peer's `host:port`, which is also its identity. */
   readonly address: string;
   /** Undefined while the link is down. */
   readonly peer: Peer | undefined;
   /** Nothing has been heard of the peer for `silenceMs`. */
   readonly silent: boolean;
-  /** Taken and not yet handed to the connection. */
+  /** Bytes accepted but not yet written to the connection. */
   readonly queuedBytes: number;
   /**
-   * Sends a message: `kind` is a whole number below 2^16, `payload` at most `payloadBytesMax` bytes, which
-   * must not change any more. True: it is taken, and arrives once, in order, unless the link goes down
-   * before. False: it is not. Either the link is down, or its queue is over its bound: the listener's
-   * `drained` follows. `traceparent`, 55 characters by W3C Trace Context, goes with it to a peer that knows
-   * such a thing.
+   * Sends a message. `kind` is an integer below 2^16. `payload` has at most `payloadBytesMax` bytes and must
+   * not be modified afterwards. Returns true if the message was accepted: it then arrives once and in order,
+   * unless the link goes down first. Returns false if the link is down or its queue is full; in the latter
+   * case the listener's `drained` follows. `traceparent` (W3C Trace Context, 55 characters) is passed on if
+   * the peer supports it.
    */
   send(kind: number, payload: Uint8Array, traceparent?: string): boolean;
   /** Sends a request. `done` is called once, asynchronously. */
@@ -37,14 +37,13 @@ export interface Link {
   /** Sends what is queued now rather than at the end of this turn. */
   flush(): void;
   /**
-   * Sends what is queued, then ends; the peer sees `closed`. From here on it is not dialled any more and
-   * takes nothing; a later `connect` makes another link, and so does a peer that wants one and dials again.
-   * Closing twice does nothing.
+   * Sends what is queued, then closes; the peer sees `closed`. The link is no longer dialled and accepts
+   * nothing. A later `connect`, or a dial by the peer, creates a new link. Closing twice does nothing.
    */
   close(): void;
 }
 
-/** Who is at the other end while a link is up. */
+/** The identity of the peer while a link is up. */
 export interface Peer extends Omit<Introduction, 'streamWindowBytes'> {
   /** The connection's number, equal on both sides. A later connection has a higher one. */
   readonly number: number;
@@ -57,7 +56,7 @@ export interface DownReason {
    * the peer broke the protocol; overflow: it left too much unread.
    */
   readonly kind: 'closed' | 'lost' | 'dead' | 'replaced' | 'garbage' | 'overflow';
-  /** For people. */
+  /** A human-readable description. */
   readonly message: string;
 }
 
@@ -81,17 +80,17 @@ export interface Reply {
 }
 
 /**
- * A stream of bytes each way, apart from messages and other streams: however slow its reader, they go on.
- * What is written in one piece may arrive in several and the other way round.
+ * A two-way byte stream. A slow reader blocks neither messages nor other streams. Write boundaries are not
+ * preserved.
  */
 export interface LinkStream {
   readonly link: Link;
   /**
-   * At most `payloadBytesMax` bytes, which must not change any more. False: they are not taken. Either the
-   * reader has not consumed enough, and `writable` follows, or the stream is over.
+   * Writes at most `payloadBytesMax` bytes, which must not be modified afterwards. Returns false if they were
+   * not accepted: either the stream has ended, or the reader is behind and `writable` follows.
    */
   write(bytes: Uint8Array): boolean;
-  /** So many of the received bytes are dealt with: the writer may send as many more. */
+  /** Acknowledges this many received bytes, which lets the writer send as many more. */
   consumed(byteCount: number): void;
   /** This side writes no more. What was taken is still sent. */
   end(): void;
@@ -109,7 +108,7 @@ export interface StreamHandlers {
   closed(reason?: string): void;
 }
 
-/** What a process does with its links. None of these must throw. */
+/** The callbacks for a process's links. They must not throw. */
 export interface LinkListener {
   up(link: Link, peer: Peer): void;
   /** Exactly one for each `up`. Requests and streams have ended before. */
@@ -118,8 +117,8 @@ export interface LinkListener {
   /** A silent peer is heard again, on the same connection. */
   heard?(link: Link, silentMs: number): void;
   /**
-   * This process did not run for so long, or up to `heartbeatMs` longer (stopped, swapped out): the peers it
-   * has links with have not heard it. Comes before anything that was received from any of them meanwhile.
+   * This process was paused (stopped or swapped out) for this long, or up to `heartbeatMs` longer, so its
+   * peers received nothing from it. Called before any input that arrived during the pause.
    */
   paused?(pausedMs: number): void;
   message(link: Link, kind: number, payload: Uint8Array, traceparent?: string): void;

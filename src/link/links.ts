@@ -17,7 +17,7 @@ import { isLasting } from './refusal.ts';
 
 export interface LinksOptions {
   readonly host: LinkHost;
-  /** Where this process can be dialled, `host:port`: who it is, for all others. */
+  /** The `host:port` at which this process can be dialled, which is also its identity. */
   readonly address: string;
   /** Unique for this incarnation of the process: printable ASCII, up to `sessionBytesMax` bytes. */
   readonly session: string;
@@ -44,7 +44,7 @@ export class Links {
   #closed = false;
   #done: (() => void) | undefined;
 
-  /** Throws `invalid_argument` for an address, session or key that cannot be one. */
+  /** Throws `invalid_argument` for an invalid address, session or key. */
   constructor(options: LinksOptions) {
     const { host, address, session, clusterKey, listener, versions, hello } = options;
     parseAddress(address);
@@ -106,7 +106,7 @@ export class Links {
     return this.#reception.accept(connection);
   }
 
-  /** Those that stand or are wanted. */
+  /** Returns the links that are up or wanted. */
   links(): Iterable<Link> {
     return [...this.#links.values()].filter((link) => !link.closed);
   }

@@ -3,13 +3,13 @@ import { headerBytes, writeHeader } from './wire.ts';
 /** A quiet link holds one small piece; one that fills it faster than it is taken gets large ones. */
 const pieceBytes = 16 * 1024;
 const busyPieceBytes = 64 * 1024;
-/** To copy a longer payload costs more than to write it by itself: making the room does, not the copying. */
+/** Copying a longer payload costs more than a separate write, mostly for the allocation. */
 const copiedBytesMax = 32 * 1024;
 const nothing = new Uint8Array(0);
 
 /**
- * Frames on their way out, put together as the bytes that will be written: few writes, and each byte copied
- * once; a long payload not at all, so none must change any more.
+ * Buffers outgoing frames so that there are few writes and each byte is copied once. A long payload is not
+ * copied at all, so payloads must not be modified afterwards.
  */
 export class Outbox {
   #pieces: Uint8Array[] = [];

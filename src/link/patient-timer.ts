@@ -2,8 +2,8 @@ import type { Clock, Timer } from '../host/index.ts';
 import type { LinkLimits } from './limits.ts';
 
 /**
- * A timer for what waits on a peer. One that fires much too late says that this process did not run, not
- * that the peer was slow: what has arrived meanwhile is read before it fires.
+ * A timeout for waiting on a peer. If it fires much too late, this process was paused and the peer is not to
+ * blame, so pending input is read first.
  */
 export function patientTimer(clock: Clock, limits: LinkLimits, delayMs: number, fire: () => void): Timer {
   const dueMs = clock.nowMs() + delayMs;

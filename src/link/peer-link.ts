@@ -29,15 +29,15 @@ export interface PeerLinkOptions {
   readonly observe: Observe<LinkEvent>;
   readonly heartbeatTimer: HeartbeatTimer;
   readonly dial: (link: PeerLink) => PendingConnection;
-  /** Nobody wants it and it is down. */
+  /** Called when the link is down and no longer wanted. */
   readonly onForgotten: (link: PeerLink) => void;
 }
 
 const replaced: DownReason = { kind: 'replaced', message: 'A newer connection took its place.' };
 
 /**
- * What there is about one peer: the session while it is up, and the dialler that keeps it up when it is
- * wanted. Invariants: at most one session at a time; `up` and `down` take turns.
+ * The state for one peer: the session while the link is up, and the dialler that reconnects while it is
+ * wanted. Invariants: there is at most one session at a time; `up` and `down` alternate.
  */
 export class PeerLink implements Link {
   readonly address: string;
@@ -75,7 +75,7 @@ export class PeerLink implements Link {
     return this.#closed;
   }
 
-  /** The adoption that stands, when this side is the arbiter. */
+  /** The current adoption, when this side is the arbiter. */
   get present(): Adoption | undefined {
     return this.#peer;
   }
@@ -114,7 +114,7 @@ export class PeerLink implements Link {
     this.#closed = true;
     this.#step({ type: 'want', wanted: false });
     this.#session?.close();
-    // What ends with it comes later: its user may be in the middle of a call.
+    // Callbacks are deferred, because the user may be in the middle of a call.
     this.#options.clock.setTimer(0, () => {
       this.#end({ kind: 'closed', message: 'The link was closed here.' });
       this.#options.onForgotten(this);
@@ -127,7 +127,7 @@ export class PeerLink implements Link {
     this.#session?.drop(replaced);
     this.#end(replaced);
     if (this.#closed) {
-      // By its user, just now, perhaps when told that it was replaced.
+      // The user has just closed the link, perhaps in the callback that reported its replacement.
       channel.out.frame(frameType.close);
       channel.finish();
       return;
@@ -155,14 +155,14 @@ export class PeerLink implements Link {
     this.#tellUp(this.#peer);
   }
 
-  /** The dial under way came to nothing. */
+  /** Handles the failure of the dial in flight. */
   dialFailed(greeting: PendingConnection, lasting: boolean): void {
     if (this.#dial !== greeting) return;
     this.#dial = undefined;
     this.#step({ type: 'failed', lasting, random: this.#options.random() });
   }
 
-  /** Whether a refusal is news. */
+  /** Whether a refusal differs from the last one. */
   isNews(refusal: Refusal, there: boolean): boolean {
     const refused = `${there} ${refusal.reason}`;
     if (refusal.reason === 'duplicate' || this.#lastRefusal === refused) return false;
@@ -183,7 +183,7 @@ export class PeerLink implements Link {
     if (!this.#dialler.wanted && this.#session === undefined) onForgotten(this);
   }
 
-  /** The session is over. It is gone for the user before the user hears of what ends with it. */
+  /** Ends the session. The link appears down before the callbacks of its requests and streams run. */
   #end(reason: DownReason): void {
     const session = this.#session;
     if (session === undefined) return;

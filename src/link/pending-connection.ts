@@ -5,14 +5,14 @@ import type { Handshake } from './core/handshake.ts';
 import type { HandshakeEffect, HandshakeEvent, Introduction, Refusal } from './core/handshake-events.ts';
 import type { DownReason } from './link.ts';
 
-/** What becomes of a handshake. */
+/** Receives the result of a handshake. */
 export interface PendingConnectionOwner {
   /** The verdict of the arbiter: the number of its adoption, or why it refuses. */
   judge(greeting: PendingConnection, peer: Introduction, seen: number): number | Refusal;
   /** The channel is the owner's from here on. */
   settled(greeting: PendingConnection, peer: Introduction, number: number): void;
   refused(greeting: PendingConnection, refusal: Refusal, there: boolean): void;
-  /** The connection did not stand or broke before anything was said. */
+  /** The connection failed or broke before the handshake began. */
   failed(greeting: PendingConnection, reason: DownReason): void;
 }
 
@@ -51,7 +51,7 @@ export class PendingConnection implements ChannelUser {
     return this.#options.expected !== undefined;
   }
 
-  /** The peer's: as dialled, or as it says. */
+  /** The peer's address, as dialled or as it claims. */
   get address(): string | undefined {
     return this.#address;
   }
@@ -63,13 +63,13 @@ export class PendingConnection implements ChannelUser {
     if (!this.dialled) this.opened();
   }
 
-  /** It is not wanted any more; nothing is called. */
+  /** Aborts the handshake without any callback. */
   giveUp(): void {
     if (!this.#end()) return;
     this.#channel?.destroy();
   }
 
-  /** Too many strangers are here: its place goes to another, at once, and not a word more is spoken. */
+  /** Drops the connection at once, without sending anything, because too many handshakes are pending. */
   turnAway(): void {
     this.#channel?.destroy();
     if (!this.#end()) return;

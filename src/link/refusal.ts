@@ -1,4 +1,4 @@
-/** Why a connection does not become a link. The codes travel; a number is never used again for another. */
+/** Why a connection is refused. The codes are part of the wire format and are never reused. */
 export const refusalCode = {
   'not-a-link': 1,
   malformed: 2,

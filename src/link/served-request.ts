@@ -1,6 +1,6 @@
 import type { Reply } from './link.ts';
 
-/** A request from the peer, until it is answered. */
+/** A request from the peer that awaits its response. */
 export class ServedRequest implements Reply {
   #settle: ((answer: Uint8Array | string) => void) | undefined;
 

@@ -26,7 +26,7 @@ export interface SessionOptions {
   readonly clock: Clock;
   readonly limits: LinkLimits;
   readonly peer: Introduction;
-  /** It is over, by itself: `settle` is next. */
+  /** Called when the session breaks. `settle` follows. */
   readonly onBroken: (reason: DownReason) => void;
   readonly onSilent: () => void;
   readonly onHeard: (silentMs: number) => void;
@@ -45,10 +45,10 @@ export class Session implements ChannelUser {
   #served = 0;
   #servedBytes = 0;
   #owesDrained = false;
-  /** Of the next message. */
+  /** The trace context of the next message. */
   #traceparent: string | undefined;
   #over = false;
-  /** When it was over: so much of what was queued had left. */
+  /** How many queued bytes had been sent when the session ended. */
   #leftBytes = 0;
 
   constructor(options: SessionOptions) {
@@ -130,7 +130,7 @@ export class Session implements ChannelUser {
     const { out } = this.#channel;
     this.#leftBytes = out.totalBytes - out.bytes;
     out.clear();
-    // To one who closes in good order an end is the answer, not a reset.
+    // An orderly close gets an orderly end, not a reset.
     if (reason.kind === 'closed') this.#channel.finish();
     else this.#channel.destroy();
   }
@@ -144,9 +144,9 @@ export class Session implements ChannelUser {
     this.#streams.drop(reason.message);
   }
 
-  /** Time to look at how alive it is. */
+  /** Runs the liveness check and sends a heartbeat if one is due. */
   beat(nowMs: number): void {
-    // What is not read is no silence of the peer.
+    // While reading is paused, the peer does not count as silent.
     if (this.#channel.held) this.heard(nowMs);
     for (const pulse of this.liveness.beat(nowMs)) {
       if (pulse === 'silent') this.#options.onSilent();
@@ -250,7 +250,7 @@ export class Session implements ChannelUser {
     this.#put(frameType.rejection, 0, id, encodeReason(reason));
   }
 
-  /** An answer that comes after its request was given up finds nobody. */
+  /** A response to a request that is no longer pending is ignored. */
   #answered(id: number, outcome: RequestOutcome): void {
     const pending = this.#requests.take(id);
     pending?.done.timer.cancel();

@@ -2,7 +2,7 @@ import { assert } from '../std/index.ts';
 import type { Flow } from './core/flow.ts';
 import type { Link, LinkStream, StreamHandlers } from './link.ts';
 
-/** What a stream needs of those it shares a connection with. */
+/** What a stream needs from the multiplexer of its connection. */
 export interface StreamOwner {
   readonly link: Link;
   readonly payloadBytesMax: number;
@@ -12,7 +12,7 @@ export interface StreamOwner {
   reset(id: number, reason: string): void;
   /** It is over; its `closed` follows. */
   over(stream: OpenStream): void;
-  /** Tells it later that it is over: its user is in the middle of a call. */
+  /** Defers the stream's `closed` callback, because its user is in the middle of a call. */
   closeLater(stream: OpenStream, reason: string): void;
 }
 

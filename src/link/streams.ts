@@ -15,7 +15,7 @@ export interface StreamsOptions {
   readonly dialled: boolean;
   /** The credit with which the peer's reader begins. */
   readonly sendWindowBytes: number;
-  /** Something was put out, or there is something to `fill` in. */
+  /** Called when output was queued or `fill` has data. */
   readonly touch: () => void;
   readonly setTimer: (fire: () => void) => void;
 }
@@ -68,7 +68,7 @@ export class Streams implements StreamOwner {
     }
   }
 
-  /** Puts out what waits, up to a bound. True when there is more. */
+  /** Queues waiting stream data, up to a bound. Returns true if more is waiting. */
   fill(): boolean {
     const { limits } = this.#options;
     let roomBytes = limits.streamFlushBytesMax;

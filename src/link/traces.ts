@@ -1,43 +1,42 @@
-/** @internal Shows `handle` in the trace that a message came with: until what it returns has settled. */
+/** @internal Runs `handle` in a span of the message's trace, which ends when its result settles. */
 export type HandleTraced = (
   message: { readonly name: string; readonly traceparent: string },
   handle: () => Promise<void>,
 ) => unknown;
 
 /**
- * Lets what replicas tell each other show in the traces of the requests it is told for: at its receiver each
- * message is a part of such a trace, until its sender is answered.
- * @internal
+ * Makes replication messages appear in the traces of the requests that caused them. The receiver records a
+ * span for each message, which ends when it responds to the sender. @internal
  */
 export class MessageTraces {
   readonly #name: string;
   readonly #handle: HandleTraced | undefined;
   #present: string | undefined;
   #isSent = false;
-  /** By address: ends what is shown of the latest message from there. */
+  /** By sender address: the function that ends the span of its latest message. */
   readonly #unanswered = new Map<string, () => void>();
 
-  /** `name`: of such messages; without `handle` nothing is shown of those that come. */
+  /** `name` is the span name. Without `handle`, incoming messages get no spans. */
   constructor(name: string, handle: HandleTraced | undefined) {
     this.#name = name;
     this.#handle = handle;
   }
 
   /**
-   * Something is to be sent for a request, soon. Only a trace that is kept is worth its bytes; where several
-   * share a message, it shows in that of the first.
+   * Notes the trace of a request that will soon cause a message. Only sampled traces are sent. If several
+   * requests share a message, it appears in the trace of the first.
    */
   begin(traceparent: string | undefined): void {
     if (traceparent?.endsWith('-01')) this.#present ??= traceparent;
   }
 
-  /** What a message carries that is sent now. */
+  /** Returns the `traceparent` for a message that is sent now. */
   send(): string | undefined {
     this.#isSent = this.#present !== undefined;
     return this.#present;
   }
 
-  /** All that get it have been sent it, if it was sent at all. */
+  /** Clears the trace once its message has been sent to all recipients. */
   flushed(): void {
     if (!this.#isSent) return;
     this.#isSent = false;
@@ -58,7 +57,7 @@ export class MessageTraces {
     });
   }
 
-  /** Or gone: it hears no answer any more. */
+  /** Ends the span for a peer that got its response or is gone. */
   answered(to: string): void {
     this.#unanswered.get(to)?.();
     this.#unanswered.delete(to);

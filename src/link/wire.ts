@@ -18,7 +18,7 @@ export const versionMax = 2;
 export const versionWithTraces = 2;
 
 export const frameType = {
-  /** Who one is: `encodeHello`. */
+  /** Identifies the sender: see `encodeHello`. */
   hello: 1,
   /** Knows the key: an HMAC, or nothing without a key. id: the last adoption seen from this peer. */
   proof: 2,

@@ -8,22 +8,22 @@ export interface ChunkReceiverOptions {
   readonly clock: Clock;
   readonly stream: LinkStream;
   readonly chunkBytesMax: number;
-  /** A sender that sends nothing more for so long is given up. */
+  /** The stream is aborted if the sender is silent for this long. */
   readonly stallMs: number;
   readonly chunk: (chunk: Uint8Array) => void;
-  /** Whether there is room for more: as long as there is not, the sender waits. */
+  /** Whether there is capacity for more. The sender waits until there is. */
   readonly hasRoom: () => boolean;
   /** Called once. `isWhole`: the sender has sent all it had to. */
   readonly closed: (isWhole: boolean) => void;
 }
 
-/** @internal Puts the chunks of a stream together again from its bytes. */
+/** @internal Reassembles chunks from the bytes of a stream. */
 export class ChunkReceiver implements StreamHandlers {
   readonly #options: ChunkReceiverOptions;
   readonly #watch: StallWatch;
   #parts: Uint8Array[] = [];
   #length = 0;
-  /** Of the chunk that is coming; undefined until its head is there. */
+  /** The length of the current chunk; undefined until its header has arrived. */
   #wanted: number | undefined;
   #unconsumed = 0;
   #isWhole = false;
@@ -43,7 +43,7 @@ export class ChunkReceiver implements StreamHandlers {
     this.resume();
   }
 
-  /** There may be room for more. */
+  /** Resumes reading if there is capacity again. */
   resume(): void {
     if (this.#unconsumed === 0 || !this.#options.hasRoom()) return;
     const bytes = this.#unconsumed;
@@ -64,7 +64,7 @@ export class ChunkReceiver implements StreamHandlers {
   }
 
   #giveUp(): void {
-    // It is this side that holds it back.
+    // Backpressure from this side is not a stall of the sender.
     if (this.#unconsumed > 0) this.#watch.moved();
     else this.#options.stream.reset('Nothing more has come for too long.');
   }

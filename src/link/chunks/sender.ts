@@ -9,7 +9,7 @@ export interface ChunkSenderOptions {
   readonly clock: Clock;
   /** The next chunk, undefined after the last. */
   readonly next: () => Uint8Array | undefined;
-  /** A reader that takes nothing for so long is given up. */
+  /** The stream is aborted if the receiver consumes nothing for this long. */
   readonly stallMs: number;
   /** Called once: all of it was handed over, or it broke off. */
   readonly done: () => void;
@@ -33,7 +33,7 @@ export class ChunkSender {
     this.#watch = new StallWatch(options.clock, options.stallMs, () => this.#giveUp());
   }
 
-  /** `kind` and `head` are those of the stream. Without a link it is over before long. */
+  /** Opens the stream with `kind` and `head`. Without a link, the transfer ends shortly. */
   start(link: Link | undefined, kind: number, head: Uint8Array): void {
     this.#stream = link?.openStream(kind, head, {
       data: () => {},

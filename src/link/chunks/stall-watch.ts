@@ -1,6 +1,8 @@
 import type { Clock, Timer } from '../../host/index.ts';
 
-/** Says when something has not moved for `stallMs`; one timer, however often it moves. */
+/**
+ * Reports when there has been no progress for `stallMs`. It uses one timer, however frequent the progress.
+ */
 export class StallWatch {
   readonly #clock: Clock;
   readonly #stallMs: number;

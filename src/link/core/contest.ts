@@ -1,17 +1,17 @@
 /**
- * Which of several connections between two processes is the link. One of the two decides, the one with the
- * smaller address (it is the arbiter), and numbers its decisions; the other follows the highest number. So
- * both keep the same one, whoever dialled and however the connections overtake each other.
+ * Resolves which of several connections between two processes becomes the link. The process with the smaller
+ * address is the arbiter and numbers its decisions (adoptions); the follower keeps the highest number. Both
+ * thus keep the same connection, regardless of which side dialled and of reordering.
  *
- * The arbiter must tell a peer that dialled at the same time (its connection is one too many) from one that
- * has lost the link and dials again (its connection is the better one, even if the old one still looks
- * alive from here). So the follower says which adoption it has seen last: when that is the present one, it
- * has lost it, because who has a link does not dial.
+ * The arbiter must distinguish a simultaneous dial (a duplicate) from a redial by a peer that lost the link
+ * (which must win, even if the old connection still looks alive). The follower therefore sends the last
+ * adoption it saw. If that is the current one it has lost the link, because a process with a link does not
+ * dial.
  *
- * Lives have no order: a connection of another session counts as of a newer life, because a peer that has
- * crashed and come back must not wait for its old connection to be noticed dead. So an older life at the
- * same address that still runs, or whose last words come late, takes the place of a newer one; that one
- * dials again and takes it back. That one life at a time has an address is up to who starts them.
+ * Incarnations are unordered: a connection with another session counts as newer, because a restarted peer
+ * must not wait for its old connection to time out. An older incarnation at the same address that still runs,
+ * or whose packets arrive late, can thus displace a newer one, which redials and takes the link back. The
+ * operator must ensure that only one incarnation has an address at a time.
  *
  * Invariant: of two connections with the same peer session, both sides prefer the one adopted later.
  */
@@ -26,7 +26,7 @@ export function isArbiter(own: string, peer: string): boolean {
   return own < peer;
 }
 
-/** The arbiter's decision on a proven connection. `seen`: what the follower has seen last, 0 for nothing. */
+/** Whether the arbiter adopts an authenticated connection. `seen`: the follower's last adoption, or 0. */
 export function adopts(
   present: Adoption | undefined,
   candidate: { session: string; seen: number },
@@ -35,12 +35,12 @@ export function adopts(
   return candidate.seen >= present.number;
 }
 
-/** Whether the follower takes to a connection that the arbiter has adopted. */
+/** Whether the follower switches to a connection that the arbiter has adopted. */
 export function follows(seen: Adoption | undefined, adopted: Adoption): boolean {
   return seen === undefined || seen.session !== adopted.session || adopted.number > seen.number;
 }
 
-/** What a follower tells this life of the arbiter that it has seen. */
+/** The adoption number that a follower reports to this incarnation of the arbiter. */
 export function seenOf(seen: Adoption | undefined, session: string): number {
   return seen?.session === session ? seen.number : 0;
 }

@@ -4,18 +4,18 @@ import type { LinkLimits } from '../limits.ts';
 export type DiallerEvent =
   /** Keep a link to that address, or no longer. */
   | { readonly type: 'want'; readonly wanted: boolean }
-  /** The link stands, whoever dialled. */
+  /** The link is up, regardless of which side dialled. */
   | { readonly type: 'up' }
   /** `closed`: on purpose, by the peer. */
   | { readonly type: 'down'; readonly stoodMs: number; readonly closed: boolean; readonly random: number }
-  /** The dial has failed. `lasting`: again soon is of no use. `random` is in [0, 1). */
+  /** The dial failed. `lasting`: an early retry would fail too. `random` is in [0, 1). */
   | { readonly type: 'failed'; readonly lasting: boolean; readonly random: number }
   /** The time of the last `wait` is over. */
   | { readonly type: 'woken' };
 
 export type DiallerEffect =
   | { readonly type: 'dial' }
-  /** The dial under way is not wanted any more. */
+  /** Abandons the dial in flight. */
   | { readonly type: 'abandon' }
   /** Send `woken` then. Replaces the one before; undefined: none is needed. */
   | { readonly type: 'wait'; readonly delayMs: number | undefined };
@@ -33,7 +33,7 @@ export class Dialler implements Core<DiallerEvent, DiallerEffect> {
   #wanted = false;
   #state: 'idle' | 'waiting' | 'dialling' | 'up' = 'idle';
   #failures = 0;
-  /** How often the peer has closed the link since one has stood. */
+  /** How often the peer has closed the link since it was last stable. */
   #closes = 0;
 
   constructor(limits: LinkLimits) {

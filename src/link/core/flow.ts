@@ -1,8 +1,8 @@
 /**
- * The credit of one stream, both ways. Its writer may send what its reader has granted: the window at
- * first, then what was consumed. What was taken from the user above that waits here.
+ * Credit-based flow control for both directions of a stream. The writer may send what the reader has granted:
+ * first the window, then what was consumed. Accepted writes beyond the credit wait here.
  *
- * Invariant: sent and not consumed is never more than the window, on an honest peer's stream.
+ * Invariant: with an honest peer, the bytes sent but not consumed never exceed the window.
  */
 export class Flow {
   readonly #sendWindowBytes: number;

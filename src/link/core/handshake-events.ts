@@ -2,7 +2,7 @@ import type { RefusalReason } from '../refusal.ts';
 
 /** What happens in a handshake, in order. */
 export type HandshakeEvent =
-  /** The connection stands. */
+  /** The connection is established. */
   | { readonly type: 'start' }
   | {
       readonly type: 'frame';
@@ -11,17 +11,17 @@ export type HandshakeEvent =
       readonly id: number;
       readonly payload: Uint8Array;
     }
-  /** The verdict on a `candidate`: it is the link, under this number; or it is one too many. */
+  /** The verdict on a `candidate`: adopted as the link under this number, or refused as a duplicate. */
   | { readonly type: 'adopt'; readonly number: number }
   | { readonly type: 'refuse'; readonly refusal: Refusal };
 
 export interface Refusal {
   readonly reason: RefusalReason;
-  /** For people: what is wrong and what to do. */
+  /** A human-readable description of the problem and its remedy. */
   readonly why: string;
 }
 
-/** Who is at the other end, as far as the handshake could tell. */
+/** The peer's identity, as far as the handshake established it. */
 export interface Introduction {
   readonly address: string;
   readonly session: string;
@@ -40,11 +40,11 @@ export type HandshakeEffect =
       readonly id?: number;
       readonly payload?: Uint8Array;
     }
-  /** The peer has said who it is, unproved as yet. */
+  /** The peer has identified itself but is not yet authenticated. */
   | { readonly type: 'introduced'; readonly address: string; readonly session: string }
   /** Proved, and this side is the arbiter: `adopt` or `refuse` is next. `seen`: the peer's last adoption. */
   | { readonly type: 'candidate'; readonly peer: Introduction; readonly seen: number }
   /** Proved, and both sides keep this connection, if it is the newest. The last effect. */
   | { readonly type: 'settled'; readonly peer: Introduction; readonly number: number }
-  /** Refused, `there` by the peer, else here and the peer is told. The last effect. */
+  /** Refused by the peer if `there`; otherwise refused here, and the peer is notified. The last effect. */
   | { readonly type: 'refused'; readonly refusal: Refusal; readonly there: boolean };

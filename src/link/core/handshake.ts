@@ -12,7 +12,7 @@ export interface HandshakeOptions {
   readonly own: Hello;
   /** What was dialled. */
   readonly expected?: string | undefined;
-  /** HMAC-SHA256 with the cluster key; without one nothing is proved nor asked for. */
+  /** HMAC-SHA256 with the cluster key. Without it, no proof is sent or required. */
   readonly mac?: ((bytes: Uint8Array) => Uint8Array) | undefined;
   /** The number of the last adoption seen from a peer: see contest.ts. */
   readonly seen: (address: string, session: string) => number;
@@ -103,7 +103,7 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
     this.#prove();
   }
 
-  /** The version to speak with a peer that says this of itself, or undefined when it is refused. */
+  /** Returns the protocol version to use with this peer, or undefined if the peer is refused. */
   #acceptable(hello: Hello): number | undefined {
     const { own, expected } = this.#options;
     const version = Math.min(own.versionMax, hello.versionMax);

@@ -37,7 +37,7 @@ export class Liveness {
     this.#sentMs = nowMs;
   }
 
-  /** Returns how long it was silent, when it had been told so. */
+  /** Records input from the peer. Returns the length of the silence, if one had been reported. */
   heard(nowMs: number): number | undefined {
     const silentMs = nowMs - this.#heardMs;
     this.#heardMs = nowMs;
@@ -66,7 +66,7 @@ export class Liveness {
       pulses.push('dead');
       return pulses;
     }
-    // A little early when others beat now: the links of a process come to beat together.
+    // Sending slightly early lets the heartbeats of all links of a process share one timer tick.
     if (nowMs - this.#sentMs >= heartbeatMs * 0.8) {
       this.#sentMs = nowMs;
       pulses.push('heartbeat');

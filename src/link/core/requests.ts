@@ -1,7 +1,7 @@
-/** A request on its way, or its answer. */
+/** A request that is waiting for its response. */
 export interface Pending<Done> {
   readonly done: Done;
-  /** Where its last byte stands in all that was ever queued on the connection. */
+  /** The offset of its last byte among all bytes ever queued on the connection. */
   readonly position: number;
 }
 

@@ -2,7 +2,7 @@ import { writeU32 } from '../wire.ts';
 
 const label = new TextEncoder().encode('holdfast link 1\n');
 
-/** What a proof is made over: who proves, what was agreed, and both hellos as they were sent. */
+/** The input of a proof: the prover's role, the negotiated version, and both hellos as they were sent. */
 export function transcript(of: {
   readonly role: 'dialler' | 'acceptor';
   readonly version: number;
@@ -23,7 +23,7 @@ export function transcript(of: {
   return bytes;
 }
 
-/** In a time that does not tell where they differ. */
+/** Compares in constant time. */
 export function equalProofs(given: Uint8Array, right: Uint8Array): boolean {
   if (given.length !== right.length) return false;
   let difference = 0;

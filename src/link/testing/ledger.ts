@@ -1,7 +1,7 @@
 import type { Host } from '../../host/index.ts';
 import type { RequestOutcome } from '../index.ts';
 
-/** What must hold across the processes of a swarm, and what they have done, so that it cannot be nothing. */
+/** Checks invariants across the processes of a swarm, and counts their activity to rule out an idle run. */
 export class Ledger {
   messages = 0;
   readonly outcomes: Record<RequestOutcome['kind'], number> = {

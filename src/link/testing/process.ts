@@ -25,7 +25,7 @@ export interface ProcessOptions {
   readonly hello?: () => Uint8Array;
   /** Its port is one for other protocols, too. */
   readonly shared?: boolean;
-  /** Over what it does by itself, which is to write down what happens. */
+  /** Overrides the default listener, which records events. */
   readonly listener?: Partial<LinkListener>;
 }
 

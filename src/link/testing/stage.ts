@@ -1,9 +1,9 @@
 import type { Stage } from '../../host/acceptance/index.ts';
 import { type ProcessOptions, TestProcess } from './process.ts';
 
-/** Where the suite of links plays: up to three processes on machines of their own, real or simulated. */
+/** The environment of the link test suite: up to three processes on separate machines, real or simulated. */
 export interface LinkStage extends Stage {
-  /** Those that play, to be closed in the end. */
+  /** The running processes, which are closed at the end. */
   readonly processes: TestProcess[];
   /** Lets so much time pass. */
   pass(ms: number): Promise<void>;

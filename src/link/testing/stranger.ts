@@ -3,7 +3,7 @@ import { parseAddress } from '../address.ts';
 import { Outbox } from '../outbox.ts';
 import type { TestHost, TestProcess } from './process.ts';
 
-/** Somebody at the other end of a connection who says what a test wants said. */
+/** A raw connection that sends whatever a test specifies. */
 export class Stranger {
   readonly heard: Uint8Array[] = [];
   closed = false;

@@ -15,7 +15,10 @@ const port = 7000;
 const requestKind = 2;
 const streamKind = 3;
 
-/** One life of a process that sends, asks and streams to all it has links with, and checks what it gets. */
+/**
+ * One incarnation of a process that sends messages, requests and streams to all its peers, and checks what it
+ * receives.
+ */
 export class SwarmProcess {
   readonly links: Links;
   readonly host: Host;
@@ -61,7 +64,7 @@ export class SwarmProcess {
     return [...this.links.links()].find(({ address }) => address === `${peer}:${port}`);
   }
 
-  /** Something random to somebody. */
+  /** Performs a random action on a random link. */
   act(): void {
     const links = [...this.#up.keys()];
     const link = links[this.#prng.below(links.length)];
@@ -187,7 +190,7 @@ export class SwarmProcess {
 
 const pattern = Uint8Array.from({ length: 10_000 }, (_, index) => index % 251);
 
-/** Bytes that tell their place in a stream. */
+/** Bytes that encode their position in a stream. */
 function patternAt(position: number, length: number): Uint8Array {
   return pattern.subarray(position % 251, (position % 251) + length);
 }
