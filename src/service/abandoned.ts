@@ -3,24 +3,24 @@ import type { Clock, Timer } from '../host/index.ts';
 
 const handling = Symbol('handling');
 
-/** The promise of its handler, where it returned one. On the response, where it costs nothing. */
+/** The handler's promise, if it returned one. It is stored on the response, which is cheapest. */
 type HandledResponse = ServerResponse & { [handling]?: Promise<unknown> };
 
-/** Notes when the handler of this response will have ended, should its caller leave before. */
+/** Records the handler's promise, in case the caller disconnects before it settles. */
 export function noteHandler(response: HandledResponse, handled: unknown): void {
   if (handled instanceof Promise) response[handling] = handled;
 }
 
 /**
- * Handlers whose caller left before it was answered. They work on, so each counts as under way until it
- * ends: callers that give up and come again must not pile up work without bound.
+ * Tracks handlers whose caller disconnected before the response. They keep running, so each counts as in
+ * flight until it ends. Otherwise callers that time out and retry would pile up unbounded work.
  */
 export class AbandonedHandlers {
   readonly #clock: Clock;
   readonly #keptMs: number;
   readonly #timers = new Set<Timer>();
 
-  /** One that has not ended after `keptMs` is taken for one that never will: it waits for its caller. */
+  /** A handler that has not ended after `keptMs` is assumed to be waiting for its caller forever. */
   constructor(clock: Clock, keptMs: number) {
     this.#clock = clock;
     this.#keptMs = keptMs;
@@ -44,7 +44,7 @@ export class AbandonedHandlers {
     response.end = answered as typeof response.end;
   }
 
-  /** Nothing is called back any more. */
+  /** Cancels all pending callbacks. */
   close(): void {
     for (const timer of this.#timers) timer.cancel();
     this.#timers.clear();

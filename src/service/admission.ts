@@ -1,8 +1,8 @@
 import { assert } from '../std/index.ts';
 
 /**
- * How much a service takes on at once, HTTP requests and gRPC calls together. What is asked about the service
- * itself (health, drills) needs no place: it is answered most of all when there is none left.
+ * Limits the HTTP requests and gRPC calls in flight together. Platform endpoints (health, drills) are exempt,
+ * because they matter most when the service is overloaded.
  */
 export class Admission {
   readonly #placesMax: number;
@@ -12,7 +12,7 @@ export class Admission {
     this.#placesMax = placesMax;
   }
 
-  /** False when the service is full. Who got a place gives it back with `leave`, once. */
+  /** Returns false if the service is full. After true, call `leave` exactly once. */
   tryEnter(): boolean {
     if (this.#taken >= this.#placesMax) return false;
     this.#taken += 1;

@@ -1,6 +1,6 @@
 /**
- * Which methods a path has, asked only when the router found nothing: it tells a wrong method (405) from an
- * unknown path (404). Patterns are find-my-way's; a parameter's own expression is taken as "anything".
+ * Finds the methods of a path after the router found no route, to distinguish 405 from 404. Patterns use
+ * find-my-way's syntax, and a parameter's regular expression is treated as matching anything.
  */
 export class AllowedMethods {
   readonly #patterns: { readonly pattern: RegExp; readonly methods: readonly string[] }[] = [];

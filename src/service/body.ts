@@ -116,7 +116,7 @@ function peekBody(stream: IncomingMessage, bytesMax: number, done: (body: Buffer
 /** What V8 quotes of a text that it cannot read. */
 const excerpt = /, (\.\.\.)?".*is not valid JSON$/s;
 
-/** Found out only now: the safe parser does not tell. Without the excerpt, which may be of a password. */
+/** Explains a parse failure, which the safe parser does not. Omits the excerpt, which may hold a password. */
 function whyNot(text: string): string {
   try {
     JSON.parse(text.replace(/^\ufeff/, ''));

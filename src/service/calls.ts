@@ -4,7 +4,7 @@ import { describeError, HoldfastError } from '../std/index.ts';
 import type { Logger } from '../telemetry/index.ts';
 import { internalPrefix } from './health.ts';
 
-/** The services one calls: their names, or each with how it is called where the defaults will not do. */
+/** The services that this one calls: a list of names, or a policy for each name. */
 export type Upstreams = readonly string[] | Readonly<Record<string, UpstreamPolicy>>;
 
 export function policiesOf(upstreams: Upstreams): Readonly<Record<string, UpstreamPolicy>> {
@@ -31,7 +31,7 @@ export function addCallsRoute(
   });
 }
 
-/** What befell the instances of other services, as log lines. */
+/** Logs state changes of upstream instances. */
 export function logCalls(event: CallsEvent, log: Logger): void {
   switch (event.type) {
     case 'attempt-ended': {

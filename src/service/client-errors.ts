@@ -24,7 +24,7 @@ const lineSeen = Symbol('lineSeen');
 /** True when its first bytes held a whole request line. On the socket, where it costs nothing. */
 type NotedSocket = Socket & { [lineSeen]?: boolean };
 
-/** Answers what never became a request (floods, garbage, headers without end), then closes. */
+/** Responds to input that never became a request (floods, garbage, endless headers), then closes. */
 export class ClientErrors {
   readonly #options: ClientErrorOptions;
   readonly #closing = new WeakSet<Socket>();
@@ -64,14 +64,14 @@ export class ClientErrors {
       this.refuse(socket, this.#answerTo(error, socket));
       return;
     }
-    // The bytes behind a good request are bad: its answer is still owed, nothing may be written into it.
+    // Invalid bytes follow a valid request, whose response is still due and must not be corrupted.
     this.#closing.add(socket);
     socket.pause();
     if (response.req.complete) response.once('close', () => socket.destroy());
     else socket.destroy();
   }
 
-  /** Writes a whole answer by hand, then closes. */
+  /** Writes a complete raw response, then closes. */
   refuse(socket: Socket, answer: ErrorResponse): void {
     const body = JSON.stringify(this.#options.errorBody(answer));
     const head = [
@@ -85,8 +85,8 @@ export class ClientErrors {
   }
 
   /**
-   * Closes for writing, reads on for a moment and throws away what comes: closing with unread bytes
-   * would send a reset, which destroys the answer on its way to the caller (RFC 9112, 9.6).
+   * Lingering close: ends the write side and discards input for a moment. Closing with unread bytes would
+   * send a reset, which destroys the response in transit (RFC 9112, 9.6).
    */
   closeGently(socket: Socket): void {
     if (this.#closing.has(socket)) return;

@@ -9,17 +9,17 @@ const use = Symbol('use');
 type UsedSocket = Socket & { [use]?: ConnectionUse };
 
 /**
- * How one connection is used. Invariant: `answered` <= `last` <= `read` once `last` is set; what is read
- * after it is not handled, for its caller has been told that no answer follows.
+ * The usage of one connection. Invariant: `answered` <= `last` <= `read` once `last` is set. Later requests
+ * are not handled, because the client has been told that no response follows.
  */
 export class ConnectionUse {
   /** Requests read, each with its number: 1 for the first. */
   read = 0;
   answered = 0;
-  /** Number of the request whose answer says that the connection closes. */
+  /** The number of the request whose response has `Connection: close`. */
   last = Number.POSITIVE_INFINITY;
   quietSinceMs: number;
-  /** Bytes that had come when it fell quiet: a request that is only half there must not look like silence. */
+  /** Bytes read when the connection became idle, so that a partial request does not look like silence. */
   quietBytes = 0;
   /** HTTP/2 ends a connection in its own way. */
   isHttp2 = false;
@@ -38,11 +38,11 @@ export interface ConnectionsOptions {
   readonly clientErrors: ClientErrors;
 }
 
-/** All connections of a port, and how they end when the service does: never with a request on them. */
+/** Tracks the connections of a port and closes them during a drain, never with a request in flight. */
 export class Connections {
   readonly #options: ConnectionsOptions;
   readonly #sockets = new Set<UsedSocket>();
-  /** How many there have been. */
+  /** The total number of accepted connections. */
   accepted = 0;
   #empty: (() => void)[] = [];
   /** How long a connection has to be quiet to be closed; undefined while the port is open. */
@@ -62,7 +62,7 @@ export class Connections {
     if (this.#quietMs !== undefined) this.#closeWhenQuiet(socket, mine);
   }
 
-  /** It is closed, or somebody else's from here on. */
+  /** Stops tracking a socket that closed or was handed to another owner. */
   release(socket: UsedSocket): void {
     socket[use]?.timer?.cancel();
     this.#sockets.delete(socket);
@@ -90,7 +90,7 @@ export class Connections {
     return socket[use];
   }
 
-  /** An answer of HTTP/1.1 has left for the system. */
+  /** Records that an HTTP/1.1 response was handed to the kernel. */
   answered(socket: UsedSocket): void {
     const mine = socket[use];
     if (mine === undefined) return;
@@ -109,8 +109,8 @@ export class Connections {
   }
 
   /**
-   * Closes each connection once nothing has come on it for so long. A caller that writes a request now and
-   * then finds it served meanwhile, with the word that it was the last.
+   * Closes each connection once it has been idle for `quietMs`. A request that arrives before then is served
+   * with `Connection: close`.
    */
   closeQuiet(quietMs: number): void {
     this.#quietMs = quietMs;
@@ -151,7 +151,7 @@ export class Connections {
       this.#options.clientErrors.closeGently(socket);
       return;
     }
-    // A part of a request, or the rest of one that was answered early: it may yet come to its end.
+    // A partial request, or the rest of one that got an early response, may still complete.
     mine.quietBytes = socket.bytesRead;
     this.#after(this.#options.limits.lingerMs, socket, mine);
   }

@@ -17,11 +17,11 @@ import type { Addresses } from './registration.ts';
 import type { HandleMessage } from './telemetry/messages.ts';
 import type { VariablesOf, VariablesSchema } from './variables.ts';
 
-/** What handlers work with. */
+/** What a service's handlers have access to. */
 export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   /** The name of the service. */
   readonly name: string;
-  /** Calls of other services, by name. */
+  /** The client for calling other services by name. */
   readonly calls: Calls;
   /** Where the instances of other services are. */
   readonly discovery: Discovery;
@@ -41,13 +41,12 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   callsBy(discovery: Discovery): Calls;
   /** Guards an internal route: `app.put('/internal', { onRequest: requireKey }, ...)`. */
   readonly requireKey: onRequestHookHandler;
-  /** Calls `end` when the service drains: it ends what would go on for ever, such as event streams. */
+  /** Calls `end` when the service drains, to end long-lived responses such as event streams. */
   onDrain(end: () => void): void;
   /**
-   * Lets processes of ours talk to this one on the service's port: a connection that begins with `magic` is
-   * none of HTTP and handed to `accept` whole, from its first byte. Once at most, while the service starts.
-   * Such connections do not hold up a drain, which leaves them alone: end them in an `onClose` hook of the
-   * app, which is run last.
+   * Serves a custom protocol on the service's port: a connection that begins with `magic` is handed to
+   * `accept`, including those bytes. Call it at most once, during start-up. A drain neither waits for these
+   * connections nor closes them: close them in an `onClose` hook of the app, which runs last.
    */
   acceptConnections(magic: Uint8Array, accept: Accept): void;
   /**
@@ -62,16 +61,16 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   readonly handleMessage: HandleMessage;
   /** @internal Also serves these endpoints to typed clients over links. It uses `acceptConnections`. */
   serveOverLink?(endpoints: readonly Endpoint[]): Promise<void>;
-  /** Serves HTTP/1.1 from its connections in the place of the app. Once at most, while the service starts. */
+  /** Serves HTTP/1.1 from raw connections instead of the app. Call it at most once, during start-up. */
   serveWith(make: MakeFront): void;
 }
 
 export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSchema = VariablesSchema> {
-  /** What callers call it by: lower-case letters, digits and dashes. */
+  /** The name that callers use: lower-case letters, digits and dashes. */
   readonly name: string;
   /** The version that its telemetry reports. */
   readonly version?: string | undefined;
-  /** What log lines call it; the name by default. */
+  /** The name in log lines; `name` by default. */
   readonly label?: string | undefined;
   /** Its own environment variables. They are checked before it starts, and handlers get them as `config`. */
   readonly env?: Env | undefined;
@@ -79,11 +78,11 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
   readonly database?: DatabaseDefinition<Tables> | undefined;
   /** Adds the routes. Request bodies are parsed as JSON, and a handler's result is sent as JSON. */
   http?(app: FastifyInstance, context: ServiceContext<Tables, VariablesOf<Env>>): void | Promise<void>;
-  /** The gRPC services on the same port; health and reflection come by themselves. */
+  /** The gRPC services on the same port. Health and reflection are added automatically. */
   grpc?(
     context: ServiceContext<Tables, VariablesOf<Env>>,
   ): readonly GrpcService[] | Promise<readonly GrpcService[]>;
-  /** Takes gRPC calls of all other services, for one that passes them on, such as a gateway. */
+  /** Receives the gRPC calls for all other services, in a proxy such as a gateway. */
   forwardGrpc?(context: ServiceContext<Tables, VariablesOf<Env>>): ForwardGrpc | Promise<ForwardGrpc>;
   /**
    * The services it calls: looked up at its start, not at its first call. A list of names, or an object with
@@ -105,7 +104,7 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
   readonly public?:
     | { readonly tls?: { readonly cert: string; readonly key: string } | undefined }
     | undefined;
-  /** Registered with each instance, for those who watch the service: up to 32 short texts. */
+  /** Metadata that each instance registers with: up to 32 short strings. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;
   readonly limits?: Partial<ServiceLimits> | undefined;
 }

@@ -26,16 +26,15 @@ export interface DrainParts {
   readonly app: FastifyInstance;
   readonly linkEndpoints: { close(): Promise<void> } | undefined;
   readonly calls: Calls;
-  /** What the service itself ends then. */
+  /** The service's own `onDrain` callbacks. */
   readonly enders: readonly (() => void)[];
   setState(state: InstanceState): void;
 }
 
 /**
- * Ends a service so that no caller notices: it says "draining" first, and only when callers had time to
- * hear it are new connections refused. What is under way is finished, and what comes meanwhile on
- * connections that are open, within `limits.drainTimeoutMs`; what is not done by then is cut off. With
- * `timeoutMs` all of it has to fit in there.
+ * Shuts a service down gracefully. It first registers as draining, and refuses new connections only after
+ * callers have had time to notice. Requests in flight, and new ones on open connections, may finish within
+ * `limits.drainTimeoutMs`; the rest is aborted. `timeoutMs` bounds the whole drain.
  */
 export async function drainService(parts: DrainParts, timeoutMs?: number): Promise<void> {
   const { clock, limits, log, listener, intake, grpc, registry } = parts;
@@ -45,7 +44,7 @@ export async function drainService(parts: DrainParts, timeoutMs?: number): Promi
   listener.startDraining();
   parts.setState('draining');
   log.info('draining', { under_way: underWay(parts) });
-  // An orphan has nobody to tell: its time is for what is under way.
+  // An orphan skips the notice period and spends its time on the requests in flight.
   const isOrphan = timeoutMs !== undefined;
   const delay = parts.delayMs > 0 && !isOrphan ? after(clock, parts.delayMs) : undefined;
   if (registry.isAnnounced && !isOrphan) {
@@ -60,7 +59,7 @@ export async function drainService(parts: DrainParts, timeoutMs?: number): Promi
   grpc?.stopAccepting();
   for (const end of parts.enders) end();
   const isDone = await within(clock, atMost(limits.drainTimeoutMs), finished(parts, closed));
-  // Connections alone that linger are no loss: nothing is owed on them.
+  // Closing idle connections loses nothing.
   if (!isDone && underWay(parts) > 0) log.warn('cut off', { under_way: underWay(parts) });
   grpc?.destroy();
   listener.destroy();

@@ -9,9 +9,9 @@ import { within } from './waiting.ts';
 const ejectionPath = `${internalPrefix}ejection`;
 
 /**
- * What an operator uses: PUT has callers pass this instance over, DELETE has them choose it again. The
- * instance says so itself with every renewal of its lease, so that it holds at all registries, whichever
- * restarts, and ends with this process.
+ * Adds the operator's routes: PUT makes callers skip this instance, and DELETE restores it. The instance
+ * reports that state with every lease renewal, so it holds at all registries, survives their restarts, and
+ * ends with this process.
  */
 export function addEjectionRoutes(
   app: FastifyInstance,
@@ -25,7 +25,7 @@ export function addEjectionRoutes(
 
 type EjectionParts = Pick<DrainParts, 'clock' | 'limits' | 'registry' | 'setState'>;
 
-/** Resolves to its state once callers were told, as far as the registries answer. */
+/** Resolves to the instance's state once the reachable registries have notified callers. */
 export async function setEjected(
   { name, instance, state: before, log }: RunningService,
   { clock, limits, registry, setState }: EjectionParts,

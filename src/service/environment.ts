@@ -2,7 +2,7 @@ import { type Breakage, canonicalBreakage } from '../host/index.ts';
 import { HoldfastError } from '../std/index.ts';
 import type { LogFormat, LogLevel } from '../telemetry/index.ts';
 
-/** What the environment of a service process says, checked. An empty variable counts as not set. */
+/** The validated environment of a service process. An empty variable counts as not set. */
 export interface ServiceEnvironment {
   /** `PORT`; 0 takes a free one. */
   readonly port: number | undefined;
@@ -101,7 +101,7 @@ function parseHost(text: string): string {
       `must have no zone id (%...): it cannot be announced, others cannot use it; not ${quoted(text)}.`,
     );
   }
-  // It is announced and becomes part of addresses, so it has to be one there.
+  // The host is registered and becomes part of URLs, so it must be valid there.
   const inUrl = host.includes(':') ? `[${host}]` : host;
   if (/^[\w.:-]{1,253}$/.test(host) && URL.canParse(`http://${inUrl}`)) return host;
   throw new Error(`must be an address or a host name such as 127.0.0.1, not ${quoted(text)}.`);
@@ -149,7 +149,7 @@ function oneOf<T extends string>(choices: readonly T[]): (text: string) => T {
   };
 }
 
-/** Without the password that an address may have: what is said goes into logs. */
+/** Quotes a value for logs, without the password that a URL may contain. */
 function quoted(text: string): string {
   const open = text.replace(/\/\/[^/@]*@/, '//...@');
   return JSON.stringify(open.length > 80 ? `${open.slice(0, 80)}...` : open);

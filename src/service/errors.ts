@@ -1,6 +1,6 @@
 import { type ErrorCode, HoldfastError } from '../std/index.ts';
 
-/** An error as a caller gets to see it. */
+/** An error as the caller sees it. */
 export interface ErrorResponse {
   /** HTTP status. */
   readonly status: number;
@@ -42,8 +42,8 @@ export function refusal(status: number, message: string): ErrorResponse {
 }
 
 /**
- * What a handler's or the framework's error is to the caller. Texts of errors that are not ours stay here:
- * they may name files, queries or addresses.
+ * Converts an error of a handler or the framework to a response. Messages of foreign errors are not sent,
+ * because they may name files, queries or addresses.
  */
 export function toErrorResponse(error: unknown): ErrorResponse {
   if (error instanceof HoldfastError) {
@@ -58,7 +58,7 @@ export function toErrorResponse(error: unknown): ErrorResponse {
   return refusal(500, 'The service failed to respond.');
 }
 
-/** Header fields of an error's answer, its body apart. */
+/** Returns the headers of an error response. */
 export function errorHeaders(answer: ErrorResponse): Record<string, string> {
   const headers: Record<string, string> = {};
   if (answer.retryAfterS !== undefined) headers['retry-after'] = String(answer.retryAfterS);

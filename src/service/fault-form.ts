@@ -20,7 +20,7 @@ const faultForm = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('pause') }),
 ]);
 
-/** Throws `invalid_argument` for what is no fault. */
+/** Throws `invalid_argument` for an invalid fault specification. */
 export function parseFault(value: unknown): Fault {
   const parsed = faultForm.safeParse(value);
   if (parsed.success) return parsed.data as Fault;

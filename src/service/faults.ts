@@ -6,8 +6,8 @@ import { internalPrefix } from './health.ts';
 const faultsPath = `${internalPrefix}faults`;
 
 /**
- * What drills use: GET lists the faults, POST injects one (201 with its id), DELETE heals one (`?id=`)
- * or all. Internal, and refused where faults are not allowed. It answers while the process is paused.
+ * What drills use: GET lists the faults, POST injects one (201 with its id), DELETE heals one (`?id=`) or
+ * all. Internal, and refused where faults are not allowed. It responds while the process is paused.
  */
 export function addFaultRoutes(
   app: FastifyInstance,
@@ -35,8 +35,8 @@ export function addFaultRoutes(
 }
 
 /**
- * Holds work back while a `pause` fault is injected. All of it has its place in the service, and is dropped
- * when its caller leaves, so it is bounded.
+ * Holds work back while a `pause` fault is injected. The work is bounded, because all of it has passed
+ * admission and is dropped when its caller disconnects.
  */
 export class PauseGate {
   readonly #faults: Faults;

@@ -55,7 +55,7 @@ export class FirstBytes {
   #tooSlow(): void {
     this.#settle(undefined);
     const { clientErrors } = this.#options;
-    // Who said nothing gets no answer: browsers open such connections in advance.
+    // A connection that sent nothing gets no response, because browsers open such connections in advance.
     if (this.#bytes === undefined) this.#socket.destroy();
     else clientErrors.refuse(this.#socket, refusal(408, 'The request did not arrive in time.'));
   }

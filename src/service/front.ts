@@ -2,17 +2,15 @@ import type { Socket } from 'node:net';
 import type { RequestTelemetry } from './telemetry/requests.ts';
 
 /**
- * What serves HTTP/1.1 on a service's port in the place of its app, from the raw connections: for a service
- * whose product is the way itself, such as a gateway. The app still answers what is asked about the
- * service.
- * @internal
+ * Serves HTTP/1.1 from the raw connections of a service's port, instead of the app. It is meant for proxies
+ * such as a gateway. The app still serves the platform's endpoints. @internal
  */
 export interface HttpFront {
-  /** Requests under way. */
+  /** Requests in flight. */
   readonly underWay: number;
   /** Takes a connection that is paused, and the first bytes that were read from it. */
   accept(socket: Socket, bytes: Buffer): void;
-  /** From now on each answer says that it is the last of its connection. */
+  /** From now on every response closes its connection. */
   startDraining(): void;
   /**
    * Closes each connection once it has been quiet for `quietMs`, also those that are still accepted until
@@ -25,14 +23,11 @@ export interface HttpFront {
 
 /** @internal What a front may leave to the port it serves. */
 export interface FrontPort {
-  /**
-   * Hands a connection on to the app, with the bytes of the request that it is to answer; it closes it
-   * then.
-   */
+  /** Hands a connection and the bytes of one request to the app, which responds and then closes it. */
   toApp(socket: Socket, bytes: Buffer): void;
-  /** Closes a connection whose last answer was written, without a reset that would destroy it on its way. */
+  /** Closes a connection after its last response, without a reset that would destroy that response. */
   closeGently(socket: Socket): void;
-  /** To be told of each request that the front has answered; undefined where nobody counts. */
+  /** Records each request that the front served; undefined if telemetry is off. */
   readonly requests: RequestTelemetry | undefined;
 }
 

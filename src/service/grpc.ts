@@ -26,7 +26,7 @@ export interface GrpcOptions {
   readonly forward?: ForwardGrpc | undefined;
   readonly host: Host;
   readonly intake: Intake;
-  /** Told of each call that ended, but not of those about the service itself. */
+  /** Records each finished call, except those of the platform's own services. */
   readonly requests?: RequestTelemetry | undefined;
   readonly limits: ServiceLimits;
   readonly log: Logger;
@@ -93,7 +93,7 @@ export class GrpcSide {
     this.#server.whenIdle(done);
   }
 
-  /** Callers are told to start no more calls (GOAWAY); those under way go on. */
+  /** Sends GOAWAY, so that clients start no more calls. Calls in flight continue. */
   stopAccepting(): void {
     this.#isClosing = true;
     this.#health.close();
@@ -140,7 +140,7 @@ export class GrpcSide {
   #around(call: ServerCall, handle: () => void): void {
     const { headers, deadlineMs } = call;
     const { host, forward, requests } = this.#options;
-    // Who passes calls on gets them from outside, where a trace proves nothing.
+    // A proxy receives calls from outside, whose trace context is untrusted.
     const { traceparent, tracestate } = forward === undefined ? headers : {};
     const context = new CallContext({
       deadlineMs,
@@ -174,7 +174,7 @@ export class GrpcSide {
     }
     const { host, limits, log, onBug } = this.#options;
     const { error } = event;
-    // Its answer is about to be sent.
+    // Deferred, so that the response is sent first.
     if (error instanceof AssertionFailure) host.clock.setTimer(limits.bugAnswerMs, () => onBug(error));
     else log.error({ procedure: event.procedure, status: 'error', error });
   }

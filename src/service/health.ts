@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { InstanceState } from '../calls/index.ts';
 
-/** `/health`: the process lives. `/ready`: it wants traffic. */
+/** Adds `/health` (liveness) and `/ready` (readiness). */
 export function addHealthRoutes(
   app: FastifyInstance,
   state: () => InstanceState,
@@ -18,10 +18,10 @@ export function addHealthRoutes(
 /** Paths below it are the platform's own. */
 export const internalPrefix = '/_holdfast/';
 
-/** What Prometheus asks for. */
+/** The path that Prometheus scrapes. */
 export const metricsPath = '/metrics';
 
-/** @internal Paths that are answered even when the service is full or paused by a drill. */
+/** @internal Paths that are served even when the service is full or paused by a drill. */
 export function isAlwaysAnswered(url: string): boolean {
   return url === '/health' || url === '/ready' || url === metricsPath || url.startsWith(internalPrefix);
 }

@@ -28,11 +28,11 @@ export interface HttpOptions {
   readonly errorBody: ErrorBody;
   readonly log: Logger;
   readonly clock: Clock;
-  /** Called with what a handler threw that proves the program wrong, once it is answered. */
+  /** Called with a handler's failed assertion, after the response is sent. */
   readonly onBug: (error: AssertionFailure) => void;
 }
 
-/** The Fastify app of a service: bounds, JSON bodies and error answers set up, no route yet. */
+/** Creates a service's Fastify app, with limits, JSON bodies and error responses, but no routes. */
 export function createApp(options: HttpOptions): FastifyInstance {
   const { listener, intake, clientErrors, limits } = options;
   const errors = new ErrorAnswers(options);
@@ -44,7 +44,7 @@ export function createApp(options: HttpOptions): FastifyInstance {
     logger: false,
     schemaController: { compilersFactory: lazyCompilers() },
     bodyLimit: limits.bodyBytesMax,
-    // What a service opens, such as a journal that is read, takes as long as it takes.
+    // Start-up work, such as reading a journal, has no time limit.
     pluginTimeout: 0,
     routerOptions: { maxParamLength: limits.pathPartCharsMax },
     clientErrorHandler: (error, socket) => clientErrors.onClientError(error, socket),
@@ -66,7 +66,7 @@ export function createApp(options: HttpOptions): FastifyInstance {
   return app;
 }
 
-/** Requests are counted by the template of their route, also those that one of its hooks turns away. */
+/** Requests are counted by the template of their route, also those that one of its hooks rejects. */
 function noteRoutes(app: FastifyInstance): void {
   app.addHook('onRoute', (route) => {
     const { url, onRequest = [] } = route;
@@ -133,7 +133,7 @@ class ErrorAnswers {
     return toErrorResponse(error);
   }
 
-  /** node:http calls `destroySoon` when the answer has left; what still comes must not reset it. */
+  /** node:http calls `destroySoon` after the response; further input must not reset the connection. */
   #closeGentlyAfter(request: FastifyRequest): void {
     const { socket } = request.raw;
     socket.destroySoon = () => this.#options.clientErrors.closeGently(socket);
@@ -142,7 +142,7 @@ class ErrorAnswers {
   #crashAfter(error: AssertionFailure, reply: FastifyReply): void {
     reply.header('connection', 'close');
     const { clock, limits, onBug } = this.#options;
-    // A caller that does not take its answer must not keep a broken process alive.
+    // A caller that does not read its response must not keep a broken process alive.
     const timer = clock.setTimer(limits.bugAnswerMs, () => onBug(error));
     reply.raw.once('close', () => {
       timer.cancel();

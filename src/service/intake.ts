@@ -19,14 +19,13 @@ export interface IntakeOptions {
   readonly limits: ServiceLimits;
   readonly errorBody: ErrorBody;
   readonly clientErrors: ClientErrors;
-  /** Told of each request that ended, but not of those about the service itself. */
+  /** Records each finished request, except those to the platform's endpoints. */
   readonly requests?: RequestTelemetry | undefined;
 }
 
 /**
- * The first to see each request: it counts what is under way, turns away what is too much or cannot be
- * right, and runs the rest inside the context its headers give. On every request's path, so it
- * allocates next to nothing.
+ * The entry point of every request. It counts requests in flight, rejects excess and invalid ones, and runs
+ * the rest in the context from their headers. It is on the hot path, so it allocates very little.
  */
 export class Intake {
   /** Shared with gRPC. */
@@ -34,7 +33,7 @@ export class Intake {
   readonly #options: IntakeOptions;
   readonly #pause: PauseGate;
   readonly #abandoned: AbandonedHandlers;
-  /** `close` of a response whose request has a place; `this` is the response. */
+  /** The `close` listener of an admitted request; `this` is the response. */
   readonly #onAdmittedClose: (this: ServerResponse) => void;
   /** Fastify's own handler, known once the app is made. */
   #handle: Handler | undefined;
@@ -66,7 +65,7 @@ export class Intake {
     this.#handle = handle;
   }
 
-  /** Calls back when nothing is under way. */
+  /** Calls `done` when no request is in flight. */
   whenIdle(done: () => void): void {
     if (this.#underWay === 0) done();
     else this.#idle.push(done);
@@ -178,7 +177,7 @@ export class Intake {
       );
     }
     const type = headers['content-type'];
-    // A Content-Type that is none must not keep a body from being read; RFC 9110 8.3 reads it as bytes.
+    // An invalid Content-Type must not prevent reading the body; RFC 9110, 8.3 treats it as bytes.
     if (type !== undefined && !mediaType.test(type)) headers['content-type'] = 'application/octet-stream';
     return undefined;
   }

@@ -5,9 +5,9 @@ import { HoldfastError, keyHeader } from '../std/index.ts';
 import { refuseCrossSite } from './cross-site.ts';
 
 /**
- * Guards internal endpoints, as a route's `onRequest` hook:
- * `app.put('/internal', { onRequest: requireKey }, ...)`. Without a cluster key everybody passes but
- * web pages of other origins. The time it takes says nothing about the key.
+ * Guards internal endpoints, as a route's `onRequest` hook: `app.put('/internal', { onRequest: requireKey },
+ * ...)`. Without a cluster key all requests pass except cross-origin browser requests. The comparison takes
+ * constant time.
  */
 export function keyGuard(clusterKey: string | undefined): onRequestHookHandler {
   if (clusterKey === undefined) return refuseCrossSite;

@@ -2,7 +2,7 @@ import { HoldfastError } from '../std/index.ts';
 import { isLoopback, type ServiceEnvironment } from './environment.ts';
 
 /**
- * `AUTH=lab`: older clients are believed whoever they say they are, which is for this machine alone.
+ * Whether `AUTH=lab` is set, which trusts the identity that older clients claim. It is for loopback only.
  * @internal
  */
 export function isLabMode({ variables, host }: Pick<ServiceEnvironment, 'variables' | 'host'>): boolean {

@@ -2,18 +2,18 @@
 export const limits = {
   /** Connections of all callers together; one more is closed at once. */
   connectionsMax: 10_000,
-  /** Requests and gRPC calls being handled; one more is answered 503 with Retry-After. */
+  /** Requests and gRPC calls being handled; one more gets 503 with Retry-After. */
   requestsInFlightMax: 4_096,
-  /** Requests of one HTTP/1.1 connection without an answer; with one more it is closed. */
+  /** Pipelined requests of one HTTP/1.1 connection without a response; one more closes it. */
   pipelinedMax: 100,
-  /** What Retry-After says then. */
+  /** The Retry-After of that 503. */
   retryAfterS: 1,
-  /** A handler whose caller has left counts as under way until it ends, at most this long. */
+  /** A handler whose caller has left counts as in flight until it ends, at most this long. */
   abandonedKeptMs: 30_000,
 
-  /** Request line and header fields together: 8192 characters of text fit, percent-encoded. */
+  /** Request line and headers together: 8192 characters of text fit, percent-encoded. */
   headBytesMax: 96 * 1024,
-  /** Header fields of one request. */
+  /** Headers of one request. */
   headersMax: 200,
   /** One part of a path, for example a key. */
   pathPartCharsMax: 96 * 1024,
@@ -25,29 +25,31 @@ export const limits = {
   requestTimeoutMs: 60_000,
   /** How often the two above are looked at. */
   timeoutCheckMs: 1_000,
-  /** An unused connection; longer than callers of ours keep one, so that they are the ones to close it. */
+  /** The idle timeout. It is longer than that of Holdfast's clients, so that they close first. */
   keepAliveTimeoutMs: 65_000,
-  /** To find out whether somebody listens on the port already. */
+  /** The timeout for checking whether the port is already in use. */
   portCheckMs: 500,
-  /** Calls under way on one connection from outside, where one client must not take everybody's place. */
+  /** Calls in flight on one external connection, so that one client cannot use all the capacity. */
   forwardedCallsMax: 128,
   /** An HTTP/2 connection without a call. */
   http2IdleTimeoutMs: 10 * 60_000,
-  /** After an error a connection is read this long: a reset would destroy the answer on its way. */
+  /** After an error a connection is read this long: a reset would destroy the response in transit. */
   lingerMs: 1_000,
-  /** Dead peers are asked for after this long in silence. */
+  /** The idle time before TCP keep-alive probes begin. */
   tcpKeepAliveMs: 60_000,
 
-  /** For the registry to take it in that the service drains. */
+  /** How long to wait for the registry to record that the service is draining. */
   drainToldMs: 1_000,
   /** Between that and closing the port: callers take their traffic elsewhere. */
   drainNoticeMs: 250,
-  /** A connection without a request for this long is closed: one used ten times a second is told before. */
+  /**
+   * A connection idle for this long is closed. One used ten times a second gets `Connection: close` first.
+   */
   drainQuietMs: 100,
   /** The port closes after a turn of the event loop shorter than this, or after so many turns. */
   closeTurnMs: 0.02,
   closeTurnsMax: 200,
-  /** For requests under way to finish. */
+  /** For requests in flight to finish. */
   drainTimeoutMs: 10_000,
   /** For the service's own `onClose` hooks, its calls and its registration to end. */
   closeTimeoutMs: 2_000,
@@ -55,7 +57,7 @@ export const limits = {
   telemetryFlushMs: 500,
   /** All of the above together when the parent process is gone. */
   orphanDrainMs: 900,
-  /** For the answer about a bug to leave before the process ends. */
+  /** How long the response to a failed assertion may take to leave before the process exits. */
   bugAnswerMs: 100,
 } as const;
 

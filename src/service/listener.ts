@@ -18,7 +18,7 @@ import { noteSent } from './telemetry/served.ts';
 // An import would evaluate every export, and so load Node's own WebSocket and fetch client.
 const { createServer, ServerResponse } = process.getBuiltinModule('node:http');
 
-/** How a caller begins that speaks HTTP/2 unasked (RFC 9113, 3.4); no HTTP/1.1 request begins so. */
+/** The HTTP/2 preface with prior knowledge (RFC 9113, 3.4). No HTTP/1.1 request begins with it. */
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
 const prefaceLine = preface.subarray(0, 'PRI * HTTP/2.0\r\n'.length);
 
@@ -27,14 +27,14 @@ export interface ListenerOptions {
   readonly limits: ServiceLimits;
   readonly clientErrors: ClientErrors;
   readonly onRequest: http.RequestListener;
-  /** Takes the connections that speak HTTP/2; without it they are told that this port does not. */
+  /** Takes HTTP/2 connections. Without it they are refused. */
   readonly http2: Http2Server | undefined;
   /** For a front that serves the port. */
   readonly requests: RequestTelemetry | undefined;
   readonly tls?: PortTls | undefined;
 }
 
-/** A protocol of ours beside HTTP: connections that begin with `magic` are its own. */
+/** A custom protocol beside HTTP, which gets the connections that begin with `magic`. */
 export interface OwnProtocol {
   readonly magic: Uint8Array;
   /** Takes the connection, its first bytes put back. */
@@ -45,7 +45,7 @@ export interface OwnProtocol {
 export type AcceptWebSocket = (request: http.IncomingMessage, socket: Duplex, head: Buffer) => void;
 
 /**
- * One port for HTTP/1.1, HTTP/2 and a protocol of ours, each with or without TLS, told apart by the first
+ * One port for HTTP/1.1, HTTP/2 and a custom protocol, each with or without TLS, distinguished by the first
  * bytes. The node:http server is the one that listens, so its own timeouts and bounds hold; each connection
  * is handed on once its first bytes are known, with these bytes put back.
  */
@@ -59,7 +59,7 @@ export class PortListener {
   #ownProtocol: OwnProtocol | undefined;
   #front: HttpFront | undefined;
   #acceptWebSocket: AcceptWebSocket | undefined;
-  /** Connections of which nobody knows yet what they speak. */
+  /** Connections whose protocol is not known yet. */
   #unsorted = 0;
   #sorted: (() => void)[] = [];
 
@@ -78,10 +78,10 @@ export class PortListener {
         keepAliveTimeout: limits.keepAliveTimeoutMs,
         keepAlive: true,
         keepAliveInitialDelay: limits.tcpKeepAliveMs,
-        // Looked at by the intake, which answers in the service's own form.
+        // The intake checks this, and responds in the service's own error format.
         requireHostHeader: false,
-        // Other protocols that a client would rather speak are nothing to refuse it for (RFC 9110, 7.8). What
-        // has no good Host stays a request: the intake refuses it.
+        // An Upgrade to another protocol is ignored, not refused (RFC 9110, 7.8). A request without a valid
+        // Host is not upgraded, so that the intake rejects it.
         shouldUpgradeCallback: (request) =>
           this.#acceptWebSocket !== undefined &&
           request.headers.upgrade?.toLowerCase() === 'websocket' &&
@@ -91,13 +91,13 @@ export class PortListener {
       },
       (request, response) => {
         const { read, answered, last } = connections.useOf(request.socket) ?? neverUsed;
-        // A request of 30 bytes takes a hundred times that until its answer is taken.
+        // A 30-byte request holds a hundred times as much memory until its response is read.
         if (read - answered > limits.pipelinedMax) request.socket.destroy();
-        // Who was told that no answer follows may send it again elsewhere: it must not be carried out here.
+        // After `Connection: close` the client may resend the request elsewhere, so it must not run here.
         else if (read <= last) onRequest(request, response);
       },
     );
-    // Asked by `close`: it would cut connections on which a request is on its way.
+    // `close` calls this, and it would cut connections that have a request in transit.
     this.server.closeIdleConnections = () => {};
     this.server.maxConnections = limits.connectionsMax;
     this.server.maxHeadersCount = limits.headersMax;
@@ -105,7 +105,7 @@ export class PortListener {
       clientErrors.refuse(socket, refusal(405, 'This service is not a proxy: it does not know CONNECT.'));
     });
     this.server.on('upgrade', (request, socket: Socket, head) => {
-      // Whoever takes it ends it: it neither holds up a drain nor is closed by it.
+      // The new owner closes the socket. A drain neither waits for it nor closes it.
       connections.release(socket);
       this.#acceptWebSocket?.(request, socket, head);
     });
@@ -150,12 +150,12 @@ export class PortListener {
     return this.#second.on('error', () => {});
   }
 
-  /** Requests that a front has under way. */
+  /** Requests in flight at the front. */
   get underWay(): number {
     return this.#front?.underWay ?? 0;
   }
 
-  /** From now on each answer is the last of its connection, and says so. */
+  /** From now on every response has `Connection: close`. */
   startDraining(): void {
     this.#isDraining = true;
     this.#front?.startDraining();
@@ -163,8 +163,8 @@ export class PortListener {
   }
 
   /**
-   * Takes no more connections, and closes each that there is once it has been quiet for `quietMs`. Resolves
-   * when there is none left. HTTP/2 connections are closed by whoever got them.
+   * Stops accepting, and closes each connection once it has been idle for `quietMs`. Resolves when none is
+   * left. HTTP/2 connections are closed by their own server.
    */
   async close(quietMs: number): Promise<void> {
     await this.#acceptsCaughtUp();
@@ -187,8 +187,8 @@ export class PortListener {
   }
 
   /**
-   * The system resets connections that stand and were not accepted yet when the port closes, whatever was
-   * written to them. There are fewest right after a turn of the loop that had next to nothing to do.
+   * Closing the port resets established connections that were not accepted yet, even if they carry a request.
+   * That backlog is smallest right after an almost idle turn of the event loop.
    */
   async #acceptsCaughtUp(): Promise<void> {
     const { clock, limits } = this.#options;
@@ -241,7 +241,7 @@ export class PortListener {
     }
     const own = access === 'member' ? this.#ownProtocol : undefined;
     if (own !== undefined && startsWith(bytes, own.magic)) {
-      // Whoever takes it ends it: it neither holds up a drain nor is closed by it.
+      // The new owner closes the socket. A drain neither waits for it nor closes it.
       this.#connections.release(socket);
       socket.unshift(bytes);
       // It may stop reading again; nothing comes before this turn is over.
@@ -287,9 +287,9 @@ type WriteHead = (status: number, ...rest: unknown[]) => http.ServerResponse;
 type End = (...args: unknown[]) => http.ServerResponse;
 
 /**
- * Answers that know their place on their connection. While the service drains, the answer to the last
- * request that was read says that the connection closes; also to one that came before the drain, for it is
- * decided as late as the header is written.
+ * Returns a response class that knows its position on its connection. During a drain, the response to the
+ * last request read has `Connection: close`. That includes requests from before the drain, because it is
+ * decided when the headers are written.
  */
 function countedResponses(
   connections: Connections,
@@ -307,7 +307,7 @@ function countedResponses(
       this.number = use === undefined ? 0 : ++use.read;
     }
 
-    // Called by node:http when the whole answer is with the system.
+    // Called by node:http when the whole response has been handed to the kernel.
     override detachSocket(socket: Socket): void {
       super.detachSocket(socket);
       connections.answered(socket);
@@ -320,19 +320,19 @@ function countedResponses(
       if (use !== undefined && (this as Response).number === use.read) {
         this.shouldKeepAlive = false;
         use.last = use.read;
-        // node:http calls it once the answer has left; what still comes must not reset it.
+        // node:http calls this after the response; further input must not reset the connection.
         socket.destroySoon = () => clientErrors.closeGently(socket);
       }
     }
     const answer = writeHead.call(this, status, reason, headers);
-    // It lasts for as long as somebody listens: to them it is there now.
+    // An event stream lasts as long as the client listens, so its latency ends at the headers.
     if (isEventStream(this, typeof reason === 'object' ? reason : headers)) noteSent(this, clock.nowMs());
     return answer;
   };
   Response.prototype.writeHead = override as typeof Response.prototype.writeHead;
   const end = ServerResponse.prototype.end as End;
   const timed: End = function (this: http.ServerResponse, ...args) {
-    // Taken before: whoever gets the answer may go on with it while this process waits for its next turn.
+    // Read before the write, because the client may act on the response before this process runs again.
     const atMs = clock.nowMs();
     end.apply(this, args);
     if (this.writableLength === 0) noteSent(this, atMs);

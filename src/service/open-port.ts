@@ -18,8 +18,8 @@ export async function openPort(
 }
 
 /**
- * Throws as `openPort` would where somebody listens already. The port is not opened for it, however shortly:
- * a caller would take it for the service.
+ * Throws as `openPort` would if the port is in use. It does not open the port even briefly, because a caller
+ * would mistake that for the service.
  */
 export async function checkPort(host: string, port: number, withinMs: number): Promise<void> {
   const isTaken = await new Promise<boolean>((resolve) => {
@@ -28,7 +28,7 @@ export async function checkPort(host: string, port: number, withinMs: number): P
       resolve(isAnswered);
       socket.destroy();
     };
-    // Where nobody listens a connection may come about with itself.
+    // Without a listener, a socket can connect to itself.
     socket.once('connect', () => settle(socket.localPort !== port));
     socket.once('timeout', () => settle(false));
     socket.on('error', () => settle(false));

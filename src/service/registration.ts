@@ -9,7 +9,7 @@ import type { Logger } from '../telemetry/index.ts';
 import { isLoopback, isWildcard, type ServiceEnvironment } from './environment.ts';
 import { whenReachable } from './reachable.ts';
 
-/** A service's side of the registry: where the others are, and telling them where this one is. */
+/** A service's use of the registry: discovering other services and registering this instance. */
 export class RegistrySide {
   readonly discovery: Discovery;
   readonly incarnation: string;
@@ -18,7 +18,7 @@ export class RegistrySide {
   readonly #onListed: () => void;
   #createClient: typeof import('../registry/client/index.ts').createRegistryClient | undefined;
   #client: RegistryClient | undefined;
-  /** Set while the announcement waits for a registry to appear. */
+  /** Set while the registration waits for a registry to appear. */
   #stopWaiting: (() => void) | undefined;
   #state: InstanceState = 'starting';
   readonly #env: ServiceEnvironment;
@@ -46,8 +46,8 @@ export class RegistrySide {
   }
 
   /**
-   * Loads the client. A service that only announces itself, at the default address, may well run without a
-   * registry: then `announce` loads it once one listens there.
+   * Loads the client. A service that only registers, at the default address, may well run without a registry:
+   * then `announce` loads it once one listens there.
    */
   async open({ isNeededNow }: { readonly isNeededNow: boolean }): Promise<void> {
     const { registries, clusterKey: key, variables } = this.#env;
@@ -90,10 +90,10 @@ export class RegistrySide {
   }
 
   /**
-   * Watches every registry by itself, as they need not know of each other. `known` resolves when each of them
-   * either shows its watchers that the instance takes nothing new or does not list it, or was found out of
-   * reach. That one is so is clear at once when it refuses the connection; one that is silent, or that keeps
-   * showing the instance as ready, is waited for: bound the wait, and call `stop` after it.
+   * Watches each registry separately, because they need not know of each other. `known` resolves when each
+   * one shows the instance as not ready, does not list it, or is unreachable. A refused connection counts at
+   * once. A registry that is silent or keeps showing the instance as ready is waited for, so bound the wait
+   * and then call `stop`.
    */
   watchersKnow(): WatchersKnow {
     const service = this.#service;
@@ -113,7 +113,7 @@ export class RegistrySide {
     };
   }
 
-  /** Done within a second, whether the registry answers or not. */
+  /** Deregisters within a second, whether or not the registry responds. */
   withdraw(): Promise<void> {
     this.#stopWaiting?.();
     this.#stopWaiting = undefined;
@@ -140,7 +140,7 @@ export class RegistrySide {
   }
 }
 
-/** A wait for the registries' news to arrive; `stop` ends the watching, whether or not it did. */
+/** A wait for the registries to publish a change. `stop` ends the watches in any case. */
 export interface WatchersKnow {
   readonly known: Promise<unknown>;
   stop(): Promise<unknown>;
@@ -149,7 +149,7 @@ export interface WatchersKnow {
 /** Base URLs by service: `{ 'echo-a': 'http://127.0.0.1:8080' }`. Undefined uses the registry. */
 export type Addresses = Readonly<Record<string, string | undefined>>;
 
-/** Services with an address given by hand are there; the others where the registry says. */
+/** Resolves services with a fixed address directly, and all others through the registry. */
 function discoveryOf(addresses: Addresses, registered: () => Discovery | undefined): Discovery {
   const instances: Record<string, readonly Instance[]> = {};
   for (const [service, address] of Object.entries(addresses)) {

@@ -59,12 +59,12 @@ class ProcessLife {
       this.#service = service;
     } catch (error) {
       this.#log.error(error instanceof HoldfastError ? { error: error.message } : stackOf(error));
-      // A silent log is for what the service says while it runs.
+      // A silent log level applies only to the running service, not to a failure to start.
       if (!this.#log.enables('error')) process.stderr.write(`${describeError(error)}\n`);
       this.#exit(1);
       return;
     }
-    // Asked to stop while it started.
+    // A stop signal arrived during start-up.
     if (this.#isStopping) await this.#drain(undefined);
   }
 
@@ -81,8 +81,8 @@ class ProcessLife {
   }
 
   /**
-   * Ctrl-C reaches the whole group: this process and its parent, which then asks it to end with another
-   * signal. With a parent, therefore, only the same signal again counts as a second one.
+   * Ctrl-C reaches the whole group: this process and its parent, which then sends it another signal. With a
+   * parent, therefore, only the same signal again counts as a second one.
    */
   #onSignal(signal: NodeJS.Signals): void {
     const count = (this.#signals.get(signal) ?? 0) + 1;
@@ -94,13 +94,13 @@ class ProcessLife {
 
   async #stop(timeoutMs: number | undefined): Promise<void> {
     if (timeoutMs !== undefined) {
-      // Whatever holds it up: an orphan is gone in time.
+      // An orphan exits in time, whatever delays the drain.
       setTimeout(() => this.#exit(1), timeoutMs + limits.bugAnswerMs);
     }
     if (this.#isStopping) return;
     this.#isStopping = true;
     if (this.#service === undefined) {
-      // Still starting: nothing is under way yet.
+      // The service is still starting, so no request is in flight.
       this.#exit(0);
       return;
     }

@@ -7,13 +7,13 @@ import type { ServiceLimits } from './limits.ts';
 
 export interface StartOptions {
   readonly host: Host;
-  /** The service's own port, where `PORT` says no other; 0, the default, takes a free one. */
+  /** The port, unless `PORT` is set. The default, 0, picks a free one. */
   readonly port?: number | undefined;
-  /** The address to listen on, where `HOST` says no other; loopback by default. */
+  /** The address to listen on, unless `HOST` is set; loopback by default. */
   readonly listenOn?: string | undefined;
   /**
-   * Several workers listen on one port, and the system deals the connections out (SO_REUSEPORT). first: a
-   * port that another process listens on is refused. further: it is the first one's.
+   * Several workers share one port, and the kernel distributes the connections (SO_REUSEPORT). `first`
+   * refuses a port that another process uses; `further` joins the first worker's port.
    */
   readonly sharesPort?: 'first' | 'further' | undefined;
   /** It runs in another service's process, and leaves the log line `listening` to that service. */
@@ -37,15 +37,15 @@ export interface StartOptions {
 export interface StateNews {
   readonly state: InstanceState;
   readonly port: number;
-  /** What the registry knows this life of the instance by. */
+  /** Identifies this run of the instance in the registry. */
   readonly incarnation: string;
-  /** Whether a registry lists it by now; undefined for a service that is not announced to any. */
+  /** Whether a registry lists the instance yet; undefined for a service that does not register. */
   readonly listed?: boolean | undefined;
 }
 
 export interface RunningService {
   readonly name: string;
-  /** What the registry knows it by. */
+  /** The instance id in the registry. */
   readonly instance: string;
   readonly host: string;
   readonly port: number;

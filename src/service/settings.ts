@@ -3,20 +3,20 @@ import { parseEnvironment, type ServiceEnvironment, type Variables } from './env
 import { internalPrefix } from './health.ts';
 import { limits as defaultLimits, type ServiceLimits } from './limits.ts';
 
-/** @internal One setting as people read it. */
+/** @internal One setting, formatted for display. */
 export interface Setting {
-  /** Of the variable or the limit. */
+  /** The name of the variable or limit. */
   readonly name: string;
-  /** What holds; null for what is set and may be a secret: that is never told. */
+  /** The effective value, or null if it is set and may be a secret. */
   readonly value: string | null;
-  /** What would hold if nobody had said anything; absent where only the service itself knows. */
+  /** The default value; absent if only the service itself knows it. */
   readonly byDefault?: string;
 }
 
-/** @internal Answer of GET `/_holdfast/settings`. */
+/** @internal The response of GET `/_holdfast/settings`. */
 export interface Settings {
   readonly environment: readonly Setting[];
-  /** What the topology tells this service beside that. */
+  /** The other variables that the topology sets for this service. */
   readonly own: readonly Setting[];
   readonly limits: readonly Setting[];
 }
@@ -73,7 +73,7 @@ const path = /^\.{0,2}\/[\w./-]*$/;
 /** Without a user, a path or a query, one or more. */
 const addresses = /^((https?:\/\/)?[\w.-]+:\d+\/?(,(?=.)|$))+$/;
 
-/** Nobody says which variables are secrets: what does not look harmless by name and form is not told. */
+/** Secrets are not declared, so a value is shown only if its name and form look harmless. */
 export function openValue(name: string, value: string): string | null {
   const isPlain = [numberOrSwitch, path, addresses].some((form) => form.test(value));
   return isPlain && !isSecretName(name) ? value : null;

@@ -179,7 +179,7 @@ class Service implements RunningService {
     return this.#drained;
   }
 
-  /** A port that is taken is found before the service opens what it keeps, and tells others that it has. */
+  /** Detects a port in use before the service opens its storage and contacts its peers. */
   async #checkPort(): Promise<void> {
     const port = this.#askedPort;
     if (port !== 0 && this.#options.sharesPort !== 'further')

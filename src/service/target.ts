@@ -10,7 +10,7 @@ const slash = 0x2f;
  */
 export function toOriginForm(request: IncomingMessage): boolean {
   const target = request.url as string;
-  // `OPTIONS *` asks about the server as a whole; the router does not know it.
+  // `OPTIONS *` addresses the server as a whole; the router does not know it.
   if (target.charCodeAt(0) === slash || target === '*') return true;
   const [, authority, rest = ''] = /^https?:\/\/([^/?#@]+)([/?#].*)?$/i.exec(target) ?? [];
   if (authority === undefined) return false;
@@ -19,7 +19,7 @@ export function toOriginForm(request: IncomingMessage): boolean {
   return true;
 }
 
-/** Whether there is one Host, which can be one (RFC 9112, 3.2). Of several node:http keeps the first. */
+/** Whether there is exactly one valid Host (RFC 9112, 3.2). node:http would keep the first of several. */
 export function hasOneHost({ headers, rawHeaders }: IncomingMessage): boolean {
   if (headers.host === undefined || !isAuthority(headers.host)) return false;
   let count = 0;

@@ -30,7 +30,7 @@ export function callSpan(call: CallEnded, place: Place & { readonly spanId: stri
   };
 }
 
-/** One attempt: where it went and why there, who was passed over, and how it ended. */
+/** The span of one attempt: its instance, why that was chosen, which were skipped, and the outcome. */
 export function attemptSpan(attempt: AttemptEnded, { traceId, parent, offsetMs }: Place): Span {
   const { service, instance, host, port, operation, by, passedOver, endedAtMs, latencyMs } = attempt;
   const { result, error, spanId } = attempt;

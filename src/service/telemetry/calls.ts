@@ -4,7 +4,7 @@ import type { Observe } from '../../std/index.ts';
 import type { Meter } from '../../telemetry/index.ts';
 import { grpcStatusName } from './status.ts';
 
-/** Rate, errors and duration of what a service asks of others, by the names it calls them. */
+/** Records the rate, errors and duration of outgoing calls, by service name. */
 export function callMetrics(meter: Meter): Observe<CallsEvent> {
   const overHttp = meter.histogram(
     {
@@ -54,7 +54,7 @@ export function callMetrics(meter: Meter): Observe<CallsEvent> {
   };
   const callEnded = ({ service, operation, attempts: count, latencyMs, error }: CallEnded): void => {
     calls.of(service, error?.code).record(latencyMs / 1e3);
-    // Else a service without instances would look like one that nobody wants.
+    // Otherwise a service without instances would look like one without traffic.
     if (count === 0) seriesOf(service, operation, undefined, error?.code).record(latencyMs / 1e3);
     if (count > 1) retries.of(service).add(count - 1);
   };
@@ -64,7 +64,7 @@ export function callMetrics(meter: Meter): Observe<CallsEvent> {
   };
 }
 
-/** What the core of calls knows of the others at the moment somebody looks. */
+/** Registers metrics of the upstreams' state, which are read at collection time. */
 export function watchUpstreams(meter: Meter, calls: Calls, clock: Clock): void {
   const upstreams = explained(calls, clock);
   const ofService = (

@@ -2,13 +2,13 @@ import { CallContext, runInContext } from '../../calls/serving/index.ts';
 import type { Host } from '../../host/index.ts';
 import type { RequestTelemetry } from './requests.ts';
 
-/** Something that came over a connection that stands, such as a WebSocket or a link. */
+/** A message received over a persistent connection, such as a WebSocket or a link. */
 export interface ReceivedMessage {
-  /** What kind of message: there are few, as for a route. */
+  /** The kind of message. Like a route, it must have low cardinality. */
   readonly name: string;
   /**
-   * The trace it belongs to, as `currentTraceparent` gave it to one of our own processes. What a client says
-   * proves nothing: leave it out, and a trace begins here.
+   * The trace context from `currentTraceparent` in another process of the cluster. Omit it for messages from
+   * clients, which are untrusted; a new trace then starts.
    */
   readonly traceparent?: unknown;
 }

@@ -9,9 +9,9 @@ export interface EndedRequest {
   readonly method: string;
   /** A template, never the path itself: there are as many series as templates. */
   readonly route: string | undefined;
-  /** As it was asked for; what stands behind a question mark is shown to nobody. */
+  /** The request target. Its query is never exported. */
   readonly target: string;
-  /** 0: its caller left before it was answered. */
+  /** The HTTP status, or 0 if the caller disconnected before the response. */
   readonly status: number;
   /** Monotonic, on this host's clock. */
   readonly startedAtMs: number;
@@ -29,7 +29,7 @@ export interface EndedProcedure {
   readonly durationMs: number;
 }
 
-/** A message that came over a connection that stands, and was dealt with. */
+/** A message from a persistent connection that has been handled. */
 export interface EndedMessage {
   readonly context: CallContext;
   readonly name: string;
@@ -38,7 +38,7 @@ export interface EndedMessage {
   readonly isFailed: boolean;
 }
 
-/** @internal Told of everything a service is asked: rate, errors and duration, and the traces of some. */
+/** @internal Records the rate, errors and duration of all incoming requests, and traces some of them. */
 export class RequestTelemetry {
   readonly #nowMs: () => number;
   readonly #tracing: Tracing | undefined;
@@ -77,7 +77,7 @@ export class RequestTelemetry {
     });
   }
 
-  /** How the traces of requests begin; undefined where nobody keeps any. */
+  /** Starts the traces of requests; undefined if tracing is off. */
   get startTrace(): StartTrace | undefined {
     return this.#tracing?.startTrace;
   }
@@ -102,7 +102,7 @@ export class RequestTelemetry {
     tracing.add(context, { name, kind: 'server', endedAtMs, durationMs, errorType, attributes });
   }
 
-  /** Of one that was turned away at once there is a count, and no trace. */
+  /** Counts a request that was rejected at once. It gets no trace. */
   refused(method: string, status: number): void {
     this.#http.of(methodName(method), undefined, status, httpErrorType(status)).record(0);
   }

@@ -9,8 +9,8 @@ export class Served {
   /** The template of its path, `/orders/:id`; undefined as long as none is found. */
   route: string | undefined;
   /**
-   * When its answer left, as `startedAtMs`, or began, if that is a stream of events; undefined while it has
-   * not, or did so bit by bit.
+   * When the response was sent, on the clock of `startedAtMs`, or when an event stream began. Undefined until
+   * then, and for other streamed responses.
    */
   sentAtMs: number | undefined;
 

@@ -1,6 +1,6 @@
 import { codeOfGrpcStatus } from '../../std/index.ts';
 
-/** `error.type` of a server's answer; what is the client's fault is none. 0: the caller left before it. */
+/** The `error.type` of a response. Client errors have none. Status 0 means that the caller disconnected. */
 export function httpErrorType(status: number): string | undefined {
   if (status === 0) return 'cancelled';
   return status >= 500 ? String(status) : undefined;

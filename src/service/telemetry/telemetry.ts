@@ -37,7 +37,7 @@ export interface Started {
   readonly underWayMax: number;
 }
 
-/** Everything a running service tells of itself. */
+/** The telemetry of a running service. */
 export class ServiceTelemetry {
   readonly meter = new Meter();
   /** Undefined where telemetry is switched off. */
@@ -87,7 +87,7 @@ export class ServiceTelemetry {
     const metrics = callMetrics(this.meter);
     const observe = (event: CallsEvent): void => {
       logs(event);
-      // What the platform asks for itself: who is asked counts it as little, and both ends tell the same.
+      // The platform's own requests are not counted by the server either, so both sides agree.
       if ('path' in event && isAlwaysAnswered(event.path)) return;
       metrics(event);
       if (event.type === 'call-ended') tracing?.callEnded(event);
@@ -108,7 +108,7 @@ export class ServiceTelemetry {
     });
   }
 
-  /** The service takes requests: what is only watched from now on has not held it up. */
+  /** Starts the observers once the service takes requests, so that they do not delay start-up. */
   started({ instance, calls, underWay, underWayMax }: Started): void {
     this.#resource['service.instance.id'] ??= instance;
     if (this.requests === undefined) return;

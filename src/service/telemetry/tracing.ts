@@ -14,14 +14,14 @@ import {
 import { attemptSpan, callSpan } from './call-spans.ts';
 import { WallTime } from './wall-time.ts';
 
-/** Something a service did for somebody else, as it ended. */
+/** A finished request or message. */
 export interface ServedWork {
   readonly name: string;
   readonly kind: SpanKind;
   /** Monotonic, on this host's clock. */
   readonly endedAtMs: number;
   readonly durationMs: number;
-  /** Undefined when all went well; what is the client's fault did. */
+  /** Undefined for a success or a client error. */
   readonly errorType: string | undefined;
   readonly attributes: Attributes;
 }
@@ -54,7 +54,7 @@ export class Tracing {
     return sampled === sent.sampled ? sent : { ...sent, sampled };
   };
 
-  /** For what no request asked for, such as a look at who leads: of that a share is enough. */
+  /** Samples the traces of background calls, such as polling for the leader. */
   readonly startOwnTrace: StartTrace = (_, random) => {
     const lot = random.u32();
     return new NewTrace(random, lot, this.#sampler.keepsOwn(lot, this.#clock.nowMs()));
@@ -89,7 +89,7 @@ export class Tracing {
       if (context.calls === undefined) context.calls = [call];
       else context.calls.push(call);
     } else {
-      // What no request asked for may fail for as long as somebody is away: a share of it is enough.
+      // A background call may fail for as long as a peer is down, so sampling it is enough.
       const isUsual = isUsualCall(call) || !isOfRequest(context);
       if (this.#keeps(context, isUsual, call.endedAtMs)) {
         this.#addCall(call, context, this.#wall.offsetMs());

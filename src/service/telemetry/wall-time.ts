@@ -1,6 +1,6 @@
 import type { Clock } from '../../host/index.ts';
 
-/** What a monotonic time is on the wall, finer than the whole milliseconds that the wall clock shows. */
+/** Converts monotonic time to wall-clock time, with sub-millisecond precision. */
 export class WallTime {
   readonly #clock: Clock;
   #offsetMs = Number.NEGATIVE_INFINITY;

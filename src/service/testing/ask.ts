@@ -1,7 +1,7 @@
 import { type Dispatcher, request } from 'undici';
 import { limits } from './limits.ts';
 
-/** An answer: its status, and its body when that is JSON. */
+/** A response: its status, and its body if that is JSON. */
 export interface Told {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;

@@ -42,7 +42,7 @@ export class OtlpSink {
   readonly points: ToldPoint[] = [];
   /** Headers of every request. */
   readonly asked: IncomingMessage['headers'][] = [];
-  /** What it answers with. */
+  /** The status that it responds with. */
   status = 200;
   readonly #server: Server;
   readonly #news = new EventEmitter();

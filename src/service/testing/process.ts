@@ -17,7 +17,7 @@ const listening = /\blistening\b.*\bport"?[=:](\d+)/;
 export interface ServiceProcessOptions {
   /** One that is free when it is left out; it keeps that for every start after the first. */
   readonly port?: number;
-  /** Of a `Network`: it runs there, at the machine's port, and is asked past the cable. */
+  /** The machine of a `Network` that it runs on. Test requests reach it regardless of network faults. */
   readonly machine?: Machine | undefined;
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;

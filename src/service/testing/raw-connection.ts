@@ -53,7 +53,7 @@ export class RawConnection {
     return this.#failure?.code;
   }
 
-  /** What came and was not read as an answer yet. */
+  /** Received data that has not been read as a response yet. */
   get unread(): string {
     return this.#received;
   }
@@ -63,14 +63,14 @@ export class RawConnection {
     return this;
   }
 
-  /** A request with a Host field. */
+  /** A request with a Host header. */
   send(method: string, target: string, fields: readonly string[] = [], body = ''): this {
     const lines = [`${method} ${target} HTTP/1.1`, 'Host: test', ...fields];
     if (body !== '') lines.push(`Content-Length: ${Buffer.byteLength(body)}`);
     return this.write(`${lines.join('\r\n')}\r\n\r\n${body}`);
   }
 
-  /** The next answer. Rejects when the connection ends before it is whole. */
+  /** The next response. Rejects when the connection ends before it is whole. */
   async answer(options: { readonly hasBody?: boolean } = {}): Promise<RawAnswer> {
     const headEnd = await this.#find('\r\n\r\n');
     const [statusLine = '', ...fields] = this.#received.slice(0, headEnd).split('\r\n');
@@ -115,7 +115,7 @@ export class RawConnection {
   }
 }
 
-/** Whether nobody takes connections at this port. */
+/** Whether the port refuses connections. */
 export function isRefused(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ port, host: '127.0.0.1' });

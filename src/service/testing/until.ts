@@ -1,6 +1,6 @@
 import { limits } from './limits.ts';
 
-/** Asks until it holds; resolves to how long that took, in milliseconds. Rejects when it takes too long. */
+/** Polls until the condition holds, and resolves to the elapsed milliseconds. Rejects on timeout. */
 export async function until(
   holds: () => Promise<boolean>,
   what: string,

@@ -16,7 +16,7 @@ export interface BlackHoleOptions {
 }
 
 /**
- * One of three instances accepts and never answers: its process is stopped. GETs and POSTs are made by two
+ * One of three instances accepts and never responds: its process is stopped. GETs and POSTs are made by two
  * callers, so that neither learns from the other's.
  */
 export async function blackHole({ begins, lastsMs, perS }: BlackHoleOptions) {

@@ -64,7 +64,7 @@ export class Chain {
     return program;
   }
 
-  /** One request of the client; how it ended, and when. */
+  /** Sends one client request, and returns how and when it ended. */
   async ask({ method, via, how, timeoutMs }: Ask) {
     const id = String(++this.#requests);
     const startedAtMs = epochMs();

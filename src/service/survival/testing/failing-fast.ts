@@ -11,13 +11,13 @@ const settledMs = 2_000;
 const sick: Behaviour = answering(500, 1);
 
 export interface FailingFastOptions {
-  /** Of the service's good answers. */
+  /** The latency of the service's successful responses. */
   readonly delayMs: number;
   readonly lastsMs: number;
   readonly perS: number;
 }
 
-/** One of three instances answers 500 within a millisecond: it is the quickest of them. */
+/** One of three instances responds with 500 within a millisecond: it is the quickest of them. */
 export async function failingFast({ delayMs, lastsMs, perS }: FailingFastOptions) {
   const fleet = await Fleet.start(3, answering(200, delayMs));
   try {
@@ -41,8 +41,8 @@ export async function failingFast({ delayMs, lastsMs, perS }: FailingFastOptions
 }
 
 /**
- * The same where answers take so long that the sick instance, even with the failures held against it, would
- * be asked again and again: it is ejected. Then it is healed.
+ * The same with responses so slow that the failing instance would keep being chosen despite its failure
+ * penalty, so it is ejected. Then it is healed.
  */
 export async function ejectedAndHealed({ delayMs, perS }: Omit<FailingFastOptions, 'lastsMs'>) {
   const fleet = await Fleet.start(3, answering(200, delayMs));

@@ -17,7 +17,7 @@ interface Kill {
 export interface FlappingOptions {
   readonly kills: number;
   readonly perS: number;
-  /** How long answers take: with the rate, how many requests are under way when it is killed. */
+  /** The response time. With the rate, it sets how many requests are in flight at a kill. */
   readonly delayMs: number;
   /** p2c shuns an instance that broke off; round-robin sends it its share again and again. */
   readonly balance: 'p2c' | 'round-robin';
@@ -62,7 +62,7 @@ function verdict(fleet: Fleet, balance: string, samples: readonly Sample[], kill
     posts: posts.length,
     getFailures: failuresOf(gets).map(lineOf),
     postFailures: failedPosts.length,
-    /** Failed, though not under way at the instance when it was killed. */
+    /** Failed, though not in flight at the instance when it was killed. */
     postFailuresUnowed: failedPosts.filter((sample) => !isOwed(sample)).map(lineOf),
     postsRepeated: fleet.ledger.repeated('POST'),
     /** Those that cut requests off. */

@@ -1,6 +1,6 @@
 // The instances of one service of a chain, each with calls of its own, in one process. Every request is
-// passed on to the next service; the last one does what the request asks for. Environment: NAME, COUNT, NEXT,
-// NEXT_COUNT, LEDGER, HOLDFAST_REGISTRY.
+// passed on to the next service; the last one does what the request specifies. Environment: NAME, COUNT,
+// NEXT, NEXT_COUNT, LEDGER, HOLDFAST_REGISTRY.
 
 import { CallContext, currentContext } from '../../../calls/index.ts';
 import { nodeHost } from '../../../host/node/index.ts';

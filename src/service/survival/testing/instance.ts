@@ -1,5 +1,5 @@
-// An instance of a service in a process of its own, on node:http alone: it answers, fails, resets or dawdles
-// as its parent says. Environment: ID, LEDGER, PORT, BEHAVIOUR.
+// An instance of a service in a process of its own, on node:http alone: it responds, fails, resets or stalls
+// as its parent instructs. Environment: ID, LEDGER, PORT, BEHAVIOUR.
 
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -4,7 +4,7 @@ import path from 'node:path';
 
 /** What a process noted of a request. */
 export interface Entry {
-  /** seen: it is there; gone: its caller left before it was answered; ended: it is handled. */
+  /** seen: it is there; gone: its caller left before the response; ended: it is handled. */
   readonly what: 'seen' | 'gone' | 'ended';
   readonly by: string;
   readonly id: string;

@@ -1,8 +1,8 @@
 /** Bounds of what these tests start and wait for. */
 export const limits = {
-  /** For a process to start, or to say what it is asked: a busy machine takes seconds. */
+  /** The wait for a process to start or reply. A busy machine takes seconds. */
   messageWaitMs: 45_000,
-  /** Of a program's output, told when it fails. */
+  /** Lines of a program's output that are reported when it fails. */
   linesKept: 20,
   /** How often the load looks at what is due. */
   loadTickMs: 2,

@@ -9,7 +9,7 @@ export interface Sample {
   readonly method: string;
   readonly startedAtMs: number;
   readonly endedAtMs: number;
-  /** Of the answer; undefined when there was none. */
+  /** The response status; undefined if there was no response. */
   readonly status: number | undefined;
   readonly error: HoldfastError | undefined;
 }

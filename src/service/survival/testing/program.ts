@@ -3,13 +3,13 @@ import { EventEmitter, once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { limits } from './limits.ts';
 
-/** What a program tells its parent, such as `{ type: 'state', state: 'ready', port: 8080 }`. */
+/** A message from a program to its parent, such as `{ type: 'state', state: 'ready', port: 8080 }`. */
 export interface Message {
   readonly type: string;
   readonly [field: string]: unknown;
 }
 
-/** A process of its own that is told things, and tells them, by messages. It ends when its parent is gone. */
+/** A child process that is controlled through IPC messages. It exits when its parent is gone. */
 export class Program {
   readonly #child: ChildProcess;
   readonly #name: string;

@@ -14,7 +14,7 @@ interface Text {
 }
 
 export type Method = 'GET' | 'POST';
-/** How a request goes from service to service. forgetful: over HTTP, and nobody says what is a retry. */
+/** How a request goes from service to service. forgetful: over HTTP, and retries are not marked. */
 export type Via = 'http' | 'grpc' | 'forgetful';
 /** What the last service does with it. */
 export type How = 'ok' | 'fail' | 'dawdle';

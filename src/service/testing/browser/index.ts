@@ -12,7 +12,7 @@ export function openBrowser(): Promise<Browser> {
   });
 }
 
-/** What keeps people out who see, hear or touch a page in another way (WCAG 2.2, AA), and where. */
+/** Returns the page's accessibility violations (WCAG 2.2, AA) and their locations. */
 export async function barriersOf(page: Page, colorScheme: 'light' | 'dark'): Promise<string[]> {
   await page.emulateMedia({ colorScheme });
   const rules = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
