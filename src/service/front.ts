@@ -1,4 +1,6 @@
+import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { RequestTelemetry } from './telemetry/requests.ts';
 
 /**
@@ -33,3 +35,6 @@ export interface FrontPort {
 
 /** @internal */
 export type MakeFront = (port: FrontPort) => HttpFront;
+
+/** Receives a WebSocket upgrade: the request, its socket, and the bytes after the headers. */
+export type AcceptWebSocket = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;

@@ -20,13 +20,12 @@ export {
   toErrorResponse as answerTo,
 } from './errors.ts';
 export { EventStreams, formatEvent, startEventStream } from './event-stream.ts';
-export type { FrontPort, HttpFront, MakeFront } from './front.ts';
+export type { AcceptWebSocket, FrontPort, HttpFront, MakeFront } from './front.ts';
 export type { ForwardGrpc } from './grpc.ts';
 export { internalPrefix, isAlwaysAnswered } from './health.ts';
 export { keyCheck } from './key.ts';
 export { isLabMode } from './lab.ts';
 export type { ServiceLimits } from './limits.ts';
-export type { AcceptWebSocket } from './listener.ts';
 export { mount } from './mount.ts';
 export { plaintextWarning } from './plaintext.ts';
 export { type Addresses, announcedHost } from './registration.ts';

@@ -1,14 +1,13 @@
 import type * as http from 'node:http';
 import type { Http2Server } from 'node:http2';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
 import type { Clock } from '../host/index.ts';
 import { assert, must } from '../std/index.ts';
 import type { ClientErrors } from './client-errors.ts';
 import { Connections } from './connections.ts';
 import { refusal } from './errors.ts';
 import { FirstBytes, startsWith } from './first-bytes.ts';
-import type { HttpFront, MakeFront } from './front.ts';
+import type { AcceptWebSocket, HttpFront, MakeFront } from './front.ts';
 import type { ServiceLimits } from './limits.ts';
 import type { PortTls } from './port-tls.ts';
 import { hasOneHost } from './target.ts';
@@ -40,9 +39,6 @@ export interface OwnProtocol {
   /** Takes the connection, its first bytes put back. */
   readonly take: (socket: Socket) => void;
 }
-
-/** Receives a WebSocket upgrade: the request, its socket, and the bytes after the headers. */
-export type AcceptWebSocket = (request: http.IncomingMessage, socket: Duplex, head: Buffer) => void;
 
 /**
  * One port for HTTP/1.1, HTTP/2 and a custom protocol, each with or without TLS, distinguished by the first
