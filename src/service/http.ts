@@ -35,7 +35,7 @@ export interface HttpOptions {
 /** Creates a service's Fastify app, with limits, JSON bodies and error responses, but no routes. */
 export function createApp(options: HttpOptions): FastifyInstance {
   const { listener, intake, clientErrors, limits } = options;
-  const errors = new ErrorAnswers(options);
+  const errors = new ErrorResponder(options);
   const app = fastify({
     serverFactory: (handle) => {
       intake.handleWith(handle);
@@ -80,7 +80,7 @@ function noteRoutes(app: FastifyInstance): void {
 }
 
 /** 404, or 405 with the methods the path does have. Their bodies are not read. */
-function answerUnknownRoutes(app: FastifyInstance, errors: ErrorAnswers): void {
+function answerUnknownRoutes(app: FastifyInstance, errors: ErrorResponder): void {
   const allowed = new AllowedMethods();
   app.addHook('onRoute', ({ method, url }) => allowed.add(method, url));
   app.register(async (scope) => {
@@ -99,7 +99,7 @@ function answerUnknownRoutes(app: FastifyInstance, errors: ErrorAnswers): void {
   });
 }
 
-class ErrorAnswers {
+class ErrorResponder {
   readonly #options: HttpOptions;
 
   constructor(options: HttpOptions) {

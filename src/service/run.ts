@@ -4,7 +4,7 @@ import type { ServiceDefinition } from './define.ts';
 import { parseEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { serviceLogger } from './logger.ts';
-import type { RunningService, StartOptions, StateNews } from './running.ts';
+import type { RunningService, StartOptions, StateUpdate } from './running.ts';
 import { startService } from './start.ts';
 
 export type RunOptions = Omit<StartOptions, 'env' | 'log' | 'onState' | 'onBug'>;
@@ -21,11 +21,11 @@ export async function runService(definition: ServiceDefinition, options: RunOpti
   const command = process.env.HOLDFAST_DATABASE_COMMAND;
   if (command)
     return (await import('./database-command.ts')).runDatabaseCommand(command, definition, options.host);
-  const life = new ProcessLife(definition, options);
+  const life = new ProcessLifecycle(definition, options);
   await life.start();
 }
 
-class ProcessLife {
+class ProcessLifecycle {
   readonly #definition: ServiceDefinition;
   readonly #options: RunOptions;
   readonly #log: Logger;
@@ -123,7 +123,7 @@ class ProcessLife {
     process.exit(code);
   }
 
-  #tellParent(news: Partial<StateNews>): void {
+  #tellParent(news: Partial<StateUpdate>): void {
     if (process.connected !== true) return;
     // The parent may die at any moment; `disconnect` reports it.
     process.send?.({ type: 'state', ...news }, undefined, {}, () => {});
