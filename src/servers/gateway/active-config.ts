@@ -29,15 +29,15 @@ export interface InForceOptions {
   readonly pool: ConnectionPool;
   readonly sharing: Sharing;
   readonly coordinator: CoordinatorThread;
-  /** Signs what services are told of users. */
+  /** Signs the user identities that are sent to services. */
   readonly keys: KeySet;
-  /** Older clients say themselves who they are, and no route asks for a token. */
+  /** Lab mode: older clients state their own identity, and no route requires a token. */
   readonly isLab: boolean;
 }
 
 /**
- * The rules that hold now, and what they work with. They may change between any two requests: what is known
- * of clients, users and services by then stays, as far as it still means the same.
+ * The current rules and their runtime state. The rules may change between any two requests; the state of
+ * clients, users and services is kept wherever it still applies.
  */
 export class ActiveConfig {
   readonly options: InForceOptions;
@@ -85,7 +85,7 @@ export class ActiveConfig {
     this.table = new RouteTable([...rules.routes, ...rules.pages]);
   }
 
-  /** No token of this user that was issued until then counts any more, at any worker. */
+  /** Revokes, at every worker, all tokens of this user that were issued until `untilMs`. */
   revoke(user: string, untilMs: number): void {
     this.users?.revoke(user, untilMs);
     this.#revocations.postMessage({ user, untilMs });
@@ -99,7 +99,7 @@ export class ActiveConfig {
     return must(this.#loads.get(service), 'load of a service with a route');
   }
 
-  /** Counts a request that goes to an instance, and tells people where these are too many. */
+  /** Counts a request to an instance, and logs an alert if its load is too high. */
   countSent(route: RouteRules, instance: Instance): void {
     const { host, log } = this.options;
     const exceeded = this.loadOf(route).exceeded(instance, host.clock.nowMs());
@@ -111,24 +111,21 @@ export class ActiveConfig {
   /** Counts a request of a client. */
   count(rate: RateRules, client: Client, fields: RequestFields): RateDecision {
     const { name, by } = rate;
-    // A request whose user was still being recognised when the rules changed keeps to the former ones.
+    // A request that was being authenticated when the rules changed still uses the old ones.
     const limiter = this.#limiters.get(name) ?? new RateLimiter(rate, this.#rates);
     // The same time in all threads, and one that never jumps.
     return limiter.take(rateKey(by, client, fields), performance.timeOrigin + performance.now());
   }
 }
 
-/** Most do, and else it is a page. */
+/** Whether the route leads to a service rather than to static pages. */
 export function leadsToService(found: Found<RouteRules | PageRules>): found is FoundRoute<RouteRules> {
   return found.kind === 'route' && 'service' in found.route;
 }
 
 type Policies = Readonly<Record<string, UpstreamPolicy>>;
 
-/**
- * Each worker may have its part of the requests under way at an instance: the system deals out connections
- * evenly.
- */
+/** Divides the in-flight limits among the workers, since the kernel distributes connections evenly. */
 function partOf(policies: Policies, workers: number): Policies {
   if (workers === 1) return policies;
   return Object.fromEntries(

@@ -5,8 +5,8 @@ import { rateLimitField, rateLimitPolicy } from './core/rate-headers.ts';
 import { noRoom, type Refusal, tooManyRequests } from './refusals.ts';
 
 /**
- * Counts a request whose sender is known, whichever protocol it came by, and finds out whether its service
- * has room for it. Returns fields for its answer, each line with its end, or why it is refused.
+ * Applies the rate limit and the service's concurrency limit to an authenticated request of any protocol.
+ * Returns header lines for the response, or the refusal.
  */
 export function admit(
   activeConfig: ActiveConfig,
@@ -29,7 +29,7 @@ function limit(
   if (rateLimit === undefined) return '';
   const { name } = rateLimit;
   const decision = activeConfig.count(rateLimit, client, fields);
-  // What holds everywhere is news only to those who come up against it.
+  // The default limit is reported only to clients that exceed it.
   if (decision.isAllowed && name === 'default') return '';
   const policy = `ratelimit-policy: ${rateLimitPolicy(name, rateLimit)}\r\n`;
   const lines = `${policy}ratelimit: ${rateLimitField(name, decision)}\r\n`;

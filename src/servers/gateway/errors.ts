@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../std/index.ts';
 
-/** An answer that cannot be passed on: status 502 (RFC 9110, 15.6.3), with the code of what is wrong. */
+/** A response that cannot be forwarded: status 502 (RFC 9110, 15.6.3), with the code of what is wrong. */
 class BadGateway extends HoldfastError {
   override get httpStatus(): number {
     return 502;
@@ -8,8 +8,8 @@ class BadGateway extends HoldfastError {
 }
 
 /**
- * What a failed call is to the gateway's client. The gateway's own bound on an answer is not the client's
- * fault, and what is no HTTP is not the gateway's.
+ * Maps a failed call to the error for the client. A response over the gateway's limit is not the client's
+ * fault, and a malformed one is not the gateway's.
  */
 export function asGatewayError(error: unknown): unknown {
   if (!(error instanceof HoldfastError) || error.answered) return error;

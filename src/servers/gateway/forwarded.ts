@@ -3,17 +3,17 @@ import { isHttpsClient } from '../../tls/index.ts';
 import type { ClientConnection } from './forward/client.ts';
 import { gatewayField } from './forward/headers.ts';
 
-/** Who asked, as services and limits see it. */
+/** The client, as services and rate limits see it. */
 export interface Origin {
   /** The client's own, as far as the proxies before us can be believed. */
   readonly address: string;
-  /** Fields for the service, each line with its end. */
+  /** Headers for the service, each line with its end. */
   readonly lines: string;
 }
 
 /**
- * What clients say of themselves counts only behind a proxy that is trusted: anybody can write it. `prefix`
- * is what the route took off the path.
+ * Forwarding headers count only from a trusted proxy, because any client can write them. `prefix` is what the
+ * route stripped from the path.
  */
 export function originOf(
   { address, reader, socket }: ClientConnection,
@@ -28,7 +28,7 @@ export function originOf(
     : { address: origin.address, lines: `${origin.lines}x-forwarded-prefix: ${whole}\r\n` };
 }
 
-/** `said` gives the values of a field that is believed. */
+/** `said` returns the values of a trusted header. */
 export function originFrom(
   address: string,
   ownHost: string | undefined,

@@ -52,7 +52,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
     if (method === 'CONNECT' || method === 'TRACE') {
       client.refuse(this.refusal({ status: 405, message: `${method} is not possible here.` }));
     } else if (target === '*') {
-      // Only OPTIONS can ask about the gateway as a whole (RFC 9110, 9.3.7).
+      // Only OPTIONS can address the gateway as a whole (RFC 9110, 9.3.7).
       client.answer({ status: 204, body: undefined });
     } else if (target === '/status' || isAlwaysAnswered(target)) {
       client.toApp();
@@ -103,7 +103,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
     this.#options.activeConfig.options.pool.close();
   }
 
-  /** A request that is under way to here must find somebody. */
+  /** Only quiet connections are closed, so that a request in transit is still served. */
   #closeQuiet(quietMs: number): void {
     const seen = new Map([...this.#clients].map((client) => [client, client.socket.bytesRead]));
     this.#closing = this.#clock.setTimer(quietMs, () => {

@@ -1,6 +1,6 @@
-/** Bounds of connections. What is asked of requests the config says. */
+/** Limits of connections. Those of requests are in the config. */
 export const limits = {
-  /** A body up to this is kept until the answer is there, so that it can go to another instance. */
+  /** A body up to this is kept until the response arrives, so that it can go to another instance. */
   repeatedBodyBytesMax: 64 * 1024,
 
   /** A longer token is not forwarded by default: with the signed identity it would near 16 KiB. */
@@ -15,23 +15,23 @@ export const limits = {
   headSecondsMax: 10,
   /** Between two requests; longer than clients and load balancers keep a connection. */
   idleSecondsMax: 65,
-  /** A body that comes, or an answer that is taken, more slowly than this for so long is cut off. */
+  /** A client that sends a body or reads a response more slowly than this, for this long, is cut off. */
   bytesPerSecondMin: 64,
   slowSecondsMax: 30,
 
   workersMax: 64,
-  /** For the other workers to tell their metrics. */
+  /** The timeout for collecting the other workers' metrics. */
   metricsToldMs: 500,
   /** A worker that has failed is started again after this. */
   workerRestartMs: 500,
 
-  /** Connections to an instance that nobody uses are closed after this; a service keeps them longer. */
+  /** Idle connections to an instance are closed after this, which is sooner than a service closes them. */
   upstreamIdleMs: 4_000,
   connectTimeoutMs: 500,
-  /** Answers with a status 1xx before the one that counts. */
+  /** Interim (1xx) responses before the final one. */
   interimAnswersMax: 32,
   /** Read at once from an instance; each connection has so much, as far as it ever needed it. */
   readBytes: 64 * 1024,
-  /** An answer that is whole when its head comes goes out in one write up to this. */
+  /** A response that is complete when its head arrives is sent in one write, up to this size. */
   oneWriteBytesMax: 16 * 1024,
 } as const;

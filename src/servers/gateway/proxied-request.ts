@@ -22,8 +22,8 @@ import { bearerToken, dropsToken, type Recognised } from './users.ts';
 const idempotentMethods = new Set(['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS']);
 
 /**
- * One request whose route is known: its user, its limits, its way to the service. What is refused is refused
- * before a byte of it leaves.
+ * Takes a routed request through authentication, limits and forwarding. Every refusal happens before any byte
+ * is forwarded.
  */
 export class ProxiedRequest implements ForwardingObserver {
   readonly #activeConfig: ActiveConfig;
@@ -31,12 +31,12 @@ export class ProxiedRequest implements ForwardingObserver {
   readonly #found: FoundRoute<RouteRules>;
   readonly #requests: RequestTelemetry | undefined;
   readonly #load: ServiceLoad;
-  /** The trace begins here: answers of ours, log lines and services name the request by it. */
+  /** The trace starts here. The gateway's responses, log lines and services identify the request by it. */
   readonly #context: CallContext;
   readonly #beganAtMs: number;
   #sinceMs = 0;
   #revokedUser: string | undefined;
-  /** Of an answer that is a stream of events: until then somebody waited for it. */
+  /** When an event-stream response began, which ends the request's latency. */
   #eventsSinceMs: number | undefined;
 
   constructor(
@@ -160,7 +160,7 @@ export class ProxiedRequest implements ForwardingObserver {
       lines: lines + claimed + allowed + switching,
       bodyLength: reader.bodyLength,
       upgrade,
-      // Also one that asks for a WebSocket: nothing has begun before it is answered.
+      // This includes WebSocket upgrades, because nothing has begun before the response.
       isIdempotent: route.idempotent ?? idempotentMethods.has(method),
       trace: this.#context.trace,
       answerLines: answerLines + corsLines,
@@ -220,7 +220,7 @@ export class ProxiedRequest implements ForwardingObserver {
   ended({ status, isGone }: Forwarding): void {
     const nowMs = this.#nowMs;
     const waitedUntilMs = this.#eventsSinceMs ?? nowMs;
-    // Else an answer of the gateway's own is due.
+    // Otherwise the gateway's own response follows, and is counted then.
     if (status > 0 || isGone) this.#count(status, waitedUntilMs);
     if (status > 0) this.#load.answered(waitedUntilMs - this.#sinceMs, nowMs);
     this.#load.end();
@@ -254,7 +254,7 @@ const pathOf = ({ reader }: ClientConnection): string =>
 
 const claimedUser = (user: string | undefined): string => (user === undefined ? '' : `x-user: ${user}\r\n`);
 
-/** A browser asks for the page at a prefix alone, without a slash after it. */
+/** Whether a browser requests the page at a bare prefix, without a trailing slash. */
 function isForPage({ reader }: ClientConnection): boolean {
   const { head, method } = reader;
   return method === 'GET' && /\btext\/html\b/i.test(head.valueOf('accept') ?? '');

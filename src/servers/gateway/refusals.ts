@@ -4,7 +4,7 @@ import { authorityOf, type HoldfastError } from '../../std/index.ts';
 import { asGatewayError } from './errors.ts';
 import type { OwnResponse } from './forward/own-response.ts';
 
-/** How the gateway's own errors look, by what the route asks for. */
+/** The format of the gateway's own errors, which the route selects. */
 export type ErrorStyle = 'envelope' | 'detail';
 
 /** What went wrong, in both styles: what `detail` says is a contract with older clients, to the letter. */
@@ -14,7 +14,7 @@ export interface Refusal {
   readonly detail?: string | undefined;
   /** Seconds. */
   readonly retryAfterS?: number | undefined;
-  /** Further fields, each with its line end. */
+  /** Further headers, each with its line end. */
   readonly lines?: string | undefined;
   /** As the platform's errors have it; by the status where it is not given. */
   readonly code?: string | undefined;
@@ -45,13 +45,13 @@ export function noRoom(label: string): Refusal {
   return { status: 503, message, retryAfterS: 1 };
 }
 
-/** What is known about a call that brought no answer. */
+/** What is known about a call that got no response. */
 export interface FailedCall {
   /** What texts call the service. */
   readonly label: string;
   /** Where it was sent last, or would have been. */
   readonly instance: Instance | undefined;
-  /** It was sent to somebody. */
+  /** The request was sent to an instance. */
   readonly wasSent: boolean;
 }
 

@@ -10,7 +10,7 @@ import { answerOf, type Refusal } from './refusals.ts';
 type Found = ReturnType<ActiveConfig['table']['find']>;
 type Astray = Exclude<Found, { kind: 'route' }>;
 
-/** Finds out where each request wants to go. What leads nowhere is told so. */
+/** Routes each request, and sends an error response if no route matches. */
 export class RequestRouter {
   readonly #activeConfig: ActiveConfig;
   readonly #requests: RequestTelemetry | undefined;
@@ -39,7 +39,7 @@ export class RequestRouter {
     client.answer(answerOf(refused, 'envelope', newTraceId(this.#activeConfig.options.host.random)));
   }
 
-  /** A browser asks before it sends what could do harm. False when that is none of the gateway's business. */
+  /** Responds to a CORS preflight. Returns false if the gateway does not handle this one. */
   #answersPreflight(client: ClientConnection): boolean {
     const { head, target } = client.reader;
     const method = head.valueOf('access-control-request-method');
@@ -53,7 +53,7 @@ export class RequestRouter {
   }
 }
 
-/** What services keep to the platform, such as their metrics, nobody reaches from outside. */
+/** Hides the platform's endpoints of services, such as their metrics, from outside clients. */
 function hidingInternal(found: Found): Found {
   if (found.kind !== 'route') return found;
   const isInternal = found.path.startsWith(internalPrefix) || /^\/metrics\/?(?:\?|$)/.test(found.path);

@@ -3,7 +3,7 @@ import type { ServiceRules } from './config/index.ts';
 import { ConcurrencyLimit, hasRoom } from './core/concurrency-limit.ts';
 import { LoadMeter } from './core/load-meter.ts';
 
-/** What one service has to do for this gateway, and how much more it may get. */
+/** Tracks the gateway's load on one service, and its remaining capacity. */
 export class ServiceLoad {
   readonly upstream: Upstream;
   #rules: ServiceRules;
@@ -29,7 +29,7 @@ export class ServiceLoad {
     if (!isSame) this.#limit = limitOf(rules);
   }
 
-  /** Whether a request may be added whose route may fill this share of the room. */
+  /** Whether a request is admitted whose route may use this share of the capacity. */
   hasRoom(share: number): boolean {
     const limit = this.#limit;
     if (share === 1 && limit === undefined) return true;
@@ -45,7 +45,7 @@ export class ServiceLoad {
     this.#inFlight -= 1;
   }
 
-  /** Before its end: an adaptive limit learns from how long answers take. */
+  /** Reports a response's latency to the adaptive limit, before the request ends. */
   answered(latencyMs: number, nowMs: number): void {
     this.#limit?.answered(latencyMs, this.#inFlight, nowMs);
   }

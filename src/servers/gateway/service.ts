@@ -18,7 +18,7 @@ import { WorkerMetrics } from './workers/worker-metrics.ts';
 import { Workers } from './workers/workers.ts';
 
 export interface GatewayOptions {
-  /** How often connections are looked at; for tests, who have not the time. */
+  /** How often connections are checked. Tests shorten it. */
   readonly checkEveryMs?: number | undefined;
   /** It is one of several workers. */
   readonly sharing?: Sharing | undefined;
@@ -28,7 +28,7 @@ export interface GatewayOptions {
   readonly workersAt?: number | undefined;
 }
 
-/** The front door: passes requests on to the services their paths lead to. */
+/** Defines the gateway service, which forwards requests to services by path. */
 export function gateway(source: GatewaySource, options: GatewayOptions = {}): ServiceDefinition {
   const { rules } = source;
   const { checkEveryMs, workersAt } = options;
@@ -37,7 +37,7 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
     name: 'gateway',
     // It registers, so that services find its keys and send it revocations.
     announce: options.isFurtherWorker !== true,
-    // Its clients are further away than those of a service, and nobody tells them that it stops.
+    // Its clients are further away than those of a service, and get no notice that it stops.
     limits: { drainQuietMs: 300 },
     upstreams: rules.upstreams,
     addresses: () => rules.addresses,
@@ -109,7 +109,7 @@ function warnOfChangedUrls(atStart: GatewayRules, next: GatewayRules, log: Logge
   log.warn({ error: "A change to a service's url takes effect when the gateway restarts." });
 }
 
-/** Until now, or an earlier moment where somebody is late to say so. What is issued later stays good. */
+/** Returns now, or an earlier time if the revocation is reported late. Later tokens stay valid. */
 function revokedUntilMs(given: unknown, clock: Clock): number {
   if (given === undefined) return clock.wallMs();
   if (typeof given === 'string' && /^\d{1,15}$/.test(given)) return Math.min(Number(given), clock.wallMs());

@@ -1,6 +1,6 @@
 import type { ConfigFileState, GatewayRules, RateRules, RouteRules } from './config/index.ts';
 
-/** Answer of GET `/_holdfast/gateway`: what holds now, and where it comes from. */
+/** The response of GET `/_holdfast/gateway`: the active config and its source. */
 export interface GatewayState {
   /** In the order in which they are written. */
   readonly routes: readonly RouteState[];

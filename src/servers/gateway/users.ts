@@ -17,7 +17,7 @@ import type { AuthRules, RouteRules } from './config/index.ts';
 import { gatewayField } from './forward/headers.ts';
 import { limits } from './limits.ts';
 
-/** Who sent a request, and what the service is told of it. */
+/** The authenticated user of a request, and the identity that the service gets. */
 export interface Recognised {
   readonly identity: Identity;
   /** Signed for the service. */
@@ -25,10 +25,10 @@ export interface Recognised {
   readonly tokenCharacters: number;
 }
 
-/** Where services find the keys of the gateway's word about users. */
+/** Where services fetch the keys that verify the gateway's identity tokens. */
 export const keysPath = '/_holdfast/identity-keys';
 
-/** Recognises users by their tokens, and vouches for them to services. */
+/** Authenticates users by their tokens, and signs their identities for services. */
 export class Users {
   readonly #verifier: TokenVerifier;
   readonly #identityTokens: IdentityTokenCache;
@@ -60,7 +60,7 @@ export class Users {
     return pass === undefined ? undefined : { identity, pass, tokenCharacters: token.length };
   }
 
-  /** Null for a bad token. Rejects with `unavailable` when nobody can say. */
+  /** Returns null for an invalid token. Rejects with `unavailable` if the token cannot be verified now. */
   async recognise(token: string, service: string): Promise<Recognised | null> {
     try {
       const identity = await this.#verifier.verify(token);

@@ -7,14 +7,14 @@ import type { GatewayConfig } from '../../../topology/index.ts';
 import { limits } from './limits.ts';
 import { parseGatewayConfig, problemLine } from './parse.ts';
 
-/** A file and what became of it. */
+/** The state of a config file. */
 export interface ConfigFileState {
   readonly file: string;
-  /** What holds, as it was written. */
+  /** The text of the active config. */
   readonly inForce: string;
   /** Since when, in milliseconds since the Unix epoch; null: since the gateway began. */
   readonly sinceMs: number | null;
-  /** The last change that was refused, as long as the file says the same; null when all of it holds. */
+  /** The last rejected change, while the file still contains it; otherwise null. */
   readonly refused: {
     readonly atMs: number;
     /** `gateway.json:3:15 routes[0].prefix: must be ...`, a line for each mistake. */
@@ -26,9 +26,9 @@ export interface ConfigFileState {
 
 export interface ConfigFileWatch {
   readonly clock: Clock;
-  /** Another config is there, and is a good one. */
+  /** Called with a new, valid config. */
   readonly changed: (config: GatewayConfig) => void;
-  /** The file cannot be used, told once for each state of it. The last good config still holds. */
+  /** Called once for each invalid state of the file. The last valid config stays active. */
   readonly refused: (why: string) => void;
 }
 
@@ -47,7 +47,7 @@ export class ConfigFile {
   #timer: Timer | undefined;
   /** What was read last, whether it was good or not; the reason when it could not be read. */
   #seen: string;
-  /** Looked at once, and not good: perhaps half of what is being written. */
+  /** Content that was invalid at the first read, perhaps because it was half written. */
   #doubted: string | undefined;
   #isLooking = false;
 
@@ -70,7 +70,7 @@ export class ConfigFile {
     return { file: this.#file, ...this.#inForce, refused: this.#refused };
   }
 
-  /** Tells what changes from its opening on, until `close`. */
+  /** Reports changes since the file was opened, until `close`. */
   watch(watch: ConfigFileWatch): void {
     this.#watch = watch;
     this.#watchFolder();

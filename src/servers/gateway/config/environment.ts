@@ -2,8 +2,7 @@ import { HoldfastError } from '../../../std/index.ts';
 import { defaults, limits } from './limits.ts';
 
 /**
- * What the environment says, for every service: whoever starts the gateway has the last word, but for what
- * a single route asks for.
+ * Defaults from the environment for every service. They override the config, except a route's own settings.
  */
 export interface GatewayDefaults {
   readonly attemptTimeoutMs?: number | undefined;

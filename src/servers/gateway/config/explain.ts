@@ -2,18 +2,18 @@ import { didYouMean } from '../../../topology/index.ts';
 import { RouteTable } from '../core/route-table.ts';
 import type { GatewayRules, PageRules, RouteRules } from './rules.ts';
 
-/** Why a request goes where it goes: the same table decides, asked about one route after the other. */
+/** Explains the routing of a request, by querying the real route table for each route. */
 export interface RouteExplanation {
   /** Undefined when no route leads there. */
   readonly route: RouteRules | undefined;
-  /** For people: where it goes and why, what was passed over, on what terms. */
+  /** Human-readable lines: the target, the reason, the skipped routes and the settings that apply. */
   readonly lines: readonly string[];
 }
 
-/** Paths that the gateway answers itself, whatever routes there are. */
+/** Paths that the gateway serves itself, whatever routes there are. */
 export const ownPaths: readonly string[] = ['/status', '/health', '/ready'];
 
-/** `url` is an address or a path, as somebody would type it: it is not tidied up before it is looked at. */
+/** `url` is a URL or a path as a user typed it. It is not normalised first. */
 export function explainRoute(rules: GatewayRules, method: string, url: string): RouteExplanation {
   const target = targetOf(url);
   const path = target.split('?', 1)[0] ?? '';

@@ -10,7 +10,7 @@ export interface TextProblem extends TextPosition {
   readonly message: string;
 }
 
-/** Reads what the gateway is told: an object with `routes`, or in short the list of routes alone. */
+/** Parses a gateway config: an object with `routes`, or just the list of routes. */
 export function parseGatewayConfig(text: string): ParsedGatewayConfig {
   try {
     const json = new JsonText(text);

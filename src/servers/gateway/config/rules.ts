@@ -17,7 +17,7 @@ import { defaults, limits } from './limits.ts';
 /** The service that transaction routes lead to, in a thread of the gateway. */
 export const coordinatorName = 'gateway-coordinator';
 
-/** A config worked out: every route and service with all that holds for it, nothing left to be looked up. */
+/** A resolved config: every route and service with all its effective settings. */
 export interface GatewayRules {
   readonly routes: readonly RouteRules[];
   readonly pages: readonly PageRules[];
@@ -68,7 +68,7 @@ export interface RouteRules extends Routed {
   /** Undefined: unless the token is large. */
   readonly forwardToken: boolean | undefined;
   readonly priority: 'critical' | 'normal' | 'sheddable';
-  /** Of the requests that the service may have under way, the share up to which this route may add one. */
+  /** The share of the service's in-flight limit up to which this route is admitted. */
   readonly roomShare: number;
 }
 
@@ -97,7 +97,7 @@ export interface ServiceRules {
   readonly inFlightMax: number;
 }
 
-/** The config is taken as checked. A route has the first word, then `given`, its service, and the config. */
+/** Resolves a validated config. The precedence is: the route, `given`, its service, the config's defaults. */
 export function gatewayRules(written: GatewayConfig, given: GatewayDefaults): GatewayRules {
   const config = { ...written, routes: [...written.routes.map(withService), ...controlRoutes(written)] };
   const names = new Set(config.routes.map(({ service }) => service));

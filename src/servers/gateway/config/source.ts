@@ -11,15 +11,15 @@ export const fileVariable = 'HOLDFAST_GATEWAY_CONFIG';
 /** The config itself, as `holdfast up` passes it on; the file comes first. */
 export const textVariable = 'HOLDFAST_ROUTES';
 
-/** What the gateway is told by its environment. */
+/** The gateway's configuration, as found through its environment. */
 export interface GatewaySource {
-  /** What held when it was opened. */
+  /** The rules at the time of opening. */
   readonly rules: GatewayRules;
   /** The files with which the gateway terminates TLS. */
   readonly tls?: ReturnType<typeof gatewayTls>;
-  /** Follows a file that changes: what holds from now on, or why the last rules go on. */
+  /** Watches the file, and reports new rules or why the old ones stay active. */
   watch(watch: RulesWatch): void;
-  /** The file it comes from, if it does, and what became of that. */
+  /** The state of the config file, if there is one. */
   readonly file?: ConfigFileState | undefined;
   close(): void;
 }

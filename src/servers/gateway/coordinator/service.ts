@@ -12,7 +12,7 @@ import { serveTransactionRoutes, type TransactionRoute } from '../../../transact
 import { coordinatorName } from '../config/index.ts';
 import { type CoordinatorSetting, type Routing, routingHeader } from './wire.ts';
 
-/** It registers like any service, so that a participant can ask the coordinator of any gateway. */
+/** It registers like any service, so that a participant can query the coordinator of any gateway. */
 export function coordinatorService(
   { modules, secret }: CoordinatorSetting,
   onStuckCount: (count: number) => void,

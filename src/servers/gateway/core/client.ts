@@ -1,13 +1,13 @@
 import type { HashBy, RateLimit } from '../../../topology/index.ts';
 
-/** Who a request counts for, where clients are told apart. */
+/** The client identity for rate limits and hashing. */
 export interface Client {
   /** As `addressKey` has it. */
   readonly address: string;
   readonly user: string | undefined;
 }
 
-/** Header fields of a request, whichever protocol it came by. Names are in lower case. */
+/** The headers of a request, whichever protocol it came by. Names are in lower case. */
 export interface RequestFields {
   valueOf(name: string): string | undefined;
 }

@@ -21,12 +21,12 @@ export class ConcurrencyLimit {
     this.#estimate = Math.min(limits.concurrencyFirst, max);
   }
 
-  /** Requests that may be under way at once. */
+  /** Requests that may be in flight at once. */
   get limit(): number {
     return Math.floor(this.#estimate);
   }
 
-  /** A request has been answered; `inFlight` were under way when it was sent, itself included. */
+  /** Records a response. `inFlight` counts the requests in flight when it was sent, including itself. */
   answered(latencyMs: number, inFlight: number, nowMs: number): void {
     this.#sumMs += latencyMs;
     this.#samples++;
@@ -46,9 +46,9 @@ export class ConcurrencyLimit {
     this.#usualMs += (latencyMs - this.#usualMs) * weight;
     // After a long time of trouble the average would take as long to forget it.
     if (this.#usualMs > 2 * latencyMs) this.#usualMs *= 0.9;
-    // Latency says nothing about a limit that nobody comes near.
+    // Latency says nothing about a limit that the load does not approach.
     if (this.#inFlightMax < this.#estimate * limits.concurrencyUsedMin) return;
-    // A few milliseconds more or less are noise where answers take one.
+    // A few milliseconds more or less are noise where responses take one.
     const gradient = (this.#usualMs + limits.latencyNoiseMs) / (latencyMs + limits.latencyNoiseMs);
     const wanted =
       this.#estimate * Math.min(1, Math.max(limits.gradientMin, gradient)) + limits.concurrencyHeadroom;
@@ -57,7 +57,7 @@ export class ConcurrencyLimit {
   }
 }
 
-/** Whether a request may start beside those under way, when its route may fill this share of the room. */
+/** Whether a request may start, given the share of the limit that its route may use. */
 export function hasRoom(inFlight: number, limit: number, share: number): boolean {
   return inFlight < Math.max(1, Math.floor(limit * share));
 }

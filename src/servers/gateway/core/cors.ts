@@ -1,12 +1,12 @@
 import type { Cors } from '../../../topology/index.ts';
 
-/** The header fields that let pages of other origins use a route (Fetch standard, 3.2). */
+/** The headers that let pages of other origins use a route (Fetch standard, 3.2). */
 export type Fields = readonly (readonly [name: string, value: string])[];
 
 /** What a page may send where the route lists no headers: those that the platform itself reads. */
 const usualHeaders = ['authorization', 'idempotency-key', 'last-event-id', 'traceparent', 'tracestate'];
 
-/** For every answer of the route, errors included. `origin` is the header of the request. */
+/** The CORS headers for every response of the route, including errors. `origin` is the request's Origin. */
 export function corsFields(cors: Cors, origin: string | undefined): Fields {
   const { exposedHeaders = [] } = cors;
   const exposed =
@@ -18,8 +18,8 @@ export function corsFields(cors: Cors, origin: string | undefined): Fields {
 }
 
 /**
- * For the answer, status 204, to an OPTIONS request with `Access-Control-Request-Method`: a browser asks
- * before it sends what could do harm. `methods` are those that the place takes.
+ * The headers of the 204 response to a preflight (OPTIONS with `Access-Control-Request-Method`). `methods`
+ * are those that the path accepts.
  */
 export function preflightFields(
   cors: Cors,
@@ -48,5 +48,5 @@ function allowedOrigin({ origins, credentials = false }: Cors, origin: string | 
   return credentials ? [allowed, ['access-control-allow-credentials', 'true']] : [allowed];
 }
 
-/** A cache must not give one origin the answer for another. */
+/** A cache must not give one origin the response for another. */
 const varying = ({ origins }: Cors): Fields => (origins.includes('*') ? [] : [['vary', 'origin']]);

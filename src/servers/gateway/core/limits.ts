@@ -8,11 +8,11 @@ export const limits = {
   /** An adaptive limit begins here, and never falls below the minimum. */
   concurrencyFirst: 100,
   concurrencyMin: 4,
-  /** It is looked at once per this, if so many answers came. */
+  /** The limit is updated once per window, if the window has this many responses. */
   latencyWindowMs: 100,
   latencySamplesMin: 10,
   latencyNoiseMs: 5,
-  /** The usual latency is an average over so many looks; the first few count alike. */
+  /** The baseline latency is an average over this many windows. The first few have equal weight. */
   usualLatencyWindows: 6_000,
   usualLatencyFirst: 10,
   /** How much it tries to grow each time, and how much of a change is taken over. */

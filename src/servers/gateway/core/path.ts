@@ -5,7 +5,7 @@
 
 export interface BadPath {
   readonly kind: 'bad-path';
-  /** What is wrong with it, for whoever asked. */
+  /** The error message for the client. */
   readonly message: string;
 }
 
@@ -65,8 +65,8 @@ const escapedUnreserved = /%(?:2[de]|3\d|4[1-9a-f]|5[\daf]|6[1-9a-f]|7[\dae])/gi
 const plainOf = (escaped: string): string => String.fromCharCode(Number.parseInt(escaped.slice(1), 16));
 
 /**
- * As the boldest server would read it: escaped slashes and backslashes part segments, what follows a
- * semicolon is a parameter. Of a plain path only.
+ * Returns the path as the most lenient server would read it: escaped slashes and backslashes separate
+ * segments, what follows a semicolon is a parameter. Of a plain path only.
  */
 export function boldReading(path: string): string {
   return path

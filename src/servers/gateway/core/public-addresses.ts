@@ -7,7 +7,7 @@ export interface Translation {
   readonly prefix: string;
   /** The path and query that the service was sent. */
   readonly path: string;
-  /** The client asked for the prefix alone, without a slash after it. */
+  /** The client requested the prefix alone, without a slash after it. */
   readonly isBare: boolean;
   readonly rewriteLocation: boolean;
   readonly rewriteCookies: boolean;

@@ -1,11 +1,11 @@
 import type { Rate, RateDecision } from './rate-limiter.ts';
 
 /**
- * What a client is told of its limit, in the fields of draft-ietf-httpapi-ratelimit-headers-11. `name` is
- * that of the policy, the same in both.
+ * Reports a rate limit to the client, in the headers of draft-ietf-httpapi-ratelimit-headers-11. `name` is
+ * the policy's name in both headers.
  */
 
-/** `RateLimit-Policy`: the same for every answer. */
+/** `RateLimit-Policy`: the same for every response. */
 export function rateLimitPolicy(name: string, { perS, burst }: Rate): string {
   return `"${name}";q=${Math.floor(burst)};w=${Math.ceil(burst / perS)}`;
 }

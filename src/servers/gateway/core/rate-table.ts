@@ -8,7 +8,7 @@ import { hash32 } from '../../../std/index.ts';
 export class RateTable {
   readonly #seeds: Uint32Array;
   readonly #locks: Int32Array;
-  /** Three numbers a slot: who, full again at, and whose turn it was in its bucket when it was seen last. */
+  /** Three numbers per slot: the client's hash, when its burst is full again, and its LRU stamp. */
   readonly #slots: Float64Array;
   readonly #bucketMask: number;
 
@@ -23,8 +23,8 @@ export class RateTable {
   }
 
   /**
-   * Room for at least so many clients. `seeds`: random and secret, so that nobody can choose whom to push
-   * out.
+   * Allocates memory for at least `clientsMax` clients. `seeds` are random and secret, so that an attacker
+   * cannot choose which client is evicted.
    */
   static memoryFor(clientsMax: number, seeds: readonly [number, number]): SharedArrayBuffer {
     const buckets = 2 ** Math.ceil(Math.log2(Math.max(1, clientsMax / slotsPerBucket)));
@@ -64,7 +64,9 @@ export class RateTable {
     return found;
   }
 
-  /** For a few instructions; who died within them holds nobody up for long. */
+  /**
+   * The lock is held for a few instructions. A worker that dies holding it blocks the others only briefly.
+   */
   #lock(bucket: number): void {
     for (let spin = 0; spin < spinsMax; spin++) {
       if (Atomics.compareExchange(this.#locks, bucket, 0, 1) === 0) return;

@@ -24,7 +24,7 @@ export interface FoundRoute<Route> {
   readonly prefix: string;
   /** What stands for each `:name` of the route, as it came; undefined when it has none. */
   readonly params: Readonly<Record<string, string>> | undefined;
-  /** Nothing but the prefix that is taken off was asked for, not even a slash after it. */
+  /** The request was for the stripped prefix alone, without a trailing slash. */
   readonly isBare: boolean;
 }
 

@@ -8,16 +8,16 @@ import { retryAfterMsOf, verdictOf } from './verdict.ts';
 /** How often a request is sent again because an idle connection was closed while it was on its way there. */
 const resendsMax = 8;
 
-/** A bad answer that is kept until it is known whether another attempt follows. */
+/** A failure response that is held until it is known whether a retry follows. */
 interface HeldAnswer {
   readonly head: string;
   readonly bytes: Buffer[];
 }
 
 /**
- * One attempt of a request at one instance. It settles once. A connection that had served before and breaks
- * without a byte of an answer was closed as idle while the request was under way: the request goes there
- * again on another one, if it may be repeated (RFC 9110, 9.2.2; RFC 9112, 9.3.1).
+ * One attempt of a request at one instance. It settles once. If a reused connection breaks before the first
+ * response byte, it was closed as idle while the request was in transit. A repeatable request is then resent
+ * on another connection (RFC 9110, 9.2.2; RFC 9112, 9.3.1).
  */
 export class ForwardedAttempt implements Sending, ConnectionUser {
   readonly method: string;
@@ -134,7 +134,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     this.#settle({ type: 'failed', error });
   }
 
-  /** The answer that was held back is the client's. */
+  /** Sends the held response to the client. */
   release(): void {
     const held = this.#held;
     if (held === undefined) return;
@@ -144,7 +144,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     this.#connection?.socket.resume();
   }
 
-  /** Nobody wants what was held back. */
+  /** Discards the held response. */
   discard(): void {
     this.#held = undefined;
     this.#letGo();

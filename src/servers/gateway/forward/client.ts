@@ -14,12 +14,12 @@ import { Pace } from './pace.ts';
 import { ResponseWriter } from './response-writer.ts';
 import type { Tunnel } from './tunnel.ts';
 
-/** What clients' connections belong to. */
+/** The owner of the client connections. */
 export interface ClientConnections {
   readonly isDraining: boolean;
-  /** A request's head is there. It ends in `answer`, `forward` or `toApp`. */
+  /** Handles a request whose head is complete. It must call `answer`, `forward` or `toApp`. */
   handle(client: ClientConnection): void;
-  /** What could not be read is answered in the gateway's form. */
+  /** Returns the gateway's error response for a request that cannot be parsed. */
   refusal(problem: Problem): OwnResponse;
   toApp(socket: Socket, bytes: Buffer): void;
   closeGently(socket: Socket): void;
@@ -27,8 +27,8 @@ export interface ClientConnections {
 }
 
 /**
- * One client's connection: requests are read, and answered, one after the other. What comes behind a
- * request stays in the system's buffers until its answer is out.
+ * One client connection. Requests are read and served in sequence. Pipelined requests stay in the kernel's
+ * buffers until the current response is sent.
  */
 export class ClientConnection {
   readonly socket: Socket;
@@ -38,12 +38,12 @@ export class ClientConnection {
   readonly #owner: ClientConnections;
   readonly #bodyEnd = new BodyEnd();
   #forwarding: Forwarding | undefined;
-  /** What it has become, if it is no HTTP any more. */
+  /** The tunnel, once the connection has been upgraded. */
   tunnel: Tunnel | undefined;
-  /** A request is being answered. */
+  /** A request is being served. */
   #isBusy = false;
   #isGoingOn = false;
-  /** The present answer is the last. */
+  /** The current response is the last of the connection. */
   #isLast = false;
   #isClosing = false;
   /** What has come behind the present head or request. */
@@ -80,14 +80,14 @@ export class ClientConnection {
     return this.#isBusy;
   }
 
-  /** The first bytes, read by somebody else. */
+  /** Starts with the first bytes, which the listener has already read. */
   begin(bytes: Buffer): void {
     // Whatever is decided now, it is seen when the client leaves.
     this.socket.resume();
     this.#take(bytes);
   }
 
-  /** Answers the present request. */
+  /** Sends the gateway's own response to the current request. */
   answer(answer: OwnResponse): void {
     // Its body is not read: nothing behind it can be.
     const isLast = this.#decidesToClose() || !this.#bodyEnd.hasCome;
@@ -97,7 +97,7 @@ export class ClientConnection {
     this.answered();
   }
 
-  /** Answers, and closes: what else comes on this connection has no certain meaning. */
+  /** Responds and closes, because further input on this connection would be ambiguous. */
   refuse(answer: OwnResponse): void {
     this.#isBusy = true;
     this.socket.write(textOf(answer, '', true));
@@ -126,10 +126,7 @@ export class ClientConnection {
     this.#owner.toApp(socket, this.#rest === undefined ? head : Buffer.concat([head, this.#rest]));
   }
 
-  /**
-   * The field that says whether another request may follow. `hasEnd`: the answer ends before the
-   * connection.
-   */
+  /** Returns the Connection header. `hasEnd`: the response is delimited without closing the connection. */
   connectionLine(hasEnd: boolean): string {
     this.#isLast = this.#decidesToClose() || !hasEnd || !this.#bodyEnd.hasCome;
     if (this.#isLast) return 'connection: close\r\n';
@@ -152,11 +149,11 @@ export class ClientConnection {
     this.#rest = undefined;
   }
 
-  /** The last byte of an answer is written. */
+  /** Called when the last byte of a response is written. */
   answered(): void {
     this.#forwarding = undefined;
     if (this.#isLast && this.#bodyEnd.hasCome && this.socket.writableLength > 0) {
-      // Closing takes a moment at most; a slow client has as long as for any other answer.
+      // Closing takes a moment at most; a slow client has as long as for any other response.
       this.socket.write('', () => this.close());
       return;
     }
@@ -179,7 +176,7 @@ export class ClientConnection {
     else this.tunnel.destroy();
   }
 
-  /** Lets its last answer reach it first. */
+  /** Closes after the last response has reached the client. */
   close(): void {
     if (this.#isClosing) return;
     this.#isClosing = true;
@@ -207,15 +204,15 @@ export class ClientConnection {
   }
 
   readonly #onData = (bytes: Buffer): void => {
-    // The client was told that no more is answered: it may repeat this on another connection.
+    // The client got `Connection: close`, so it may resend this request on another connection.
     if (this.#isClosing) return;
     if (this.#isBusy || this.#rest !== undefined) this.#takeBody(bytes);
     else this.#take(bytes);
   };
 
   /**
-   * Reads the next requests, as long as the client takes their answers. A loop, as thousands may have come
-   * together that are answered at once.
+   * Reads further requests while the client keeps reading responses. It loops rather than recurses, because
+   * thousands of pipelined requests may get an immediate response.
    */
   #goOn(): void {
     if (this.#isGoingOn) return;
@@ -296,7 +293,7 @@ export class ClientConnection {
     else this.#goOn();
   };
 
-  /** Who closes while an answer is awaited has left, as far as anybody can tell. */
+  /** A client that closes while it awaits a response is treated as gone. */
   readonly #onEnd = (): void => {
     if (!this.#isClosing) this.socket.destroy();
   };

@@ -13,7 +13,7 @@ import { limits } from '../limits.ts';
 import { BodyEnd } from './body-end.ts';
 import { fieldNames } from './headers.ts';
 
-/** Who has sent a request on a connection and hears what comes of it. */
+/** The sender of a request on a connection, which receives the response events. */
 export interface ConnectionUser {
   readonly method: string;
   /** It may switch to another protocol. */
@@ -21,11 +21,11 @@ export interface ConnectionUser {
   /** It can be written to; at once for one that had served before. */
   connected(connection: InstanceConnection): void;
   /**
-   * The head of an answer is there; `bytes` from `from` to `to` belong to its body, which may have ended.
-   * True when nobody needs the bytes any more: the next ones come in their place.
+   * The response head has arrived. `bytes` from `from` to `to` are body, which may be complete. Returns true
+   * if the buffer may be reused for the next read.
    */
   answered(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean;
-  /** An interim answer (status 1xx), such as the word to go on. */
+  /** An interim response (1xx), such as 100 Continue. */
   informed(connection: InstanceConnection): void;
   /** The server speaks another protocol from here on: the connection is the user's. */
   switched(connection: InstanceConnection, bytes: Buffer): void;
@@ -39,9 +39,9 @@ export interface ConnectionUser {
 }
 
 /**
- * One connection to an instance, for one request at a time. Whatever is not right closes it: a byte that
- * nobody asked for, an answer before its request, one with doubtful framing.
- * Invariant: it is idle in its pool and read, or has a user, or is closed.
+ * One connection to an instance, for one request at a time. Any anomaly closes it: unsolicited bytes, a
+ * response before its request, or ambiguous framing. Invariant: it is idle in its pool and being read, or has
+ * a user, or is closed.
  */
 export class InstanceConnection {
   readonly socket: Socket;
@@ -49,9 +49,9 @@ export class InstanceConnection {
   readonly authority: string;
   readonly reader: ResponseReader = new ResponseReader(fieldNames, http1Limits);
   readonly bodyEnd: BodyEnd = new BodyEnd();
-  /** Answers that it has brought. */
+  /** The number of responses that it has carried. */
   served = 0;
-  /** Of the present answer: a byte of it has come. */
+  /** A byte of the current response has arrived. */
   hasAnswerBegun = false;
   /** The whole of the present request was written to it. */
   hasWholeRequest = false;
@@ -60,7 +60,7 @@ export class InstanceConnection {
   isConnected = false;
   user: ConnectionUser | undefined;
   readonly #released: (connection: InstanceConnection, isUsable: boolean) => void;
-  /** What is read lands here, again and again unless somebody still needs it. */
+  /** The read buffer, which is reused unless a pending write still needs it. */
   #buffer = noBytes;
   #isBufferFree = false;
   #isSwitched = false;
@@ -82,11 +82,11 @@ export class InstanceConnection {
     });
     this.socket.on('end', () => this.#ended());
     this.socket.on('close', () => this.#closed());
-    // Else its end is not told.
+    // A paused socket would not report its end.
     this.socket.resume();
   }
 
-  /** The next answer is this one's. */
+  /** Assigns the next response to this user. */
   begin(user: ConnectionUser): void {
     this.user = user;
     this.hasAnswerBegun = false;
@@ -110,7 +110,7 @@ export class InstanceConnection {
   /** False when no more is to be read for now. */
   #read(length: number): boolean {
     const bytes = this.#buffer.subarray(0, length);
-    // Whoever has the connection now reads it as any other.
+    // After an upgrade, the new owner reads the socket as an ordinary stream.
     if (this.#isSwitched) return this.socket.push(Buffer.from(bytes));
     this.#take(bytes);
     return true;
@@ -118,7 +118,7 @@ export class InstanceConnection {
 
   #take(bytes: Buffer): void {
     if (this.user === undefined) {
-      // Nobody asked: the next request must not get it for an answer, nor go there any more.
+      // Unsolicited bytes must not become the next request's response, so the connection is not reused.
       this.#released(this, false);
       return;
     }
@@ -185,7 +185,7 @@ export class InstanceConnection {
     if (isWhole) this.#finish(bytes, end);
   }
 
-  /** The answer has ended at `end`. */
+  /** The response has ended at `end`. */
   #finish(bytes: Buffer, end: number): void {
     const { user } = this;
     // Its user has let go of it.
@@ -195,7 +195,7 @@ export class InstanceConnection {
     this.user = undefined;
     // Its user may have stopped reading with the last part, and the next one would wait for ever.
     if (this.socket.isPaused()) this.socket.resume();
-    // After an early answer the rest of a body is owed: the next request would be taken for it.
+    // After an early response the instance still expects body, and would read the next request as that.
     this.#released(this, this.reader.isKeptAlive && end === bytes.length && this.hasWholeRequest);
     user.ended(this);
   }
@@ -229,5 +229,5 @@ export class InstanceConnection {
 
 const noBytes = Buffer.alloc(0);
 
-/** What came is no answer, or one whose end is in doubt. */
+/** The instance's response is invalid, or its framing is ambiguous. */
 export class MalformedResponse extends Error {}

@@ -2,7 +2,10 @@ import type { Instance } from '../../../calls/index.ts';
 import { authorityOf, describeError, HoldfastError } from '../../../std/index.ts';
 import { MalformedResponse } from './connection.ts';
 
-/** Why an attempt brought no whole answer. `hasLeft`: a byte of the request may have reached the instance. */
+/**
+ * Why an attempt brought no complete response. `hasLeft`: a byte of the request may have reached the
+ * instance.
+ */
 export function attemptFailure(cause: Error, instance: Instance, hasLeft: boolean): HoldfastError {
   const where = `${instance.id} at ${authorityOf(instance)}`;
   if (cause instanceof MalformedResponse) {

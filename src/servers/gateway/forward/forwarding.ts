@@ -22,16 +22,16 @@ export interface ForwardedRequest extends Translation {
   readonly method: string;
   /** Path and query for the service. */
   readonly path: string;
-  /** All fields that go along, each line with its end. */
+  /** The forwarded header lines, with their line ends. */
   readonly lines: string;
   /** Bytes of its body, or `chunked`. */
   readonly bodyLength: number;
-  /** The protocol that it asks to switch to. */
+  /** The protocol of its Upgrade header. */
   readonly upgrade: string | undefined;
-  /** Sending it twice does no more than once. */
+  /** The request is safe to send twice. */
   readonly isIdempotent: boolean;
   readonly trace: TraceContext;
-  /** Fields that its answer gets here, each line with its end. */
+  /** Header lines that the gateway adds to the response, with their line ends. */
   readonly answerLines: string;
   /** `answerLines` grant the client's origin access. */
   readonly hasCors: boolean;
@@ -40,24 +40,23 @@ export interface ForwardedRequest extends Translation {
 /** A browser rejects a response that has one of these twice. */
 const corsGrants = /^access-control-allow-(?:origin|credentials):.*\r\n/gim;
 
-/** What the gateway does with the ends of a request. */
+/** Receives the lifecycle events of a forwarded request. */
 export interface ForwardingObserver {
   /** It is sent to this instance. */
   attemptBegins(instance: Instance): void;
-  /** An attempt brought no good answer, for the log. */
+  /** An attempt got no successful response. It is reported for the log. */
   attemptFailed(attempt: ForwardedAttempt, why: string): void;
-  /** The answer is a stream of events, and has begun: it lasts for as long as somebody listens. */
+  /** The response is an event stream and has begun. It lasts as long as the client listens. */
   eventsBegin(): void;
-  /** No attempt brought an answer: one of the gateway's own is due. */
+  /** No attempt got a response, so the gateway must send its own. */
   failed(forwarding: Forwarding, error: HoldfastError): void;
   /** Nothing more comes of it: once, however it ended. A tunnel goes on. */
   ended(forwarding: Forwarding): void;
 }
 
 /**
- * One request on its way through: from its head to the last byte of its answer. Bytes go on as they come,
- * and stop coming where they cannot go on.
- * Invariant: the client gets one answer, whole or cut off where it broke.
+ * Forwards one request, from its head to the last byte of its response. Bytes are streamed with backpressure.
+ * Invariant: the client gets one response, either complete or cut off where it broke.
  */
 export class Forwarding extends Exchange<ForwardedAttempt> {
   readonly pool: ConnectionPool;
@@ -67,7 +66,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   readonly #observer: ForwardingObserver;
   /** The client has left. */
   isGone = false;
-  /** Of the answer that the client got; 0 for none. */
+  /** The HTTP status sent to the client, or 0 if none was sent. */
   status = 0;
   /** Where it was sent last. */
   instance: Instance | undefined;
@@ -79,10 +78,10 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   /** Where the body goes now. */
   #sending: InstanceConnection | undefined;
   #target: Target | undefined;
-  /** Where the answer comes from. */
+  /** The connection that the response comes from. */
   #answering: InstanceConnection | undefined;
   #held: ForwardedAttempt | undefined;
-  /** The client has a part of its answer. */
+  /** A part of the response has been sent to the client. */
   hasBegun = false;
   #isOver = false;
 
@@ -164,7 +163,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     return isTaken;
   }
 
-  /** The client takes more of the answer. */
+  /** The client can take more of the response. */
   clientDrained(): void {
     this.#answering?.socket.resume();
   }
@@ -172,7 +171,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   clientGone(): void {
     this.isGone = true;
     this.#dropHeld();
-    // To the core a call has ended with a bad answer as soon as this begins.
+    // For the core, a call with a failure response ended when that response began.
     this.#answering?.destroy();
     this.#over();
     if (this.#call !== undefined) this.#upstream?.cancel(this.#call);
@@ -183,7 +182,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   writeRequest(connection: InstanceConnection, target: Target, number: number): void {
     const { method, path, lines, trace } = this.request;
     const { hasWholeRequest } = this.client;
-    // How long the client takes for the rest nobody knows, and none of it counts.
+    // The client's time for the rest of the body is unknown, and does not count.
     const timeoutMs = Math.max(1, Math.floor(target.remainingMs));
     const timeout = hasWholeRequest ? `x-holdfast-timeout-ms: ${timeoutMs}\r\n` : '';
     const attempt = number > 1 ? `x-holdfast-attempt: ${number}\r\n` : '';
@@ -251,7 +250,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     );
   }
 
-  /** A bad answer is held back until it is known whether another attempt follows. */
+  /** A failure response is held back until it is known whether another attempt follows. */
   answeredBadly(attempt: ForwardedAttempt, status: number): void {
     this.#dropHeld();
     this.#held = attempt;
@@ -269,7 +268,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     this.#observer.attemptFailed(attempt, 'it did not respond in time');
   }
 
-  /** An answer that was held back, as far as it is there. */
+  /** Sends a held response, as far as it has arrived. */
   passHeld(head: string, bytes: readonly Buffer[], from: InstanceConnection | undefined): void {
     this.hasBegun = true;
     this.#answering = from;
@@ -287,7 +286,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     this.client.answered();
   }
 
-  /** The answer broke in its middle: the client must not take it for whole. */
+  /** Cuts off a response that broke midway, so that the client does not take it as complete. */
   cutOff(): void {
     if (this.#isOver) return;
     this.#over();

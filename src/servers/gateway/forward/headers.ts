@@ -1,15 +1,15 @@
 import { FieldNames, field } from '../../../http1/index.ts';
 
-/** Fields with a meaning of their own on the way through a gateway. */
+/** Headers that the gateway treats specially. */
 export const gatewayField = {
   forwardedFor: field.firstOwn,
   /** What else a proxy says of the client. */
   forwarded: field.firstOwn + 1,
-  /** What only the platform may say: identity, deadlines, keys, traces. From outside it proves nothing. */
+  /** Headers that only the platform may set: identity, deadlines, keys, traces. Clients are not trusted. */
   internal: field.firstOwn + 2,
   retryAfter: field.firstOwn + 3,
   authorization: field.firstOwn + 4,
-  /** Who a client says it is: believed in a lab alone. */
+  /** The identity that a client claims, trusted only in lab mode. */
   claimedUser: field.firstOwn + 5,
   /** Announces trailers, so it goes along wherever the chunks do. */
   trailer: field.firstOwn + 6,
@@ -40,7 +40,7 @@ const marked = (codes: readonly number[]): Uint8Array => {
   return marks;
 };
 
-/** What a request does not take along. Framing stays as it came; the service's own Host is written anew. */
+/** Request headers that are not forwarded. Framing is unchanged, and Host is rewritten. */
 const notForwarded = [
   field.lookalike,
   field.host,
@@ -58,7 +58,7 @@ export const droppedFromRequests: Uint8Array = marked(notForwarded);
 /** The same, for a request whose token is replaced by the signed identity. */
 export const droppedWithToken: Uint8Array = marked([...notForwarded, gatewayField.authorization]);
 
-/** What an answer does not take along. */
+/** Response headers that are not forwarded. */
 export const droppedFromAnswers: Uint8Array = marked([
   field.connection,
   field.upgrade,
@@ -66,7 +66,7 @@ export const droppedFromAnswers: Uint8Array = marked([
   gatewayField.internal,
 ]);
 
-/** The same, of an answer whose body is framed anew. */
+/** The same for a response whose body is reframed. */
 export const droppedWithFraming: Uint8Array = marked([
   field.connection,
   field.upgrade,

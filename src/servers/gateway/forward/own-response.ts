@@ -3,19 +3,19 @@ import type { Fields } from '../core/cors.ts';
 // An import would also load Node's own WebSocket and fetch client.
 const { STATUS_CODES } = process.getBuiltinModule('node:http');
 
-/** What the gateway answers itself. */
+/** A response that the gateway generates itself. */
 export interface OwnResponse {
   readonly status: number;
   /** Bytes go out as they are, after a head whose `lines` say what they are; all else as JSON. */
   readonly body: unknown;
-  /** Further fields, each with its line end. */
+  /** Further headers, each with its line end. */
   readonly lines?: string | undefined;
 }
 
 export const linesOf = (fields: Fields): string =>
   fields.map(([name, value]) => `${name}: ${value}\r\n`).join('');
 
-/** The whole answer, but for a body of bytes. */
+/** Serialises the whole response, except for a binary body. */
 export function textOf({ status, body, lines = '' }: OwnResponse, method: string, isLast: boolean): string {
   const isJson = body !== undefined && !Buffer.isBuffer(body);
   const text = isJson ? JSON.stringify(body) : '';

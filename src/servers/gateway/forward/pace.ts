@@ -1,10 +1,7 @@
 import type { Socket } from 'node:net';
 import { limits } from '../limits.ts';
 
-/**
- * How quickly a client sends and takes, looked at once a second: whoever is too slow holds a place that
- * others want.
- */
+/** Checks once a second how fast a client sends and reads, because a slow client ties up capacity. */
 export class Pace {
   #seenBytes = 0;
   #slowSeconds = 0;
@@ -35,12 +32,12 @@ export class Pace {
     return this.#headSeconds > limits.headSecondsMax;
   }
 
-  /** Too slow for somebody who is waited for. */
+  /** Whether the client is too slow while the gateway is waiting for it. */
   get isSlow(): boolean {
     return this.#slowSeconds > limits.slowSecondsMax;
   }
 
-  /** Too quiet for somebody who is not. */
+  /** Whether the client has been idle for too long between requests. */
   get isIdle(): boolean {
     return this.#slowSeconds > limits.idleSecondsMax;
   }

@@ -43,7 +43,7 @@ export class ConnectionPool {
     return connection;
   }
 
-  /** Closes what nobody has used for a while. */
+  /** Closes the connections that have been idle for too long. */
   sweep(): void {
     const sinceMs = this.#clock.nowMs() - limits.upstreamIdleMs;
     for (const [address, connections] of this.#idle) {

@@ -5,24 +5,23 @@ import type { ClientConnection } from './client.ts';
 import { droppedFromAnswers, droppedWithFraming, fieldNames } from './headers.ts';
 
 /**
- * Writes an instance's answers to a client, one after the other. Bytes go on as they came, but where the
- * end of a body must be told in another way. What returns a boolean is false when the client takes no more
- * for now.
+ * Writes instances' responses to a client, in sequence. Bytes are forwarded unchanged unless the body must be
+ * reframed. Methods that return a boolean return false for backpressure.
  */
 export class ResponseWriter {
-  /** The latest bytes are not all with the system yet: nothing may be written over them. */
+  /** The latest bytes are not all in the kernel yet, so their buffer must not be reused. */
   needsBytes = false;
   readonly #client: ClientConnection;
-  /** The answer ends with its connection; the client's goes on, and gets it in chunks. */
+  /** The response ends with its connection. The client's stays open, so the body is chunked. */
   #isChunkedAnew = false;
-  /** Takes the answer out of its chunks, which HTTP/1.0 does not know. */
+  /** Decodes a chunked response for an HTTP/1.0 client. */
   #unchunking: ChunkReader | undefined;
 
   constructor(client: ClientConnection) {
     this.#client = client;
   }
 
-  /** The status line and fields of an answer as they go to the client. `ownLines`: what the gateway adds. */
+  /** Returns the status line and headers for the client. `ownLines` are the headers that the gateway adds. */
   headOf(
     { head, status, bodyLength }: ResponseReader,
     ownLines: string,
@@ -71,7 +70,7 @@ export class ResponseWriter {
     if (this.#isChunkedAnew) this.#client.socket.write('0\r\n\r\n', 'latin1');
   }
 
-  /** An answer that is not the last word (status 1xx). HTTP/1.0 knows none (RFC 9110, 15.2). */
+  /** Forwards an interim response (1xx), which HTTP/1.0 does not support (RFC 9110, 15.2). */
   interim({ head }: ResponseReader): void {
     if (this.#client.isHttp10) return;
     const line = head.text.slice(0, head.lineLength + 2);

@@ -19,8 +19,8 @@ import { requestFields } from './headers.ts';
 const procedurePath = /^\/\w[\w.]*\/\w+$/;
 
 /**
- * Passes a gRPC call on to the service its path leads to, by the rules of its route: the user, the rate, the
- * room. The path is never cut, and how long a call may last its client says.
+ * Forwards a gRPC call to the service of its path, after the route's authentication, rate limit and
+ * concurrency limit. The path is never stripped, and the client sets the deadline.
  */
 export async function forwardGrpc(
   client: ServerCall,
@@ -43,7 +43,7 @@ export async function forwardGrpc(
   }
 }
 
-/** Undefined where nobody has to say who they are. Throws `unauthenticated`. */
+/** Returns undefined if the route needs no authentication. Throws `unauthenticated`. */
 async function userOf(
   { headers }: ServerCall,
   { auth, service }: RouteRules,

@@ -24,14 +24,14 @@ export interface ForwardedCallOptions {
   readonly context: CallContext;
   readonly connections: GrpcConnections;
   readonly path: string;
-  /** All fields that go along, names and values in turn. */
+  /** The forwarded headers, as a flat list of names and values. */
   readonly fields: readonly string[];
-  /** Keeps its client, or what it asks about, at one instance. */
+  /** The hash key, which keeps a client or a resource at one instance. */
   readonly key: string | undefined;
   readonly attemptsMax: number;
   /** What is left of the client's deadline; undefined when it has set none. */
   readonly timeoutMs: number | undefined;
-  /** Until its answer begins; undefined: as long as its client waits. */
+  /** Until its response begins; undefined: as long as its client waits. */
   readonly answerTimeoutMs: number | undefined;
   /** What one message of the client may have. */
   readonly messageBytesMax: number;
@@ -42,9 +42,9 @@ export interface ForwardedCallOptions {
 }
 
 /**
- * One gRPC call on its way through, of whatever kind: bytes go on as they come, and stop coming where they
- * cannot go on. It goes to another instance only when it provably did not reach the first.
- * Invariant: what was sent is kept until the answer begins, or is too much to keep.
+ * Forwards one gRPC call of any kind, streaming its bytes with backpressure. It moves to another instance
+ * only if it provably did not reach the first. Invariant: sent bytes are kept until the response begins or
+ * they exceed the limit.
  */
 export class ForwardedCall extends Exchange {
   readonly #client: ServerCall;
@@ -152,7 +152,7 @@ export class ForwardedCall extends Exchange {
   }
 
   #take(bytes: Buffer): void {
-    // Its answer is complete, and the rest of the request nobody's business.
+    // The response is complete, so the rest of the request is discarded.
     if (this.#attempt === undefined) return;
     if (!this.#sizes.take(bytes)) {
       this.#client.fail(messageTooLarge(this.#options.messageBytesMax));

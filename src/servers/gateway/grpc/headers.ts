@@ -5,7 +5,7 @@ import { droppedWithFraming, fieldNames } from '../forward/headers.ts';
 /** What the gateway writes anew for each hop and attempt, beside what it drops from any request. */
 const writtenAnew = new Set(['content-length', 'grpc-timeout', previousAttemptsHeader]);
 
-/** What of a call's header goes on to an instance: names and values in turn. */
+/** Returns the request headers to forward, as a flat list of names and values. */
 export function requestFields(
   headers: IncomingHttpHeaders,
   raw: readonly string[],
@@ -19,7 +19,7 @@ export function requestFields(
   return fields;
 }
 
-/** What of an answer's header or trailers goes on to the client. */
+/** Returns the response headers or trailers to forward to the client. */
 export function answerFields(
   headers: IncomingHttpHeaders,
   raw: readonly string[] = [],

@@ -44,7 +44,7 @@ export async function rawInstance(talk: (socket: Socket) => void): Promise<{ por
   return { port: (server.address() as AddressInfo).port };
 }
 
-/** A gateway whose `/up` leads to the service at this port, and `/down` to nobody. */
+/** A gateway whose `/up` leads to the service at this port, and `/down` to no instance. */
 export async function gatewayTo(
   port: number,
   options: GatewayOptions & Partial<StartOptions> & Pick<GatewayConfig, 'defaults' | 'services'> = {},

@@ -19,7 +19,7 @@ const service = await startService(
     sharesPort: 'further',
   },
 );
-// The only word there is: to end.
+// The only message is the request to stop.
 channel.once('message', async () => {
   await service.drain();
   await service.log.flush();

@@ -10,7 +10,7 @@ export interface PortSharing {
 }
 
 /**
- * How many workers the environment asks for, on which port, and whether other gateways listen there as
+ * How many workers the environment configures, on which port, and whether other gateways listen there as
  * well, so that one can be replaced without a gap. Throws `invalid_argument`.
  */
 export function readPortSharing(variables: Readonly<Record<string, string | undefined>>): PortSharing {

@@ -12,7 +12,7 @@ export interface Sharing {
   readonly signingKey: SigningKey;
   /** Name of the channel on which they hear of revoked users. */
   readonly revocations: string;
-  /** Name of the channel on which they tell each other their metrics. */
+  /** The name of the channel on which the workers exchange their metrics. */
   readonly metrics: string;
 }
 

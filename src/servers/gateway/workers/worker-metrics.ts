@@ -15,8 +15,8 @@ interface Asking {
 }
 
 /**
- * The system gives whoever reads /metrics to any of the workers: that one asks the others for theirs, so that
- * every reader gets the figures of all.
+ * The kernel hands a /metrics request to any worker. That worker collects the others' metrics, so that every
+ * scrape covers all workers.
  */
 export class WorkerMetrics {
   readonly #clock: Clock;

@@ -4,7 +4,7 @@ import { cases } from './cases/index.ts';
 import { otherwise, type SubjectKind } from './otherwise.ts';
 import { type Observed, probe, type Subject } from './probe.ts';
 
-/** Sends every request of the table to whoever is started, and looks at what comes of it. */
+/** Sends every request of the table to the subject, and checks the outcome. */
 export function conformance(kind: SubjectKind, start: () => Promise<Subject>): void {
   describe(`HTTP/1.1 conformance: ${kind}`, () => {
     let subject: Subject;
@@ -28,7 +28,7 @@ export function faultsOf(row: Case, expected: Expected, observed: Observed): str
   const faults: string[] = [];
   if (!expected.status.includes(first))
     faults.push(`answers ${first}, not ${expected.status.join(' or ')}`);
-  // An answer of its own means that somebody took a part of it for a request.
+  // An extra response means that a part of the request was parsed as another request.
   if (more.some((each) => each < 400)) faults.push('answers more than one request');
   if (next === 'waits' || next !== (expected.next ?? next)) faults.push(`the next request: ${next}`);
   if (heard.length !== (expected.reaches && first < 400 ? 1 : 0)) faults.push(`${heard.length} were heard`);
@@ -38,7 +38,7 @@ export function faultsOf(row: Case, expected: Expected, observed: Observed): str
   return faults;
 }
 
-/** Only who speaks HTTP/1.1 and has asked for it is told to go on. */
+/** Only an HTTP/1.1 client that asked for it gets 100 Continue. */
 function mayBeInformed({ sent }: Case): boolean {
   return /^\S+ \S+ HTTP\/1\.1\r\n(?:.+\r\n)*Expect: 100-continue\r\n/.test(String(sent));
 }

@@ -1,10 +1,10 @@
 /** What must come of a request. */
 export interface Expected {
-  /** Of its answer; more than one where a rule leaves it open. */
+  /** The allowed response statuses; more than one where the RFC leaves a choice. */
   readonly status: readonly number[];
   /** Whether an upstream may get it whole. What is refused never is. */
   readonly reaches: boolean;
-  /** The next request on the connection gets its own answer, or none; undefined: whichever. */
+  /** The next request on the connection gets its own response, or none; undefined: whichever. */
   readonly next: 'answered' | 'closed' | undefined;
 }
 

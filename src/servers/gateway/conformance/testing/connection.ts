@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { MessageStream } from '../../../../http1/testing/index.ts';
 
-/** For what ought to answer or close and does neither. */
+/** The timeout for a subject that neither responds nor closes. */
 const waitMsMax = 5_000;
 /** A client's, by hand. */
 export class Connection {
@@ -35,7 +35,7 @@ export class Connection {
     return new Connection(socket, methods);
   }
 
-  /** The bodies of all whole answers. */
+  /** The bodies of all whole responses. */
   get texts(): string[] {
     return this.answers.messages.slice(0, this.answers.whole).map(({ body }) => body);
   }

@@ -7,7 +7,7 @@ import { fixedSource } from '../../config/index.ts';
 import { gateway } from '../../service.ts';
 import type { Heard, Subject } from './probe.ts';
 
-/** What a proxy passes on to: it keeps each request that has come whole, and answers with it. */
+/** Starts an upstream that records and echoes each complete request. */
 export async function startUpstream(): Promise<Subject> {
   const heard: Heard[] = [];
   const server = createServer((request, response) => {

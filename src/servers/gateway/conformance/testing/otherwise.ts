@@ -12,7 +12,7 @@ const differences = (
 ): ReadonlyMap<string, Difference> =>
   new Map(groups.flatMap(([why, expected, names]) => names.map((name) => [name, { expected, why }])));
 
-/** Who answers a row of the table otherwise, and why that does no harm there. */
+/** The rows on which a subject deviates from the table, and why that is harmless. */
 export const otherwise: Readonly<Record<SubjectKind, ReadonlyMap<string, Difference>>> = {
   reader: differences([
     'It only reads: which paths and methods there are is decided behind it.',

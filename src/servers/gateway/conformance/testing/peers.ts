@@ -70,7 +70,7 @@ async function freePort(): Promise<number> {
 async function answering(port: number): Promise<void> {
   for (let tries = 0; tries < 100; tries++) {
     const socket = connect(port, '127.0.0.1');
-    // `once` rejects on `error`: nobody listens yet.
+    // `once` rejects on `error`: nothing listens yet.
     const isOpen = await once(socket, 'connect').then(
       () => true,
       () => false,

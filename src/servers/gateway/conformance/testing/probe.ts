@@ -1,7 +1,7 @@
 import { get, head, host } from './case.ts';
 import { Connection } from './connection.ts';
 
-/** What an upstream was asked, whole. */
+/** A complete request as the upstream received it. */
 export interface Heard {
   readonly method: string;
   readonly target: string;
@@ -10,16 +10,16 @@ export interface Heard {
 
 export interface Subject {
   readonly port: number;
-  /** Everything that has reached whoever answers behind it, or itself when that is the one. */
+  /** All requests that reached the subject's upstream, or the subject itself if it has none. */
   readonly heard: Heard[];
   stop(): Promise<void>;
 }
 
 export interface Observed {
-  /** Of all answers but that to the request behind. */
+  /** The statuses of all responses except that to the follow-up request. */
   readonly status: readonly number[];
   readonly interim: readonly number[];
-  /** Of the request that was sent right behind; it waits when neither an answer came nor the end. */
+  /** The fate of the follow-up request; `waits` if neither a response nor a close came. */
   readonly next: 'answered' | 'closed' | 'waits';
   readonly heard: readonly Heard[];
 }
@@ -27,8 +27,8 @@ export interface Observed {
 let count = 0;
 
 /**
- * Sends a request by hand and right behind it another one, which must get its own answer or none. Of several
- * parts each is sent when the one before it has surely been read.
+ * Sends a request by hand and right behind it another one, which must get its own response or none. Of
+ * several parts each is sent when the one before it has surely been read.
  */
 export async function probe(subject: Subject, sent: string | readonly string[]): Promise<Observed> {
   const heardBefore = subject.heard.length;
@@ -43,7 +43,7 @@ export async function probe(subject: Subject, sent: string | readonly string[]):
   }
   const following = head(`GET /probe/${marker} HTTP/1.1`, host);
   if (/^Connection: upgrade/im.test(parts.join(''))) {
-    // What comes behind may be of another protocol: a client waits for the answer.
+    // What comes behind may be of another protocol: a client waits for the response.
     connection.socket.write(`${parts.at(-1)}`, 'latin1');
     await connection.until(() => connection.answers.whole > 0);
     connection.socket.write(following);
@@ -66,10 +66,7 @@ export async function probe(subject: Subject, sent: string | readonly string[]):
   };
 }
 
-/**
- * A request on another connection, which must get its own answer. Whoever has given it has read what came
- * before.
- */
+/** Sends a request on another connection, whose response shows that the earlier input has been read. */
 export async function ask(subject: Subject): Promise<void> {
   const name = `other-${++count}`;
   const other = await Connection.open(subject.port, ['GET']);

@@ -5,7 +5,7 @@ import type { Heard, Subject } from './probe.ts';
 
 const bodyBytesMax = 1024 * 1024;
 
-/** The codec alone behind a socket: it answers with what it has read, or why it has not. */
+/** The codec alone behind a socket. It responds with what it parsed, or with the parse error. */
 export async function startReader(): Promise<Subject> {
   const heard: Heard[] = [];
   const server = createServer((socket) => serve(socket, heard)).listen(0, '127.0.0.1');
@@ -41,7 +41,7 @@ function serve(socket: Socket, heard: Heard[]): void {
   };
   socket.on('error', () => socket.destroy());
   socket.on('data', (bytes: Buffer) => {
-    // It goes on reading until the other side has closed: a reset would take the answer along.
+    // It goes on reading until the other side has closed: a reset would destroy the response.
     if (isLast) return;
     stream.take(bytes);
     while (!isLast && answered < stream.whole) serveOne(stream.messages[answered++] as Message);

@@ -4,7 +4,7 @@ import type { Heard, Subject } from './probe.ts';
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 
-/** A service that answers with what it was asked. */
+/** Starts a service that echoes each request. */
 export async function startEcho(): Promise<Subject> {
   const heard: Heard[] = [];
   const definition = defineService({

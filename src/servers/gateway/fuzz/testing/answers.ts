@@ -7,14 +7,14 @@ import { Connection } from '../../conformance/testing/connection.ts';
 import { expectMarker, Fault, type Fuzz, markerAnswer } from './fuzz.ts';
 
 /**
- * Mutated answers: the client gets what can be read without a doubt, or an error, or is cut off, and
- * nothing of it ever becomes the answer to another request.
+ * Fuzzes with mutated responses. The client gets an unambiguous response, an error or a cut-off, and no byte
+ * ever becomes part of the response to another request.
  */
 export class AnswerFuzz implements Fuzz {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   #answer = Buffer.alloc(0);
-  /** Whether the answer has its end in itself. */
+  /** Whether the response is self-delimiting. */
   #hasEnd = false;
 
   private constructor() {

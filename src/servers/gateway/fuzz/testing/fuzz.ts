@@ -3,7 +3,7 @@ import type { Prng } from '../../../../std/index.ts';
 import { Connection } from '../../conformance/testing/connection.ts';
 import { gatewayProcess } from '../../testing/gateway-process.ts';
 
-/** Something that is asked through the gateway, another way with each seed. */
+/** A fuzzer that sends different traffic through the gateway for each seed. */
 export interface Fuzz {
   /** Address of what stands behind the gateway. */
   readonly upstream: string;
@@ -35,7 +35,7 @@ export async function runFuzz(fuzz: Fuzz, { seed, goesOn }: FuzzOptions): Promis
     const { pid } = gateway;
     let cases = 0;
     for (; goesOn(cases); cases += 1) {
-      // What it logs of bad answers is of no use to anybody.
+      // The log lines about invalid responses are not needed.
       gateway.lines.splice(0, Math.max(0, gateway.lines.length - 10));
       await fuzz.run(gateway.port, seed + cases).catch((cause: unknown) => {
         const log = gateway.lines.join('\n');
@@ -52,7 +52,7 @@ export async function runFuzz(fuzz: Fuzz, { seed, goesOn }: FuzzOptions): Promis
 
 /**
  * A request of another client goes out on the connection to the upstream that was used last: it must get its
- * own answer, whatever came before it there.
+ * own response, whatever came before it there.
  */
 export async function expectMarker(port: number, name: string): Promise<void> {
   const client = await Connection.open(port, ['GET']);

@@ -16,14 +16,14 @@ interface Heard {
 }
 
 /**
- * Mutated requests. What comes through is read by another reader, Node's own, and told to the caller: a
- * request that the two take for different ones shows, and so does an answer that went astray.
+ * Fuzzes with mutated requests. Node's own parser reads what is forwarded and echoes it, which reveals
+ * requests that the two parse differently, and misrouted responses.
  */
 export class RequestFuzz implements Fuzz {
   readonly #heard: Heard[] = [];
   /** What the upstream could not read: it must never have come that far. */
   readonly #unread: string[] = [];
-  /** Of the client before, which left without its answers: they may still be on their way. */
+  /** Of the client before, which left without its responses: they may still be on their way. */
   #leftBehind: readonly Message[] = [];
   readonly #server: Server;
 
@@ -76,7 +76,7 @@ export class RequestFuzz implements Fuzz {
       sent.messages.map(({ about }) => String(about.method)),
     );
     await writeInPieces(prng, client.socket, text);
-    // Some leave before they have their answers.
+    // Some leave before they have their responses.
     const stays = prng.chance(0.9);
     const due = whole.length + (sent.problem === undefined ? 0 : 1);
     if (stays) await client.until(() => finalAnswers(client).length >= due);

@@ -84,7 +84,7 @@ export class Stage {
 
 export interface RawAnswer {
   readonly headers: http2.IncomingHttpHeaders;
-  /** Undefined for an answer that has none. */
+  /** Undefined for a response that has none. */
   readonly trailers: http2.IncomingHttpHeaders | undefined;
   readonly body: Buffer;
 }

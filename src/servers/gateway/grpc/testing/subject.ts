@@ -34,7 +34,7 @@ export interface SubjectOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Says back what it is told, in whichever way; a test may have it do something else. */
+/** Echoes its input in every kind of call. A test may override that. */
 export const parrot = {
   async say({ value }: Text, _call: GrpcCall): Promise<Text> {
     return { value };
@@ -83,7 +83,7 @@ export class Instance {
     for (const session of this.sessions) session.socket.destroy();
   }
 
-  /** As a service that drains: its port is closed, calls under way are finished. */
+  /** As a service that drains: its port is closed, calls in flight are finished. */
   drain(): void {
     this.server.close();
     for (const session of this.sessions) session.close();

@@ -51,7 +51,7 @@ export class GatewayMemory {
     writeFileSync(`/proc/${this.#gateway.pid}/clear_refs`, '5');
   }
 
-  /** Whether it still answers others. */
+  /** Whether the gateway still serves other clients. */
   async isAlive(): Promise<boolean> {
     return (await this.#gateway.ask('GET', '/status')).status === 200;
   }
@@ -59,7 +59,7 @@ export class GatewayMemory {
   async connect(): Promise<Socket> {
     const socket = connect({ port: this.#gateway.port, host: '127.0.0.1', noDelay: true });
     this.#keep(socket);
-    // Whoever waits for more is told, with what the gateway said of it.
+    // Rejects a pending wait, with the gateway's log.
     socket.on('end', () =>
       socket.destroy(new Error(`The gateway closed it: ${this.#gateway.lines.at(-1)}`)),
     );
@@ -79,7 +79,7 @@ export class GatewayMemory {
 
   #keep(socket: Socket): void {
     this.#sockets.add(socket);
-    // Whoever needs it hears of it by what does not come.
+    // A failure shows as missing data.
     socket.on('error', () => {});
     socket.on('close', () => this.#sockets.delete(socket));
   }

@@ -6,7 +6,7 @@ const begin = `GET /up HTTP/1.1\r\nHost: a\r\nX-Long: ${'x'.repeat(16 * 1024)}`;
 
 /**
  * Clients whose headers never end: half of what they may be at once, and then a little again and again. Each
- * is told so, and let go.
+ * gets an error response and is disconnected.
  */
 export async function slowHeaders(count: number): Promise<MemoryFigures> {
   const memory = await GatewayMemory.start((socket) => socket.destroy());

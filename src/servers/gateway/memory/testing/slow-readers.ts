@@ -4,7 +4,7 @@ import { GatewayMemory, type MemoryFigures } from './gateway-memory.ts';
 
 const part = Buffer.alloc(64 * 1024, 'x');
 
-/** Clients that ask for a large answer, take a little of it each time, and one of them all in the end. */
+/** Clients that request a large response, take a little of it each time, and one of them all in the end. */
 export async function slowReaders(options: {
   readonly clients: number;
   readonly answerBytes: number;

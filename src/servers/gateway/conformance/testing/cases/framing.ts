@@ -15,7 +15,7 @@ const length = (value: string): string => post(`Content-Length: ${value}`);
 const coding = (value: string): string => post(`Transfer-Encoding: ${value}`);
 const both = (value: string): string => post(`Transfer-Encoding: ${value}`, 'Content-Length: 5');
 
-/** A whole request in a body: who mistakes its end answers it. */
+/** A complete request inside a body. A server that misreads the framing responds to it. */
 const inner = head('GET /probe/smuggled HTTP/1.1', host);
 const hidden = (...fields: readonly string[]): string =>
   head('POST /probe HTTP/1.1', host, ...fields.map((field) => field.replace('N', `${5 + inner.length}`))) +
