@@ -22,7 +22,7 @@ import { ServiceLoad } from './service-load.ts';
 import { Users } from './users.ts';
 import type { Sharing } from './workers/sharing.ts';
 
-export interface InForceOptions {
+export interface ActiveConfigOptions {
   readonly host: Host;
   readonly calls: Calls;
   readonly log: Logger;
@@ -40,7 +40,7 @@ export interface InForceOptions {
  * clients, users and services is kept wherever it still applies.
  */
 export class ActiveConfig {
-  readonly options: InForceOptions;
+  readonly options: ActiveConfigOptions;
   table: RouteTable<RouteRules | PageRules> = new RouteTable([]);
   readonly pages: Pages;
   users: Users | undefined;
@@ -51,7 +51,7 @@ export class ActiveConfig {
   #limiters: ReadonlyMap<string, RateLimiter> = new Map();
   #auth = '';
 
-  constructor(options: InForceOptions, rules: GatewayRules) {
+  constructor(options: ActiveConfigOptions, rules: GatewayRules) {
     this.options = options;
     this.#rates = new RateTable(options.sharing.rates);
     this.#revocations = new BroadcastChannel(options.sharing.revocations);

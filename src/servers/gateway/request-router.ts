@@ -8,7 +8,7 @@ import { ProxiedRequest } from './proxied-request.ts';
 import { answerOf, type Refusal } from './refusals.ts';
 
 type Found = ReturnType<ActiveConfig['table']['find']>;
-type Astray = Exclude<Found, { kind: 'route' }>;
+type Unrouted = Exclude<Found, { kind: 'route' }>;
 
 /** Routes each request, and sends an error response if no route matches. */
 export class RequestRouter {
@@ -60,7 +60,7 @@ function hidingInternal(found: Found): Found {
   return isInternal ? { kind: 'no-route' } : found;
 }
 
-function astray({ reader }: ClientConnection, found: Astray): Refusal {
+function astray({ reader }: ClientConnection, found: Unrouted): Refusal {
   const path = reader.target.split('?', 1)[0]?.slice(0, 200);
   if (found.kind === 'bad-path') return { status: 400, message: found.message };
   if (found.kind === 'no-route') return { status: 404, message: `No route leads to ${path}.` };

@@ -9,7 +9,7 @@ import { retryAfterMsOf, verdictOf } from './verdict.ts';
 const resendsMax = 8;
 
 /** A failure response that is held until it is known whether a retry follows. */
-interface HeldAnswer {
+interface HeldResponse {
   readonly head: string;
   readonly bytes: Buffer[];
 }
@@ -29,7 +29,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
   #isSettled = false;
   #isPassing = false;
   #resends = 0;
-  #held: HeldAnswer | undefined;
+  #held: HeldResponse | undefined;
 
   constructor(forwarding: Forwarding, target: Target) {
     this.#forwarding = forwarding;

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import { seedOf } from '../../../host/acceptance/index.ts';
-import { AnswerFuzz } from './testing/answers.ts';
 import { runFuzz } from './testing/fuzz.ts';
 import { RequestFuzz } from './testing/requests.ts';
+import { ResponseFuzz } from './testing/responses.ts';
 
 const seed = seedOf(import.meta.url);
 const count = 300;
 
 it.each([
   ['requests', RequestFuzz],
-  ['answers', AnswerFuzz],
+  ['answers', ResponseFuzz],
 ] as const)(`mutated %s, from seed ${seed} on: each gets its own answer or none`, async (_, kind) => {
   const fuzz = await kind.start();
   expect(await runFuzz(fuzz, { seed, goesOn: (cases) => cases < count })).toBe(count);

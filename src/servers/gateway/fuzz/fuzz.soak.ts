@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { seedOf } from '../../../host/acceptance/index.ts';
-import { AnswerFuzz } from './testing/answers.ts';
 import { runFuzz } from './testing/fuzz.ts';
 import { RequestFuzz } from './testing/requests.ts';
+import { ResponseFuzz } from './testing/responses.ts';
 
 const seed = seedOf(import.meta.url);
 /** Of both together. */
@@ -11,7 +11,7 @@ const eachMs = (minutes * 60_000) / 2;
 
 it.each([
   ['requests', RequestFuzz],
-  ['answers', AnswerFuzz],
+  ['answers', ResponseFuzz],
 ] as const)(
   `mutated %s for half of ${minutes} minutes, from seed ${seed} on`,
   async (_, kind) => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { MemoryFigures } from './testing/gateway-memory.ts';
+import type { MemoryUsage } from './testing/gateway-memory.ts';
 import { idleWebSockets } from './testing/idle-websockets.ts';
 import { slowHeaders } from './testing/slow-headers.ts';
 import { slowReaders } from './testing/slow-readers.ts';
@@ -8,7 +8,7 @@ import { slowUpload } from './testing/slow-upload.ts';
 const mebibyte = 1024 * 1024;
 const timeoutMs = 5 * 60_000;
 
-it.each<[what: string, growthMibMax: number, load: () => Promise<MemoryFigures>]>([
+it.each<[what: string, growthMibMax: number, load: () => Promise<MemoryUsage>]>([
   [
     '200 slow readers of 50 MB each',
     100,

@@ -4,11 +4,11 @@ import type { Meter, Metric } from '../../../telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { Sharing } from './sharing.ts';
 
-type Told =
+type MetricsMessage =
   | { readonly type: 'ask'; readonly from: number }
   | { readonly type: 'answer'; readonly to: number; readonly thread: number; readonly metrics: Metric[] };
 
-interface Asking {
+interface PendingCollection {
   readonly told: Map<string, readonly Metric[]>;
   readonly timer: Timer;
   readonly done: () => void;
@@ -23,14 +23,14 @@ export class WorkerMetrics {
   readonly #meter: Meter;
   readonly #others: number;
   readonly #channel: BroadcastChannel;
-  #asking: Asking | undefined;
+  #asking: PendingCollection | undefined;
 
   constructor(clock: Clock, meter: Meter, { metrics, workers }: Sharing) {
     this.#clock = clock;
     this.#meter = meter;
     this.#others = workers - 1;
     this.#channel = new BroadcastChannel(metrics);
-    this.#channel.onmessage = ({ data }) => this.#hear(data as Told);
+    this.#channel.onmessage = ({ data }) => this.#hear(data as MetricsMessage);
     this.#channel.unref();
     if (workers > 1) meter.others = { own: String(threadId), ask: () => this.#ask() };
   }
@@ -47,12 +47,12 @@ export class WorkerMetrics {
       before?.timer.cancel();
       before?.done();
       this.#asking = { told, done, timer: this.#clock.setTimer(limits.metricsToldMs, done) };
-      this.#channel.postMessage({ type: 'ask', from: threadId } satisfies Told);
+      this.#channel.postMessage({ type: 'ask', from: threadId } satisfies MetricsMessage);
     });
     return told;
   }
 
-  #hear(message: Told): void {
+  #hear(message: MetricsMessage): void {
     if (message.type === 'ask') {
       const metrics = this.#meter.collect();
       this.#channel.postMessage({
@@ -60,7 +60,7 @@ export class WorkerMetrics {
         to: message.from,
         thread: threadId,
         metrics,
-      } satisfies Told);
+      } satisfies MetricsMessage);
       return;
     }
     const asking = this.#asking;

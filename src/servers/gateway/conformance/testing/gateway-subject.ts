@@ -5,11 +5,11 @@ import { nodeHost } from '../../../../host/node/index.ts';
 import { startService } from '../../../../service/index.ts';
 import { fixedSource } from '../../config/index.ts';
 import { gateway } from '../../service.ts';
-import type { Heard, Subject } from './probe.ts';
+import type { ReceivedRequest, Subject } from './probe.ts';
 
 /** Starts an upstream that records and echoes each complete request. */
 export async function startUpstream(): Promise<Subject> {
-  const heard: Heard[] = [];
+  const heard: ReceivedRequest[] = [];
   const server = createServer((request, response) => {
     const parts: Buffer[] = [];
     request.on('data', (part) => parts.push(part));

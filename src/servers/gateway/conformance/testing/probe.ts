@@ -2,7 +2,7 @@ import { get, head, host } from './case.ts';
 import { Connection } from './connection.ts';
 
 /** A complete request as the upstream received it. */
-export interface Heard {
+export interface ReceivedRequest {
   readonly method: string;
   readonly target: string;
   readonly body: string;
@@ -11,7 +11,7 @@ export interface Heard {
 export interface Subject {
   readonly port: number;
   /** All requests that reached the subject's upstream, or the subject itself if it has none. */
-  readonly heard: Heard[];
+  readonly heard: ReceivedRequest[];
   stop(): Promise<void>;
 }
 
@@ -21,7 +21,7 @@ export interface Observed {
   readonly interim: readonly number[];
   /** The fate of the follow-up request; `waits` if neither a response nor a close came. */
   readonly next: 'answered' | 'closed' | 'waits';
-  readonly heard: readonly Heard[];
+  readonly heard: readonly ReceivedRequest[];
 }
 
 let count = 0;

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { type Message, MessageStream } from '../../../../http1/testing/index.ts';
-import type { Heard, Subject } from './probe.ts';
+import type { ReceivedRequest, Subject } from './probe.ts';
 
 const bodyBytesMax = 1024 * 1024;
 
 /** The codec alone behind a socket. It responds with what it parsed, or with the parse error. */
 export async function startReader(): Promise<Subject> {
-  const heard: Heard[] = [];
+  const heard: ReceivedRequest[] = [];
   const server = createServer((socket) => serve(socket, heard)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   return {
@@ -20,7 +20,7 @@ export async function startReader(): Promise<Subject> {
   };
 }
 
-function serve(socket: Socket, heard: Heard[]): void {
+function serve(socket: Socket, heard: ReceivedRequest[]): void {
   const stream = new MessageStream();
   let answered = 0;
   let isLast = false;

@@ -1,12 +1,12 @@
 import { nodeHost } from '../../../../host/node/index.ts';
 import { defineService, startService } from '../../../../service/index.ts';
-import type { Heard, Subject } from './probe.ts';
+import type { ReceivedRequest, Subject } from './probe.ts';
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 
 /** Starts a service that echoes each request. */
 export async function startEcho(): Promise<Subject> {
-  const heard: Heard[] = [];
+  const heard: ReceivedRequest[] = [];
   const definition = defineService({
     name: 'echo',
     http(app) {

@@ -9,7 +9,7 @@ import { Connection } from '../../conformance/testing/connection.ts';
 import { normalisePath } from '../../core/path.ts';
 import { expectMarker, Fault, type Fuzz, writeInPieces } from './fuzz.ts';
 
-interface Heard {
+interface ReceivedRequest {
   readonly method: string;
   readonly target: string;
   readonly body: string;
@@ -20,7 +20,7 @@ interface Heard {
  * requests that the two parse differently, and misrouted responses.
  */
 export class RequestFuzz implements Fuzz {
-  readonly #heard: Heard[] = [];
+  readonly #heard: ReceivedRequest[] = [];
   /** What the upstream could not read: it must never have come that far. */
   readonly #unread: string[] = [];
   /** Of the client before, which left without its responses: they may still be on their way. */
@@ -118,7 +118,7 @@ function finalAnswers({ answers }: Connection): Message[] {
 }
 
 /** The gateway spells the path plainly, and takes the prefix of the route off. */
-function isSame({ about, body }: Message, heard: Heard): boolean {
+function isSame({ about, body }: Message, heard: ReceivedRequest): boolean {
   const { method, target } = about as { readonly method: string; readonly target: string };
   const [, asked = '', query = ''] = /^([^?]*)(.*)$/s.exec(target) ?? [];
   const plain = normalisePath(asked);

@@ -82,7 +82,7 @@ export class Stage {
   }
 }
 
-export interface RawAnswer {
+export interface RawResponse {
   readonly headers: http2.IncomingHttpHeaders;
   /** Undefined for a response that has none. */
   readonly trailers: http2.IncomingHttpHeaders | undefined;
@@ -93,7 +93,7 @@ export function post(
   session: http2.ClientHttp2Session,
   headers: http2.OutgoingHttpHeaders,
   body: Buffer,
-): Promise<RawAnswer> {
+): Promise<RawResponse> {
   return new Promise((resolve, reject) => {
     const stream = session.request({
       ':method': 'POST',

@@ -5,7 +5,7 @@ import type { ServiceProcess } from '../../../../service/testing/index.ts';
 import { gatewayProcess } from '../../testing/gateway-process.ts';
 
 /** In MiB, of the process of the gateway alone: `before` the load, and at most `during` it. */
-export interface MemoryFigures {
+export interface MemoryUsage {
   readonly before: number;
   readonly during: number;
 }
@@ -67,7 +67,7 @@ export class GatewayMemory {
     return socket;
   }
 
-  get figures(): MemoryFigures {
+  get figures(): MemoryUsage {
     return { before: this.#before, during: this.#read('VmHWM') };
   }
 

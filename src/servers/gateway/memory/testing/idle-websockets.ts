@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { GatewayMemory, type MemoryFigures } from './gateway-memory.ts';
+import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
 
 /** Opened at the same time. */
 const atOnce = 100;
@@ -12,7 +12,7 @@ const accept = 'HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgra
 const frame = Buffer.from([0x81, 2, 0x68, 0x69]);
 
 /** WebSockets that say nothing for most of the time; each still works in the end. */
-export async function idleWebSockets(count: number): Promise<MemoryFigures> {
+export async function idleWebSockets(count: number): Promise<MemoryUsage> {
   const memory = await GatewayMemory.start((socket) => {
     socket.once('data', () => {
       socket.write(accept);

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { GatewayMemory, type MemoryFigures } from './gateway-memory.ts';
+import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
 
 const everyMs = 200;
 const begin = `GET /up HTTP/1.1\r\nHost: a\r\nX-Long: ${'x'.repeat(16 * 1024)}`;
@@ -8,7 +8,7 @@ const begin = `GET /up HTTP/1.1\r\nHost: a\r\nX-Long: ${'x'.repeat(16 * 1024)}`;
  * Clients whose headers never end: half of what they may be at once, and then a little again and again. Each
  * gets an error response and is disconnected.
  */
-export async function slowHeaders(count: number): Promise<MemoryFigures> {
+export async function slowHeaders(count: number): Promise<MemoryUsage> {
   const memory = await GatewayMemory.start((socket) => socket.destroy());
   try {
     await memory.warmUp();

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { GatewayMemory, type MemoryFigures } from './gateway-memory.ts';
+import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
 
 const part = Buffer.alloc(64 * 1024, 'x');
 
@@ -10,7 +10,7 @@ export async function slowReaders(options: {
   readonly answerBytes: number;
   /** How often each client takes a part. */
   readonly parts: number;
-}): Promise<MemoryFigures> {
+}): Promise<MemoryUsage> {
   const { clients, answerBytes, parts } = options;
   const memory = await GatewayMemory.start((socket) => {
     socket.on('data', () => sendAnswer(socket, answerBytes));

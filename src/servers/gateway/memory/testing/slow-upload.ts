@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { GatewayMemory, type MemoryFigures } from './gateway-memory.ts';
+import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
 
 const part = Buffer.alloc(256 * 1024, 'x');
 
@@ -8,7 +8,7 @@ const part = Buffer.alloc(256 * 1024, 'x');
 export async function slowUpload(options: {
   readonly bodyBytes: number;
   readonly bytesPerS: number;
-}): Promise<MemoryFigures> {
+}): Promise<MemoryUsage> {
   const { bodyBytes, bytesPerS } = options;
   const memory = await GatewayMemory.start((socket) => takeSlowly(socket, bodyBytes, bytesPerS));
   try {

@@ -10,7 +10,7 @@ import { expectMarker, Fault, type Fuzz, markerAnswer } from './fuzz.ts';
  * Fuzzes with mutated responses. The client gets an unambiguous response, an error or a cut-off, and no byte
  * ever becomes part of the response to another request.
  */
-export class AnswerFuzz implements Fuzz {
+export class ResponseFuzz implements Fuzz {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   #answer = Buffer.alloc(0);
@@ -21,8 +21,8 @@ export class AnswerFuzz implements Fuzz {
     this.#server = createServer((socket) => this.#serve(socket));
   }
 
-  static async start(): Promise<AnswerFuzz> {
-    const fuzz = new AnswerFuzz();
+  static async start(): Promise<ResponseFuzz> {
+    const fuzz = new ResponseFuzz();
     fuzz.#server.listen(0, '127.0.0.1');
     await once(fuzz.#server, 'listening');
     return fuzz;
