@@ -1,6 +1,6 @@
 /** Classes of bytes, each a bit in `classes`. */
 export const isToken = 1;
-/** What a field's value is made of (RFC 9110, 5.5): what is visible, space, tab and all above ASCII. */
+/** The bytes of a header value (RFC 9110, 5.5): visible ASCII, space, tab and everything above ASCII. */
 export const isValue = 2;
 /** What a first line is made of: visible ASCII and space. */
 export const isLine = 4;

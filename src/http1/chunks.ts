@@ -14,9 +14,9 @@ const phase = {
   trailer: 6,
 } as const;
 
-/** Takes a body out of its chunks (RFC 9112, 7.1). Extensions are bounded and dropped. */
+/** Decodes a chunked body (RFC 9112, 7.1). Extensions are bounded and dropped. */
 export class ChunkReader {
-  /** The fields behind the last chunk, once `take` has returned the end. */
+  /** The trailers, once `take` has returned the end of the body. */
   readonly trailer: HeadReader;
   problem: Problem | undefined;
   readonly #limits: Http1Limits;
@@ -85,7 +85,7 @@ export class ChunkReader {
   #takeDigit(byte: number): Problem | undefined {
     const digit = hexDigits[byte] as number;
     if (digit < 16) {
-      // More would not fit a number; leading zeros serve nobody.
+      // More digits would not fit in a number, and leading zeros have no use.
       if (++this.#digits > 12) return malformed('A chunk has a size with too many digits.');
       this.#size = this.#size * 16 + digit;
       return undefined;
@@ -128,7 +128,7 @@ export class ChunkReader {
     if (end === refused) this.problem = this.trailer.problem;
     if (end < 0) return end;
     for (let index = 0; index < this.trailer.fieldCount; index++) {
-      // What decides about framing or the way comes first or never (RFC 9110, 6.5.1).
+      // Headers that affect framing or routing are not allowed in trailers (RFC 9110, 6.5.1).
       if (this.trailer.codeAt(index) !== field.ordinary) {
         this.problem = malformed(
           `The trailer has a header that must not be there: ${this.trailer.nameAt(index)}.`,
@@ -143,8 +143,8 @@ export class ChunkReader {
 const semicolon = 0x3b;
 
 /**
- * Names with a value or without (RFC 9112, 7.1.1), and no white space between: nobody here reads them, but
- * they may be passed on, and others refuse it.
+ * Names with optional values (RFC 9112, 7.1.1), without white space. They are not read here, but they may be
+ * forwarded to parsers that reject white space.
  */
 const extensions = (() => {
   const token = "[\\w!#$%&'*+.^`|~-]+";

@@ -1,6 +1,6 @@
 import { dash, underscore } from './characters.ts';
 
-/** What a field is to who reads or passes on a head. Codes from `firstOwn` on are the reader's own. */
+/** Codes that classify headers for parsers and proxies. Codes from `firstOwn` on are user-defined. */
 export const field = {
   ordinary: 0,
   /** Written with `_` for `-`: some servers take it for the real one, so it is never passed on. */
@@ -11,7 +11,7 @@ export const field = {
   connection: 5,
   upgrade: 6,
   expect: 7,
-  /** Of one connection, and nobody's business behind it (RFC 9110, 7.6.1). */
+  /** A hop-by-hop header, which is not forwarded (RFC 9110, 7.6.1). */
   hop: 8,
   te: 9,
   firstOwn: 16,
@@ -37,7 +37,7 @@ export interface Known {
   readonly code: number;
 }
 
-/** Finds fields that matter without making a text of each name: most heads are full of those that do not. */
+/** Recognises the relevant headers without allocating a string for each name, since most are irrelevant. */
 export class FieldNames {
   readonly #byLength: (readonly Known[] | undefined)[] = [];
   /** With every name that begins so. */

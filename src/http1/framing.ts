@@ -3,15 +3,15 @@ import type { HeadReader } from './head.ts';
 
 /** Length of a body that comes in chunks. */
 export const chunked = -1;
-/** Length of an answer's body that ends with its connection. */
+/** The length of a response body that ends when the connection closes. */
 export const untilClose = -2;
 
 export const badLength = 'Content-Length must be there once, and be a whole number without leading zeros.';
 export const badCoding = 'Transfer-Encoding must be there once, and be "chunked".';
 
 /**
- * One number in decimal digits. What others read into `+5`, `0x5`, `5, 5` or nothing differs, and some take
- * `010` for eight.
+ * Parses a Content-Length of decimal digits only. Parsers disagree on `+5`, `0x5`, `5, 5` and an empty value,
+ * and some read `010` as eight.
  */
 export function lengthOf(value: string): number | undefined {
   const { length } = value;
@@ -37,8 +37,8 @@ export function isChunked(head: HeadReader, index: number): boolean {
 export const option = { close: 1, keepAlive: 2, upgrade: 4 } as const;
 
 /**
- * Reads the options of one `Connection`, and marks the fields it names as ones of this hop. What has a
- * meaning here cannot be taken away so, such as Host.
+ * Parses one Connection header, and marks the headers that it names as hop-by-hop. Headers with a meaning
+ * here, such as Host, cannot be removed that way.
  */
 export function connectionOptions(head: HeadReader, value: string): number {
   if (value === 'keep-alive') return option.keepAlive;
@@ -56,7 +56,7 @@ export function connectionOptions(head: HeadReader, value: string): number {
   );
 }
 
-/** RFC 9112, 9.3: to close counts for more than to stay. */
+/** `close` takes precedence over `keep-alive` (RFC 9112, 9.3). */
 export function staysOpen(options: number, isHttp10: boolean): boolean {
   return (options & option.close) === 0 && (!isHttp10 || (options & option.keepAlive) !== 0);
 }

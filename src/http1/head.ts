@@ -35,10 +35,10 @@ const phase = {
 const starts = { request: phase.start, response: phase.line, trailer: phase.field } as const;
 
 /**
- * Reads the first line and the fields of a request, an answer or a trailer, as strictly as RFC 9112 allows:
- * every leniency is a place where two readers may disagree on where a message ends. It goes over each byte
- * once, however they arrive, and keeps the head as one text with the places of its fields; one reader serves
- * one message after the other.
+ * Parses the start line and headers of a request or response, or a trailer section, as strictly as RFC 9112
+ * allows: any leniency lets two parsers disagree on where a message ends. It scans each byte once, however
+ * the bytes arrive, and keeps the head as one string with header offsets. One reader is reused for successive
+ * messages.
  */
 export class HeadReader {
   /** The whole head, a character a byte (latin1). Undefined meaning until `take` has returned its end. */
@@ -49,7 +49,7 @@ export class HeadReader {
   problem: Problem | undefined;
   readonly #limits: Http1Limits;
   readonly #names: FieldNames;
-  /** Name from, name to, value from, value to, and what the name means; `stride` numbers a field. */
+  /** `stride` numbers per header: the start and end of its name and of its value, and the name's code. */
   readonly #places: Int32Array;
   readonly #start: number;
   /** What the first line is made of: a reason may have any text. */
@@ -121,7 +121,7 @@ export class HeadReader {
     return this.text.slice(this.#places[at + 1], this.#places[at + stride]).includes('\t');
   }
 
-  /** Of the first field with this name, in lower case. */
+  /** Returns the value of the first header with this lower-case name. */
   valueOf(name: string): string | undefined {
     const places = this.#places;
     for (let index = 0, at = 0; index < this.fieldCount; index++, at += stride) {
@@ -131,7 +131,7 @@ export class HeadReader {
     return undefined;
   }
 
-  /** The lines of all fields whose code is not marked in `dropped`, each with its end. */
+  /** The lines of all headers whose code is not marked in `dropped`, each with its end. */
   linesWithout(dropped: Uint8Array): string {
     let kept = '';
     let from = this.#places[0] as number;
@@ -146,7 +146,7 @@ export class HeadReader {
     return from < end ? kept + this.text.slice(from, end) : kept;
   }
 
-  /** Gives a field another meaning, such as one that `Connection` names. */
+  /** Changes a header's code, for example when Connection names it. */
   recode(index: number, code: number): void {
     this.#places[index * stride + 4] = code;
   }

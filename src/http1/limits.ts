@@ -1,13 +1,13 @@
-/** Bounds of what a peer may send before it is known what it wants. Each can be set by who reads. */
+/** Limits on what a peer may send before its message is parsed. Each reader can override them. */
 export const limits = {
-  /** Request line or status line, and header fields, with their line ends. */
+  /** Request line or status line, and headers, with their line ends. */
   headBytesMax: 32 * 1024,
   fieldsMax: 128,
   /** Before a request: some clients send one behind a body (RFC 9112, 2.2). */
   emptyLinesMax: 2,
   /** Extensions of all chunks of a body together. */
   chunkExtensionBytesMax: 1024,
-  /** Fields behind the last chunk. */
+  /** The trailer section. */
   trailerBytesMax: 8 * 1024,
 } as const;
 

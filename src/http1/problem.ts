@@ -1,6 +1,6 @@
-/** Why a message cannot be read. After it nothing on its connection has a known meaning: it is closed. */
+/** Why a message cannot be parsed. The rest of its connection is ambiguous, so it must be closed. */
 export interface Problem {
-  /** What a server answers to such a request; from a server it makes a 502 of whatever it is. */
+  /** The status for such a request. An invalid response always becomes a 502. */
   readonly status: 400 | 405 | 408 | 413 | 414 | 431 | 505;
   /** One sentence. */
   readonly message: string;

@@ -30,7 +30,7 @@ export class RequestReader {
   isKeptAlive = true;
   /** The protocol to switch to, in lower case. */
   upgrade: string | undefined;
-  /** The client may wait for a word before it sends the body. */
+  /** The client may wait for 100 Continue before it sends the body. */
   expectsContinue = false;
   problem: Problem | undefined;
 
@@ -106,7 +106,7 @@ export class RequestReader {
       }
     }
     if (this.host === undefined && !this.isHttp10) return malformed('Host is missing.');
-    // Two readers may believe one each: request smuggling (RFC 9112, 6.1 and 11.2).
+    // Two parsers might each trust a different header: request smuggling (RFC 9112, 6.1 and 11.2).
     if (hasCoding && length !== undefined) {
       return malformed('There is both a Content-Length and a Transfer-Encoding.');
     }

@@ -15,7 +15,9 @@ import { malformed, type Problem } from './problem.ts';
 
 const statusLine = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
 
-/** Reads one answer head after another, as strictly as requests, and where each body ends (RFC 9112, 6.3). */
+/**
+ * Reads one response head after another, as strictly as requests, and where each body ends (RFC 9112, 6.3).
+ */
 export class ResponseReader {
   readonly head: HeadReader;
   status = 0;
@@ -29,7 +31,7 @@ export class ResponseReader {
     this.head = new HeadReader(names, limits, 'response');
   }
 
-  /** As `HeadReader.take`. `method`: of the request it answers. */
+  /** As `HeadReader.take`. `method` is that of the request. */
   take(bytes: Buffer, from: number, method: string): number {
     const end = this.head.take(bytes, from);
     if (end === incomplete) return incomplete;
@@ -37,7 +39,7 @@ export class ResponseReader {
     return this.problem === undefined ? end : refused;
   }
 
-  /** For the next answer. */
+  /** Resets the reader for the next response. */
   reset(): void {
     this.head.reset();
   }
@@ -70,7 +72,7 @@ export class ResponseReader {
     const isNeverWithBody = this.status < 200 || this.status === 204;
     const isBodiless = isNeverWithBody || method === 'HEAD' || this.status === 304;
     this.bodyLength = isBodiless ? 0 : hasCoding ? chunked : (length ?? untilClose);
-    // Who announces a body where there is none may send it: the next answer would begin with it.
+    // A server that declares a body where none is allowed may send it, which would corrupt the next response.
     const isDoubtful = isNeverWithBody && (hasCoding || (length ?? 0) > 0);
     this.isKeptAlive = staysOpen(options, isHttp10) && this.bodyLength !== untilClose && !isDoubtful;
     return undefined;

@@ -38,7 +38,7 @@ export class MessageStream {
   /** Bytes of the body to come, `chunked` or `untilClose`; undefined between two messages. */
   #left: number | undefined;
 
-  /** `answersTo`: answers are read, to requests of these methods and then more of the last one. */
+  /** With `answersTo`, reads the responses to requests with these methods. The last method repeats. */
   constructor(answersTo?: readonly string[], own: Partial<Http1Limits> = {}) {
     const all = { ...limits, ...own };
     this.reader = answersTo === undefined ? new RequestReader(names, all) : new ResponseReader(names, all);
