@@ -4,7 +4,7 @@ import { codeOfHttpStatus, errorOf, type MessageReader, type Status, statusIn } 
 
 /** @internal Where the events of one call go. `ended` comes once and last, unless the call was cancelled. */
 export interface CallSink {
-  /** What comes before the first message; an answer that is a status alone has none. */
+  /** Receives the response headers. A trailers-only response has none. */
   header?(headers: http2.IncomingHttpHeaders, raw?: readonly string[]): void;
   message(bytes: Buffer): void;
   /**
@@ -18,7 +18,7 @@ export interface CallSink {
   ): void;
 }
 
-/** @internal A call under way. */
+/** @internal A call in flight. */
 export interface ClientCall {
   /** Sends one framed message; false when its reader is behind: wait for `onDrain`. */
   write(frame: Buffer): boolean;
@@ -34,10 +34,10 @@ export interface ClientCall {
 export interface Line {
   /** Names the instance in errors. */
   readonly where: string;
-  /** Received so far, whatever it was. */
+  /** The number of bytes received so far. */
   readonly bytesHeard: number;
   ended(call: StreamedCall): void;
-  /** A call was given up that began when so much had been heard: with nothing since, the peer may be gone. */
+  /** Reports an abandoned call. If nothing has been received since it began, the peer may be dead. */
   suspect(bytesHeardBefore: number): void;
   /** Why the call provably did not reach the peer's application; undefined when it may have. */
   unsent(stream: http2.ClientHttp2Stream, wasQueued: boolean, cause?: Error): Error | undefined;
@@ -119,7 +119,7 @@ export class StreamedCall implements ClientCall {
     this.#wasQueued ||= this.#stream.state.state === NGHTTP2_STREAM_STATE_IDLE;
   }
 
-  /** In the trailers, or in the header of an answer that has nothing else. */
+  /** Reads the status from the trailers, or from the headers of a trailers-only response. */
   #noteStatus(headers: http2.IncomingHttpHeaders, raw: readonly string[]): void {
     const status = statusIn(headers);
     if (status === undefined) return;
@@ -135,7 +135,7 @@ export class StreamedCall implements ClientCall {
     } catch (cause) {
       const { code } = cause as HoldfastError;
       const text = `${this.#line.where} responded with what cannot be read`;
-      // Whatever is wrong with the answer, the call was carried out.
+      // Whatever is wrong with the response, the call may have been executed.
       const options = { cause, mayHaveExecuted: true, retryable: false };
       this.#end(new HoldfastError(code, `${text}: ${describeError(cause)}`, options));
       this.#reset();
@@ -173,7 +173,7 @@ export class StreamedCall implements ClientCall {
     if (this.#ended) return;
     this.#ended = true;
     this.#sink.ended(error, this.#trailers, this.#rawTrailers);
-    // The peer has said its last word: nobody reads what is still to be sent.
+    // The peer has sent its status, so it will not read the rest of the request.
     if (!this.#stream.writableFinished) this.#reset();
   }
 

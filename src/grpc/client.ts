@@ -92,14 +92,14 @@ export class GrpcConnection implements Line {
     return call;
   }
 
-  /** Calls back once it is connected; never when that fails, which each call is told. */
+  /** Calls back once connected. If connecting fails, each call gets the error instead. */
   whenConnected(connected: () => void): void {
     if (this.#connected) connected();
     else this.#whenConnected.push(connected);
   }
 
   /**
-   * Ends when the calls under way have ended. Not before: with a GOAWAY of our own, Node refuses the requests
+   * Ends when the calls in flight have ended. Not before: with a GOAWAY of our own, Node refuses the requests
    * that it has not written yet.
    */
   close(): void {

@@ -2,10 +2,7 @@ import { HoldfastError } from '../std/index.ts';
 import { Health, HealthCheckResponse_ServingStatus as ServingStatus } from './gen/health_pb.js';
 import { type GrpcCall, type GrpcService, grpcService } from './service.ts';
 
-/**
- * The health of a server for gRPC's own health protocol: one switch, told to everybody who watches.
- * @internal
- */
+/** A server's status for the gRPC health protocol: one switch, whose changes go to all watchers. @internal */
 export class HealthSwitch {
   #serving = false;
   #closed = false;
@@ -25,7 +22,7 @@ export class HealthSwitch {
     this.#tell();
   }
 
-  /** Ends all watches: a server that drains must not wait for those who only want to know how it is. */
+  /** Ends all watches, so that a drain does not wait for them. */
   close(): void {
     this.#closed = true;
     this.#tell();

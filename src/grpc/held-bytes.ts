@@ -1,6 +1,6 @@
 import { limits } from './limits.ts';
 
-/** What a server holds of requests that have not ended, all its calls together. */
+/** Counts the bytes of unfinished requests that a server holds, across all calls. */
 export class HeldBytes {
   #bytes = 0;
 

@@ -8,7 +8,7 @@ export const limits = {
   compressedBytesPerTurn: 16 * 1024,
   /** Unfinished messages that one server holds, all calls together; a call that brings more is refused. */
   heldBytesMax: 64 * 1024 * 1024,
-  /** Calls under way on one connection. */
+  /** Calls in flight on one connection. */
   streamsPerConnectionMax: 1_000,
   /**
    * Calls that a caller may cancel on one connection at once, and in each second after that, before it
@@ -18,7 +18,7 @@ export const limits = {
   streamResetsPerS: 4_096,
   /** What Node may hold for one connection, in MB; beyond it streams are reset. 1,000 calls of 1 MB fit. */
   sessionMemoryMb: 1_024,
-  /** All header fields of one request, names and values. A large token and its signed identity fit. */
+  /** All headers of one request, names and values. A large token and its signed identity fit. */
   headerBytesMax: 64 * 1024,
   headerPairsMax: 100,
   /** Bytes a peer may send ahead on one connection, and on one stream. */
@@ -28,10 +28,10 @@ export const limits = {
   statusMessageLengthMax: 2_000,
   /** From a call's header to the end of its message, where it has one. */
   requestTimeoutMs: 60_000,
-  /** For the rest of a request whose answer has been sent already. */
+  /** How long the rest of a request is read after its response has been sent. */
   lingerMs: 1_000,
-  /** For a connection to stand. */
+  /** The timeout for establishing a connection. */
   connectTimeoutMs: 1_000,
-  /** For a peer that has been silent to answer a PING; after that its connection counts as dead. */
+  /** The timeout for a silent peer to acknowledge a PING. After it the connection counts as dead. */
   pingTimeoutMs: 500,
 } as const;

@@ -6,7 +6,7 @@ import { ServerReflection as ReflectionV1 } from './gen/reflection_v1_pb.js';
 import { ServerReflection as ReflectionV1Alpha } from './gen/reflection_v1alpha_pb.js';
 import { type GrpcService, grpcService } from './service.ts';
 
-/** @internal Both versions of the protocol: tools in use still ask in the older one. */
+/** @internal Both versions of the protocol: current tools still use the older one. */
 export function reflectionServices(services: readonly DescService[]): readonly GrpcService[] {
   const described = [...services, ReflectionV1, ReflectionV1Alpha];
   const answers = new Answers(described);

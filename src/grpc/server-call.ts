@@ -39,12 +39,11 @@ const trailersOnly = { endStream: true, sendDate: false };
 const okTrailers = { 'grpc-status': '0' };
 
 /**
- * One call at the server: its time limit and its end, which is reported once. Makes its abort signal only
- * for handlers that ask for it.
- * @internal
+ * The server side of one call: its deadline and its end, which is reported once. The abort signal is created
+ * lazily. @internal
  */
 export class ServerCall implements GrpcCall {
-  /** `package.Service/Method`; of a call that is passed on, what whoever does so counts it as. */
+  /** `package.Service/Method`. For a forwarded call, the proxy sets the name that it is counted under. */
   procedure: string;
   readonly headers: http2.IncomingHttpHeaders;
   readonly deadlineMs: number | undefined;
@@ -93,7 +92,7 @@ export class ServerCall implements GrpcCall {
     return this.#signal;
   }
 
-  /** True once its status is decided: an answer, an error, or that the caller left. */
+  /** Whether the status is decided: by a response, an error, or the caller's cancellation. */
   get ended(): boolean {
     return this.#ended;
   }
@@ -162,8 +161,8 @@ export class ServerCall implements GrpcCall {
   }
 
   /**
-   * Ends with `grpc-status` and what else is in `fields`: in trailers when its answer has begun, else in a
-   * trailers-only answer.
+   * Ends with `grpc-status` and the rest of `fields`: as trailers if the response has begun, else as a
+   * trailers-only response.
    */
   endWith(fields: http2.OutgoingHttpHeaders): void {
     if (this.#ended) return;
@@ -184,7 +183,7 @@ export class ServerCall implements GrpcCall {
   expire(text: string): void {
     const begun = this.stream.headersSent;
     this.endWith(statusFields(new HoldfastError('deadline_exceeded', text)));
-    // Trailers would wait for a reader who takes no more; its own deadline tells it as much.
+    // Trailers would wait behind data that the client is not reading. It has its own deadline.
     if (begun) this.stream.close(NGHTTP2_CANCEL);
   }
 
@@ -205,8 +204,8 @@ export class ServerCall implements GrpcCall {
   }
 
   /**
-   * After the answer a request that goes on is read to no purpose for a moment: a reset at once (RFC 9113,
-   * 8.1) makes some callers forget the answer. One that never ends must not keep the stream.
+   * After the response, the rest of the request is discarded for a moment, because an immediate reset (RFC
+   * 9113, 8.1) makes some clients drop the response. A request that never ends must not hold the stream.
    */
   #stopReading(): void {
     const { stream } = this;

@@ -13,13 +13,13 @@ export interface GrpcServerOptions extends CallTerms {
   readonly services: readonly GrpcService[];
   /** Runs each call's handler, for example inside the context its headers give. */
   readonly around?: ((call: ServerCall, handle: () => void) => void) | undefined;
-  /** Asked before each call, but not for exempt services; an error turns it away. */
+  /** Called before each call, except for exempt services. An error rejects the call. */
   readonly admit?: (() => HoldfastError | undefined) | undefined;
   /** Takes the calls of all other procedures, to pass them on; by default they are refused. */
   readonly forward?: ((call: ServerCall) => void) | undefined;
   /** Whether `forward` takes the calls of a path although one of `services` has it. */
   readonly prefersForward?: ((path: string) => boolean) | undefined;
-  /** Told once when a call that was admitted has ended. */
+  /** Called once when a call that was admitted has ended. */
   readonly leave?: (() => void) | undefined;
 }
 
@@ -44,7 +44,7 @@ export const serverOptions: http2.ServerOptions = {
   },
 };
 
-/** @internal Answers gRPC calls on a node:http2 server made with `serverOptions`: see `attach`. */
+/** @internal Serves gRPC calls on a node:http2 server made with `serverOptions`: see `attach`. */
 export class GrpcServer {
   readonly #procedures = new Map<string, Procedure>();
   readonly #options: GrpcServerOptions;
@@ -72,7 +72,7 @@ export class GrpcServer {
     return this.#callsUnderWay;
   }
 
-  /** Calls back when no call is under way. */
+  /** Calls back when no call is in flight. */
   whenIdle(done: () => void): void {
     if (this.#callsUnderWay === 0) done();
     else this.#idle.push(done);

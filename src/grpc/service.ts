@@ -12,12 +12,12 @@ import type {
 } from '@bufbuild/protobuf';
 import { assert } from '../std/index.ts';
 
-/** What a handler may know of the call besides its message. */
+/** The context of a call that a handler gets besides its message. */
 export interface GrpcCall {
   /** `package.Service/Method`. */
   readonly procedure: string;
   readonly headers: IncomingHttpHeaders;
-  /** By its `grpc-timeout`, monotonic on the server's clock. */
+  /** The deadline from `grpc-timeout`, on the server's monotonic clock. */
   readonly deadlineMs: number | undefined;
   /** Aborted when the caller cancelled, its connection broke or its deadline passed. */
   readonly signal: AbortSignal;

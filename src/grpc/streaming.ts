@@ -10,7 +10,7 @@ import { compressedFrameOf, FrameReader } from './wire.ts';
 
 export type StreamHandler = (input: unknown, call: GrpcCall) => AsyncIterable<object> | Promise<object>;
 
-/** Answers a call with a stream of requests, of answers, or both. Rejects with what its handler threw. */
+/** Serves a client-streaming, server-streaming or bidirectional call. Rejects with its handler's error. */
 export async function answerStream(
   method: DescMethod,
   handler: StreamHandler,
@@ -41,7 +41,7 @@ async function* messagesOf<I extends DescMessage>(call: ServerCall, desc: I): As
   reader.encoding = call.headers['grpc-encoding'];
   const isCompressed = isCompression(reader.encoding);
   try {
-    // A handler that has read enough may still answer.
+    // A handler that has read enough may still respond.
     for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
       const step = isCompressed ? limits.compressedBytesPerTurn : chunk.length;
       for (let at = 0; at < chunk.length; at += step) {

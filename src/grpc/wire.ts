@@ -43,7 +43,7 @@ export interface MessageReader {
   readonly unfinishedBytes: number;
 }
 
-/** @internal Leaves the bytes as they come, for who passes them on: compressed or not, of any length. */
+/** @internal Passes bytes through unparsed, for proxies: compressed or not, and of any length. */
 export const uncut: MessageReader = { push: (chunk) => [chunk], unfinishedBytes: 0 };
 
 /**
@@ -162,7 +162,7 @@ export function codeOfHttpStatus(status: number): ErrorCode {
   return status === 429 || (status >= 502 && status <= 504) ? 'unavailable' : 'unknown';
 }
 
-/** When to come back, in ms, as a trailer (gRFC A6). */
+/** The trailer with the retry delay in milliseconds (gRFC A6). */
 export const retryAfterHeader = 'grpc-retry-pushback-ms';
 
 /** @internal */
@@ -172,7 +172,7 @@ export interface Status {
   readonly retryAfterMs?: number | undefined;
 }
 
-/** The status in trailers or in a trailers-only answer; undefined when there is none. */
+/** The status in trailers or in a trailers-only response; undefined when there is none. */
 export function statusIn(headers: Readonly<Record<string, unknown>>): Status | undefined {
   const value = headers['grpc-status'];
   if (value === undefined) return undefined;
@@ -188,7 +188,7 @@ function wholeMs(value: unknown): number | undefined {
   return typeof value === 'string' && /^\d{1,9}$/.test(value) ? Number(value) : undefined;
 }
 
-/** The fields that carry an error as a call's status. */
+/** The headers that carry an error as a call's status. */
 export function statusFields(error: HoldfastError): Record<string, string> {
   const fields: Record<string, string> = {
     'grpc-status': String(error.grpcStatus),
@@ -198,7 +198,7 @@ export function statusFields(error: HoldfastError): Record<string, string> {
   return fields;
 }
 
-/** @internal A peer that answers has seen the call: what it did before it failed is not known. */
+/** @internal Converts a status to an error. The peer saw the call, so it may have had an effect. */
 export function errorOf(status: Status, answeredBy: string): HoldfastError {
   const code = codeOfGrpcStatus(status.status);
   const text = status.message === '' ? `${answeredBy} responded with status ${code}.` : status.message;
