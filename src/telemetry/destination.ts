@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
 export interface LogDestination {
   /** One line with its line feed. */
   write(line: string): void;
-  /** Done when all lines so far have left, or after a bounded time. */
+  /** Resolves when all lines so far are written, or after a timeout. */
   flush(): Promise<void>;
   /** For a process that ends now. Waits a bounded time for a slow destination. */
   flushSync(): void;
@@ -36,10 +36,9 @@ export function openDestination(fd: number): FileDestination {
 }
 
 /**
- * A pipe whose reader has stopped would hold a write, and with it the end of this process, for ever. Merely
- * having `process.stdout` made puts the pipe into non-blocking mode: then a write that finds no room
- * says so. Files never make a writer wait long; a terminal is left as it is, because it is shared with
- * the shell.
+ * A pipe whose reader has stopped would block a write, and the exit of this process, forever. Accessing
+ * `process.stdout` makes the pipe non-blocking, so that such a write fails instead. Files never block for
+ * long, and a terminal is left alone because it is shared with the shell.
  */
 function makeNonBlocking(): void {
   try {
@@ -56,7 +55,7 @@ function makeNonBlocking(): void {
  * returns when the reader of the pipe is gone, so that a service could not even end.
  */
 export class FileDestination implements LogDestination {
-  /** Called when there is room again, with the number of lines that were dropped since the last call. */
+  /** Called when there is capacity again, with the number of lines that were dropped since the last call. */
   onDropped: ((count: number) => void) | undefined;
   readonly #fd: number;
   #waiting = '';
@@ -65,7 +64,7 @@ export class FileDestination implements LogDestination {
   #sent = 0;
   #retry: NodeJS.Timeout | undefined;
   #dropped = 0;
-  /** Dropped lines that a line on its way tells of, until it has left. */
+  /** The dropped lines that a notice in flight reports. */
   #reported = 0;
   #isReporting = false;
   #gone = false;
@@ -77,7 +76,7 @@ export class FileDestination implements LogDestination {
 
   write(line: string): void {
     if (this.#gone) return;
-    // The line that says what was dropped always finds room: it comes when the buffer is full.
+    // The notice about dropped lines is always accepted, because it comes when the buffer is full.
     const isFull = this.#waiting.length + line.length > limits.logWaitingCharsMax;
     if (isFull && !this.#isReporting) {
       this.#dropped++;
@@ -148,12 +147,12 @@ export class FileDestination implements LogDestination {
     else this.#settleFlushes();
   };
 
-  /** Nobody reads any more, or the disk is full. A service goes on without its log. */
+  /** The reader is gone or the disk is full. The service continues without its log. */
   #failed(error: NodeJS.ErrnoException): void {
     const lost = this.#sending?.subarray(this.#sent) ?? [];
     this.#sending = undefined;
     for (const byte of lost) if (byte === lineFeed) this.#dropped++;
-    // The line that told of those before is among the lost ones, and was no line of anybody's.
+    // The lost lines include the notice about earlier drops, which does not count as a line itself.
     if (this.#reported > 0) this.#dropped += this.#reported - 1;
     this.#reported = 0;
     if (error.code !== 'EPIPE' && error.code !== 'EBADF' && error.code !== 'EIO') return;

@@ -7,7 +7,7 @@ import { textOf } from './text.ts';
 /** The Elastic Common Schema that lines follow (https://www.elastic.co/guide/en/ecs/current). */
 const ecsVersion = '8.17.0';
 
-/** Whose lines they are, by the names that Elastic and OpenTelemetry share. */
+/** The service that logs, in the attribute names that Elastic and OpenTelemetry share. */
 export interface LoggedService {
   readonly name: string;
   readonly instance?: string | undefined;

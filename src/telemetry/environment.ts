@@ -80,7 +80,7 @@ function samplingIn(variables: OtelVariables): SamplerSettings {
   const kind = name.replace('parentbased_', '');
   const ratio = kind === 'always_on' ? 1 : kind === 'always_off' ? 0 : Number(argument ?? 1);
   if (samplers.includes(kind) && ratio >= 0 && ratio <= 1) {
-    // Whoever asks for a share gets that share: no fewer where much happens, no more where little does.
+    // An explicit ratio is applied exactly, without the per-second minimum and maximum.
     return { ratio, followsParent, perSMin: 0, perSMax: Number.POSITIVE_INFINITY };
   }
   const known = `one of ${samplers.join(', ')}, or such a one after parentbased_`;

@@ -3,7 +3,7 @@ import { limits } from './limits.ts';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
 
-/** What a line says, in the order it is to be shown. A field that is undefined is left out. */
+/** The fields of a log line, in display order. Undefined fields are omitted. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
 /** Names whose values never reach a log, however they are written: `X-Holdfast-Key`, `x_holdfast_key`. */
@@ -28,7 +28,7 @@ export const redacted = '[redacted]';
 const addressNames = new Set(['endpoint', 'path', 'url', 'error']);
 const secretInQuery = /([?&](?:ticket|token|access_token|password|key|secret)=)[^&\s"#]*/gi;
 
-/** What was found of names so far: a program has few, and asks with every line. */
+/** Caches whether a name is secret. A program has few names, and every line checks them. */
 const verdicts = new Map<string, boolean>();
 
 export function isSecret(name: string): boolean {
@@ -39,10 +39,7 @@ export function isSecret(name: string): boolean {
   return verdict;
 }
 
-/**
- * Fields as they may be shown: no secrets, errors with their causes in one text, bounded. What their owner
- * changes later does not show.
- */
+/** Returns a bounded copy of the fields without secrets, with each error and its causes as one string. */
 export function shownFields(fields: LogFields): LogFields {
   const all: Record<string, unknown> = {};
   for (const name of Object.keys(fields)) {
@@ -67,7 +64,7 @@ function shownText(name: string, text: string): string {
   return `${visible.slice(0, logValueCharsMax)}... (${visible.length - logValueCharsMax} more characters)`;
 }
 
-/** How much of a nested value is still shown: it may be wide, deep or a circle. */
+/** The remaining budget for a nested value, which may be wide, deep or circular. */
 interface Room {
   readonly depth: number;
   entriesLeft: number;

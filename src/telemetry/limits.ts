@@ -18,17 +18,17 @@ export const limits = {
   logFlushTimeoutMs: 500,
   /** Series of one metric; further ones share one. OpenTelemetry's own default. */
   seriesMax: 2_000,
-  /** Traces that are kept as they begin: this share, but each second at least and at most so many. */
+  /** Head sampling: this share of the traces, within a minimum and a maximum per second. */
   sampledShare: 0.05,
   sampledPerSMin: 10,
   sampledPerSMax: 100,
-  /** A request that took so long is kept whatever was decided as it began. */
+  /** A request this slow is kept regardless of head sampling. */
   slowMs: 500,
-  /** Failed, repeated and slow requests that are kept each second: where all fail, some say enough. */
+  /** Failed, retried and slow requests kept per second. If all fail, a sample is enough. */
   remarkablePerSMax: 100,
   /** Calls that one request remembers for its trace. */
   callsPerRequestMax: 100,
-  /** Spans, or log records, that become a text at once: that holds up others for less than a millisecond. */
+  /** Spans or log records serialised as one row, which blocks the event loop for under a millisecond. */
   recordsInRowMax: 256,
   /** Such rows that wait for their endpoint; of more the oldest is dropped. */
   rowsWaitingMax: 32,
@@ -37,9 +37,9 @@ export const limits = {
   requestChars: 512 * 1024,
   /** Requests up to this size are written to memory that is used again: almost all of them. */
   requestBytesKeptMax: 1024 * 1024,
-  /** How long a record waits for company. */
+  /** How long a record waits for its batch to fill. */
   exportDelayMs: 1_000,
-  /** For an endpoint to answer, and the longest pause before it is tried again. */
+  /** The timeout of an export request, and the longest backoff before a retry. */
   exportTimeoutMs: 5_000,
   /** Shorter than the idle timeout of common servers, so that the exporter closes first. */
   connectionIdleMs,

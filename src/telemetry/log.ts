@@ -10,10 +10,10 @@ import { textFields, textLine, textOf } from './text.ts';
 export type LogFormat = 'text' | 'json' | 'ecs';
 
 /**
- * Lines of a service. A line is fields in their order, perhaps with a phrase that leads them:
- * `log.info('calling', { service: 'A', endpoint: '/echo' })` writes
- * `service=B calling service=A endpoint=/echo`. A phrase is a few plain words of the program; what users
- * wrote belongs into fields. An Error is shown with its causes; fields named like secrets are not shown.
+ * A structured logger. A line has an optional phrase and then its fields in order: `log.info('calling', {
+ * service: 'A', endpoint: '/echo' })` writes `service=B calling service=A endpoint=/echo`. The phrase is a
+ * few fixed words; user input belongs in fields. An Error is shown with its causes, and fields named like
+ * secrets are redacted.
  */
 export interface Logger {
   /** Whether lines of this level are written. Check it before work that only the line needs. */
@@ -31,23 +31,23 @@ export interface Logger {
   fatal(phrase: string, fields?: LogFields): void;
   /** A logger whose lines all carry these fields too, after those of this one. */
   child(fields: LogFields): Logger;
-  /** Hands each line that is written to `take` too, also those of loggers that were made of this one. */
+  /** Also passes each written line to `take`, including those of child loggers. */
   copyTo(take: (record: LogRecord) => void): void;
-  /** Done when all lines so far have left, or after a bounded time. */
+  /** Resolves when all lines so far are written, or after a timeout. */
   flush(): Promise<void>;
 }
 
 export interface LoggerOptions {
   readonly format: LogFormat;
-  /** The least grave level that is written. */
+  /** The lowest level that is written. */
   readonly level: LogLevel;
   /** Leads each line as `service=...`. */
   readonly service?: string | undefined;
-  /** Whose lines they are, for formats that say so beside `service`. */
+  /** More about the service, for formats that include it. */
   readonly about?: LoggedService | undefined;
   /** Takes each line with its line feed; by default they go to standard output, in the background. */
   readonly write?: ((line: string) => void) | undefined;
-  /** What the current request belongs to; lines of JSON say it. */
+  /** Returns the current trace, which JSON lines include. */
   readonly trace?: (() => LoggedTrace | undefined) | undefined;
   /** Milliseconds since the Unix epoch. */
   readonly wallMs?: (() => number) | undefined;
@@ -115,7 +115,7 @@ class TextLines implements Lines {
   }
 }
 
-/** Where copies of all lines go, and what they are told beside. One object for a logger and its children. */
+/** Receives copies of all lines with their context. A logger and its children share one object. */
 interface Copies {
   take: ((record: LogRecord) => void) | undefined;
   readonly wallMs: () => number;

@@ -1,15 +1,15 @@
 import type { LogFields, LogLevel } from './fields.ts';
 import type { Attributes } from './metrics/metric.ts';
 
-/** What a line belongs to. Its ids may be made no sooner than somebody reads them. */
+/** The trace of a log line. Its ids may be generated lazily. */
 export interface LoggedTrace {
   /** 32 and 16 lower-case hex digits. */
   readonly traceId: string;
-  /** What stands for the request in its trace, here. */
+  /** The id of the request's span. */
   readonly spanId: string;
 }
 
-/** @internal A log line for readers that are no terminal. */
+/** @internal A structured log record, for exporters. */
 export interface LogRecord {
   /** Milliseconds since the Unix epoch. */
   readonly wallMs: number;

@@ -9,7 +9,7 @@ import { type Box, ink, picture, round, text, width } from './svg.ts';
  */
 export interface LineChart {
   readonly title: string;
-  /** What it shows, for those who do not see it. */
+  /** Alternative text for screen readers. */
   readonly description: string;
   readonly rows: readonly ChartRow[];
 }

@@ -1,6 +1,8 @@
 import { round, text } from './svg.ts';
 
-/** Told apart by colour, by dash and by mark. From Okabe and Ito's palette for all kinds of eyes. */
+/**
+ * Series differ by colour, dash and marker. The colours are from Okabe and Ito's colour-blind-safe palette.
+ */
 const styles = [
   { color: '#0072b2', dash: '' },
   { color: '#b85000', dash: '6 3' },

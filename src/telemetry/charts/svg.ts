@@ -2,7 +2,7 @@
 
 export interface Picture {
   readonly title: string;
-  /** What it shows, for those who do not see it. */
+  /** Alternative text for screen readers. */
   readonly description: string;
   readonly height: number;
 }

@@ -3,13 +3,12 @@ import { legend, line } from './series.ts';
 import { type Box, ink, picture, round, text, width } from './svg.ts';
 
 /**
- * Measurements over time, and the moments when something was done to what is measured. The y axis is
- * logarithmic: what is usual and what is rare are a thousand times apart.
- * @internal
+ * A chart of measurements over time, with event markers. The y axis is logarithmic, because typical and rare
+ * values differ a thousandfold. @internal
  */
 export interface Timeline {
   readonly title: string;
-  /** What it shows, for those who do not see it. */
+  /** Alternative text for screen readers. */
   readonly description: string;
   /** With its unit. */
   readonly yLabel: string;
@@ -17,7 +16,7 @@ export interface Timeline {
   readonly series: readonly TimelineSeries[];
   /** At most two kinds of them. */
   readonly events: readonly TimelineEvents[];
-  /** Parts of the time that differ in what was asked: each begins where the one before ends. */
+  /** Phases with different workloads. Each begins where the previous one ends. */
   readonly sections: readonly TimelineSection[];
 }
 
@@ -84,7 +83,7 @@ export function drawTimeline(timeline: Timeline): string {
 
 type Points = TimelineSeries['points'];
 
-/** How far apart half of the points are at most. */
+/** The median interval between points. */
 function stepOf(points: Points): number {
   const steps = points.slice(1).map(({ atS }, index) => atS - (points[index]?.atS ?? 0));
   return steps.toSorted((a, b) => a - b)[Math.floor((steps.length - 1) / 2)] ?? 0;

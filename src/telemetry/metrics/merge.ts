@@ -1,6 +1,6 @@
 import type { Metric } from './metric.ts';
 
-/** Metrics of several threads as those of one process: each series says in `holdfast.thread` whose it is. */
+/** Merges the metrics of several threads. Each series names its thread in `holdfast.thread`. */
 export function mergeMetrics(threads: ReadonlyMap<string, readonly Metric[]>): Metric[] {
   const merged = new Map<string, Metric>();
   for (const [thread, metrics] of threads) {

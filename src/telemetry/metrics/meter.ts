@@ -20,9 +20,9 @@ export type Reading = (tell: Tell) => void;
 
 /** Threads that serve the same port. */
 export interface OtherThreads {
-  /** What this one is called beside them. */
+  /** The name of this thread. */
   readonly own: string;
-  /** Their metrics, by what they are called. */
+  /** Collects the other threads' metrics, by thread name. */
   ask(): Promise<ReadonlyMap<string, readonly Metric[]>>;
 }
 

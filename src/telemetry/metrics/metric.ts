@@ -1,4 +1,4 @@
-/** What a series is about, by names of OpenTelemetry's semantic conventions where they have one. */
+/** The attributes of a series, named by OpenTelemetry's semantic conventions where possible. */
 export type Attributes = Readonly<Record<string, string | number | boolean>>;
 
 export interface MetricInfo {

@@ -3,9 +3,9 @@ import { getHeapStatistics } from 'node:v8';
 import { isMainThread } from 'node:worker_threads';
 import type { Meter } from './meter.ts';
 
-/** @internal How much of its process a service uses, and how long the event loop kept others waiting. */
+/** @internal Registers metrics of the process's resource usage and its event-loop delay. */
 export function watchRuntime(meter: Meter): { stop(): void } {
-  // Of several threads one is enough to tell of the whole process.
+  // Only one thread reports the process-wide metrics.
   if (isMainThread) watchProcess(meter);
   watchHeap(meter);
   const delay = watchEventLoop(meter);
@@ -53,7 +53,7 @@ function watchHeap(meter: Meter): void {
 
 const resolutionMs = 20;
 
-/** All of it is of the time since the figures were last asked for, by whomever. */
+/** All values cover the time since the last collection by any reader. */
 function watchEventLoop(meter: Meter): ReturnType<typeof monitorEventLoopDelay> {
   const delay = monitorEventLoopDelay({ resolution: resolutionMs });
   delay.enable();

@@ -57,8 +57,8 @@ class Branch<Series> {
 }
 
 /**
- * The series of one metric, found by the values of its attributes in their order: a lookup for each value
- * and nothing made, so it may stand on the way of every request.
+ * The series of one metric, found by attribute values in order. It costs one lookup per value and no
+ * allocation, so it can be on the hot path.
  */
 export class Family<Series> {
   readonly #attributes: readonly string[];

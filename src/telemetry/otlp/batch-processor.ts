@@ -2,7 +2,7 @@ import type { Clock, Random, Timer } from '../../host/index.ts';
 import { must } from '../../std/index.ts';
 import { limits } from '../limits.ts';
 
-/** What came of sending a batch. later: it may be sent again. refused: not as it is. */
+/** The result of sending a batch. `later`: it may be retried. `refused`: it must not be resent unchanged. */
 export type Sent =
   | { readonly outcome: 'taken' }
   | { readonly outcome: 'later'; readonly afterMs?: number | undefined }
@@ -32,9 +32,9 @@ interface Batch {
 }
 
 /**
- * Records on their way out, one request at a time. Whoever brings one never waits and never hears of a
- * failure: what finds no room, or is refused, is counted. They become texts a row at a time: that takes a
- * fraction of the time, and one text costs the collection of garbage next to nothing, however long it waits.
+ * Exports records in batches, one request at a time. Adding a record never blocks or fails; dropped and
+ * refused records are counted. Records are serialised a row at a time, which is much faster, and one string
+ * costs the garbage collector almost nothing however long it waits.
  */
 export class BatchProcessor<Item> {
   taken = 0;

@@ -73,7 +73,7 @@ export class Endpoint {
     } catch (error) {
       return { outcome: 'later', problem: describeError(error) };
     } finally {
-      // What may not have left yet is of a request that has its answer, or whose connection is closed.
+      // Any unsent bytes belong to a request that already has its response, or whose connection is closed.
       if (memory.length === limits.requestBytesKeptMax) this.#spare.push(memory);
     }
   }
@@ -113,8 +113,8 @@ export class Endpoint {
   }
 
   /**
-   * Used again and again: with new memory for each request, V8 looks through the whole heap for garbage every
-   * second or two, which costs more than the sending. Pages that nothing is written to take no room.
+   * Buffers are reused, because allocating one per request triggers a full GC every second or two, which
+   * costs more than sending. Untouched pages use no memory.
    */
   #memory(size: number): Buffer {
     if (size > limits.requestBytesKeptMax) return Buffer.allocUnsafeSlow(size);

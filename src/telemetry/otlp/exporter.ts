@@ -15,7 +15,7 @@ export interface ExporterOptions {
   readonly host: Pick<Host, 'clock' | 'random'>;
   readonly settings: ExportSettings;
   readonly meter: Meter;
-  /** Who it all is of; asked when something is sent: by then the service has its port. */
+  /** The resource attributes. They are read at export time, when the service has its port. */
   readonly resource: () => Attributes;
   /** Called when a backend refuses telemetry or stays unreachable, at most once a minute for each signal. */
   readonly warn?: ((message: string) => void) | undefined;
@@ -37,9 +37,8 @@ interface Channel {
 type Wire = typeof import('./wire.ts');
 
 /**
- * Sends what a service tells of itself to an OTLP endpoint. How that is done is loaded with the first batch,
- * when the service has long been ready.
- * @internal
+ * Exports a service's telemetry to an OTLP endpoint. The transport is loaded with the first batch, so that it
+ * does not delay start-up. @internal
  */
 export class Exporter {
   readonly #spans: BatchProcessor<() => Span> | undefined;
@@ -107,7 +106,7 @@ export class Exporter {
     });
   }
 
-  /** Each time all from the start: what was lost is made good by the next. */
+  /** Metrics are cumulative, so the next export makes up for a lost one. */
   async #sendMetrics(): Promise<void> {
     const { host, meter } = this.#options;
     const times = { startedAtMs: this.#startedAtMs, nowMs: host.clock.wallMs() };

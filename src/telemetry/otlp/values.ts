@@ -28,7 +28,7 @@ export function attributeText(name: string, value: string | number | boolean): s
  */
 export const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
 
-/** A program has few names, and asks for them with every record. */
+/** Cached, because a program has few names and every record uses them. */
 const starts = new Map<string, string>();
 
 function startOf(name: string): string {

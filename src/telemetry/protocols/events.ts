@@ -8,7 +8,7 @@ import type { Meter } from '../metrics/meter.ts';
 /** What a store, a log, or either side of an invalidation reports. */
 export type ProtocolEvent = StoreEvent | LogEvent | JournalEvent | FeedEvent | SourceEvent;
 
-/** Counts what befalls a protocol's links, its journal and its leadership: one more observer of it. */
+/** Returns an observer that counts the events of a protocol's links, journal and leadership. */
 export function countEvents(meter: Meter): Observe<ProtocolEvent> {
   const links = meter.counter(
     {

@@ -1,7 +1,7 @@
 import type { ReplicatedLog } from '../../replicated-log/index.ts';
 import type { Meter } from '../metrics/meter.ts';
 
-/** What a replica of the log knows of itself and, while it leads, of the others. */
+/** Registers the metrics of a log replica and, while it leads, of its followers. */
 export function watchReplicatedLog(meter: Meter, log: ReplicatedLog): void {
   const gauge = (name: string, unit: string, description: string, read: () => number): void =>
     meter.gauge({ name: `holdfast.log.${name}`, unit, description }, [], (tell) => tell(read()));

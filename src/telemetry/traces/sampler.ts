@@ -1,14 +1,14 @@
 import { limits } from '../limits.ts';
 
-/** @internal Which traces are kept as they begin, whatever comes of them. */
+/** @internal The settings of head sampling. */
 export interface SamplerSettings {
-  /** Share of the traces, from 0 to 1: the same ones in every process, for it goes by their ids. */
+  /** The share of traces, from 0 to 1. It goes by trace id, so every process keeps the same ones. */
   readonly ratio: number;
-  /** Whoever sent a request has decided for all that follows. */
+  /** Whether the caller's sampling decision is followed. */
   readonly followsParent: boolean;
-  /** So many traces that begin here are kept in any case, each second: where little happens, all are. */
+  /** This many new traces per second are always kept, so that at low traffic all are. */
   readonly perSMin: number;
-  /** And no more than so many, whatever the share: thousands alike help nobody, and each costs. */
+  /** At most this many new traces per second are kept, whatever the ratio. */
   readonly perSMax: number;
 }
 
@@ -19,7 +19,7 @@ export const defaultSampling: SamplerSettings = {
   perSMax: limits.sampledPerSMax,
 };
 
-/** @internal Goes by the last 32 bits of a trace's id, here its lot: all processes come to the same. */
+/** @internal Samples by the last 32 bits of the trace id (the lot), so that all processes agree. */
 export class Sampler {
   readonly #settings: SamplerSettings;
   /** Traces are kept whose lot is below it. */
@@ -39,12 +39,12 @@ export class Sampler {
     return this.#always.take(nowMs) || this.keepsOwn(lot, nowMs);
   }
 
-  /** A trace that begins here with what no request asked for. */
+  /** Decides on a trace that a background call starts. */
   keepsOwn(lot: number, nowMs: number): boolean {
     return this.#isInShare(lot) && this.#others.take(nowMs);
   }
 
-  /** A trace that came with a request; `sampled`: what whoever sent it has decided. */
+  /** Decides on an incoming trace. `sampled` is the caller's decision. */
   keepsSent(traceId: string, sampled: boolean): boolean {
     return this.#settings.followsParent ? sampled : this.#isInShare(Number.parseInt(traceId.slice(24), 16));
   }
@@ -60,7 +60,7 @@ export class Sampler {
  * @internal
  */
 export class PerSecond {
-  /** One takes up the room of so long a time. */
+  /** The interval that each event uses up. */
   readonly #eachMs: number;
   #takenUntilMs = Number.NEGATIVE_INFINITY;
 

@@ -1,6 +1,6 @@
 import type { Attributes } from '../metrics/metric.ts';
 
-/** @internal Work that a trace consists of, as it ended. */
+/** @internal A finished span. */
 export interface Span {
   /** 32 and 16 lower-case hex digits. */
   readonly traceId: string;
@@ -12,9 +12,9 @@ export interface Span {
   readonly startMs: number;
   readonly endMs: number;
   readonly attributes: Attributes;
-  /** What went wrong; the empty text where the attributes say it all. Undefined for what went well. */
+  /** The error message, or the empty string if the attributes describe the error. Undefined for a success. */
   readonly error: string | undefined;
 }
 
-/** @internal consumer: a message that came over a connection that stands. */
+/** @internal `consumer` is for a message received over a persistent connection. */
 export type SpanKind = 'internal' | 'server' | 'client' | 'consumer';
