@@ -10,7 +10,7 @@ export const deleteKey = checked(keys.deleteKey);
 export const view = checked(views.view);
 export const token = checked(tokens.token);
 
-/** What was told wrong ends with 2, as it does for every command. */
+/** Usage errors exit with 2, as in every command. */
 function checked(command: SystemCommand): SystemCommand {
   return {
     ...command,

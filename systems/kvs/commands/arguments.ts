@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { HoldfastError } from 'holdfast/std';
 
-/** What a command was told. */
+/** The parsed arguments of a command. */
 export interface Arguments {
   readonly words: readonly string[];
   /** Which replica, by its number from 1 on or its address; undefined leaves the choice. */
@@ -19,7 +19,7 @@ const options = {
 
 type OptionName = keyof typeof options;
 
-/** Throws `invalid_argument` with how the command is used when it was told something else. */
+/** Throws `invalid_argument`, with the command's usage, for invalid arguments. */
 export function readArguments(
   args: readonly string[],
   usage: string,

@@ -23,8 +23,8 @@ export interface Told {
 }
 
 /**
- * Asks the replica that was named, else the first that can be reached. Throws `unavailable`. What may have
- * been carried out already is not asked of another one: it would be done twice.
+ * Sends a request to the named replica, or else to the first reachable one. Throws `unavailable`. A request
+ * that may have been executed is not sent to another replica, which would execute it twice.
  */
 export async function ask(
   context: CommandContext,
@@ -35,7 +35,7 @@ export async function ask(
   const failures: string[] = [];
   for (const address of addresses) {
     try {
-      // One that hangs is passed over soon where others can be asked.
+      // A replica that hangs is skipped early if there are others to try.
       if (replica === undefined)
         await askOne(address, undefined, { method: 'GET', path: '/ready' }, readyMs);
       return await askOne(address, context.clusterKey, asking, timeoutMs);
@@ -48,7 +48,7 @@ export async function ask(
   throw new HoldfastError('unavailable', failures.join(' ') + hint);
 }
 
-/** Why a replica has not done what it was asked. */
+/** Describes why a replica refused a request. */
 export function refusalIn({ replica, status, text, fields }: Told): string {
   const why = typeof fields.error === 'string' ? fields.error : text.slice(0, 200);
   return `${replica}: ${why.replace(/\.$/, '')} (${status}).`;
@@ -78,12 +78,12 @@ function askOne(address: string, key: string | undefined, asking: Asking, within
       {
         // Not `fetch`, which would take the keys `.` and `..` for steps on the path.
         ...{ hostname: hostname.replace(/^\[|\]$/g, ''), port, path, method },
-        // A connection of its own: nothing has been sent before it stands.
+        // A dedicated connection, so that nothing has been sent before it is established.
         agent: false,
         headers: {
           ...headers,
           'content-length': Buffer.byteLength(body ?? ''),
-          // For nobody but those who are asked for what needs it.
+          // The cluster key is sent only with requests that need it.
           ...(isInternal && key !== undefined ? { [keyHeader]: key } : {}),
         },
         signal: AbortSignal.timeout(withinMs),

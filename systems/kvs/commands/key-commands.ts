@@ -60,7 +60,7 @@ async function write(context: CommandContext, told: Arguments, asking: Asking): 
   return 0;
 }
 
-/** Each command carries on where the last one was: what that saw is there for this one, on any replica. */
+/** Each command continues the causal session of the previous one, on any replica. */
 async function asked(context: CommandContext, told: Arguments, asking: Asking): Promise<Told> {
   const token = told.fresh ? '' : readToken(context.dataFolder);
   const headers = {
@@ -69,7 +69,7 @@ async function asked(context: CommandContext, told: Arguments, asking: Asking): 
   };
   const answer = await ask(context, told.replica, { ...asking, headers });
   const metadata = answer.fields['causal-metadata'];
-  // Empty: whoever began anew has seen nothing, and what was seen before is not gone on from either.
+  // Empty metadata comes from a fresh session, which also discards the previous token.
   if (metadata === '') forgetToken(context.dataFolder);
   else if (typeof metadata === 'string') keepToken(context.dataFolder, metadata);
   return answer;

@@ -17,7 +17,9 @@ export function readToken(dataFolder: string): string {
   }
 }
 
-/** Written beside and moved into place: nobody reads half of it, and a full disk leaves the one before. */
+/**
+ * Writes a temporary file and renames it, so that readers never see half and a full disk keeps the old one.
+ */
 export function keepToken(dataFolder: string, token: string): void {
   const file = fileIn(dataFolder);
   const draft = `${file}.${randomUUID()}`;

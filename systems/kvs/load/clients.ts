@@ -104,7 +104,7 @@ export class StoreClients {
     return performance.now() + this.#settleMaxMs;
   }
 
-  /** All are asked at once: one that stays away takes the time of one. */
+  /** All replicas are queried concurrently, so the timeouts of absent ones do not add up. */
   async #behind(lastMs: number): Promise<readonly string[]> {
     const pairs = this.#addresses.flatMap((address) =>
       this.sessions.map((session) => ({ address, session })),
@@ -171,7 +171,7 @@ export class StoreClients {
     }
   }
 
-  /** Asks until the replica says what it has; undefined when it has not by then. */
+  /** Polls until the replica returns its state. Returns undefined at the deadline. */
   async #getBy(
     lastMs: number,
     address: string,
@@ -191,7 +191,7 @@ export class StoreClients {
   }
 }
 
-/** Asks until it holds, at least once; false when it does not by then, by `performance.now()`. */
+/** Polls at least once until the condition holds. Returns false at `lastMs`, by `performance.now()`. */
 async function holdsBy(lastMs: number, holds: () => Promise<boolean>): Promise<boolean> {
   while (!(await holds())) {
     if (performance.now() > lastMs) return false;

@@ -1,6 +1,6 @@
 import { type Dispatcher, request } from 'undici';
 
-/** An answer of a replica. */
+/** A replica's response. */
 export interface Told {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
@@ -18,7 +18,7 @@ export interface Asking {
   readonly dispatcher?: Dispatcher | undefined;
 }
 
-/** Undefined when there was no answer in time: then it may have been done. */
+/** Returns undefined if no response came in time, in which case the request may have been executed. */
 export async function ask(asking: Asking): Promise<Told | undefined> {
   const { address, method, key, value, metadata = null, withinMs, dispatcher } = asking;
   try {

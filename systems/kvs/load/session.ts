@@ -16,18 +16,18 @@ export interface SessionOptions {
   /** How long it rests between two requests; not at all by default. */
   readonly restMs?: number | undefined;
   readonly requestMs?: number | undefined;
-  /** Called before each write to a key that is written once: it may be done without an answer. */
+  /** Called before each write to a key that is written once: it may take effect without a response. */
   readonly onTried: (key: string) => void;
   /** Called when such a write was acknowledged. */
   readonly onKept: (key: string) => void;
-  /** Told whenever a replica has served it, however many it had to ask, and when it has lost patience. */
+  /** Called when an operation is served, however many replicas it tried, or when it times out. */
   readonly record?: ((operation: ClientOperation) => void) | undefined;
 }
 
 /**
- * One client: it does one thing after the other, carries its metadata along, and moves on to the next replica
- * when one does not answer, or does not cover what it has seen. Most of what it writes are keys of its own,
- * each written once, with themselves as the value: these must be there in the end.
+ * One sequential client. It carries its causal metadata along, and moves to the next replica when one does
+ * not respond or does not cover that metadata. It mostly writes its own keys, once each and with the key as
+ * the value; all of those must exist in the end.
  */
 export class Session {
   readonly #options: SessionOptions;
@@ -38,7 +38,7 @@ export class Session {
   #isOver = false;
   /** Since when it waits for a replica that serves it. */
   #sinceMs: number | undefined;
-  /** Answers of 2xx and 404. */
+  /** Responses with 2xx or 404. */
   answered = 0;
 
   constructor(options: SessionOptions) {
@@ -108,12 +108,12 @@ export class Session {
     const told = await this.#ask('DELETE', key);
     if (told?.status === 200) history.delete(key, id);
     else if (told?.status === 404) {
-      // Another delete came first, perhaps; whether this one was written as well the answer does not say.
+      // Another delete may have come first. The response does not say whether this one was written too.
       history.delete(key, id, 'unknown').absent(key);
     } else if (told === undefined) history.delete(key, id, 'unknown');
   }
 
-  /** Undefined when there was no answer: then it may have been done. */
+  /** Returns undefined if there was no response, in which case the request may have been executed. */
   async #ask(method: 'GET' | 'PUT' | 'DELETE', key: string, value?: string): Promise<Told | undefined> {
     const { addresses, requestMs = limits.requestMs } = this.#options;
     const address = addresses[this.#at % addresses.length] as string;

@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import type { Address } from 'holdfast/host';
 import { readAddress } from 'holdfast/std';
 
-/** For whoever has written something else. */
+/** Describes the valid form, for error messages. */
 export const addressForm =
   'host:port, such as 10.0.0.1:8090: a host of letters, digits, ".", "-" and "_", or an IPv6 address in ' +
   'brackets, and a port from 1 to 65535';

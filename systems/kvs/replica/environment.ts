@@ -96,7 +96,7 @@ function modeOf(env: VariablesOf<typeof schema>, listensOn: Address): Mode {
   return { kind: 'replica', address: own, members, isAdded };
 }
 
-/** What a machine calls itself: who listens on one of these is reached by others of them. */
+/** Names of the local machine. A listener on one of them is reachable through the others. */
 const loopback = ['127.0.0.1', 'localhost', '::1', '0.0.0.0', '::'];
 
 /** Whether what is sent to an address comes to the one that listens there. */

@@ -19,16 +19,16 @@ interface ListRoute {
 }
 
 /**
- * The routes of keys. Handlers return nothing: the store calls back, for a read that is covered at once, and
- * no promise stands between. Of several mistakes a request is told the first of: the body is no JSON object;
- * the key; the value is missing; copies.
+ * Adds the key routes. Handlers return nothing: the store calls back, synchronously for a covered read,
+ * without a promise in between. Of several errors the first in this order is reported: the body is not a JSON
+ * object; the key is invalid; the value is missing; `copies` is invalid.
  */
 export function addKeyRoutes(app: FastifyInstance, store: CausalStore, answers: Responses): void {
   // Where there is one store only, metadata means nothing.
   const tokenOf = answers.isReplicated ? tokenIn : () => '';
   const keepingOf = (body: StoreBody | undefined, headers: IncomingHttpHeaders) => {
     const copies = copiesOf(body, headers, store.members);
-    // Whose copies are waited for, that trace shows them.
+    // A write that waits for copies shows its replication in its trace.
     return { copies, traceparent: copies === undefined || copies < 2 ? undefined : currentTraceparent() };
   };
   app.get<KeyRoute>('/kvs/:key', ({ params, body, headers }, reply) => {
@@ -56,7 +56,7 @@ export function addKeyRoutes(app: FastifyInstance, store: CausalStore, answers: 
     const prefix = oneText(query.prefix, 'prefix') ?? '';
     const after = oneText(query.after, 'after');
     const limit = limitIn(oneText(query.limit, 'limit'));
-    // No key is empty: this asks only whether the token is covered, and waits for that like any read.
+    // No key is empty, so this only checks that the token is covered, and waits for that like any read.
     store.get({ key: '', token: tokenOf(body, headers) }, (answer) => {
       if (!('token' in answer)) {
         answers.send(reply, answer);

@@ -5,7 +5,7 @@ interface TestQuery {
   readonly Querystring: { readonly msg?: string | readonly string[] };
 }
 
-/** What the service says apart from the store. Bodies are nothing to it, JSON or not. */
+/** Adds the routes that do not use the store. They ignore request bodies. */
 export function addPlainRoutes(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, _bytes, done) => done(null));

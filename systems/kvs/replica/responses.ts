@@ -18,7 +18,7 @@ const texts = {
   busy: '{"error":"Too much is on its way to the disk: nothing was changed; try again later"}',
 } as const;
 
-/** Answers of the store as HTTP. Where there is one store only, they carry no metadata. */
+/** Sends the store's results as HTTP responses. A standalone store sends no metadata. */
 export class Responses {
   readonly isReplicated: boolean;
 
@@ -81,7 +81,7 @@ export function sendRefusal(reply: FastifyReply, why: 'full' | 'busy'): void {
   else sendLater(reply, 503, limits.retryAfterS, texts.busy);
 }
 
-/** It may still be done: not an answer after which to ask again as if nothing had happened. */
+/** The write may still take effect, so the client cannot retry as if nothing had happened. */
 export function sendUnsettled(reply: FastifyReply): void {
   sendJson(reply, 504, texts.unsettled);
 }

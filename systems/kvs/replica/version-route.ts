@@ -3,12 +3,14 @@ import type { CausalStore, KeyVersion } from 'holdfast/causal-store';
 import type { ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 
-/** Answer of GET `/_holdfast/version?key=a`; null: this replica knows of no write to it. */
+/**
+ * The response of GET `/_holdfast/version?key=a`. Null means that this replica knows of no write to the key.
+ */
 export interface VersionAnswer {
   readonly version: KeyVersion | null;
 }
 
-/** What this replica holds under a key and by which write, whatever any client has seen: for who looks in. */
+/** Adds a diagnostic route: the value that this replica holds for a key and its write, ignoring metadata. */
 export function addVersionRoute(
   app: FastifyInstance,
   store: CausalStore,

@@ -10,7 +10,7 @@ interface ViewRoute {
   readonly Body: StoreBody | undefined;
 }
 
-/** Who belongs to the store. Changing it is internal where there is a cluster key. */
+/** Adds the membership routes. Changes require the cluster key, if there is one. */
 export function addViewRoutes(
   app: FastifyInstance,
   store: CausalStore,
@@ -40,8 +40,8 @@ export function addViewRoutes(
 }
 
 /**
- * Changes of one address are made one after the other, so that each is told what the one before has left. At
- * most as many wait as the service takes requests at a time; the store answers each within its bound.
+ * Serialises the changes of one address, so that each sees the result of the previous one. The service's
+ * in-flight limit bounds the queue, and the store completes each change within its timeout.
  */
 class Turns {
   readonly #last = new Map<string, Promise<void>>();

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { freePort, type Told, until } from 'holdfast/service/testing';
 import { type Environment, Instance } from './instance.ts';
 
-/** Metadata that a client carries from answer to request. */
+/** Metadata that a client carries from response to request. */
 export type Metadata = unknown;
 
 /** Replicas as processes, each with a disk of its own, and what can be done to them. */

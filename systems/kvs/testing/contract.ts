@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { must } from 'holdfast/std';
 
-/** The OpenAPI document, as far as it says what is answered. */
+/** The responses that the OpenAPI document specifies. */
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -22,7 +22,7 @@ export function routes(): string[] {
   return operations().map(({ name }) => name);
 }
 
-/** What is wrong with an answer, by the document; nothing when all is right. */
+/** Returns the ways in which a response violates the document. */
 export function problemsOf(route: string, status: number, body: unknown): string[] {
   const operation = operations().find(({ name }) => name === route)?.operation;
   if (operation === undefined) return [`${route} is not documented`];

@@ -30,7 +30,7 @@ export async function tellLies(rogue: RoguePeer, prng: Prng): Promise<void> {
 export interface SnapshotHead {
   /** That under which the replica takes something now, by default. */
   readonly epoch?: number;
-  /** That it is all there is, as for one that asked to be let in. */
+  /** Whether the snapshot is complete, as for a joining replica. */
   readonly isWhole?: boolean;
 }
 

@@ -2,7 +2,7 @@
 export const limits = {
   /** A process that is started, a namespace that is made. */
   startMs: 60_000,
-  /** One request: everything that is answered at all is answered sooner. */
+  /** The timeout of one request. Any response arrives sooner. */
   requestMs: 15_000,
   /** What must come about in the end. */
   waitMs: 60_000,

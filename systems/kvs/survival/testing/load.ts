@@ -14,14 +14,14 @@ export class Load extends StoreClients {
     return this.sessions.reduce((sum, { answered }) => sum + answered, 0);
   }
 
-  /** Resolves when so many more have been answered. */
+  /** Resolves after this many more responses. */
   async more(answers: number): Promise<void> {
     const before = this.answered;
     const isThere = async (): Promise<boolean> => this.answered >= before + answers;
     await until(isThere, `${answers} more answers`, limits.waitMs);
   }
 
-  /** Resolves when every session was answered again since now. */
+  /** Resolves when every session has had another response. */
   async everybody(): Promise<void> {
     const before = this.sessions.map(({ answered }) => answered);
     const isThere = async (): Promise<boolean> =>

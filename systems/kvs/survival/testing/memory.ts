@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Instance } from '../../testing/instance.ts';
 
-/** What a replica's process has in memory, in MiB; Linux tells. */
+/** Returns the resident memory of a replica's process in MiB, as Linux reports it. */
 export function residentMib({ address }: Instance): number {
   for (const pid of readdirSync('/proc')) {
     if (!/^\d+$/.test(pid) || !isProcessOf(pid, address)) continue;
@@ -15,7 +15,7 @@ function isProcessOf(pid: string, address: string): boolean {
   try {
     return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(`SOCKET_ADDRESS=${address}`);
   } catch {
-    // It has ended meanwhile, or belongs to somebody else.
+    // It has ended meanwhile, or belongs to another user.
     return false;
   }
 }

@@ -12,11 +12,11 @@ const main = path.join(root, 'systems/kvs/replica/main.ts');
 export interface Answer {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
-  /** From asking to the last byte. */
+  /** From sending the request to the last byte of the response. */
   readonly tookMs: number;
 }
 
-/** A replica on a machine of a `Network`: a process that is asked past its cable. */
+/** A replica on a machine of a `Network`. Test requests reach it regardless of network faults. */
 export class Replica {
   readonly address: string;
   readonly lines: string[] = [];
@@ -125,7 +125,7 @@ export class Replica {
   }
 }
 
-/** What an answer of `/kvs` gives the client to carry on. */
+/** Returns the causal metadata of a `/kvs` response. */
 export function metadataOf({ body }: Answer): unknown {
   return body['causal-metadata'];
 }

@@ -23,7 +23,7 @@ export class RoguePeer {
   sequence = 1;
   ups = 0;
   downs = 0;
-  /** How often it was asked for what it has. */
+  /** The number of pull requests received. */
   pulls = 0;
   /** The latest message of each kind. */
   readonly heard = new Map<number, Uint8Array>();

@@ -10,7 +10,7 @@ const pageKeys = 1_000;
 const readEvery = 25;
 
 /**
- * Many connections that do nothing but write keys of their own, each once, as fast as they are answered, and
+ * Many connections that do nothing but write keys of their own, each once, as fast as responses arrive, and
  * remember which writes were acknowledged. They cost little beside the replicas, so that these are what is
  * loaded.
  */
@@ -82,7 +82,7 @@ export class Writers {
       socket.on('connect', next);
       socket.on('data', (text: string) => {
         heard += text;
-        // The end of every answer that is one: the token is its last member.
+        // Every complete response ends like this, because the token is its last member.
         if (!heard.endsWith('"}')) return;
         if (heard.startsWith('HTTP/1.1 201 ')) this.#acknowledged.push(`${name}.${count}`);
         heard = '';
