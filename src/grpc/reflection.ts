@@ -9,7 +9,7 @@ import { type GrpcService, grpcService } from './service.ts';
 /** @internal Both versions of the protocol: current tools still use the older one. */
 export function reflectionServices(services: readonly DescService[]): readonly GrpcService[] {
   const described = [...services, ReflectionV1, ReflectionV1Alpha];
-  const answers = new Answers(described);
+  const answers = new Reflector(described);
   const made = [
     grpcService(ReflectionV1, { serverReflectionInfo: (requests) => answers.to(requests) }),
     grpcService(ReflectionV1Alpha, { serverReflectionInfo: (requests) => answers.to(requests) }),
@@ -17,12 +17,12 @@ export function reflectionServices(services: readonly DescService[]): readonly G
   return made.map((service) => ({ ...service, isExempt: true }));
 }
 
-interface Question {
+interface ReflectionRequest {
   readonly host: string;
   readonly messageRequest: { readonly case?: string | undefined; readonly value?: unknown };
 }
 
-class Answers {
+class Reflector {
   readonly #services: readonly DescService[];
   readonly #files = new Map<string, DescFile>();
   readonly #symbols = new Map<string, DescFile>();
@@ -34,7 +34,7 @@ class Answers {
     for (const service of this.#services) this.#add(service.file);
   }
 
-  async *to<Request extends Question>(requests: AsyncIterable<Request>) {
+  async *to<Request extends ReflectionRequest>(requests: AsyncIterable<Request>) {
     for await (const request of requests) {
       yield {
         validHost: request.host,
@@ -44,7 +44,7 @@ class Answers {
     }
   }
 
-  #answer({ case: kind, value }: Question['messageRequest']) {
+  #answer({ case: kind, value }: ReflectionRequest['messageRequest']) {
     if (kind === 'listServices') {
       const service = this.#services.map(({ typeName }) => ({ name: typeName }));
       return { case: 'listServicesResponse' as const, value: { service } };

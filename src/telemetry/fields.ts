@@ -65,12 +65,12 @@ function shownText(name: string, text: string): string {
 }
 
 /** The remaining budget for a nested value, which may be wide, deep or circular. */
-interface Room {
+interface Budget {
   readonly depth: number;
   entriesLeft: number;
 }
 
-function shownObject(name: string, value: object, room: Room): unknown {
+function shownObject(name: string, value: object, room: Budget): unknown {
   if (value instanceof Error) return shownText(name, describeError(value));
   if (value instanceof URL) return shownText('url', value.href);
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? 'invalid date' : value.toISOString();
@@ -89,7 +89,7 @@ function shownObject(name: string, value: object, room: Room): unknown {
   return Array.isArray(value) ? kept.map(([, entry]) => entry) : Object.fromEntries(kept);
 }
 
-function shownEntry(name: string, entry: unknown, room: Room): unknown {
+function shownEntry(name: string, entry: unknown, room: Budget): unknown {
   if (typeof entry === 'bigint') return String(entry);
   if (typeof entry !== 'object' || entry === null || isSecret(name)) return shown(name, entry);
   return shownObject(name, entry, room);

@@ -8,7 +8,7 @@ export type Sent =
   | { readonly outcome: 'later'; readonly afterMs?: number | undefined }
   | { readonly outcome: 'refused' };
 
-export interface OutletOptions<Item> {
+export interface BatchProcessorOptions<Item> {
   readonly clock: Clock;
   readonly random: Random;
   readonly textOf: (record: Item) => string;
@@ -41,7 +41,7 @@ export class BatchProcessor<Item> {
   /** The oldest go when there are too many: what is recent is worth more. */
   dropped = 0;
   refused = 0;
-  readonly #options: OutletOptions<Item>;
+  readonly #options: BatchProcessorOptions<Item>;
   #fresh: Item[] = [];
   #waiting: Row[] = [];
   #chars = 0;
@@ -53,7 +53,7 @@ export class BatchProcessor<Item> {
   #failures = 0;
   #isClosed = false;
 
-  constructor(options: OutletOptions<Item>) {
+  constructor(options: BatchProcessorOptions<Item>) {
     this.#options = options;
     this.#session = Buffer.from(options.random.bytes(8)).toString('hex');
   }

@@ -1,7 +1,7 @@
 import type { CommandContext, SystemCommand } from 'holdfast/topology';
 import { memberText } from '../replica/member-text.ts';
 import { type Arguments, readArguments } from './arguments.ts';
-import { type Asking, ask, refusalIn, type Told } from './ask.ts';
+import { ask, type ReplicaRequest, type ReplicaResponse, refusalIn } from './request.ts';
 import { forgetToken, keepToken, readToken } from './token-file.ts';
 
 const reading = ['replica', 'fresh'] as const;
@@ -50,7 +50,7 @@ export const get: SystemCommand = {
   },
 };
 
-async function write(context: CommandContext, told: Arguments, asking: Asking): Promise<number> {
+async function write(context: CommandContext, told: Arguments, asking: ReplicaRequest): Promise<number> {
   const answer = await asked(context, told, asking);
   if (answer.status >= 300) return refused(context, answer);
   context.print(`${answer.fields.result} on ${answer.replica}`);
@@ -61,7 +61,11 @@ async function write(context: CommandContext, told: Arguments, asking: Asking): 
 }
 
 /** Each command continues the causal session of the previous one, on any replica. */
-async function asked(context: CommandContext, told: Arguments, asking: Asking): Promise<Told> {
+async function asked(
+  context: CommandContext,
+  told: Arguments,
+  asking: ReplicaRequest,
+): Promise<ReplicaResponse> {
   const token = told.fresh ? '' : readToken(context.dataFolder);
   const headers = {
     ...(token === '' ? {} : { 'causal-metadata': token }),
@@ -75,7 +79,7 @@ async function asked(context: CommandContext, told: Arguments, asking: Asking): 
   return answer;
 }
 
-function refused(context: CommandContext, answer: Told): number {
+function refused(context: CommandContext, answer: ReplicaResponse): number {
   context.complain(refusalIn(answer));
   if (String(answer.fields.error).startsWith('Causal dependencies')) {
     context.complain(

@@ -1,6 +1,6 @@
 import type { SystemCommand } from 'holdfast/topology';
 import { readArguments } from './arguments.ts';
-import { ask, refusalIn } from './ask.ts';
+import { ask, refusalIn } from './request.ts';
 
 const usage = 'view [add|remove <host:port>] [--replica N|host:port]';
 

@@ -3,7 +3,7 @@ import { CausalHistory, checkCausal } from 'holdfast/checkers';
 import { HoldfastError } from 'holdfast/std';
 import type { Check, ClientOperation } from 'holdfast/topology';
 import { limits } from './limits.ts';
-import { ask, type Told } from './request.ts';
+import { ask, type ReplicaResponse } from './request.ts';
 import { Session } from './session.ts';
 
 export interface ClientsOptions {
@@ -177,8 +177,8 @@ export class StoreClients {
     address: string,
     key: string,
     metadata?: unknown,
-  ): Promise<Told | undefined> {
-    let told: Told | undefined;
+  ): Promise<ReplicaResponse | undefined> {
+    let told: ReplicaResponse | undefined;
     const isAnswered = await holdsBy(lastMs, async () => {
       told = await this.#get(address, key, metadata);
       return told !== undefined && told.status < 500;
@@ -186,7 +186,7 @@ export class StoreClients {
     return isAnswered ? told : undefined;
   }
 
-  #get(address: string, key: string, metadata?: unknown): Promise<Told | undefined> {
+  #get(address: string, key: string, metadata?: unknown): Promise<ReplicaResponse | undefined> {
     return ask({ address, method: 'GET', key, metadata, withinMs: limits.requestMs });
   }
 }

@@ -1,12 +1,12 @@
 import { type Dispatcher, request } from 'undici';
 
 /** A replica's response. */
-export interface Told {
+export interface ReplicaResponse {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-export interface Asking {
+export interface ReplicaRequest {
   /** `host:port` */
   readonly address: string;
   readonly method: 'GET' | 'PUT' | 'DELETE';
@@ -19,7 +19,7 @@ export interface Asking {
 }
 
 /** Returns undefined if no response came in time, in which case the request may have been executed. */
-export async function ask(asking: Asking): Promise<Told | undefined> {
+export async function ask(asking: ReplicaRequest): Promise<ReplicaResponse | undefined> {
   const { address, method, key, value, metadata = null, withinMs, dispatcher } = asking;
   try {
     const answer = await request(`http://${address}/kvs/${key}`, {
@@ -28,7 +28,10 @@ export async function ask(asking: Asking): Promise<Told | undefined> {
       signal: AbortSignal.timeout(withinMs),
       ...(dispatcher === undefined ? {} : { dispatcher }),
     });
-    return { status: answer.statusCode, body: JSON.parse(await answer.body.text()) as Told['body'] };
+    return {
+      status: answer.statusCode,
+      body: JSON.parse(await answer.body.text()) as ReplicaResponse['body'],
+    };
   } catch {
     return undefined;
   }

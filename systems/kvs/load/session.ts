@@ -3,7 +3,7 @@ import type { CausalSession } from 'holdfast/checkers';
 import type { ClientOperation } from 'holdfast/topology';
 import { Agent } from 'undici';
 import { limits } from './limits.ts';
-import { ask, type Told } from './request.ts';
+import { ask, type ReplicaResponse } from './request.ts';
 
 export interface SessionOptions {
   readonly name: string;
@@ -114,7 +114,11 @@ export class Session {
   }
 
   /** Returns undefined if there was no response, in which case the request may have been executed. */
-  async #ask(method: 'GET' | 'PUT' | 'DELETE', key: string, value?: string): Promise<Told | undefined> {
+  async #ask(
+    method: 'GET' | 'PUT' | 'DELETE',
+    key: string,
+    value?: string,
+  ): Promise<ReplicaResponse | undefined> {
     const { addresses, requestMs = limits.requestMs } = this.#options;
     const address = addresses[this.#at % addresses.length] as string;
     this.#sinceMs ??= performance.now();

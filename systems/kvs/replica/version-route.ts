@@ -6,7 +6,7 @@ import { HoldfastError } from 'holdfast/std';
 /**
  * The response of GET `/_holdfast/version?key=a`. Null means that this replica knows of no write to the key.
  */
-export interface VersionAnswer {
+export interface VersionResponse {
   readonly version: KeyVersion | null;
 }
 
@@ -19,6 +19,6 @@ export function addVersionRoute(
   const options = { onRequest: requireKey };
   app.get<{ Querystring: { key?: unknown } }>('/_holdfast/version', options, ({ query: { key } }) => {
     if (typeof key !== 'string') throw new HoldfastError('invalid_argument', 'Name one key: ?key=a');
-    return { version: store.version(key) ?? null } satisfies VersionAnswer;
+    return { version: store.version(key) ?? null } satisfies VersionResponse;
   });
 }

@@ -1,6 +1,6 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Answer, metadataOf, type Replica } from './testing/replica.ts';
+import { metadataOf, type Replica, type ReplicaResponse } from './testing/replica.ts';
 import { WiredCluster } from './testing/wired-cluster.ts';
 
 /**
@@ -98,7 +98,7 @@ it('a cut both sides of which wrote, deleted and changed the view: stale for 2.5
   for (let newer = await alone.get('right', right); newer.status !== 200; ) {
     expect(newer.status).toBe(503);
     expect(since(pluggedMs)).toBeLessThan(backMs);
-    const older: Answer = await alone.get('last', old);
+    const older: ReplicaResponse = await alone.get('last', old);
     expect(older).toMatchObject({ status: 200, body: { value: 'old' } });
     newer = await alone.get('right', right);
   }

@@ -9,7 +9,7 @@ import { limits } from './limits.ts';
 const root = path.resolve(import.meta.dirname, '../../../..');
 const main = path.join(root, 'systems/kvs/replica/main.ts');
 
-export interface Answer {
+export interface ReplicaResponse {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
   /** From sending the request to the last byte of the response. */
@@ -81,7 +81,7 @@ export class Replica {
     await once(child, 'exit');
   }
 
-  async ask(method: 'GET' | 'PUT' | 'DELETE', target: string, body: unknown): Promise<Answer> {
+  async ask(method: 'GET' | 'PUT' | 'DELETE', target: string, body: unknown): Promise<ReplicaResponse> {
     const startedMs = performance.now();
     const answer = await this.#client.request({
       method,
@@ -94,19 +94,19 @@ export class Replica {
     return { status: answer.statusCode, body: JSON.parse(text), tookMs };
   }
 
-  put(key: string, value: unknown, metadata: unknown = null): Promise<Answer> {
+  put(key: string, value: unknown, metadata: unknown = null): Promise<ReplicaResponse> {
     return this.ask('PUT', `/kvs/${key}`, { value, 'causal-metadata': metadata });
   }
 
-  get(key: string, metadata: unknown = null): Promise<Answer> {
+  get(key: string, metadata: unknown = null): Promise<ReplicaResponse> {
     return this.ask('GET', `/kvs/${key}`, { 'causal-metadata': metadata });
   }
 
-  del(key: string, metadata: unknown = null): Promise<Answer> {
+  del(key: string, metadata: unknown = null): Promise<ReplicaResponse> {
     return this.ask('DELETE', `/kvs/${key}`, { 'causal-metadata': metadata });
   }
 
-  changeView(method: 'PUT' | 'DELETE', address: string): Promise<Answer> {
+  changeView(method: 'PUT' | 'DELETE', address: string): Promise<ReplicaResponse> {
     return this.ask(method, '/view', { 'socket-address': address });
   }
 
@@ -126,6 +126,6 @@ export class Replica {
 }
 
 /** Returns the causal metadata of a `/kvs` response. */
-export function metadataOf({ body }: Answer): unknown {
+export function metadataOf({ body }: ReplicaResponse): unknown {
   return body['causal-metadata'];
 }

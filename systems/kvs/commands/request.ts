@@ -5,7 +5,7 @@ import type { CommandContext } from 'holdfast/topology';
 const timeoutMs = 10_000;
 const readyMs = 1_000;
 
-export interface Asking {
+export interface ReplicaRequest {
   readonly method: 'GET' | 'PUT' | 'DELETE';
   readonly path: string;
   readonly body?: string | undefined;
@@ -14,7 +14,7 @@ export interface Asking {
   readonly isInternal?: boolean;
 }
 
-export interface Told {
+export interface ReplicaResponse {
   readonly status: number;
   readonly text: string;
   readonly fields: Readonly<Record<string, unknown>>;
@@ -29,8 +29,8 @@ export interface Told {
 export async function ask(
   context: CommandContext,
   replica: string | undefined,
-  asking: Asking,
-): Promise<Told> {
+  asking: ReplicaRequest,
+): Promise<ReplicaResponse> {
   const addresses = replica === undefined ? context.addressesOf('kvs') : [addressOf(context, replica)];
   const failures: string[] = [];
   for (const address of addresses) {
@@ -49,7 +49,7 @@ export async function ask(
 }
 
 /** Describes why a replica refused a request. */
-export function refusalIn({ replica, status, text, fields }: Told): string {
+export function refusalIn({ replica, status, text, fields }: ReplicaResponse): string {
   const why = typeof fields.error === 'string' ? fields.error : text.slice(0, 200);
   return `${replica}: ${why.replace(/\.$/, '')} (${status}).`;
 }
@@ -68,7 +68,12 @@ function addressOf(context: CommandContext, replica: string): string {
   throw new HoldfastError('invalid_argument', message);
 }
 
-function askOne(address: string, key: string | undefined, asking: Asking, withinMs: number): Promise<Told> {
+function askOne(
+  address: string,
+  key: string | undefined,
+  asking: ReplicaRequest,
+  withinMs: number,
+): Promise<ReplicaResponse> {
   const { method, path, body, headers, isInternal = false } = asking;
   const { hostname, port, host } = new URL(address);
   return new Promise((resolve, reject) => {
@@ -106,7 +111,7 @@ function askOne(address: string, key: string | undefined, asking: Asking, within
 }
 
 function failureOf(
-  { method, path }: Asking,
+  { method, path }: ReplicaRequest,
   host: string,
   isConnected: boolean,
   cause: unknown,
