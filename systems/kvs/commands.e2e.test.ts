@@ -111,7 +111,7 @@ it('says why there is no view', { timeout: limits.testMs }, async () => {
   const alone = await new Instance(await freePort(), {}).start();
   const ran = await kvs('view', '--replica', alone.address);
   await alone.kill();
-  const err = `${alone.address} is one store by itself: it has no view.`;
+  const err = `${alone.address} is a standalone store: it has no view.`;
   expect(ran).toEqual({ code: 1, out: '', err });
   const proxy = await new Instance(await freePort(), { FORWARDING_ADDRESS: alone.address }).start();
   const passed = await kvs('view', '--replica', proxy.address);

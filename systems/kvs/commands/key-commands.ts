@@ -16,7 +16,7 @@ const usages = {
 /** `holdfast kvs put greeting '"hello"'` */
 export const put: SystemCommand = {
   name: 'put',
-  summary: 'store a value: JSON, or else a text as it stands',
+  summary: 'store a value: JSON, or else a literal string',
   usage: usages.put.slice('put '.length),
   async run(context) {
     const told = readArguments(context.args, usages.put, writing, { min: 2, max: 2 });
@@ -55,7 +55,7 @@ async function write(context: CommandContext, told: Arguments, asking: ReplicaRe
   if (answer.status >= 300) return refused(context, answer);
   context.print(`${answer.fields.result} on ${answer.replica}`);
   if (answer.status === 202) {
-    context.complain('It is on the disk there; whether on as many others as were requested is not known.');
+    context.complain('The write is persisted on that replica, but the requested copies are not confirmed.');
   }
   return 0;
 }
@@ -83,7 +83,7 @@ function refused(context: CommandContext, answer: ReplicaResponse): number {
   context.complain(refusalIn(answer));
   if (String(answer.fields.error).startsWith('Causal dependencies')) {
     context.complain(
-      'It has not got yet what an earlier command saw. Try again, or with --fresh, which ignores that.',
+      'The replica is behind what an earlier command saw. Try again, or ignore that with --fresh.',
     );
   }
   return 1;

@@ -7,7 +7,7 @@ const usage = 'view [add|remove <host:port>] [--replica N|host:port]';
 /** `holdfast kvs view`: the replicas that one of them knows and hears. */
 export const view: SystemCommand = {
   name: 'view',
-  summary: 'show the replicas that a replica knows and hears; add or remove one',
+  summary: 'show the known, reachable replicas; add or remove one',
   usage: usage.slice('view '.length),
   async run(context) {
     const { words, replica } = readArguments(context.args, usage, ['replica'], { min: 0, max: 2 });
@@ -15,7 +15,7 @@ export const view: SystemCommand = {
     if (action === undefined) {
       const answer = await ask(context, replica, { method: 'GET', path: '/view' });
       if (answer.status !== 200) {
-        const alone = `${answer.replica} is one store by itself: it has no view.`;
+        const alone = `${answer.replica} is a standalone store: it has no view.`;
         context.complain(answer.status === 404 ? alone : refusalIn(answer));
         return 1;
       }

@@ -58,8 +58,8 @@ it('wait for a replica that stays away once for all sessions, and say that it is
   await clients.stop();
   const [convergence, lost] = await clients.check();
   expect(convergence?.counterExample).toHaveLength(30);
-  expect(convergence?.counterExample?.[0]).toBe(`${away} has never got all that away-s0 saw.`);
-  expect(lost?.notJudged).toMatch(/^Not every replica has got everything/);
+  expect(convergence?.counterExample?.[0]).toBe(`${away} never caught up with what away-s0 saw.`);
+  expect(lost?.notJudged).toMatch(/^Not every replica has caught up yet/);
   await expect(clients.clean()).rejects.toThrow(`${away} does not delete away-`);
   expect(await keysLeft('away-')).toBe(0);
   // One after the other they would need a minute.
@@ -67,7 +67,7 @@ it('wait for a replica that stays away once for all sessions, and say that it is
 
 it.each([
   [1, { counterExample: [] }],
-  [Number.POSITIVE_INFINITY, { notJudged: expect.stringMatching(/does not say what it has/) }],
+  [Number.POSITIVE_INFINITY, { notJudged: expect.stringMatching(/did not report its contents/) }],
 ])('take no key for lost whose read is not answered %d times', async (times, outcome) => {
   const prefix = `silent-${times}-`;
   let reads = 0;

@@ -67,7 +67,7 @@ export class StoreClients {
   async check(): Promise<readonly Check[]> {
     const behind = await this.#behind(this.#settledByMs());
     if (behind.length > 0) {
-      const notJudged = 'Not every replica has got everything: it may come yet.';
+      const notJudged = 'Not every replica has caught up yet.';
       return [
         { name: 'convergence', counterExample: behind },
         { name: 'nothing-lost', notJudged },
@@ -111,7 +111,7 @@ export class StoreClients {
     );
     const problems = pairs.map(async ({ address, session: { metadata, name } }) => {
       const told = await this.#getBy(lastMs, address, this.#contested[0] as string, metadata);
-      return told === undefined ? [`${address} has never got all that ${name} saw.`] : [];
+      return told === undefined ? [`${address} never caught up with what ${name} saw.`] : [];
     });
     return (await Promise.all(problems)).flat();
   }
@@ -137,7 +137,7 @@ export class StoreClients {
     }
     const [away] = silent;
     if (lost.length === 0 && away !== undefined)
-      return { name, notJudged: `${away} does not say what it has.` };
+      return { name, notJudged: `${away} did not report its contents.` };
     const more = lost.length - limits.shownMax;
     return {
       name,

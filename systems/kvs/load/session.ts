@@ -131,10 +131,7 @@ export class Session {
     } else {
       this.#at++;
       if (performance.now() - this.#sinceMs > limits.patienceMs) {
-        this.#ended(
-          this.#sinceMs,
-          `no replica has served it for long, ${address} ${told?.status ?? 'silent'}`,
-        );
+        this.#ended(this.#sinceMs, `no replica served it in time, ${address} ${told?.status ?? 'silent'}`);
       }
       await setTimeout(limits.moveOnMs);
     }

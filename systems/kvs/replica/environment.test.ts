@@ -101,7 +101,7 @@ describe('the environment', () => {
     [{ FORWARDING_ADDRESS: '10.0.0.1:080' }, 'FORWARDING_ADDRESS must be host:port'],
     [{ SOCKET_ADDRESS: 'a\u009b\u202e"b:80' }, 'from 1 to 65535, not "a??\\"b:80".'],
     [{ VIEW: '10.0.0.1:1,x?y#z:1', SOCKET_ADDRESS: '10.0.0.1:1' }, 'each host:port, such as'],
-    [{ SHARD_COUNT: '2' }, 'sharding is not there yet'],
+    [{ SHARD_COUNT: '2' }, 'sharding is not supported'],
     [{ CAUSAL_WAIT_MS: '-1' }, 'CAUSAL_WAIT_MS must be a whole number of milliseconds from 0 to 60000'],
     [{ ANTI_ENTROPY_MS: '99' }, 'ANTI_ENTROPY_MS must be a whole number of milliseconds from 100'],
     [{ PORT: 'x' }, 'PORT must be a whole number'],

@@ -19,7 +19,7 @@ const schema = {
   VIEW: variable
     .custom(`addresses with commas between, each ${addressForm}`, variable.list(address, Infinity).parse)
     .optional(),
-  SHARD_COUNT: variable.custom('unset, as sharding is not there yet', () => undefined).optional(),
+  SHARD_COUNT: variable.custom('unset, as sharding is not supported', () => undefined).optional(),
   CAUSAL_WAIT_MS: variable.integer(0, limits.causalWaitMsMax, 'milliseconds').optional(),
   ANTI_ENTROPY_MS: variable
     .integer(limits.antiEntropyMsMin, limits.antiEntropyMsMax, 'milliseconds')

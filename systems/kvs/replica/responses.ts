@@ -14,8 +14,8 @@ const texts = {
   missing: '"error":"Key does not exist"',
   uncovered: '{"error":"Causal dependencies not satisfied; try again later"}',
   full: '{"error":"The disk is full: nothing was changed; reads go on. Free disk space, or try again later"}',
-  unsettled: '{"error":"The disk has not taken it in time: whether it takes effect is not known"}',
-  busy: '{"error":"Too much is on its way to the disk: nothing was changed; try again later"}',
+  unsettled: '{"error":"The disk write timed out: it may still take effect"}',
+  busy: '{"error":"Too many writes are pending: nothing was changed; try again later"}',
 } as const;
 
 /** Sends the store's results as HTTP responses. A standalone store sends no metadata. */

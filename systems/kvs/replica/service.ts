@@ -63,6 +63,6 @@ async function addStore(
   const { log, env } = context;
   if (mode.isAdded) log.info('its own address was added to VIEW', { address: mode.address });
   if (env.clusterKey === undefined) {
-    log.warn({ error: 'CLUSTER_KEY is not set: peers are accepted unproved, whatever their identity.' });
+    log.warn({ error: 'CLUSTER_KEY is not set: peers are accepted without authentication.' });
   }
 }
