@@ -1,12 +1,12 @@
 import { createParser, type EventSourceParser } from 'eventsource-parser';
 import { HoldfastError } from '../../std/index.ts';
 
-/** @internal An event, or an id without data. */
+/** @internal The fields between two blank lines. */
 export interface SseBlock {
   /** The last `id:` seen so far, in this block or before; empty when there was none. */
   readonly id: string;
   readonly event: string;
-  /** Undefined for an id without data, which only advances the position in the stream. */
+  /** Undefined if the block has no data, such as a comment or an id alone. Such a block is not an event. */
   readonly data: string | undefined;
 }
 
@@ -19,18 +19,16 @@ export class SseParser {
   readonly #parser: EventSourceParser;
   #blocks: SseBlock[] = [];
   #id = '';
+  /** The last character received. A chunk may end anywhere, also between CR and LF. */
+  #last = '\n';
 
   constructor(charsMax: number) {
     this.#parser = createParser({
       maxBufferSize: charsMax,
-      onId: (id) => {
+      onEvent: ({ id = this.#id, event = 'message', data }) => {
         this.#id = id;
-        this.#blocks.push({ id, event: 'message', data: undefined });
-      },
-      onEvent: ({ id, event = 'message', data }) => {
-        // `onId` has just reported the same block.
-        if (id !== undefined) this.#blocks.pop();
-        this.#blocks.push({ id: this.#id, event, data });
+        // Removes the empty data line that `push` added.
+        this.#blocks.push({ id, event, data: data === '' ? undefined : data.slice(0, -1) });
       },
       onError: ({ type }) => {
         if (type !== 'max-buffer-size-exceeded') return;
@@ -45,7 +43,12 @@ export class SseParser {
   /** Returns the blocks that this chunk completes. Throws `resource_exhausted` if one exceeds the bound. */
   push(chunk: Uint8Array): readonly SseBlock[] {
     this.#blocks = [];
-    this.#parser.feed(this.#decoder.decode(chunk, { stream: true }));
+    const text = this.#decoder.decode(chunk, { stream: true });
+    if (text === '') return this.#blocks;
+    // The library dispatches only blocks with data, so every blank line gets an empty data line before it.
+    const lines = (this.#last + text).replaceAll(/\r\n?/g, '\n');
+    this.#last = text.slice(-1);
+    this.#parser.feed(lines.replaceAll(/(?<=\n)\n/g, 'data:\n\n').slice(1));
     return this.#blocks;
   }
 }
