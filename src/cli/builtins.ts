@@ -1,5 +1,5 @@
 import type { Action } from '../control/index.ts';
-import { breakages } from '../host/index.ts';
+import { builtInBugs } from '../host/index.ts';
 import type { RunCommand } from './invocation.ts';
 
 /** The commands that are always there. Each is loaded when it is called: help needs none of them. */
@@ -98,7 +98,7 @@ export const builtins: readonly Builtin[] = [
         'also run PostgreSQL with two replicas and a Redis Cluster, for services that use them',
       ],
       ['--no-demo', 'do not add demo data to fresh systems'],
-      ['--break <how>', `inject a bug, to see drills fail: ${breakages.join(', ')}, or a system's own`],
+      ['--break <how>', `inject a bug, to see drills fail: ${builtInBugs.join(', ')}, or a system's own`],
     ],
     examples: [
       ['npx holdfast up', 'everything'],

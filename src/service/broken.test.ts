@@ -13,7 +13,9 @@ async function start(how: string): Promise<void> {
   written = [];
   const definition = defineService({
     name: 'broken',
-    http(app) {
+    http(app, { env }) {
+      // A service may compare the name, so a deprecated one reaches it unchanged.
+      expect(env.broken).toBe(how);
       app.get('/count', () => ({ count: written.length }));
       app.post('/items', ({ body }) => {
         written.push(body);

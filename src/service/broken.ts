@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { Breakage, breakages } from '../host/index.ts';
+import { type Breakage, type builtInBugs, canonicalBreakage } from '../host/index.ts';
 import { keyHeader } from '../std/index.ts';
 
 /** Each bug hits one in `every` requests, so the service seems to work. Stale reads are harder to prove. */
@@ -7,7 +7,7 @@ const bugs: Readonly<Record<string, { methods: readonly string[]; every: number 
   'lost-write': { methods: ['POST', 'PUT'], every: 20 },
   'stale-read': { methods: ['GET'], every: 3 },
   'double-write': { methods: ['POST'], every: 20 },
-} satisfies Record<(typeof breakages)[number], unknown>;
+} satisfies Record<(typeof builtInBugs)[number], unknown>;
 const responsesKeptMax = 1_000;
 
 interface KeptResponse {
@@ -20,7 +20,8 @@ interface KeptResponse {
  * Injects one of the platform's deliberate bugs (`holdfast up --break`) in front of a service's handlers.
  * Requests with the cluster key are spared, so that a drill finds this bug and not its consequences.
  */
-export function breakService(app: FastifyInstance, how: Breakage, ownAddress: () => string): void {
+export function breakService(app: FastifyInstance, name: Breakage, ownAddress: () => string): void {
+  const how = canonicalBreakage(name);
   const bug = bugs[how];
   if (bug === undefined) return;
   const isWrite = how !== 'stale-read';

@@ -1,4 +1,4 @@
-import { type Breakage, canonicalBreakage } from '../host/index.ts';
+import type { Breakage } from '../host/index.ts';
 import { HoldfastError } from '../std/index.ts';
 import type { LogFormat, LogLevel } from '../telemetry/index.ts';
 
@@ -70,7 +70,7 @@ export function parseEnvironment(variables: Variables, listenOn = loopback): Ser
     zone: read('HOLDFAST_ZONE', parseZone),
     clusterKey: read('CLUSTER_KEY', parseKey),
     faults: read('HOLDFAST_FAULTS', oneOf(['on', 'off'])) === 'on',
-    broken: read('HOLDFAST_BREAK', canonicalBreakage),
+    broken: read('HOLDFAST_BREAK', (name) => name),
     dataFolder: read('HOLDFAST_DATA', String) ?? read('DATA_DIR', String),
     logFormat: read('LOG_FORMAT', oneOf(logFormats)) ?? 'text',
     logLevel: read('LOG_LEVEL', oneOf(logLevels)) ?? 'info',

@@ -1,4 +1,4 @@
-import { breakages, canonicalBreakage } from '../../host/index.ts';
+import { breakages, builtInBugs } from '../../host/index.ts';
 import { HoldfastError } from '../../std/index.ts';
 import { loadTopology } from '../../topology/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
@@ -17,9 +17,9 @@ export const run: RunCommand = async ({ args, options, folder, environment, out,
     for (const line of loaded.lines) err.line(line);
     return loaded.asked === true ? exitCodes.usage : exitCodes.failed;
   }
-  const broken = options.break === undefined ? undefined : canonicalBreakage(options.break);
-  const bugs = [...breakages, ...loaded.topology.systems.flatMap(({ drill }) => drill?.bugs ?? [])];
-  if (broken !== undefined && !bugs.includes(broken)) {
+  const broken = options.break;
+  const bugs = [...builtInBugs, ...loaded.topology.systems.flatMap(({ drill }) => drill?.bugs ?? [])];
+  if (broken !== undefined && ![...bugs, ...breakages].includes(broken)) {
     err.line(`--break must be one of ${bugs.join(', ')}, not "${broken}".`);
     return exitCodes.usage;
   }
