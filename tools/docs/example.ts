@@ -1,0 +1,40 @@
+import { execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished } from 'vitest';
+
+const root = path.resolve(import.meta.dirname, '../..');
+
+/** The text of a page of docs/ under a heading, or before the first one. */
+export function sectionOf(page: string, heading = ''): string {
+  const sections = readFileSync(path.join(root, `docs/${page}.md`), 'utf8').split('\n## ');
+  return sections.find((section) => section.startsWith(heading)) ?? '';
+}
+
+/** Writes the files of a section's example into a new project. `main` is the last of them. */
+export function writeExample(section: string): { main: string; remove(): void } {
+  const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-docs-'));
+  mkdirSync(path.join(folder, 'node_modules'));
+  symlinkSync(root, path.join(folder, 'node_modules/holdfast'), 'junction');
+  symlinkSync(path.join(root, 'node_modules/zod'), path.join(folder, 'node_modules/zod'), 'junction');
+  writeFileSync(path.join(folder, 'package.json'), '{ "type": "module" }');
+  let main = '';
+  for (const [, name = '', code = ''] of section.matchAll(/```ts\n\/\/ (\S+)\n(.*?)```/gs)) {
+    main = path.join(folder, name);
+    mkdirSync(path.dirname(main), { recursive: true });
+    writeFileSync(main, code);
+  }
+  return { main, remove: () => rmSync(folder, { recursive: true, force: true }) };
+}
+
+/** Runs a section's example, and expects it to print the section's `text` block. */
+export async function expectOutput(section: string, variables: Record<string, string> = {}): Promise<void> {
+  const { main, remove } = writeExample(section);
+  onTestFinished(remove);
+  const env = { PATH: process.env.PATH, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE, ...variables };
+  const options = { cwd: path.dirname(main), env, timeout: 60_000 };
+  const { stdout } = await promisify(execFile)(process.execPath, [main], options);
+  expect(stdout).toBe(/```text\n(.*?)```/s.exec(section)?.[1]);
+}

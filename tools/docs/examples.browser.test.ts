@@ -1,0 +1,7 @@
+// Shows tidy what the example needs.
+import 'holdfast/service/testing/browser';
+import { it } from 'vitest';
+import { expectOutput, sectionOf } from './example.ts';
+
+it('the example with a browser prints what the guide shows', () =>
+  expectOutput(sectionOf('guides/test-tools', 'Pages')));

@@ -1,0 +1,7 @@
+// Shows tidy what the example needs.
+import 'holdfast/service/testing/netns';
+import { it } from 'vitest';
+import { expectOutput, sectionOf } from './example.ts';
+
+it('the example with network namespaces prints what the guide shows', () =>
+  expectOutput(sectionOf('guides/test-tools', 'Network namespaces')));
