@@ -19,7 +19,7 @@ export interface CallOptions extends ResponsePreferences, Pick<RequestOptions, '
   readonly user?: (Pick<User, 'id'> & Partial<User>) | undefined;
 }
 
-/** What a value becomes in JSON. */
+/** The type of a value after a round trip through JSON. */
 type Json<T> = T extends { toJSON(): infer Text }
   ? Text
   : T extends object

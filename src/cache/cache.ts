@@ -98,7 +98,7 @@ export class Cache<Value> {
     done({ ok: true, value: kept.value });
   }
 
-  /** What is under this key has changed: reads from now on get it anew. */
+  /** Invalidates a key: later reads load it again. */
   invalidate(key: string): void {
     this.#store.invalidate(key);
   }
@@ -116,7 +116,7 @@ export class Cache<Value> {
     this.#cleared(this.#store.trust(untilMs, this.#clock.nowMs()));
   }
 
-  /** What is kept and exists, the last used first. */
+  /** Iterates over the cached entries that have a value, most recently used first. */
   *entries(): Generator<CacheEntry<Value>> {
     for (const [key, { value, version }] of this.#store.entries()) {
       if (value !== undefined) yield { key, value, version };

@@ -7,7 +7,7 @@ export interface CacheEvent {
   readonly entries: number;
 }
 
-/** What a source reports. `subscriber`: its address and session. */
+/** Events of a source. `subscriber` is the subscriber's address and session. */
 export type SourceEvent =
   | { readonly type: 'link'; readonly event: LinkEvent }
   /** It went without a word: what was published waited until its lease had run out. */
@@ -17,7 +17,7 @@ export type SourceEvent =
   /** A subscriber sent a malformed message, which was ignored. */
   | { readonly type: 'garbage'; readonly address: string };
 
-/** What a feed reports. */
+/** Events of a feed. */
 export type FeedEvent =
   | { readonly type: 'link'; readonly event: LinkEvent }
   /** The cache is in use. */

@@ -1,13 +1,12 @@
 /** Bounds and times of caches and of what keeps them coherent. */
 export const limits = {
-  /** What is published waits no longer for a subscriber that does not answer. */
+  /** The longest that a publication waits for an unresponsive subscriber. */
   leaseMs: 1_000,
   /**
-   * The part of a lease, counted from when it was asked for, that its holder makes use of: the rates of two
-   * clocks may differ by what is left.
+   * The fraction of a lease, counted from its request, that the holder uses. The rest allows for clock drift.
    */
   leaseShareUsed: 0.9,
-  /** A lease is asked for this often: three may fail to come before the cache is by-passed. */
+  /** Interval between lease renewals. Three may be lost before the cache is bypassed. */
   renewMs: 250,
   /** Processes that hold a lease. One more gets none, and its cache is by-passed. */
   subscribersMax: 256,
@@ -15,9 +14,9 @@ export const limits = {
   keysToldMax: 10_000,
   charactersToldMax: 256 * 1024,
 
-  /** What is found under a longer key is not kept. */
+  /** Values with a longer key are not cached. */
   keyCharactersMax: 1_024,
-  /** Keys that are being loaded and shared by who asks for them; beyond that each read loads by itself. */
+  /** Maximum number of loads in flight that readers share. Beyond it, each read loads by itself. */
   fillsMax: 10_000,
 
   /** Entries of a shard in memory, and the length of one as JSON. A longer value is not stored. */

@@ -27,7 +27,7 @@ export interface Grant {
 
 const writer = new ByteWriter();
 
-/** For `ask` and `confirm`. */
+/** Encodes the payload of `ask` and `confirm`. */
 export function encodeNumber(number: number): Uint8Array {
   writer.varint(number);
   return writer.take();

@@ -10,7 +10,7 @@ export const limits = {
   durableWaitMs: 2_000,
   /** A write with `copies` above 1 waits this long for the other disks. */
   copiesWaitMs: 1_000,
-  /** Writes that wait for other disks at the same time; one more is answered as unconfirmed. */
+  /** Maximum number of writes that wait for other disks. Further writes are reported as unconfirmed. */
   copiesWaitingMax: 10_000,
 
   /** Vectors are exchanged this often. */
@@ -35,7 +35,7 @@ export const limits = {
 
   /** Claims remembered for each pair of claimer and origin. */
   claimStepsMax: 8,
-  /** A member that has applied something new says so this often, when it matters to somebody. */
+  /** Interval at which a member claims newly applied records, when the claim is needed. */
   claimEveryMs: 1_000,
 
   /** Records kept in memory for peers that lag behind; more of a lag is made good by a snapshot. */
@@ -48,11 +48,15 @@ export const limits = {
   /** Records of one message to a peer. */
   batchBytesMax: 256 * 1024,
 
-  /** A replica that has asked to be let in asks again when nothing has come of it for so long. */
+  /** A join request is repeated after this long without a result. */
   joinMs: 3_000,
-  /** One that knows none of those that are there, who know it, asks to be let in after so long. */
+  /**
+   * A replica that knows none of the present peers, although they know it, requests to join after this long.
+   */
   outdatedMs: 2_000,
-  /** One that was let in asks again when it finds only peers that know nothing of it for so long. */
+  /**
+   * An admitted replica requests to join again after finding, for this long, only peers that do not know it.
+   */
   lostMs: 10_000,
 
   /** Records of one incarnation: 8,900 years of a thousand a second. */
@@ -77,12 +81,14 @@ export const limits = {
   /** A key, in UTF-16 code units, and a value, as JSON text: a record is one message of a link. */
   keyCharactersMax: 1_024,
   valueCharactersMax: 1_100_000,
-  /** Tombstones that nobody stands in the way of are asked about after so long, then twice that and so on. */
+  /**
+   * Tombstones that no member blocks trigger a new round of claims after this long, with exponential backoff.
+   */
   nudgeMs: 15_000,
   nudgeMsMax: 900_000,
-  /** What goes on until somebody does something about it, a member that is away, is reported this often. */
+  /** Interval between warnings about a condition that needs an operator, such as an absent member. */
   warnEveryMs: 60_000,
-  /** What was set aside and could not be written is tried again this often. */
+  /** Interval between attempts to save quarantined writes. */
   quarantineRetryMs: 5_000,
   /** Keys of one page of a listing. */
   pageKeysMax: 1_000,
@@ -92,7 +98,7 @@ export const limits = {
   snapshotChunkBytes: 128 * 1024,
   /** And so many characters of values. */
   scanRestCharactersMax: 4 * 1024 * 1024,
-  /** What a snapshot ends with, the last changes, members and claims, goes in pieces of so much. */
+  /** A snapshot's trailer (the last changes, members and claims) is sent in pieces of this size. */
   snapshotPieceBytes: 256 * 1024,
   /** All of that, as a peer may send it. */
   snapshotEndBytesMax: 64 * 1024 * 1024,

@@ -4,13 +4,13 @@ import type { Dot } from './core/record.ts';
 import { limits } from './limits.ts';
 import { readDot, readVector, wireVersion, writeDot, writeVector } from './wire.ts';
 
-/** What replicas say to each other over a link. The numbers are part of the wire format. */
+/** The messages that replicas exchange over a link. The numbers are part of the wire format. */
 export const messageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
 
 /** The one stream there is: a snapshot. */
 export const snapshotStream = 1;
 
-/** Who speaks, and what it has applied: the first message, and again when either changes. */
+/** The sender's identity and applied vector. It is the first message, and is repeated when either changes. */
 export interface Greeting {
   readonly group: number;
   readonly address: string;
@@ -21,23 +21,26 @@ export interface Greeting {
 }
 
 /**
- * What the one greeted makes of it. open: taken from and sent to; rejoin: it has to come back through a
- * snapshot; fenced: an operator has removed it; foreign: of another group or version.
+ * The receiver's judgement of a greeting. `open`: records are exchanged. `rejoin`: the peer must return
+ * through a snapshot. `fenced`: an operator has removed it. `foreign`: it is of another group or version.
  */
 export type Judgement = 'open' | 'rejoin' | 'restored' | 'fenced' | 'foreign';
 
 export interface Verdict {
   readonly judgement: Judgement;
-  /** Whether the address of the one greeted is a member to whoever says this. */
+  /** Whether the sender knows the receiver's address as a member. */
   readonly listed: boolean;
-  /** What these two were last set by, to whoever says this; undefined when it has never heard of it. */
+  /** The writes that last set these two at the sender, or undefined if it has never heard of the address. */
   readonly presenceBy: SetBy | undefined;
   readonly bindingBy: SetBy | undefined;
-  /** Of one judged as restored: a record of its own that it once had, and not when it greeted. */
+  /** For a peer judged as restored: a record of its own that it once had but lacked when it greeted. */
   readonly forgotten: Dot | undefined;
 }
 
-/** Send what I lack, in answers that carry this epoch; those of earlier ones I no longer take. */
+/**
+ * Requests the records that the sender lacks. Responses carry this epoch; those of earlier epochs are
+ * ignored.
+ */
 export interface Pull {
   readonly epoch: number;
   readonly accepted: ReadonlyMap<string, number>;
@@ -45,7 +48,7 @@ export interface Pull {
 
 export interface Records {
   readonly epoch: number;
-  /** Whether somebody waits to hear that they are durable. */
+  /** Whether a request waits for the acknowledgement that the records are durable. */
   readonly wantsAck: boolean;
   /** Each record's bytes. */
   readonly records: readonly Uint8Array[];
@@ -138,7 +141,7 @@ export function decodeRecords(bytes: Uint8Array): Records {
   return { epoch, wantsAck, records };
 }
 
-/** All of this origin up to here is durable at whoever says this. */
+/** Acknowledges that all of the origin's records up to this dot are durable at the sender. */
 export function encodeAck(dot: Dot): Uint8Array {
   writeDot(writer, dot);
   return writer.take();
@@ -151,7 +154,9 @@ export function decodeAck(bytes: Uint8Array): Dot {
   return dot;
 }
 
-/** What a snapshot answers: a pull of this epoch, or, when it is whole, a join of this epoch. */
+/**
+ * Identifies the request that a snapshot responds to: a pull of this epoch or, for a whole snapshot, a join.
+ */
 export interface SnapshotHead {
   readonly epoch: number;
   /** It holds everything, and is taken in the place of what there is; else it goes beside it. */

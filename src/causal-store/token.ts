@@ -4,8 +4,8 @@ import { limits } from './limits.ts';
 import { readDots, writeDots } from './wire.ts';
 
 /**
- * A token is what a client carries from answer to request: a sparse version vector, as base64url text that
- * means nothing to it. Version byte, then the shard groups it speaks of, each with its dots.
+ * A client carries a token from each response to its next request. It is a sparse version vector, as opaque
+ * base64url text. Version byte, then the shard groups it covers, each with its dots.
  */
 const tokenVersion = 1;
 const writer = new ByteWriter();

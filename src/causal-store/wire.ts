@@ -137,7 +137,7 @@ function readRecord(reader: ByteReader): StoreRecord {
   }
 }
 
-/** What is handed in again was written earlier. */
+/** A resubmitted write also carries its original, earlier version. */
 function readFirst(reader: ByteReader, stamp: number): VersionId {
   const first = readVersion(reader);
   if (first.stamp > stamp) throw new MalformedBytes('A write is handed in before it was written.');
@@ -156,7 +156,7 @@ export function readMember(reader: ByteReader): string {
   throw new MalformedBytes('A member has no address.');
 }
 
-/** Beyond what any stream comes to: room is left to count on from it. */
+/** The bound is beyond any real stream, and leaves headroom to count on from it. */
 export function readSequence(reader: ByteReader): number {
   const sequence = reader.varint();
   if (sequence > limits.sequenceMax) throw new MalformedBytes('A sequence is higher than any can be.');

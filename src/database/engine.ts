@@ -24,8 +24,8 @@ export interface Session {
 }
 
 /**
- * What SQLite and PostgreSQL each provide. Every method makes one attempt. It rejects with
- * `DatabaseUnavailable`, with `OutcomeUnknown`, or with the engine's own error for a faulty statement.
+ * The interface that the SQLite and PostgreSQL engines implement. Every method makes one attempt. It rejects
+ * with `DatabaseUnavailable`, with `OutcomeUnknown`, or with the engine's own error for a faulty statement.
  */
 export interface Engine {
   readonly system: 'sqlite' | 'postgresql';

@@ -10,7 +10,7 @@ import type { DatabasePlace } from './place.ts';
 import type { DatabaseHost } from './retry.ts';
 import { DatabaseTelemetry, type TelemetryOptions } from './telemetry.ts';
 
-/** What a service declares as its `database`. */
+/** The `database` option of a service definition. */
 export interface DatabaseDefinition<Tables = AnyTables> {
   readonly migrations: Migrations<Tables>;
   /** Kysely plugins, such as `CamelCasePlugin`. They do not apply to migrations. */

@@ -1,4 +1,4 @@
-/** What a statement does, judged by its text. */
+/** The classification of a statement, derived from its text. */
 export interface Operation {
   /** The first keyword in upper case, or `OTHER`. Metrics and spans are labelled with it. */
   readonly name: string;

@@ -40,7 +40,7 @@ export const noOutbox: Outbox = {
   committed() {},
 };
 
-/** What the transactions of one database share. */
+/** State shared by the transactions of one database. */
 export interface TransactionParts {
   outbox: Outbox;
   retry<T>(attempt: () => Promise<T>): Promise<T>;

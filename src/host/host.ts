@@ -4,7 +4,7 @@ import type { Faults } from './faults.ts';
 import type { Network } from './network.ts';
 import type { Random } from './random.ts';
 
-/** What a driver may touch of the world: one real implementation, one simulated. */
+/** A driver's only access to the outside world. There is a real implementation and a simulated one. */
 export interface Host {
   readonly clock: Clock;
   readonly random: Random;

@@ -2,6 +2,6 @@
 export const limits = {
   /** Faults a drill may have injected at the same time. */
   faultsMax: 100,
-  /** Bytes queued on one connection before `write` asks its caller to wait. */
+  /** Bytes queued on one connection before `write` signals backpressure. */
   connectionQueueBytesMax: 1024 * 1024,
 } as const;

@@ -7,7 +7,7 @@ export interface TokenContent {
   /** Whom it is for. */
   readonly audience: string;
   readonly lifetimeMs: number;
-  /** What else it says, by claim. */
+  /** Additional claims, by name. */
   readonly claims?: Readonly<Record<string, unknown>> | undefined;
 }
 

@@ -17,7 +17,7 @@ export const limits = {
    */
   keysRetryMs: 5_000,
   keysKeptMs: 10 * 60_000,
-  /** What a gateway says of a user to a service is good for so long, and said anew before that is over. */
+  /** Lifetime of the identity token that a gateway signs for a service. It is renewed before it expires. */
   passLifetimeMs: 60_000,
   passRenewedBeforeMs: 20_000,
   /** How long a gateway may take to respond. */

@@ -7,7 +7,7 @@ export interface Rejection {
   readonly reason: string;
 }
 
-/** What a verifier expects of a token. */
+/** The claims that a verifier requires of a token. */
 export interface Expected {
   readonly issuer: string;
   readonly audience: string;

@@ -4,7 +4,8 @@ import { limits } from './limits.ts';
 import type { Identity } from './verifier.ts';
 
 /**
- * What a service believes about who asks: a gateway's word, signed for this service alone, and short-lived.
+ * The header that identifies the user to a service: a short-lived token, signed by a gateway for this service
+ * alone.
  * @internal
  */
 export const identityHeader = 'x-holdfast-identity';

@@ -9,15 +9,15 @@ export interface AppendsOptions {
   readonly clock: Clock;
   /** Undefined where nothing is kept: what is appended is at once as durable as it will be. */
   readonly journal: Journal | undefined;
-  /** So many more of what was appended are durable. */
+  /** Called with the number of further appends that have become durable. */
   readonly onDurable: (appends: number) => void;
   readonly onRefusing: (refusing: Refusing) => void;
 }
 
 /**
- * A core's way to the journal. What the core has appended it counts on, so what the journal refuses for
- * lack of room waits here, in order, and the core is told to take nothing more. Those that become durable in
- * one go are reported together.
+ * Connects a core to the journal. A core relies on its appends, so records that the journal refuses for lack
+ * of capacity wait here, in order, and the core is signalled to accept no more work. Records that become
+ * durable together are reported together.
  * @internal
  */
 export class AppendQueue {
@@ -38,7 +38,7 @@ export class AppendQueue {
     }
   }
 
-  /** The journal may have room again: it is tried once the event that says so is over. */
+  /** Retries after the current event, which signalled that the journal may have capacity again. */
   retrySoon(): void {
     if (this.#refused.length === 0 || this.#isRetryDue) return;
     this.#isRetryDue = true;
@@ -73,7 +73,7 @@ export class AppendQueue {
 
   #tell(): void {
     const refusing = this.#refused.length === 0 ? undefined : this.#options.journal?.refusing;
-    // After its end the journal takes nothing more; nobody is left to be told.
+    // A stopped journal accepts nothing more, and there is no core left to notify.
     const told = refusing === 'stopped' ? undefined : refusing;
     if (told === this.#refusing) return;
     this.#refusing = told;

@@ -3,7 +3,7 @@ import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
 
 const initialBytes = 4096;
 
-/** Memory that a batch may fill; the next takes it over, so that a busy journal asks for none. */
+/** The buffer of a batch. Later batches reuse it, so a busy journal does not allocate. */
 export class BatchMemory {
   bytes = new Uint8Array(initialBytes);
   view = new DataView(this.bytes.buffer);
@@ -26,7 +26,7 @@ export class Batch {
   /** Where in the segment it goes. */
   readonly offset: number;
   readonly durables: (() => void)[] = [];
-  /** Told as well, and also when the batch is given up. */
+  /** Called when the batch is durable, and also when it is abandoned. */
   readonly settled: (() => void)[] = [];
   readonly memory: BatchMemory;
   #length = 0;

@@ -9,25 +9,25 @@ import { run, type Steps } from './steps.ts';
 export interface CommitOptions {
   readonly clock: Clock;
   readonly observe: Observe<JournalEvent>;
-  /** After each write, before those who waited for it are told. */
+  /** Called after each write, before the callbacks of its records. */
   readonly committed: () => void;
   readonly failed: (failure: DiskFailure) => void;
 }
 
 /**
- * Group commit (Gawlick and Kinkade, "Varieties of Concurrency Control in IMS/VS Fast Path", 1985): one
- * write under way at a time; what is added meanwhile goes into the next one, which begins at the end of a
- * turn, with all that came in it. Every batch has its place in a segment from the start, and waits only if
- * that segment is not ready yet.
+ * Group commit (Gawlick and Kinkade, "Varieties of Concurrency Control in IMS/VS Fast Path", 1985): one write
+ * is in flight at a time. Records added meanwhile go into the next write, which starts at the end of an
+ * event-loop turn. Every batch has its place in a segment from the start, and waits only if that segment is
+ * not ready yet.
  *
- * Invariant: batches are written in order, each only after the one before it is durable. So whatever is
- * missing after a crash, nothing follows it.
+ * Invariant: batches are written in order, each only after the one before it is durable. So after a crash no
+ * batch follows a missing one.
  */
 export class GroupCommit {
   readonly #options: CommitOptions;
   #current: Batch | undefined;
   #waiting: Batch[] = [];
-  /** Of the batch before the last: one is written while the next is filled. */
+  /** The buffer of the batch before the last: one is written while the next is filled. */
   #spare: BatchMemory | undefined;
   #queuedBytes = 0;
   #startedMs = 0;
@@ -42,12 +42,14 @@ export class GroupCommit {
     this.#options = options;
   }
 
-  /** Of what is not durable yet. */
+  /** Bytes that are not durable yet. */
   get queuedBytes(): number {
     return this.#queuedBytes;
   }
 
-  /** A write into allocated room found no room all the same, as on a copy-on-write file system. */
+  /**
+   * Whether a write into allocated space failed for lack of space, as it can on a copy-on-write file system.
+   */
   get held(): boolean {
     return this.#retry !== undefined;
   }
@@ -64,7 +66,7 @@ export class GroupCommit {
     this.#writeSoon();
   }
 
-  /** Whether records before `position` wait for room, or for a segment that is not ready. */
+  /** Whether records before `position` wait for disk space, or for a segment that is not ready. */
   isKeptWaiting(position: number): boolean {
     const last = this.#lastBefore(position);
     return last !== undefined && (this.held || !last.segment.ready);
@@ -77,7 +79,7 @@ export class GroupCommit {
     else last.settled.push(done);
   }
 
-  /** Nothing is written any more, and nobody told. */
+  /** Stops all writes and callbacks. */
   stop(): void {
     this.#stopped = true;
     this.#retry?.cancel();
@@ -93,7 +95,10 @@ export class GroupCommit {
     for (const { segment } of this.#waiting) yield* segment.close();
   }
 
-  /** Closes the segment of the last write, unless more goes to it: removed, it would keep its room. */
+  /**
+   * Closes the segment of the last write unless more goes to it. A removed file keeps its space while it is
+   * open.
+   */
   *closeWritten(open: Segment | undefined): Steps<void> {
     const segment = this.#segment;
     const isNeeded = segment === open || segment === (this.#current ?? this.#waiting[0])?.segment;
@@ -157,7 +162,7 @@ export class GroupCommit {
     if (this.held) observe({ type: 'room' });
     this.#retry = undefined;
     this.#current = undefined;
-    // What a single large record needed is not kept.
+    // A buffer that grew for a single large record is not reused.
     if (batch.length <= limits.writeBytesMax) this.#spare = batch.memory;
     this.#queuedBytes -= batch.length;
     const durationMs = clock.nowMs() - this.#startedMs;

@@ -4,7 +4,7 @@ export interface Damage {
   readonly file: string;
   /** In bytes, from where on the file cannot be used. */
   readonly offset: number;
-  /** What is found there, a phrase. */
+  /** A phrase that describes the damage. */
   readonly what: string;
   /**
    * tail: no later write follows, so it may have been torn when the power went, or it rotted: the two look

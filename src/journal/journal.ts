@@ -72,7 +72,7 @@ export class OpenedJournal implements Journal {
   #position: number;
   #bytesSinceSnapshot: number;
   #refusing: Refusal | undefined;
-  /** Where the next record goes, if it fits. Undefined until there was room for the first segment. */
+  /** Where the next record goes, if it fits. Undefined until there was space for the first segment. */
   #segment: Segment | undefined;
   #snapshotUnderWay = false;
   #snapshotEnded: (() => void) | undefined;
@@ -120,7 +120,7 @@ export class OpenedJournal implements Journal {
     return this.#bytesSinceSnapshot;
   }
 
-  /** Makes the first segment, unless there is no room for it. After a failure it is of no use. */
+  /** Creates the first segment, unless the disk is full. After a failure the journal is unusable. */
   *start(): Steps<void> {
     yield* this.#retire();
     this.#preallocator.prepare();
@@ -161,7 +161,7 @@ export class OpenedJournal implements Journal {
     const bytesBefore = this.#bytesSinceSnapshot;
     const startedMs = clock.nowMs();
     const next = source(position);
-    // It may make the room that the supply lacks.
+    // The snapshot may free the space that the preallocator lacks.
     this.#preallocator.yields = true;
     run(this.#makeSnapshot(position, next), (outcome) => {
       this.#snapshotUnderWay = false;
@@ -192,7 +192,7 @@ export class OpenedJournal implements Journal {
     if (this.#commit.held) return 'full';
     if (this.#commit.queuedBytes + bytes > limits.queueBytesMax) return 'busy';
     const segment = this.#segment;
-    // What has its place already waits for the room; nothing more should.
+    // Records already assigned to the segment wait for space; no further record should.
     if (segment?.ready === false && this.#preallocator.full) return 'full';
     if (segment !== undefined && segment.leftBytes >= bytes) return segment;
     const next = this.#preallocator.take(bytes);
@@ -207,7 +207,7 @@ export class OpenedJournal implements Journal {
     const { disk, folder, past } = this.#opened;
     const givenUp = (): DiskFailure | undefined => this.#whyGiveUp(position);
     const covered = (done: () => void): void => this.#whenCovered(position, done);
-    // What is tried just now would take the room that the snapshot needs.
+    // A preallocation in progress would take the space that the snapshot needs.
     if (this.#preallocator.full) yield* after((done) => this.#preallocator.whenSettled(done));
     const bytes = yield* writeSnapshot({ disk, folder, position, next, givenUp, covered });
     yield* this.#secureNames();
@@ -218,7 +218,7 @@ export class OpenedJournal implements Journal {
 
   #whyGiveUp(position: number): DiskFailure | undefined {
     if (this.#stopped) return { kind: 'closed', message: 'The journal is closed.' };
-    // Each would wait for the other: they for the room that it holds.
+    // Avoids a deadlock: the snapshot waits for the records, and they wait for the space that it holds.
     const inVain =
       (this.#preallocator.holdsRecords || this.#commit.held) && this.#commit.isKeptWaiting(position);
     return inVain
@@ -241,7 +241,10 @@ export class OpenedJournal implements Journal {
     if (!isOver) this.#commit.whenDurable(position, end);
   }
 
-  /** Those of a snapshot that is in place. Without it nobody knows what stands: that is the end. */
+  /**
+   * Makes the name of an installed snapshot durable. A failure leaves the state on disk unknown, so it is
+   * fatal.
+   */
   *#secureNames(): Steps<void> {
     const { disk, folder, clock } = this.#opened;
     for (;;) {

@@ -31,7 +31,7 @@ export interface Listing {
   readonly nextNumber: number;
 }
 
-/** What a folder's names mean; others are left alone. */
+/** Parses the file names of a folder. Unknown names are ignored. */
 export function readNames(names: readonly string[]): Listing {
   const segments: number[] = [];
   const snapshots: number[] = [];

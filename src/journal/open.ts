@@ -15,9 +15,10 @@ export interface JournalOptions {
   /** The journal's own; made when it is missing, and locked as long as the journal is open. */
   readonly folder: string;
   /**
-   * What becomes of records that are damaged, torn in a power cut or rotten. stop: the journal is not opened.
-   * truncate: they and all later ones are left out, their bytes kept aside as `*.damaged-N`. A damaged
-   * snapshot is replaced by an older one and all records since, or else the journal is not opened either way.
+   * How to handle damaged records, whether torn by a power cut or corrupted later. `stop`: the journal does
+   * not open. `truncate`: they and all later records are dropped, and their bytes are kept as `*.damaged-N`.
+   * In both modes a damaged snapshot is replaced by an older one and all records since; without those the
+   * journal does not open.
    */
   readonly onDamage: 'stop' | 'truncate';
   /**

@@ -12,7 +12,7 @@ export interface Begun {
 export class SegmentIndex {
   #segments: Begun[];
   #snapshots: number[];
-  /** Of the records in all segments, once the last takes no more. */
+  /** The end position of the records in all segments, once the last segment is closed to appends. */
   #end = Number.POSITIVE_INFINITY;
 
   constructor(segments: readonly Begun[], snapshots: readonly number[]) {
@@ -56,7 +56,7 @@ export class SegmentIndex {
       const removed = yield* attempt<void>((done) => disk.remove(path, done));
       if (removed.ok) this.#segments = this.#segments.filter((each) => each !== segment);
     }
-    // What stands at 0 is the beginning of the records from 0 on, and stays as long as they do.
+    // A snapshot at position 0 is the base of the records from 0 on, and is kept as long as they are.
     const isBeginning = (position: number): boolean => position === 0 && this.#segments[0]?.first === 0;
     for (const position of this.#snapshots.filter((each) => each < oldest && !isBeginning(each))) {
       const path = `${folder}/${snapshotName(position)}`;

@@ -9,7 +9,7 @@ import { run, type Steps } from './steps.ts';
 export interface SupplyOptions extends Place {
   readonly clock: Clock;
   readonly segmentBytes: number;
-  /** Of the first segment it makes. */
+  /** Number of the first segment to create. */
   readonly nextNumber: number;
   readonly observe: Observe<JournalEvent>;
   /** A segment has become ready. */
@@ -41,7 +41,7 @@ export class SegmentPreallocator {
     this.#nextNumber = options.nextNumber;
   }
 
-  /** There is no room for the next segment. It is tried again until there is. */
+  /** Whether the disk lacks space for the next segment. Creation is retried until it succeeds. */
   get full(): boolean {
     return this.#full || this.#isShort;
   }
@@ -51,7 +51,10 @@ export class SegmentPreallocator {
     return this.#full && this.#making !== undefined && this.#making.usedBytes > 0;
   }
 
-  /** While true a full disk is left to what may make room on it; then it is tried at once. */
+  /**
+   * While true, retries on a full disk are suspended in favour of work that may free space. Setting it to
+   * false retries at once.
+   */
   set yields(yields: boolean) {
     this.#yields = yields;
     this.#retry?.cancel();
@@ -61,7 +64,7 @@ export class SegmentPreallocator {
     else this.#make(this.#making);
   }
 
-  /** Sees to it that there is a next segment; one begun now has room for so many bytes of frames. */
+  /** Ensures that there is a next segment. One that is started now holds at least `bytes` of frames. */
   prepare(bytes = 0): void {
     if (this.#making !== undefined || this.#next !== undefined || this.#stopped) return;
     this.#next = new Segment(this.#nextNumber++, this.#options.segmentBytes);
@@ -70,8 +73,8 @@ export class SegmentPreallocator {
   }
 
   /**
-   * A segment for at least so many bytes of frames. It may still be on its way to being ready. Undefined when
-   * there is no room for it, or the one before it is not ready yet.
+   * Returns a segment for at least `bytes` of frames, which may not be ready yet. Returns undefined if the
+   * disk is full or the previous segment is not ready.
    */
   take(bytes: number): Segment | undefined {
     if (this.full) return undefined;
@@ -88,7 +91,7 @@ export class SegmentPreallocator {
     return next;
   }
 
-  /** Calls `done`, once, when no segment is being made: there is one, or no room for it. */
+  /** Calls `done` once, when no segment is being created: either one exists or the disk is full. */
   whenSettled(done: () => void): void {
     if (this.#underWay) this.#settled.push(done);
     else done();
@@ -121,7 +124,7 @@ export class SegmentPreallocator {
     });
   }
 
-  /** A snapshot, which makes room, would have to wait for the records that have their place in it. */
+  /** A snapshot, which frees space, would otherwise have to wait for the records assigned to this segment. */
   #makeShort(segment: Segment): void {
     this.#isShort = true;
     this.#make(segment);
@@ -130,7 +133,7 @@ export class SegmentPreallocator {
   #made(segment: Segment): void {
     this.#making = undefined;
     if (this.#isShort && segment !== this.#next) {
-      // It is used up: there is room when the next is there.
+      // The segment is used up, so there is capacity again only when the next one exists.
       this.#options.ready();
       if (!this.#yields) this.prepare();
       return;

@@ -6,8 +6,8 @@ import { ask, attempt, StepFailure, type Steps } from './steps.ts';
 import { blockBytes, zeros } from './wire.ts';
 
 /**
- * A file of zeros that records are written over: its blocks are allocated, so that a write needs no room
- * and changes no metadata. Records may be given their places in it before it is there.
+ * A zero-filled file that records overwrite. Its blocks are allocated, so a write needs no new space and
+ * changes no metadata. Records may be assigned offsets in it before it exists.
  */
 export class Segment {
   readonly number: number;
@@ -38,7 +38,7 @@ export class Segment {
     return must(this.#file, 'a segment is prepared before it is used');
   }
 
-  /** For frames. */
+  /** Bytes still available for frames. */
   get leftBytes(): number {
     return this.#plannedBytes - Math.max(this.usedBytes, blockBytes);
   }
@@ -57,8 +57,8 @@ export class Segment {
   }
 
   /**
-   * Makes the file, or what is missing of it. After a failure it may be called again. Where there is not room
-   * for all of it, it keeps none: a snapshot may need just that to make more.
+   * Creates the file, or its missing part, and may be called again after a failure. If the whole file does
+   * not fit, it releases all its space, which a snapshot may need in order to free more.
    */
   *make({ disk, folder }: Place): Steps<void> {
     const path = `${folder}/${segmentName(this.number)}`;
@@ -77,7 +77,7 @@ export class Segment {
     this.#sizeBytes = toBytes;
   }
 
-  /** Behind a write under way. Whether or not it could be: all that was written is durable. */
+  /** Closes the file after any write in flight. A failure is ignored, because all writes are durable. */
   *close(): Steps<void> {
     const file = this.#file;
     this.#file = undefined;

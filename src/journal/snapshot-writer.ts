@@ -50,7 +50,7 @@ export function* writeSnapshot(plan: SnapshotPlan): Steps<number> {
 }
 
 function* writeAll(plan: SnapshotPlan, file: DiskFile): Steps<number> {
-  // What a snapshot that was given up at the same position may have left.
+  // Discards the remains of an aborted snapshot at the same position.
   yield* ask<void>((done) => file.truncate(0, done));
   const part = new SnapshotPart();
   part.header(plan.position);
@@ -106,7 +106,7 @@ class SnapshotPart {
     this.#length = writeFrame(into, this.#length, { payload, sequence, opens: false });
   }
 
-  /** What is there, to be written before the next is put in. */
+  /** Returns the buffered bytes, which must be written before the next chunk is added. */
   take(): Uint8Array {
     const taken = this.#bytes.subarray(0, this.#length);
     this.#length = 0;

@@ -3,15 +3,15 @@ import { assert } from '../std/index.ts';
 import { limits } from './limits.ts';
 
 /**
- * What stands in the files of a journal. All numbers are little-endian; every checksum is zlib's CRC-32.
+ * The on-disk format of a journal. All numbers are little-endian; every checksum is zlib's CRC-32.
  *
- * A block, 32 bytes: magic (8 letters), version (u32), two numbers (u64, u64), checksum of all before it.
- * A frame: checksum (u32) of all behind it, length of the payload (u32, its top bit marks the first frame
- * of a write), sequence number (the low 32 bits), payload.
+ * A block, 32 bytes: magic (8 letters), version (u32), two numbers (u64, u64), checksum of all before it. A
+ * frame: checksum (u32) of all after it, length of the payload (u32, its top bit marks the first frame of a
+ * write), sequence number (the low 32 bits), payload.
  *
- * A segment is a block (its number, the sequence number of its first record), frames, and zeros to its end.
- * A snapshot is a block (its position, 0), a frame for each chunk, numbered from 0, and at its very end a
- * block (number of chunks, bytes of the whole file).
+ * A segment is a block (its number, the sequence number of its first record), frames, and zeros to its end. A
+ * snapshot is a block (its position, 0), a frame for each chunk, numbered from 0, and at its very end a block
+ * (number of chunks, bytes of the whole file).
  */
 export const version = 1;
 export const blockBytes = 32;
@@ -79,7 +79,7 @@ export function opensWrite(view: DataView, offset: number): boolean {
   return view.getUint32(offset + 4, true) >= openingBit;
 }
 
-/** What is wrong with the frame at `offset`, which is there whole; undefined when nothing is. */
+/** Validates the complete frame at `offset`. Returns the problem, or undefined if there is none. */
 export function frameProblem(
   bytes: Uint8Array,
   view: DataView,

@@ -37,7 +37,7 @@ export type AnnouncerReport =
       readonly registry: string;
       readonly service: string;
       readonly id: string;
-      /** False when the registry did not answer in time: the lease runs out by itself. */
+      /** False if the registry did not respond in time. The lease then expires by itself. */
       readonly confirmed: boolean;
     };
 

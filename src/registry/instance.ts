@@ -7,8 +7,8 @@ export interface Registered {
 }
 
 /**
- * What an instance adds to a snapshot: its bytes as JSON and a comma. Any state counts as the longest, so
- * that a list that is full never keeps an instance from saying that it drains.
+ * The bytes that an instance adds to a snapshot: its JSON and a comma. Every state counts as the longest, so
+ * a full list never prevents an instance from reporting that it is draining.
  */
 export function listedBytes(service: string, instance: Instance): number {
   return Buffer.byteLength(JSON.stringify({ service, ...instance, state: 'starting' })) + 1;

@@ -1,6 +1,6 @@
 /** Defaults and bounds of the registry and its client. */
 export const limits = {
-  /** How long an instance stays listed without a word from it, unless it asks for another length. */
+  /** Default time for which an instance stays listed without a renewal. */
   leaseMs: 6_000,
   leaseMsMin: 1_000,
   leaseMsMax: 60_000,
@@ -61,8 +61,8 @@ export const limits = {
   /** A watcher that has not taken what it was sent after this long is cut off: its snapshot, for one. */
   watcherTakeMs: 10_000,
   /**
-   * What all watchers together leave unread, each frame counted once. Beyond that the watcher that has been
-   * behind for longest is cut off.
+   * Maximum unread bytes of all watchers together, counting each frame once. Beyond it, the watcher that has
+   * been behind for longest is disconnected.
    */
   watchersUnreadBytesMax: 64 * 1024 * 1024,
   /** A word on every quiet stream this often. */
@@ -70,7 +70,7 @@ export const limits = {
   /** A stream silent for this long is dead: three keep-alives were missed. */
   silenceMs: 7_000,
 
-  /** From opening a watch stream to the first byte of its answer. */
+  /** Timeout from opening a watch stream to the first byte of its response. */
   openTimeoutMs: 1_000,
   /**
    * A watcher that knows nothing waits this long for any registry before it says `unreachable`. Well above
@@ -91,48 +91,51 @@ export const limits = {
   /** Backoff base x 2^n up to the cap; the upper half of it is random. */
   backoffMinMs: 100,
   backoffMaxMs: 2_000,
-  /**
-   * How long to wait after an answer that trying again soon will not change: key refused, superseded,
-   * rejected.
-   */
+  /** Delay after a response that a quick retry will not change: key refused, superseded, rejected. */
   refusedRetryMs: 2_000,
 
   /** Instances that hold no lease and are probed instead. Each step of the core looks at all of them. */
   enrolmentsMax: 1_000,
-  /** Between an answer and the next probe, at most; up to `probeSpread` of it less. */
+  /** Maximum delay between a response and the next probe. Jitter shortens it by up to `probeSpread`. */
   probeIntervalMs: 2_000,
   probeSpread: 0.2,
-  /** One probe, connecting and the body of its answer included. */
+  /** Timeout of one probe, including the connection and the response body. */
   probeTimeoutMs: 1_000,
   /** Failures in a row that take an instance off the list. */
   probeFailuresMax: 2,
   /** After the first failure; doubled with each further one. */
   probeBackoffMinMs: 1_000,
   probeBackoffMaxMs: 30_000,
-  /** All that fail at once, as 1000 that hang, are asked within 16 s. */
+  /** Maximum probes in flight. Even 1000 hanging instances are all probed within 16 s. */
   probesUnderWayMax: 64,
   /**
-   * What a successful probe renews. Only for when no registry probes any more: it must outlast the longest
-   * wait for one of the places above.
+   * The lease that a successful probe renews. It matters only when no registry probes any more, and must
+   * outlast the longest wait for a probe slot.
    */
   probeLeaseMs: 20_000,
   /** After so long without one success it is probed no more. */
   probeForgetMs: 24 * 60 * 60_000,
 
-  /** One command to Redis, its answer included: shorter than requestTimeoutMs, so that the answer arrives. */
+  /**
+   * Timeout of one Redis command, including its reply. It is shorter than `requestTimeoutMs`, so that the
+   * client gets a response.
+   */
   storeCommandMs: 800,
-  /** From connecting to Redis to its first useful answer. */
+  /** Timeout from connecting to Redis to its first useful reply. */
   storeConnectMs: 2_000,
-  /** Commands under way to Redis. Beyond that the registry is busy. */
+  /** Maximum Redis commands in flight. Beyond it the registry reports that it is busy. */
   storeCommandsMax: 2_000,
-  /** How long one question for new changes waits in Redis for one, and how many it takes at a time. */
+  /** How long one read of new changes blocks in Redis, and how many changes it returns at most. */
   storeFollowMs: 250,
   storeFollowMax: 256,
   /** A registry that has not reached for this long what Redis has reads the whole list again. */
   storeBehindMs: 1_000,
-  /** When Redis has not answered for this long, watch streams end: another registry may still reach it. */
+  /**
+   * Watch streams end when Redis has not responded for this long, because another registry may still reach
+   * it.
+   */
   storeAwayMs: 3_000,
-  /** What is told about an answer of Redis that nobody expected. */
+  /** Maximum length of an unexpected Redis reply that is quoted in a message. */
   storeReplyCharsMax: 200,
   storePrefixCharsMax: 128,
 

@@ -50,7 +50,7 @@ export const putBody = z.object({
 });
 export type PutBody = z.input<typeof putBody>;
 
-/** @internal What is wrong with a value, for people: `port: Too small: expected number to be >=1`. */
+/** @internal Formats a validation error: `port: Too small: expected number to be >=1`. */
 export function explain(error: z.ZodError): string {
   return error.issues
     .slice(0, 3)

@@ -13,7 +13,10 @@ import type { Change, Position, WatchFrame } from './watch-frame.ts';
 export interface RegistryStore {
   put(request: PutRequest, done: (outcome: PutOutcome) => void): void;
   remove(request: RemoveRequest, done: (outcome: RemoveOutcome) => void): void;
-  /** What is listed, of one service or of all. Whatever was done before it began is in it. */
+  /**
+   * Lists the instances of one service or of all. The result reflects every operation completed before the
+   * call.
+   */
   list(service: string | undefined, done: (outcome: ListOutcome) => void): void;
   /**
    * Sends frames to `send`, of one service or of all: first what changed after `from`, or a snapshot when
@@ -26,7 +29,7 @@ export interface RegistryStore {
   close(): void;
 }
 
-/** @internal What every store takes. */
+/** @internal Options common to all stores. */
 export interface StoreOptions {
   readonly host: Host;
   readonly observe?: Observe<StoreEvent> | undefined;
@@ -58,8 +61,8 @@ export interface WatchRequest {
 }
 
 /**
- * The store cannot be used for now. `why` is a sentence for people. A put or a removal may have been done
- * all the same.
+ * The store cannot be used for now; `why` is a readable explanation. A put or a removal may still have been
+ * applied.
  * @internal
  */
 export interface Unavailable {

@@ -1,7 +1,7 @@
 import type { Instance } from '../calls/index.ts';
 import type { Registered } from './instance.ts';
 
-/** @internal Where a watcher stands: in which life of a registry, and after which of its changes. */
+/** @internal A watcher's position: a registry's epoch, and the last change seen in it. */
 export interface Position {
   readonly epoch: string;
   readonly revision: number;
@@ -25,7 +25,7 @@ export type Change =
       readonly why: 'withdrawn' | 'expired';
     };
 
-/** @internal What a watch stream carries. After a frame the watcher stands at its position. */
+/** @internal A frame of a watch stream. After a frame, the watcher is at the frame's position. */
 export type WatchFrame =
   /** Everything there is. `warming`: the registry started lately, so that some may be missing. */
   | {

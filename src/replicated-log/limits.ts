@@ -26,23 +26,23 @@ export const limits = {
   handoverRetryMs: 10_000,
 
   /**
-   * A member that has started asks the others what it may have forgotten, this often until all have
-   * answered.
+   * A starting member queries the others for promises it may have forgotten, at this interval until all have
+   * responded.
    */
   recallEveryMs: 200,
-  /** One whose disk is whole does not wait longer than this for those that do not answer. */
+  /** The longest that a member with an intact disk waits for those responses. */
   recallPatienceMs: 500,
   /**
-   * A member with an empty disk that finds a majority like itself, and nobody else, waits so long for the
-   * rest.
+   * How long a member with an empty disk waits for the rest, when it finds only a majority of members with
+   * empty disks.
    */
   firstStartPatienceMs: 5_000,
   /**
-   * Who has made so many promises was heard of by others, unless they began their log without him. They write
-   * down what they hear ten times a second.
+   * A member that has made this many promises is known to the others, unless they began their log without it.
+   * They persist what they hear ten times a second.
    */
   promisesHeardMin: 20,
-  /** What a peer has made durable is written down after so long, unless something else is written before. */
+  /** A peer's count of durable promises is persisted after this delay, unless another write comes first. */
   marksDelayMs: 100,
 
   /** How often an observer hears how far the log and its followers are. */
@@ -64,7 +64,10 @@ export const limits = {
   batchBytesMax: 128 * 1024,
   /** Messages with entries on their way to a follower. */
   messagesInFlightMax: 24,
-  /** Answers to other replicas that wait for the own disk, those about entries not counted. */
+  /**
+   * Maximum number of responses to other replicas that wait for the local disk, excluding acknowledgements of
+   * entries.
+   */
   promisesMax: 1_000,
   /** Entries kept behind what a snapshot covers, for followers that lag. */
   trailingEntriesMax: 16_384,
@@ -76,14 +79,14 @@ export const limits = {
   journalBytesMin: 4 * 1024 * 1024,
   shortenRetryMs: 5_000,
   snapshotChunkBytesMax: 1024 * 1024 + 64,
-  /** Of a snapshot that is taken from the leader: it is held in memory until it is whole. */
+  /** Maximum size of a snapshot received from the leader. It is held in memory until it is complete. */
   snapshotBytesMax: 1024 * 1024 * 1024,
   snapshotStallMs: 10_000,
   membersMax: 15,
   memberIdMax: 65_000,
 } as const;
 
-/** @internal What a simulation makes small, so that rare paths are taken often. */
+/** @internal Sizes that a simulation reduces, so that rare paths are taken often. */
 export type LogBuffers = {
   readonly [Name in
     | 'batchBytesMax'

@@ -1,7 +1,7 @@
 /**
- * What a replicated log is for: a state machine that every replica runs, fed with the same commands in the
- * same order (Schneider, "Implementing Fault-Tolerant Services Using the State Machine Approach", 1990). It
- * must be deterministic: no clock, no randomness, nothing but what the commands say.
+ * A state machine that every replica runs, fed with the same commands in the same order (Schneider,
+ * "Implementing Fault-Tolerant Services Using the State Machine Approach", 1990). It must be deterministic:
+ * no clock, no randomness, no input but the commands.
  */
 export interface StateMachine {
   /**

@@ -3,12 +3,13 @@ import type { Entry, Position, Seat } from './core/entry.ts';
 import { readEntries, readSeats, writeSeats } from './wire.ts';
 
 /**
- * What replicas say to each other; the names are the Raft paper's where it has one. Each carries the sender's
- * term, except those about memory, which belong to none.
+ * Messages between replicas, named as in the Raft paper where it has a name. Each carries the sender's term,
+ * except the recovery messages, which belong to no term.
  */
 export type Message =
   /**
-   * isPreVote: would you vote for me (thesis, 9.6)? isHandover: the leader itself has asked for it (3.10).
+   * `isPreVote` marks a pre-vote (thesis, 9.6), and `isHandover` an election that the leader requested
+   * (3.10).
    */
   | {
       readonly kind: 'request-vote';
@@ -39,12 +40,12 @@ export type Message =
       readonly kind: 'heartbeat';
       readonly term: number;
       readonly commit: number;
-      /** Counts up; answered with the same, which confirms reads (thesis, 6.4). */
+      /** A counter that the response echoes, which confirms reads (thesis, 6.4). */
       readonly round: number;
     }
   | { readonly kind: 'heard'; readonly term: number; readonly round: number }
   | { readonly kind: 'timeout-now'; readonly term: number }
-  /** What do you know of what I have promised? `recovery.ts` says why it is asked. */
+  /** Requests what the receiver knows of the sender's promises; see `recovery.ts`. */
   | { readonly kind: 'recall' }
   | {
       readonly kind: 'recalled';
@@ -52,7 +53,7 @@ export type Message =
       readonly last: Position;
       /** It has never held anything. */
       readonly isBlank: boolean;
-      /** How many promises it remembers of the one that asks. */
+      /** The number of the requester's promises that the responder remembers. */
       readonly mark: number;
       readonly seats: readonly Seat[];
     };
@@ -79,10 +80,13 @@ const names = new Map<number, Message['kind']>(
 
 const writer = new ByteWriter(64 * 1024);
 
-/** Who speaks; it stands before each message. */
+/** The sender, which precedes each message. */
 export interface Sender {
   readonly id: number;
-  /** How many promises he has made durable, ever. Whoever hears it remembers it for him. */
+  /**
+   * The total number of promises that the sender has made durable. Receivers remember it on the sender's
+   * behalf.
+   */
   readonly mark: number;
 }
 

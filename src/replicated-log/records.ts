@@ -4,8 +4,8 @@ import type { Entry, Position, Seat } from './core/entry.ts';
 import { readEntries, readSeats, wireVersion, writeSeats } from './wire.ts';
 
 /**
- * What stands in the journal of a replica: records, and snapshots that begin with a head. A record of entries
- * replaces whatever stood from its first index on.
+ * The contents of a replica's journal: records, and snapshots that begin with a head. A record of entries
+ * replaces all entries from its first index on.
  */
 export type LogRecord =
   /** Whose journal it is. */
@@ -27,7 +27,8 @@ export interface SnapshotHead {
 }
 
 /**
- * state: of the state machine, as it gave it; requests: answers that are remembered; entries: those behind.
+ * `state`: the state machine's own bytes. `requests`: remembered responses. `entries`: the entries after the
+ * snapshot.
  */
 export type SnapshotChunk =
   | { readonly kind: 'head'; readonly head: SnapshotHead }
@@ -151,7 +152,7 @@ function checkVersion(version: number): void {
   if (version !== wireVersion) throw new MalformedBytes(`It is of version ${version}, not ${wireVersion}.`);
 }
 
-/** 0: no vote yet; 1: nobody; else the id and 2. */
+/** Encodes the vote as 0 for none yet, 1 for an abstention, or else the id plus 2. */
 function writeBallot({ term, vote }: Ballot): void {
   writer.varint(term);
   writer.varint(vote === undefined ? 0 : vote === 'nobody' ? 1 : vote + 2);

@@ -7,7 +7,7 @@ import { limits } from './limits.ts';
 import { clusterKey, Services, type ServicesOptions } from './services.ts';
 import type { FaultKind, World } from './world.ts';
 
-/** What the workload and the invariant work with. */
+/** The context of the workload and the invariant. */
 export interface Simulated {
   /** A typed client. Its calls can fail while faults are injected, and may name a `user`. */
   client<A extends Api>(api: A): Client<A>;

@@ -68,7 +68,7 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
   return summary;
 }
 
-/** Finds by bisection a fault without which the run passes, and tells the story around it. */
+/** Finds by bisection a fault without which the run passes, and reports the events around it. */
 async function explain(
   seed: number,
   full: Played,

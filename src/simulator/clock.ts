@@ -2,7 +2,7 @@ import type { Clock, Faults, Timer } from '../host/index.ts';
 import type { Event, Life, Timeline } from './timeline.ts';
 import type { Recorder } from './trace.ts';
 
-/** What every simulation's wall clocks show at its start, when they are right: 2030-01-01. */
+/** The correct wall-clock time at the start of every simulation: 2030-01-01. */
 export const epochMs = Date.UTC(2030, 0, 1);
 
 /** Timers never fire at the moment they are set, or a program that waits for time to pass would spin. */
@@ -64,16 +64,13 @@ export class MachineClock {
     return Math.ceil(((dueMs - this.nowMs()) * 1000) / this.#rate);
   }
 
-  /**
-   * What is due at `dueMs` happens now: from here on the clock shows no less, whatever its arithmetic
-   * rounds.
-   */
+  /** Ensures that the clock reads at least `dueMs` from now on, despite rounding. */
   reach(dueMs: number): void {
     this.#floorMs = Math.max(this.#floorMs, dueMs);
   }
 }
 
-/** The clock as a process sees it: its timers end with its life. */
+/** A process's view of the clock. Its timers end with the process. */
 export class SimulatedClock implements Clock {
   readonly #timeline: Timeline;
   readonly #life: Life;

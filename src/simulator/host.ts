@@ -10,7 +10,7 @@ import { Life } from './timeline.ts';
 import { seedFor } from './trace.ts';
 import type { World } from './world.ts';
 
-/** What a host runs, from its start: it is called again, with a new `Host`, at every restart. */
+/** A host's entry point. It is called again, with a new `Host`, at every restart. */
 export type Program = (host: Host) => void;
 
 /**
@@ -19,7 +19,7 @@ export type Program = (host: Host) => void;
  */
 export type CrashKind = 'process' | 'power';
 
-/** What has befallen a disk beyond what a power cut does to it. */
+/** Damage to a disk other than the effects of a power cut. */
 export type DiskDamage =
   /** A sector of that file has rotted. */
   | { readonly kind: 'rot'; readonly atMs: number; readonly path: string }
@@ -185,7 +185,7 @@ export class SimulatedHost implements Host, Node {
     return true;
   }
 
-  /** What is durable on its disk now. */
+  /** Returns the durable contents of the host's disk. */
   diskImage(): DiskImage {
     return this.#medium.image(this.#nowMs);
   }

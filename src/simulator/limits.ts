@@ -16,13 +16,13 @@ export const limits = {
   /** First wait for an acknowledgement; doubled at each further try up to the second. */
   retransmitMsMin: 100,
   retransmitMsMax: 2000,
-  /** A connection that hears nothing for this long while it waits for an answer is given up. */
+  /** A connection fails after waiting this long for a response without receiving anything. */
   silenceMsMax: 10_000,
   /** A closed connection goes on acknowledging its peer's end for this long. */
   lingerMs: 30_000,
   /** Bytes that reach a disk whole or not at all, nearly always. */
   sectorBytes: 512,
-  /** A file is given room on its disk in blocks of this size. */
+  /** Disk space is allocated in blocks of this size. */
   blockBytes: 4096,
   /** Virtual time of a scenario's two phases, unless it says otherwise. */
   safetyMs: 30_000,

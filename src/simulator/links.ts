@@ -31,7 +31,7 @@ export class Links {
     return link;
   }
 
-  /** Nothing passes from any of `from` to any of `to`. What is under way arrives. */
+  /** Blocks all traffic from `from` to `to`. Packets already in flight arrive. */
   cut(from: readonly number[], to: readonly number[]): Partition {
     const links = from.flatMap((one) =>
       to.filter((other) => other !== one).map((other) => this.link(one, other)),

@@ -8,7 +8,7 @@ import type { Recorder } from './trace.ts';
 export interface Station {
   readonly index: number;
   readonly name: string;
-  /** What an injected drill fault does to packets between this host and `peer`. */
+  /** The effect of injected drill faults on packets between this host and `peer`. */
   disturbance(peer: Station): { readonly delayMs: number; readonly drop: boolean } | undefined;
 }
 

@@ -11,7 +11,7 @@ import type { World } from './world.ts';
 /** A message from another host, as it was sent: the receiver must not change it. */
 export type ReceiveMessage = (message: unknown, from: string) => void;
 
-/** One life of a process on a simulated machine. When it ends nothing it holds does anything any more. */
+/** One incarnation of a process on a simulated machine. When it ends, all its resources become inert. */
 export class Process implements Host {
   readonly isSimulated = true;
   readonly life = new Life();

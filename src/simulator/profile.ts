@@ -1,6 +1,6 @@
 /**
- * What goes wrong in a run, and how often. Chances are in [0, 1]; an `...EveryMs` is the mean time between
- * two such faults anywhere in the simulation, and 0 says never.
+ * The faults of a run and their rates. Chances are in [0, 1]; an `...EveryMs` is the mean time between two
+ * such faults anywhere in the simulation, and 0 means never.
  */
 export interface FaultProfile {
   readonly network: NetworkProfile;

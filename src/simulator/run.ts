@@ -17,7 +17,7 @@ export type RunResult =
   | ({ readonly ok: true } & RunFigures)
   | ({
       readonly ok: false;
-      /** What broke, in one sentence. */
+      /** One sentence that describes the failure. */
       readonly message: string;
       /** The error that was thrown, when one was. */
       readonly error: unknown;

@@ -11,7 +11,7 @@ export interface Scenario {
   /** Its name in `npm run sim -- --scenario=<name>`. */
   readonly name: string;
   readonly summary: string;
-  /** What goes wrong in a run; `swarm(prng)` by default. */
+  /** Chooses the faults of a run; `swarm(prng)` by default. */
   readonly faults?: ((prng: Prng) => FaultProfile) | undefined;
   /** Length of the safety phase; 30 s of virtual time by default. */
   readonly safetyMs?: number | undefined;
@@ -27,7 +27,7 @@ export interface Subject {
   invariant?(): string | undefined;
   /** The safety phase is over: no further load, please. */
   stopLoad?(): void;
-  /** What has not converged yet after all faults are healed. It is called after every event. */
+  /** Describes what has not converged yet after all faults are healed. It is called after every event. */
   unsettled(): string | undefined;
   /** Checks the whole history, once at the end. */
   verdict?(): string | undefined;

@@ -14,7 +14,7 @@ import type { World } from './world.ts';
 export interface SimulationOptions {
   /** A whole number in [0, 2^32). The same seed and the same programs give the same trace. */
   readonly seed: number;
-  /** What goes wrong; nothing by default. Its schedule runs from `startFaults` on. */
+  /** The fault profile; no faults by default. Its schedule runs from `startFaults` on. */
   readonly profile?: FaultProfile | undefined;
   /** How many of the last trace lines are kept as text; at most `limits.transcriptLinesMax`. */
   readonly transcriptLines?: number | undefined;
@@ -29,7 +29,7 @@ export interface SimulationOptions {
  */
 export class Simulation {
   readonly seed: number;
-  /** For the scenario's own choices: what clients do, and when. */
+  /** Randomness for the scenario's own choices, such as what clients do and when. */
   readonly prng: Prng;
   readonly #timeline = new Timeline();
   readonly #life = new Life();
@@ -185,7 +185,7 @@ export class Simulation {
     };
   }
 
-  /** What is sent from one host to another waits until then. */
+  /** Holds back packets from one host to another for `durationMs`. */
   clog(from: string, to: string, durationMs: number): void {
     const link = this.#links.link(this.#known(from).index, this.#known(to).index);
     link.cloggedUntilUs = Math.max(

@@ -2,8 +2,8 @@ import { assert, Heap } from '../std/index.ts';
 import { limits } from './limits.ts';
 
 /**
- * What events belong to: a process, a machine, the world. Events of an ended life never run; those of a
- * paused one wait, in order, until it is resumed.
+ * The owner of events: a process, a machine or the world. Its events never run after it has ended, and wait
+ * in order while it is paused.
  */
 export class Life {
   #alive = true;

@@ -5,7 +5,7 @@ import type { Internet } from './stream/stack.ts';
 import type { Life, Timeline } from './timeline.ts';
 import type { Recorder } from './trace.ts';
 
-/** What all hosts of a simulation have in common. */
+/** State shared by all hosts of a simulation. */
 export interface World {
   readonly seed: number;
   readonly timeline: Timeline;

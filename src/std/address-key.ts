@@ -1,6 +1,6 @@
 /**
- * One text for all addresses that belong to one client: an IPv4 address in any of its two forms, and of IPv6
- * the first 64 bits, as whoever has one address has all of these. Worth remembering for a connection.
+ * Returns one key for all addresses of a client: an IPv4 address in either of its two forms, or the first 64
+ * bits of an IPv6 address, because a client usually owns the whole prefix. Cache it per connection.
  * @internal
  */
 export function addressKey(address: string): string {

@@ -1,7 +1,7 @@
-/** Of a whole address, in UTF-8. */
+/** Maximum size of an address in UTF-8. */
 const bytesMax = 255;
 
-/** What a terminal would obey, or a reader overlook: addresses stand in events and logs. */
+/** Control and invisible characters are refused, because addresses appear in events and logs. */
 const unfit = /[\p{C}\p{Z}]/u;
 
 /** `host:port`, or `[host]:port` for IPv6: where a process is dialled. Undefined when it is none. */

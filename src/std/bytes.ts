@@ -3,7 +3,7 @@ export class MalformedBytes extends Error {
   override readonly name = 'MalformedBytes';
 }
 
-/** What is taken of a writer lies in slabs of this size, unless it is a good part of one. */
+/** A writer's results are allocated in slabs of this size, unless they would fill a large part of one. */
 const slabBytes = 64 * 1024;
 const ownSlabBytesMin = slabBytes / 8;
 const emptyBuffer = Buffer.alloc(0);
@@ -67,8 +67,8 @@ export class ByteWriter {
   }
 
   /**
-   * What was written, which is never written over; the writer is empty again. It shares its memory with what
-   * was taken of this writer before and after: a writer each for what is kept for long and what is not.
+   * Returns the written bytes, which are never overwritten, and empties the writer. Results of one writer
+   * share memory, so use separate writers for long-lived and short-lived data.
    */
   take(): Buffer {
     const length = this.#length;
@@ -85,7 +85,7 @@ export class ByteWriter {
     return this.#slab.subarray(start, start + length);
   }
 
-  /** What was written, as base64url text; the writer is empty again. */
+  /** Returns the written bytes as base64url text, and empties the writer. */
   takeText(): string {
     const text = this.#bytes.toString('base64url', 0, this.#length);
     this.#length = 0;
@@ -133,7 +133,7 @@ export class ByteReader {
     return this.#at;
   }
 
-  /** What has been read since then, not copied. */
+  /** Returns the bytes read since `position`, without copying. */
   since(position: number): Uint8Array {
     return this.#bytes.subarray(position, this.#at);
   }
@@ -204,8 +204,8 @@ export class ByteReader {
 }
 
 /**
- * Incarnations and nodes as text and as bytes: few, and in every record. Each has a place by its last digits;
- * whoever comes later takes it over.
+ * Caches the text and bytes of incarnation and node ids, which are few and occur in every record. An id's
+ * last digits select its slot, and a later id evicts an earlier one.
  */
 class KnownIds {
   readonly #texts = new Array<string>(256).fill('');

@@ -108,7 +108,7 @@ export class HoldfastError extends Error {
   }
 }
 
-/** What went wrong in one line: the message and those of its causes, outermost first. */
+/** Describes an error in one line: the message and those of its causes, outermost first. */
 export function describeError(error: unknown): string {
   const parts: string[] = [];
   let current: unknown = error;

@@ -76,7 +76,7 @@ function pointsOf(name: string, weight: number): Point[] {
 const inOrder = (one: Point, two: Point): number =>
   one.hash - two.hash || (one.name < two.name ? -1 : one.name > two.name ? 1 : 0);
 
-/** Of two sorted lists one: nothing is sorted again for a single change. */
+/** Merges two sorted lists, so that a single change needs no full sort. */
 function merged(one: readonly Point[], two: readonly Point[]): readonly Point[] {
   const all: Point[] = [];
   let left = 0;

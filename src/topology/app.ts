@@ -72,7 +72,7 @@ export interface PlannedService extends Service {
   readonly program?: Program | undefined;
 }
 
-/** What a runner is to run: `src/servers/module` takes the first kind, `src/servers/command` the second. */
+/** The program of a runner: `src/servers/module` takes the first kind, `src/servers/command` the second. */
 export type Program =
   | { readonly module: string; readonly command?: undefined }
   | Pick<CommandService, 'command' | 'health' | 'watch' | 'module'>;

@@ -3,7 +3,7 @@ import type { SystemDrill } from './drill.ts';
 import type { GatewaySettings, Page, Route } from './gateway.ts';
 import type { ClusterNetwork, GatewayNetwork } from './network.ts';
 
-/** What a user writes: pure data. Nothing here runs until `holdfast` reads it. */
+/** The types of a user's config. It is pure data: nothing runs until `holdfast` reads it. */
 
 /** A system: services that belong together, how they are reached and what can be done with them. */
 export interface System<Name extends string = string> {
@@ -16,12 +16,12 @@ export interface System<Name extends string = string> {
   readonly routes?: readonly Route<NoInfer<Name>>[] | undefined;
   /** Web pages that the gateway has for the system. */
   readonly pages?: readonly Page[] | undefined;
-  /** What holds for all of these routes, and how the gateway calls the services. */
+  /** Settings for all of these routes, and for the gateway's calls to the services. */
   readonly gateway?: GatewaySettings<NoInfer<Name>> | undefined;
   readonly commands?: readonly SystemCommand[] | undefined;
   /** Clients that use the system and check what they get: `holdfast load <name> ...`. */
   readonly load?: SystemLoad | undefined;
-  /** What `holdfast drill` needs of it: clients that check what they get while parts of it are broken. */
+  /** Support for `holdfast drill`: clients that check their responses while faults are injected. */
   readonly drill?: SystemDrill<NoInfer<Name>> | undefined;
   /**
    * Fills a new system with demo data, and must leave a used one alone. `up` calls it when all is ready,
@@ -64,7 +64,7 @@ export interface Service {
   readonly deploy?: DeployOptions | undefined;
 }
 
-/** What `holdfast render` and `holdfast run` need to know. `holdfast up` ignores it. */
+/** Options for `holdfast render` and `holdfast run`. `holdfast up` ignores them. */
 export interface DeployOptions {
   /** Gives each instance a volume of this size as its data folder. Without one it has no data folder. */
   readonly volumeGiB?: number | undefined;
@@ -80,7 +80,7 @@ export interface DeployOptions {
   readonly secrets?: readonly string[] | undefined;
 }
 
-/** What a topology may change in a service that a system defines. */
+/** The properties of a system's service that a topology may override. */
 export type ServiceOverride = Partial<Omit<Service, 'main' | 'api'>>;
 
 /** A command that a system adds: `holdfast <system> <name> ...`. */
@@ -94,7 +94,7 @@ export interface SystemCommand {
 }
 
 export interface CommandContext {
-  /** What follows the command's name, as typed. */
+  /** The arguments after the command's name, as typed. */
   readonly args: readonly string[];
   /** Where the first instance of a service is, `http://127.0.0.1:8080`: the running one if there is one. */
   addressOf(service: string): string;
@@ -121,7 +121,7 @@ export interface CommandContext {
 export interface DemoContext {
   /** Where the first instance of a service is, or the gateway: `http://127.0.0.1:8000`. */
   addressOf(service: string): string;
-  /** For internal endpoints. A secret: never print it. */
+  /** The key for internal endpoints. It is a secret: never print it. */
   readonly clusterKey?: string | undefined;
   /** A line among those of `up`. */
   print(line: string): void;
@@ -144,7 +144,9 @@ export interface LoadContext extends CommandContext {
   readonly options: Readonly<Record<string, string | true>>;
   /** Aborted by Ctrl-C: stop soon, and report the results so far. */
   readonly interrupted: AbortSignal;
-  /** What `holdfast kill` does to an instance; it is started again at once. Resolves when it is dead. */
+  /**
+   * Kills an instance as `holdfast kill` does; it is restarted at once. Resolves when the process has exited.
+   */
   kill(instance: string): Promise<void>;
 }
 
@@ -177,7 +179,7 @@ export interface GatewayOptions<Name extends string = string>
 
 export interface Config<Systems extends readonly System[] = readonly System[]> extends ClusterNetwork {
   readonly systems: Systems;
-  /** What this topology changes in the systems' services: instances, ports, environment, arguments. */
+  /** Overrides for the systems' services: instances, ports, environment, arguments. */
   readonly services?:
     | { readonly [Name in ServiceOf<Systems[number]>]?: ServiceOverride | undefined }
     | undefined;

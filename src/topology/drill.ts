@@ -1,7 +1,7 @@
 import type { CommandContext, RunningInstance } from './config.ts';
 
 /**
- * What drills need from a system. The platform injects faults and measures; the system supplies clients that
+ * A system's support for drills. The platform injects faults and measures; the system supplies clients that
  * use it meanwhile, and check its guarantees afterwards.
  */
 export interface SystemDrill<Name extends string = string> {
@@ -30,7 +30,7 @@ export interface DrillContext extends CommandContext {
 }
 
 export interface ClientOperation {
-  /** Who wanted it. Each client wants one thing at a time. */
+  /** The client that issued the operation. Each client has one operation in flight at a time. */
   readonly client: string;
   /** When the first request was sent, by `performance.now()`. */
   readonly startMs: number;
@@ -60,7 +60,9 @@ export type Check = Judged | NotJudged;
 interface Judged {
   /** `causal`, `exactly-once` */
   readonly name: string;
-  /** What was wrong, for people, and the few operations that show it; no line when all was well. */
+  /**
+   * A readable description of the violation, and the few operations that show it. Empty if the check passed.
+   */
   readonly counterExample: readonly string[];
   readonly notJudged?: undefined;
 }

@@ -17,7 +17,7 @@ import {
   yesOrNo,
 } from './shape.ts';
 
-/** The shape of what the gateway is told. What only shows across keys is route-problems.ts's. */
+/** The schema of the gateway's config. Checks that span several keys are in route-problems.ts. */
 
 /** A key that may be left out, and what an editor says about it. */
 const may = <T>(meaning: string, schema: z.ZodType<T>) => schema.optional().meta({ description: meaning });
@@ -201,7 +201,7 @@ export const trustedPeers = may(
   list('addresses', peer, limits.listLengthMax),
 );
 
-/** What a config file of the gateway holds. */
+/** The schema of a gateway config file. */
 export const gatewayConfig = object('an object { routes }, or a list of routes', {
   $schema: z.string().optional(),
   routes: list('routes', route, limits.routesMax),
@@ -227,7 +227,7 @@ export function gatewayProblems(value: unknown): Problem[] {
   ];
 }
 
-/** @internal For editors and other programs: JSON Schema, draft 2020-12. */
+/** @internal Returns the JSON Schema (draft 2020-12) of the gateway's config, for editors and other tools. */
 export function gatewayJsonSchema(): unknown {
   return z.toJSONSchema(gatewayConfig, { unrepresentable: 'any', io: 'input' });
 }

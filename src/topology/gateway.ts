@@ -1,6 +1,6 @@
 import type { UpstreamPolicy } from '../calls/index.ts';
 
-/** What a user writes about the gateway: which requests lead to which service, and on what terms. */
+/** The types of the gateway's config: which requests go to which service, and with which policies. */
 
 /** At least one of `prefix` and `path`. */
 export type Route<Name extends string = string> = RoutePlace &
@@ -56,7 +56,7 @@ export interface Page {
 export interface RouteTerms {
   /** Whether a request needs a token. By default a token is neither required nor checked. */
   readonly auth?: 'none' | 'optional' | 'required' | undefined;
-  /** For a whole request, attempts included. Alone, it bounds each attempt as well. */
+  /** Timeout of a whole request, including all attempts. If set alone, it also bounds each attempt. */
   readonly timeoutMs?: number | undefined;
   /** Timeout until the first byte of an attempt's response. */
   readonly attemptTimeoutMs?: number | undefined;
@@ -86,7 +86,7 @@ export interface RateLimit {
   /** How many may come at once; as many as `perS` by default. */
   readonly burst?: number | undefined;
   /**
-   * Who shares one limit: an address, the value of a header, or a user, which is the default. Requests
+   * The key of the rate limit: an address, the value of a header, or a user, which is the default. Requests
    * without a user or the header count for their address.
    */
   readonly by?: 'address' | 'user' | { readonly header: string } | undefined;
@@ -104,7 +104,7 @@ export interface Cors {
   readonly exposedHeaders?: readonly string[] | undefined;
   /** Whether cookies go along; not with `*`. */
   readonly credentials?: boolean | undefined;
-  /** How long a browser may remember this: 600 by default. */
+  /** Seconds for which a browser may cache the preflight response; 600 by default. */
   readonly maxAgeS?: number | undefined;
 }
 
@@ -112,7 +112,7 @@ export interface Cors {
 export interface ServicePolicy extends UpstreamPolicy {
   /** A fixed address, such as `https://api.example`, for a service that the registry does not list. */
   readonly url?: string | undefined;
-  /** What its errors and log lines call the service. */
+  /** The service's name in the gateway's errors and log lines. */
   readonly label?: string | undefined;
   /** A log line says so, once a second, when an instance gets more requests a second. False: never. */
   readonly loadAlertPerS?: number | false | undefined;
@@ -139,7 +139,7 @@ export type TokenSource =
       readonly audience: string;
     };
 
-/** What holds for all routes of a system, or of a gateway. */
+/** Settings for all routes of a system or of a gateway. */
 export interface GatewaySettings<Name extends string = string> {
   /** Settings for routes that do not set their own. */
   readonly defaults?: RouteTerms | undefined;

@@ -11,8 +11,8 @@ import type { Topology } from './topology.ts';
 export type LoadedTopology =
   | { readonly ok: true; readonly topology: Topology }
   /**
-   * Each line says `file:line:column`, what is wrong there and what would be right. `asked`: the config is
-   * fine, but has no such systems.
+   * Each line gives `file:line:column`, the problem and the remedy. `asked` means that the config is valid
+   * but lacks the requested systems.
    */
   | { readonly ok: false; readonly asked?: boolean; readonly lines: readonly string[] };
 
@@ -83,9 +83,9 @@ async function importDefault(file: string, from: string): Promise<Imported> {
 }
 
 /**
- * Node's own words with a place in front. A syntax error names it on the first line of its stack, with a
- * caret below; what is thrown while the file runs names it in its first frame; a module that is not found
- * names only who asked for it, and the import is searched for there.
+ * Returns Node's message, prefixed with a location. A syntax error has the location on the first line of its
+ * stack, with a caret below. A runtime error has it in its first frame. A missing module names only the
+ * importing file, which is searched for the import.
  */
 async function describeImportFailure(file: string, error: unknown, from: string): Promise<string> {
   const message = describeError(error).split('\n')[0] ?? '';

@@ -27,7 +27,7 @@ export function locate(file: string, path: DataPath, atKey = false): Place {
   return walk.follow(path, atKey);
 }
 
-/** What a file imports, and where it says so. */
+/** Returns the imports of a file and their locations. */
 export function importsOf(file: string): { readonly specifier: string; readonly position: Position }[] {
   return (readSource(file)?.program.body ?? []).flatMap((node) => {
     if (!('source' in node) || !node.source) return [];
@@ -77,7 +77,7 @@ class Walk {
     this.#position = startOf(node);
   }
 
-  /** What an expression stands for: through calls that pass their argument on, constants and imports. */
+  /** Resolves an expression through pass-through calls, constants and imports. */
   #settle(spot: Spot): Spot {
     const { source, node } = spot;
     if (++this.#steps > limits.filesFollowedMax * 10) return spot;
@@ -125,7 +125,7 @@ function defaultExport({ program }: SourceFile): Node | undefined {
   return undefined;
 }
 
-/** What a name means in a file: a constant's value, or what an import brings. */
+/** Resolves a name in a file to a constant's value or an import. */
 function meaningOf(source: SourceFile, name: string): Spot | undefined {
   for (const node of source.program.body) {
     if (node.type === 'ImportDeclaration') {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { ProcessSpec } from './topology.ts';
 
-/** @internal What `holdfast up --engines` can run. Each name is also a placeholder. */
+/** @internal The engines that `holdfast up --engines` can run. Each name is also a placeholder. */
 export const engineNames = ['postgres', 'redis'] as const;
 /** @internal */
 export type EngineName = (typeof engineNames)[number];

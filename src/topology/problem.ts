@@ -4,9 +4,9 @@ export interface Problem {
   readonly path: DataPath;
   /** Points at the key rather than at its value. */
   readonly atKey?: boolean | undefined;
-  /** About what was asked for, not about the config: it has no place in the source. */
+  /** True if the problem is in the requested systems, not in the config, and so has no source location. */
   readonly asked?: boolean | undefined;
-  /** What is wrong and what would be right; follows the path and a colon. */
+  /** The problem and its remedy. It is printed after the path and a colon. */
   readonly message: string;
 }
 

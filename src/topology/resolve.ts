@@ -192,7 +192,7 @@ function referenceProblems(config: Config): Problem[] {
   return problems;
 }
 
-/** Who says how the gateway treats services: the systems, then the config. */
+/** The sources of gateway settings: the systems, then the config. */
 function gatewaySettings(config: Config): { readonly settings: GatewaySettings; readonly at: DataPath }[] {
   return [
     ...config.systems.map(({ gateway }, index) => ({
@@ -209,7 +209,7 @@ function faultProblems(config: Config): Problem[] {
   return [{ path: ['faults'], message }];
 }
 
-/** What the gateway is told of these systems; what the config says of it comes on top. */
+/** Builds the gateway's config for these systems. The config's own settings take precedence. */
 function gatewayOf(config: Config, systems: Config['systems']): GatewayConfig {
   const { defaults, services, auth, trustedPeers } = config.gateway || {};
   const policies = [...systems.map(({ gateway }) => gateway?.services ?? {}), services ?? {}];

@@ -1,7 +1,7 @@
 import type { GatewayConfig, Page, Route, TokenSource } from './gateway.ts';
 import type { DataPath, Problem } from './problem.ts';
 
-/** What is wrong with routes beside each other, and with keys that do not go together. */
+/** Finds conflicts between routes, and incompatible keys. */
 
 export interface PlacedRoute {
   readonly route: Route;
@@ -80,7 +80,7 @@ export function authProblems(auth: TokenSource | undefined, path: DataPath): Pro
     return [{ path: at, message: 'needs a service that issues the tokens, or a jwksUrl: one of them' }];
   }
   if (jwksUrl === undefined || (issuer !== undefined && audience !== undefined)) return [];
-  // Whoever signs for many would otherwise let the users of all of them in.
+  // An issuer that signs for many applications would otherwise admit the users of all of them.
   return [{ path: at, message: 'needs issuer and audience beside a jwksUrl' }];
 }
 

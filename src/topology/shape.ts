@@ -2,15 +2,12 @@ import * as z from 'zod';
 import { didYouMean } from './nearest.ts';
 import { type DataPath, type Problem, show } from './problem.ts';
 
-/**
- * What configs are described with: zod's schemas, whose errors are sentences of our own, and which know what
- * an editor is to be told of them.
- */
+/** Building blocks for config schemas: zod schemas with custom error messages and metadata for editors. */
 
 /** The keywords that JSON Schema has for a value (draft 2020-12). */
 type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** What an error function is told: `input` is the value at fault. */
+/** The argument of an error function. `input` is the invalid value. */
 export type Failure = { readonly input?: unknown };
 
 /** A value that is tested as a whole: `what` ends the sentence "it must be". */

@@ -8,7 +8,7 @@ export interface SourceFile {
   readonly program: Program;
 }
 
-/** Undefined when the file cannot be read or parsed: whoever asks does without. */
+/** Returns undefined if the file cannot be read or parsed; the caller then omits the location. */
 export function readSource(file: string): SourceFile | undefined {
   try {
     const source = readFileSync(file, 'utf8');
@@ -21,7 +21,9 @@ export function readSource(file: string): SourceFile | undefined {
   }
 }
 
-/** Node warns once that stripping is experimental; that is no news to somebody who mistyped a port. */
+/**
+ * Suppresses Node's warning that type stripping is experimental, which would distract from the config error.
+ */
 function quietly<T>(run: () => T): T {
   const emitWarning = process.emitWarning;
   process.emitWarning = () => {};

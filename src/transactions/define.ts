@@ -5,10 +5,10 @@ import { HoldfastError } from '../std/index.ts';
 import type { Failure, StepKind } from './core/record.ts';
 import { limits } from './limits.ts';
 
-/** What every function of a step receives, besides the context of its service. */
+/** The context of every function of a step, in addition to its service's context. */
 export interface StepContext<Input, Results> {
   readonly input: Input;
-  /** What the earlier steps returned, by name. */
+  /** The results of the earlier steps, by name. */
   readonly results: Results;
   readonly transactionId: string;
   /** The same in every attempt at this step and in its compensation: an idempotency key for other systems. */
@@ -24,7 +24,10 @@ export interface StepOptions<Context> {
   readonly pivot?: boolean | undefined;
   /** Before the pivot, the saga is compensated after this many failed attempts. The default is 10. */
   readonly attemptsMax?: number | undefined;
-  /** For one attempt: 30 s by default, and 2 s at a participant. A local step has the database's timeouts. */
+  /**
+   * Timeout of one attempt: 30 s by default, and 2 s at a participant. A local step has the database's
+   * timeouts.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -38,7 +41,7 @@ export interface ParticipantCall<Context> {
   readonly service: string;
   /** The name of the participant's action; by default that of the step. */
   readonly action?: string | undefined;
-  /** What the action receives; by default the input of the transaction. */
+  /** Computes the action's input; by default it is the input of the transaction. */
   input?(context: Context): unknown;
   readonly timeoutMs?: number | undefined;
 }

@@ -36,9 +36,9 @@ export const limits = {
   outcomePollMs: 200,
   lockPollMsMax: 50,
 
-  /** A prepared participant asks for the decision after this long, and then at this interval. */
+  /** A prepared participant queries the decision after this long, and then at this interval. */
   inquiryMs: 1_000,
-  /** How often a participant asks whether it may remove the record of a finished step. */
+  /** How often a participant checks whether it may remove the record of a finished step. */
   forgetCheckMs: 24 * 3_600_000,
   retentionMs: 7 * 24 * 3_600_000,
   /** How often finished transactions are removed and stuck ones are counted. */

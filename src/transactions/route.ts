@@ -10,7 +10,7 @@ import { misuse } from './errors.ts';
 import { limits } from './limits.ts';
 import { isTransactionId, paths } from './wire.ts';
 
-/** Who sent a request, as the gateway has verified it. */
+/** The sender of a request, as verified by the gateway. */
 export interface RouteCaller {
   /** Undefined if the route does not look at tokens, or the request has none. */
   readonly user: { readonly id: string; readonly claims: Readonly<Record<string, unknown>> } | undefined;
@@ -30,7 +30,7 @@ export interface TransactionRoute {
   readonly transactions: readonly TransactionDefinition[];
   /** Authorizes a request and chooses its transaction. It rejects one by throwing a `HoldfastError`. */
   start(request: RouteRequest, context: ServiceContext): Started | Promise<Started>;
-  /** Who may cancel besides the user who started the transaction. */
+  /** Returns whether a caller other than the user who started the transaction may cancel it. */
   mayCancel?(caller: RouteCaller): boolean;
   /** Services with coordinators of their own, whose transactions `GET /transactions/<id>` shows too. */
   readonly alsoShow?: readonly string[] | undefined;
@@ -44,7 +44,7 @@ interface Started {
 /** Declares what a gateway route does. It responds 204 to a two-phase commit, and 202 to a saga. */
 export const defineTransactionRoute = (route: TransactionRoute): TransactionRoute => route;
 
-/** @internal What the gateway has found out about a request. `target` is a module, `status` or `cancel`. */
+/** @internal A request as routed by the gateway. `target` is a module, `status` or `cancel`. */
 export interface RoutedRequest extends RouteCaller, Pick<RouteRequest, 'params'> {
   readonly target: string;
   /** Set if the token is revoked. The request may then only repeat one that this user has sent before. */

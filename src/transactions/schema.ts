@@ -22,7 +22,7 @@ export const coordinatorMigrations = (prefix: string): Migrations => [
   ],
 ];
 
-/** `due` is when the participant next asks the coordinator about the transaction. */
+/** `due` is when the participant next queries the coordinator about the transaction. */
 export const participantMigrations = (prefix: string): Migrations => [
   [
     `CREATE TABLE ${prefix}_steps (id TEXT NOT NULL, step TEXT NOT NULL, state TEXT NOT NULL,

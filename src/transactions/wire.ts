@@ -23,7 +23,7 @@ const id = z.string().refine(isTransactionId);
 const name = z.string().regex(/^[\w.-]{1,100}$/);
 
 export const StepRequest = z.object({
-  /** The service to ask about the transaction, and the identity of its log. */
+  /** The service to query about the transaction, and the identity of its log. */
   coordinator: name,
   log: id,
   id,

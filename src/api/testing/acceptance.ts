@@ -33,7 +33,7 @@ const payments = (idempotencyRetentionMs?: number) =>
     },
   });
 
-/** What idempotency keys guarantee on every engine. */
+/** Tests the guarantees of idempotency keys on a database engine. */
 export function idempotencyAcceptance(database: () => Promise<TestPlace>): void {
   let shop: TestServices;
   beforeAll(async () => {

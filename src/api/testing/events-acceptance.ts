@@ -78,7 +78,7 @@ async function operate(service: string, action: string, id: unknown): Promise<nu
   return (await fetch(`${shop.address(service)}/_holdfast/events/${action}`, init)).status;
 }
 
-/** What events guarantee on every engine. */
+/** Tests the guarantees of events on a database engine. */
 export function eventsAcceptance(database: () => Promise<TestPlace>): void {
   const test = (name: string, run: () => Promise<void>): void =>
     it(name, { timeout: 30_000 }, () => {

@@ -118,7 +118,7 @@ export class TestServices {
           ({ source, position, retrying }) =>
             retrying > 0 || position < (heads[names.indexOf(source)] ?? 0),
         );
-      // A handler may have published more after its service was asked, so two rounds must agree.
+      // A handler may have published more after its service was polled, so two rounds must agree.
       if (busy.length === 0 && previous === JSON.stringify(heads)) return;
       previous = busy.length === 0 ? JSON.stringify(heads) : '';
       if (clock.nowMs() < endMs) continue;

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import { Lru } from './lru.ts';
 
-/** What a load has come to. `undefined` is what does not exist. */
+/** The result of a load. A value of `undefined` means that the key does not exist. */
 export type Loaded<Value> =
   | { readonly ok: true; readonly value: Value | undefined }
   | { readonly ok: false; readonly error: unknown };
@@ -12,21 +12,21 @@ export interface Kept<Value> {
   readonly version: number;
 }
 
-/** Somebody who waits for what is under a key. */
+/** A caller that waits for the value of a key. */
 export interface Reader {
   /** The version of the shelf when the read began. */
   readonly since: number;
-  /** A load of somebody else has failed for it: it waits for one more at most. */
+  /** Another reader's load has failed for this reader, which waits for at most one more. */
   isSecondTry: boolean;
 }
 
-/** A load under way, and the leave to keep what it brings. */
+/** A load in flight, and the permission to cache its result. */
 export interface Fill<Each extends Reader> {
   readonly key: string;
   readonly version: number;
-  /** Who gets what it brings. The first has to load it. */
+  /** The readers that get the result. The first of them performs the load. */
   readonly readers: Each[];
-  /** Who came too late for it, and starts over when it has ended. */
+  /** Readers that arrived too late to share the result. They start over when the load ends. */
   readonly late: Each[];
 }
 
@@ -41,7 +41,7 @@ export interface Fill<Each extends Reader> {
  * before its read.
  */
 export class CacheStore<Value, Each extends Reader> {
-  /** What does not exist has room of its own: asking for nonsense pushes out nothing that does. */
+  /** Negative entries have their own capacity, so reads of missing keys cannot evict values. */
   readonly #existing: Lru<Kept<Value>>;
   readonly #absent: Lru<Kept<Value>>;
   readonly #fills = new Map<string, Fill<Each>>();
@@ -86,7 +86,7 @@ export class CacheStore<Value, Each extends Reader> {
     return this.#existing.get(key) ?? this.#absent.get(key);
   }
 
-  /** The fill that the first of these has to load now; undefined: all of them wait for one under way. */
+  /** Returns the fill that the first reader must load now, or undefined if all wait for a load in flight. */
   begin(key: string, readers: readonly Each[], nowMs: number): Fill<Each> | undefined {
     const underWay = this.#fills.get(key);
     if (underWay === undefined) {
@@ -143,7 +143,7 @@ export class CacheStore<Value, Each extends Reader> {
     return dropped;
   }
 
-  /** What exists, the last used first. */
+  /** Iterates over the entries that have a value, most recently used first. */
   entries(): Iterable<readonly [key: string, kept: Kept<Value>]> {
     return this.#existing.entries();
   }

@@ -1,13 +1,16 @@
 import { type Core, unreachable } from '../../std/index.ts';
 import { limits } from '../limits.ts';
 
-/** What has changed; `all`: anything may have. */
+/** The changed keys, or `all` if any key may have changed. */
 export type Changed = readonly string[] | 'all';
 
 export type FollowerEvent =
-  /** There is a link with the source, in that life of its process. */
+  /** The link to this incarnation of the source is up. */
   | { readonly type: 'up'; readonly session: string }
-  /** A lease asked for at `askedMs`, by the own clock; all up to `number` was published before it. */
+  /**
+   * A lease that was requested at `askedMs` on the local clock. Changes up to `number` were published before
+   * it.
+   */
   | {
       readonly type: 'granted';
       readonly askedMs: number;
@@ -32,7 +35,7 @@ export type FollowerEffect =
  */
 export class Follower implements Core<FollowerEvent, FollowerEffect> {
   #session: string | undefined;
-  /** Undefined: nothing is known of what this life of the source has published. */
+  /** Undefined while nothing is known about what this incarnation of the source has published. */
   #number: number | undefined;
   #untilMs = Number.NEGATIVE_INFINITY;
 

@@ -63,7 +63,7 @@ export class Lru<Value> {
     this.#oldest = undefined;
   }
 
-  /** What was used last comes first. Must not be changed meanwhile. */
+  /** Iterates from the most recently used entry. The cache must not change during the iteration. */
   *entries(): Generator<readonly [key: string, value: Value]> {
     for (let place = this.#newest; place !== undefined; place = place.older) yield [place.key, place.value];
   }

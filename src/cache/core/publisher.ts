@@ -4,16 +4,16 @@ import { limits } from '../limits.ts';
 /** Calls back the one who published. */
 export type Done = () => void;
 
-/** `from` and `to` name one life of a process each. */
+/** `from` and `to` each name one incarnation of a process. */
 export type PublisherEvent =
-  /** It asks for a lease, or for a longer one. */
+  /** A subscriber requests or renews a lease. */
   | { readonly type: 'asked'; readonly from: string; readonly askedMs: number; readonly nowMs: number }
   /** It has dropped all that was published up to that number. */
   | { readonly type: 'confirmed'; readonly from: string; readonly number: number; readonly nowMs: number }
   /** It has dropped all it had, and keeps nothing from here on. */
   | { readonly type: 'left'; readonly from: string; readonly nowMs: number }
   | { readonly type: 'down'; readonly from: string }
-  /** Without keys nothing is told: only what was published before is waited for. */
+  /** Without keys nothing is sent, and the publication only waits for earlier ones. */
   | {
       readonly type: 'published';
       readonly keys: readonly string[];
@@ -37,7 +37,7 @@ export type PublisherEffect =
 
 interface Subscriber {
   readonly name: string;
-  /** It can be told, and is. */
+  /** The subscriber is connected and receives invalidations. */
   isUp: boolean;
   confirmed: number;
   leaseUntilMs: number;
@@ -76,7 +76,7 @@ export class Publisher implements Core<PublisherEvent, PublisherEffect> {
     return this.#waiting.size === 0;
   }
 
-  /** When the first that waits is done even if nobody confirms. */
+  /** The time at which the first waiting publication completes even without confirmations. */
   get dueMs(): number {
     const [first] = this.#waiting;
     if (first === undefined) return Number.POSITIVE_INFINITY;

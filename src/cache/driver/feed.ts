@@ -116,7 +116,7 @@ export class InvalidationFeed {
   }
 
   #trust(untilMs: number): void {
-    // It may have been closed by who was told of what changed just before.
+    // The listener for the preceding change may have closed the feed.
     if (this.#isClosed) return;
     const isNews = this.#lapse === undefined;
     this.#options.cache.trustUntil(untilMs);

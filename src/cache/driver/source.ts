@@ -26,7 +26,7 @@ export class InvalidationSource {
   readonly #links: Links;
   readonly #publisher: Publisher;
   readonly #step: (event: PublisherEvent) => void;
-  /** Who is at the other end: one life of a process. */
+  /** The incarnation of the process at the other end of each link. */
   readonly #names = new Map<Link, string>();
   readonly #up = new Map<string, Link>();
   #timer: Timer | undefined;
@@ -96,7 +96,7 @@ export class InvalidationSource {
 
   #run(effect: PublisherEffect): void {
     switch (effect.type) {
-      // What a link does not take is lost, and its number will be missed.
+      // A message that the link refuses is lost, and the subscriber notices the gap in the numbers.
       case 'grant': {
         const { askedMs, number } = effect;
         const grant = encodeGrant({ askedMs, leaseMs: limits.leaseMs, number });

@@ -1,6 +1,6 @@
-/** What the origin has on its disk, which outlives it, and what somebody has been told of. */
+/** The origin's durable values, which survive its crashes, and the versions that were acknowledged. */
 export class Ledger {
-  /** What was read although something newer had been acknowledged before. */
+  /** Describes a read that returned a value older than an acknowledged one. */
   problem: string | undefined;
   readonly #written = new Map<string, number>();
   readonly #acknowledged = new Map<string, number>();

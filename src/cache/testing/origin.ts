@@ -6,7 +6,7 @@ import type { Ledger } from './ledger.ts';
 export const originName = 'origin';
 export const port = 7000;
 
-/** A question for the value of a key, and its answer. */
+/** A request for the value of a key, and its response. */
 export interface Question {
   readonly id: number;
   readonly key: string;
@@ -17,7 +17,7 @@ export interface Answer {
   readonly value: number | undefined;
 }
 
-/** One life of the process that has the values. */
+/** One incarnation of the process that owns the values. */
 export class Origin {
   readonly source: InvalidationSource;
   readonly events: SourceEvent[] = [];

@@ -6,7 +6,7 @@ import { type Answer, originName, port, type Question } from './origin.ts';
 
 const loadMsMax = 2_000;
 
-/** One life of a process that reads the origin's values through a cache. */
+/** One incarnation of a process that reads the origin's values through a cache. */
 export class CachedReader {
   readonly cache: Cache<number>;
   readonly feed: InvalidationFeed;
@@ -39,7 +39,7 @@ export class CachedReader {
     });
   }
 
-  /** `done` gets the value, 0 for none; undefined when the origin did not answer. */
+  /** `done` gets the value, 0 if there is none, or undefined if the origin did not respond. */
   read(key: string, done: (value: number | undefined) => void = () => {}): void {
     const floor = this.#ledger.acknowledged(key);
     this.cache.ask(key, this.#load(key), (loaded) => {
@@ -50,7 +50,7 @@ export class CachedReader {
 
   #load(key: string): Load<number> {
     return (done) => {
-      // Answers to a former life may still be under way.
+      // Responses to an earlier incarnation may still be in flight.
       const id = this.host.random.u32();
       const timer = this.host.clock.setTimer(loadMsMax, () => {
         this.#asked.delete(id);

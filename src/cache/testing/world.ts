@@ -22,11 +22,11 @@ export class World {
       });
     }
     this.until(() => readers.every((name) => this.reader(name).feed.isLive), 'all follow');
-    // Nobody can hold a lease of a former life any more.
+    // Waits until all leases of an earlier incarnation have expired.
     simulation.runFor(2_000);
   }
 
-  /** The present life of its process. */
+  /** The origin's current incarnation. */
   get origin(): Origin {
     return must(this.#origin, 'the origin');
   }
@@ -50,7 +50,7 @@ export class World {
     return this.simulation.nowMs - startMs;
   }
 
-  /** What a reader gets: 0 for nothing there, undefined when the origin does not answer. */
+  /** Reads a key: 0 if it does not exist, undefined if the origin does not respond. */
   read(name: string, key: string): number | undefined {
     let outcome: { readonly value: number | undefined } | undefined;
     this.reader(name).read(key, (value) => {

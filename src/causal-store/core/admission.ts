@@ -15,13 +15,13 @@ export interface AdmissionOptions {
   readonly exchange: Exchange;
   readonly newId: () => string;
   readonly emit: (effect: Effect) => void;
-  /** Whether the word of whoever is at this address counts: a member's, or one named at the start. */
+  /** Whether the replica at this address is trusted: it is a member, or was configured at start-up. */
   readonly isTrusted: (address: string) => boolean;
   /** Writes a record that makes a node a member. */
   readonly letIn: (address: string, node: string) => void;
 }
 
-/** This replica has asked to be let in. */
+/** A pending join request of this replica. */
 interface Joining {
   readonly from: string;
   readonly epoch: number;
@@ -43,7 +43,7 @@ export class Admission {
   #lastOpenMs = 0;
   /** By the sequence of the record that lets it in: who then gets a snapshot. */
   readonly #admitted = new Map<number, { readonly peer: Peer; readonly epoch: number }>();
-  /** What comes of a snapshot cannot be kept. One that is only busy gets to it. */
+  /** A received snapshot cannot be stored. A journal that is merely busy does not count as full. */
   isDiskFull = false;
 
   constructor(options: AdmissionOptions) {
@@ -68,7 +68,7 @@ export class Admission {
     this.join(nowMs);
   }
 
-  /** Asks a peer that says it must; the next such one after a while, if that leads to nothing. */
+  /** Sends a join request to a peer that demands one, and tries the next such peer after a timeout. */
   join(nowMs: number): void {
     const { ledger, exchange, newId, emit, isTrusted } = this.#options;
     if (exchange.hasOpen) this.#lastOpenMs = nowMs;
@@ -91,7 +91,7 @@ export class Admission {
     }
   }
 
-  /** All peers, beginning behind the one that was asked last. */
+  /** All peers in round-robin order, starting after the one that got the last request. */
   #inTurn(): Peer[] {
     const peers = [...this.#options.exchange.peers];
     const next = peers.findIndex(({ address }) => address === this.#lastAsked) + 1;
@@ -99,9 +99,10 @@ export class Admission {
   }
 
   /**
-   * A peer asks to be let in. Who is no member itself, for all it hears from others, or about to leap, cannot
-   * do that; nor who cannot send it everything now: it asks again. A member that does not know this replica
-   * is let in anew by who was let in while it was away.
+   * Handles a peer's join request. A replica cannot admit the peer if, according to the others, it is not a
+   * member itself, if it is about to catch up by snapshot, or if it cannot send the whole state now; the peer
+   * then retries. A member that does not know this replica is readmitted by a replica that joined while it
+   * was away.
    */
   onJoin(peer: Peer, { node, epoch }: Join): void {
     const { ledger, exchange, letIn } = this.#options;
@@ -120,7 +121,9 @@ export class Admission {
     this.#admitted.set(ledger.ownSequence, { peer, epoch });
   }
 
-  /** Where all ask to be let in and nobody lets in, the one of the lowest incarnation does. */
+  /**
+   * If all replicas request to join and none admits, the one with the lowest incarnation admits the others.
+   */
   #givesWayTo({ greeting }: Peer): boolean {
     return this.#incoming === undefined && (greeting?.origin ?? '') > this.#options.ledger.own.origin;
   }
@@ -133,7 +136,7 @@ export class Admission {
     this.#options.exchange.sendWhole(admitted.peer, admitted.epoch);
   }
 
-  /** After a cut nothing counts that was asked for before it; who joins has not asked for what is new. */
+  /** A cut link voids the requests sent before it, and a joining replica has not pulled new records. */
   onCut(address: string | undefined): void {
     const incoming = this.#incoming;
     if (incoming === undefined || incoming.isWhole) return;
@@ -190,7 +193,7 @@ export class Admission {
     this.#admitted.clear();
   }
 
-  /** Whether it is the answer to the last that was asked of its sender. */
+  /** Whether the snapshot is the response to the last request to its sender. */
   #isWanted({ from, epoch, isWhole }: Incoming): boolean {
     if (isWhole) return this.#joining?.from === from && this.#joining.epoch === epoch;
     const peer = this.#options.exchange.peer(from);
@@ -203,7 +206,7 @@ export class Admission {
     return incoming?.from === from && incoming.epoch === epoch && incoming.isWhole === isWhole;
   }
 
-  /** Who this replica becomes with the snapshot; undefined when it stays who it is. */
+  /** The identity that this replica takes with the snapshot, or undefined if it keeps its own. */
   #rejoining({ isWhole }: Incoming, wallMs: number): Rejoining | undefined {
     if (!isWhole) return undefined;
     const { ledger, newId } = this.#options;
@@ -214,8 +217,8 @@ export class Admission {
   }
 
   /**
-   * Where the others still look for this disk: it has moved, and its own word on that was never heard. Not
-   * where somebody answers: this is a copy of that one's disk then.
+   * The old address at which the others still expect this disk, because news of its move never reached them.
+   * Undefined if a replica responds there: this disk is then a copy of that replica's.
    */
   #leftBehind(): string | undefined {
     const { ledger, exchange } = this.#options;

@@ -3,7 +3,7 @@ import type { Ledger } from './ledger.ts';
 import type { Dot, StoreRecord } from './record.ts';
 import { raise, sequenceOf, type Vector } from './vector.ts';
 
-/** What a replica is to claim now. */
+/** A claim that is due. */
 export interface DueClaim {
   readonly dependencies: readonly Dot[];
   readonly isEcho: boolean;
@@ -17,9 +17,9 @@ export interface DueClaim {
  */
 export class ClaimSchedule {
   readonly #ledger: Ledger;
-  /** What the own incarnation has claimed last. */
+  /** The last claims of this incarnation. */
   #claimed = new Map<string, number>();
-  /** What has been applied since. */
+  /** The kind of records applied since the last claim. */
   #since: 'nothing' | 'claims' | 'records' = 'nothing';
   #lastMs = 0;
 
@@ -48,7 +48,10 @@ export class ClaimSchedule {
     else if (this.#since === 'nothing') this.#since = 'claims';
   }
 
-  /** Somebody waits for claims that nobody has a reason to make: one that all others claim in turn. */
+  /**
+   * Forces a claim that all others claim in turn, when progress needs claims that no replica has a reason to
+   * make.
+   */
   nudge(): void {
     this.#since = 'records';
   }
@@ -62,7 +65,7 @@ export class ClaimSchedule {
     if (nowMs >= this.dueMs) this.#lastMs = nowMs;
   }
 
-  /** What is to be claimed now; undefined when there is nothing, or it is too early. */
+  /** Returns the claim to make now, or undefined if there is none or it is too early. */
   due(nowMs: number): DueClaim | undefined {
     if (nowMs < this.dueMs) return undefined;
     this.#lastMs = nowMs;

@@ -3,7 +3,10 @@ import { limits } from '../limits.ts';
 import type { Dot } from './record.ts';
 import { raise, sequenceOf, type Vector } from './vector.ts';
 
-/** What one incarnation has claimed of one origin: ever higher sequences, at ever later own records. */
+/**
+ * One incarnation's claims about one origin: increasing sequences, made in increasingly later records of its
+ * own.
+ */
 interface Step {
   /** The claiming record's own sequence. */
   readonly at: number;
@@ -29,7 +32,7 @@ export class Claims {
   readonly #latest = new Map<string, number>();
   readonly #stable = new Map<string, number>();
 
-  /** What every member is known by every member to have applied. */
+  /** The records that every member knows every member to have applied. */
   get stable(): Vector {
     return this.#stable;
   }

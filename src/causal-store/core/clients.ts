@@ -26,7 +26,9 @@ interface ViewChanging {
   readonly dueMs: number;
 }
 
-/** Who waits for what: for that on which a token depends, for the own disk, or for other disks. */
+/**
+ * Tracks the requests that wait for a token's dependencies, for the local disk, or for other replicas' disks.
+ */
 export class Clients {
   readonly #options: ClientsOptions;
   readonly #waits: WaitingRequests;
@@ -53,7 +55,7 @@ export class Clients {
     return this.#waits.size + this.#leaping.size;
   }
 
-  /** The answer to a read whose token is covered; it waits for nothing. */
+  /** Returns the response to a read whose token is covered, without waiting. */
   read(key: string, token: readonly Dot[]): RequestResult | undefined {
     const { state } = this.#options.ledger;
     if (!state.coversAll(token)) return undefined;
@@ -144,7 +146,7 @@ export class Clients {
     }
   }
 
-  /** The replica goes on under another incarnation: nobody will confirm the records of the last. */
+  /** The replica continues under a new incarnation, so the previous one's records will never be confirmed. */
   restarted(): void {
     for (const { id, answer } of this.#confirmations.all()) {
       this.#answer(id, { ...answer, isReplicated: false });
@@ -190,7 +192,7 @@ export class Clients {
     ledger.write(write);
   }
 
-  /** What of a client's token a record has to name: this replica's own earlier ones go without saying. */
+  /** The dots of a client's token that a record must name. This replica's own earlier records are implied. */
   #dependencies(token: readonly Dot[]): readonly Dot[] {
     const { own } = this.#options.ledger;
     const isOwn = ({ origin }: Dot): boolean => origin === own.origin;
@@ -203,7 +205,7 @@ export class Clients {
     return gather(state.claims, own.origin, after);
   }
 
-  /** What others stand in for becomes those others. */
+  /** Replaces dots with their stand-ins. */
   #freed(token: readonly Dot[]): readonly Dot[] {
     const { nodes, applied } = this.#options.ledger.state;
     if (!token.some((dot) => nodes.standInFor(applied, dot) !== dot)) return token;
@@ -220,7 +222,7 @@ export class Clients {
   }
 }
 
-/** Of those that wait in the order in which they came. */
+/** The earliest deadline among requests that wait in arrival order. */
 function firstDueMs(waiting: ReadonlyMap<number, { readonly dueMs: number }>): number {
   for (const { dueMs } of waiting.values()) return dueMs;
   return Number.POSITIVE_INFINITY;

@@ -2,11 +2,11 @@ import type { SnapshotHead } from '../messages.ts';
 import type { Dot } from './record.ts';
 import type { Scan } from './scan.ts';
 
-/** What a client asks. `id` is the asker's own and comes back with the answer. */
+/** A client's request. The caller chooses `id`, which the response echoes. */
 export type Request = {
   readonly id: unknown;
   readonly key: string;
-  /** What the client has seen; unknown: a token that is none of ours, which is never covered. */
+  /** The records that the client has seen. `unknown` is a foreign token, which is never covered. */
   readonly token: readonly Dot[] | 'unknown';
 } & ({ readonly kind: 'get' | 'delete' } | { readonly kind: 'put'; readonly value: string }) & {
     readonly copies?: number | undefined;
@@ -18,7 +18,9 @@ export type RequestResult =
   | {
       readonly kind: 'created' | 'replaced' | 'deleted';
       readonly token: readonly Dot[];
-      /** False: durable here, but not known in time to be on as many disks as were asked for. */
+      /**
+       * False if the write is durable here, but was not confirmed in time by the requested number of disks.
+       */
       readonly isReplicated: boolean;
     }
   /** Not all of what the token depends on arrived in time. */
@@ -28,7 +30,7 @@ export type RequestResult =
   /** full: the disk is; busy: too much is on its way to it, or too many wait. Nothing has happened. */
   | { readonly kind: 'refused'; readonly why: 'full' | 'busy' };
 
-/** What an operator asks about members. */
+/** An operator's membership request. */
 export interface ViewChange {
   readonly id: unknown;
   readonly address: string;
@@ -59,9 +61,9 @@ export type Event = Time &
     | { readonly type: 'start' }
     | { readonly type: 'request'; readonly request: Request }
     | { readonly type: 'view-change'; readonly change: ViewChange }
-    /** The first so many of the appends under way are durable. */
+    /** This many of the oldest pending appends are durable. */
     | { readonly type: 'durable'; readonly appends: number }
-    /** What was set aside when this incarnation began is in its file. */
+    /** The writes quarantined when this incarnation began have been saved to their file. */
     | { readonly type: 'quarantine-kept'; readonly origin: string }
     | { readonly type: 'disk'; readonly refusing: 'full' | 'busy' | undefined }
     | { readonly type: 'peer-up'; readonly address: string }
@@ -70,7 +72,7 @@ export type Event = Time &
     | { readonly type: 'peer-silent'; readonly address: string; readonly silentMs: number }
     | { readonly type: 'peer-heard'; readonly address: string }
     | { readonly type: 'paused'; readonly pausedMs: number }
-    /** What it lacks is no longer in the log. */
+    /** The records that the peer lacks are no longer in the log. */
     | { readonly type: 'peer-behind'; readonly address: string }
     | {
         readonly type: 'message';
@@ -88,13 +90,13 @@ export type Event = Time &
     | { readonly type: 'snapshot-lost'; readonly incoming: Incoming }
     /** One of ours went out whole, or did not. */
     | { readonly type: 'snapshot-sent'; readonly to: string; readonly scan: Scan }
-    /** What took the journal's place has been read, or given up. */
+    /** The scan for the snapshot that replaces the journal has finished or was aborted. */
     | { readonly type: 'journal-scanned' }
     | { readonly type: 'wake' }
   );
 
 export type Effect =
-  /** To the journal, in this order; each must be told durable, or the process must end. */
+  /** Appends to the journal, in order. Each append must be reported durable, or the process must end. */
   | { readonly type: 'append'; readonly bytes: Uint8Array }
   | { readonly type: 'answer'; readonly id: unknown; readonly answer: RequestResult }
   | { readonly type: 'view-answer'; readonly id: unknown; readonly answer: ViewChangeResult }
@@ -105,13 +107,13 @@ export type Effect =
       readonly head: SnapshotHead;
       readonly scan: Scan;
     }
-  /** What the peer sends is none of ours. */
+  /** The peer has sent invalid data. */
   | { readonly type: 'cut-off'; readonly peer: string }
   /** To a file of its own; `quarantine-kept` says that it is there. */
   | { readonly type: 'quarantine'; readonly quarantine: Quarantine }
   | { readonly type: 'report'; readonly report: Report };
 
-/** @internal A write that came back too late to tell whether it was deleted meanwhile. */
+/** @internal A write that returned too late to determine whether it was deleted meanwhile. */
 export interface Quarantined {
   readonly key: string;
   readonly value: string;
@@ -119,13 +121,13 @@ export interface Quarantined {
   readonly dot: string;
 }
 
-/** What was set aside when a replica came back, as this incarnation. */
+/** The writes quarantined when a replica rejoined as this incarnation. */
 export interface Quarantine {
   readonly origin: string;
   readonly writes: readonly Quarantined[];
 }
 
-/** @internal What the replica tells whoever watches it. */
+/** @internal An event that the replica reports to its observer. */
 export type Report =
   | { readonly type: 'started'; readonly origin: string; readonly node: string; readonly start: number }
   | { readonly type: 'peer-judged'; readonly peer: string; readonly judgement: string }

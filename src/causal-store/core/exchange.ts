@@ -45,7 +45,7 @@ export class Exchange {
   /** Own records up to this sequence are sent before they are durable here: other disks are waited for. */
   #aheadTo = 0;
   #scans = 0;
-  /** The journal takes nothing: what peers send is asked for again later. */
+  /** The journal refuses appends, so records from peers are dropped and pulled again later. */
   isDiskFull = false;
 
   constructor(options: ExchangeOptions) {
@@ -74,7 +74,7 @@ export class Exchange {
     return peer;
   }
 
-  /** Of a stranger nothing is kept once it is gone. */
+  /** Discards all state about a non-member once it has disconnected. */
   forgetStranger(address: string): void {
     if (!this.#options.ledger.state.members.has(address)) this.#peers.delete(address);
   }
@@ -127,11 +127,11 @@ export class Exchange {
     }
   }
 
-  /** This replica goes on under another identity: every peer is told, and judged anew. */
+  /** This replica continues under a new identity: every peer is greeted and judged again. */
   greetAll(): void {
     this.#aheadTo = 0;
     for (const peer of this.#peers.values()) {
-      // What those have confirmed that are away was of the former identity as well.
+      // Acknowledgements from absent peers also referred to the former identity.
       peer.acked = 0;
       if (!peer.isUp) continue;
       peer.outgoing = undefined;
@@ -160,14 +160,14 @@ export class Exchange {
     }
   }
 
-  /** What it sends is none of ours: nothing more is taken from this connection. */
+  /** The peer has sent invalid data, so nothing more is accepted from this connection. */
   garbage(from: string, what: string): void {
     const { emit } = this.#options;
     emit({ type: 'report', report: { type: 'peer-garbage', peer: from, what } });
     emit({ type: 'cut-off', peer: from });
   }
 
-  /** Asks those that are due. */
+  /** Pulls from the peers that are due. */
   pullDue(nowMs: number): void {
     if (this.#options.ledger.isPublishing) return;
     for (const peer of this.#peers.values()) {
@@ -175,7 +175,7 @@ export class Exchange {
     }
   }
 
-  /** Asks everybody as soon as may be: what they sent meanwhile was not taken. */
+  /** Pulls from all peers as soon as possible, because their recent records were dropped. */
   pullSoon(nowMs: number): void {
     for (const peer of this.#peers.values()) {
       if (!peer.takes) continue;
@@ -184,7 +184,7 @@ export class Exchange {
     }
   }
 
-  /** Tells peers that wait for it what is durable here. */
+  /** Acknowledges durable records to the peers that wait for it. */
   ackAll(): void {
     for (const peer of this.#peers.values()) if (peer.wantsAck) this.#ack(peer);
   }
@@ -200,8 +200,8 @@ export class Exchange {
   }
 
   /**
-   * The next message of records for a peer; undefined when there is nothing to send it. Asked for between
-   * events, as fast as the link takes them.
+   * Returns the next message of records for a peer, or undefined if there is none. The driver calls it
+   * between events, as fast as the link accepts messages.
    */
   nextRecords(address: string): Uint8Array | 'too-far-behind' | undefined {
     const peer = this.#peers.get(address);
@@ -213,7 +213,7 @@ export class Exchange {
     });
   }
 
-  /** What a peer lacks is no longer in the log. */
+  /** Handles a peer that lacks records which are no longer in the log. */
   onBehind(address: string): void {
     const peer = this.#peers.get(address);
     if (peer?.outgoing !== undefined) this.#sendSnapshot(peer, peer.outgoing.epoch, peer.outgoing.had);
@@ -246,7 +246,7 @@ export class Exchange {
     if (peer !== undefined) peer.isSentSnapshot = false;
   }
 
-  /** The earliest moment at which a peer is to be asked. */
+  /** The earliest time at which a pull is due. */
   get dueMs(): number {
     let dueMs = Number.POSITIVE_INFINITY;
     if (this.#options.ledger.isPublishing) return dueMs;
@@ -293,7 +293,7 @@ export class Exchange {
       peer.isHealing = false;
       peer.acked = 0;
     }
-    // Who has just started is asked at once; a link that was cut waits its time.
+    // A peer that has just started is pulled from at once; a link that was cut waits for its turn.
     if (!peer.isHealing) peer.pullDueMs = nowMs;
   }
 
@@ -334,7 +334,7 @@ export class Exchange {
       }
       const taken = ledger.take(encoded);
       if (taken === 'dropped') peer.hasDropped = true;
-      // It does not know that it was told.
+      // The peer has missed the acknowledgement.
       else if (taken === 'known') peer.acknowledged = 0;
     }
     if (!wantsAck) return;
@@ -348,7 +348,7 @@ export class Exchange {
     if (!peer.takes || peer.hasDropped) {
       peer.epoch++;
       peer.takes = true;
-      // What is held may be in the way of what is asked for anew.
+      // Held records may block the ones that are pulled again.
       if (peer.hasDropped) ledger.intake.dropHeld();
       peer.hasDropped = false;
     }

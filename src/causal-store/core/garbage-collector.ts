@@ -19,7 +19,7 @@ export class GarbageCollector {
     this.#options = options;
   }
 
-  /** What every member has may have grown: what was kept for the last of them can go. */
+  /** Collects the data that was kept only for lagging members, since the stable vector may have advanced. */
   settle(): void {
     const { ledger, emit } = this.#options;
     const { state, intake } = ledger;
@@ -33,8 +33,9 @@ export class GarbageCollector {
   }
 
   /**
-   * Whether a claim more might help: tombstones, everybody there, and nothing has moved for long.
-   * What came in a snapshot may have been taken for claims alone, which nobody claims in turn.
+   * Whether another claim might help: tombstones remain, all members are present, and nothing has advanced
+   * for a long time. The contents of a snapshot may have been treated as mere claims, which no replica claims
+   * in turn.
    */
   isStuck(nowMs: number, view: () => readonly string[]): boolean {
     const { table } = this.#options.ledger.state;

@@ -47,7 +47,7 @@ export class PeerHandshake {
     return isNew;
   }
 
-  /** What is known of members may have changed: a stranger may be one no more. */
+  /** Judges a peer again after a membership change: a non-member may have become a member. */
   judge(peer: Peer): void {
     if (!peer.isUp || peer.greeting === undefined) return;
     const before = peer.judgement;

@@ -13,7 +13,7 @@ export interface Header {
   readonly horizon: number;
   readonly stampMax: number;
   readonly members: readonly Member[];
-  /** Of all stamps in it. */
+  /** The highest of all stamps in the snapshot. */
   readonly highestStamp: number;
   /** Puts members, nodes and claims into a state, beside what it has. */
   mergeInto(state: State): void;

@@ -5,7 +5,7 @@ import type { Dot, Encoded } from './record.ts';
 import type { State } from './state.ts';
 import { raise, sequenceOf } from './vector.ts';
 
-/** What became of a record that a peer sent. */
+/** The outcome of receiving a record from a peer. */
 export type Taken = 'accepted' | 'known' | 'held' | 'dropped';
 
 /**
@@ -61,7 +61,10 @@ export class Intake {
     this.#undurable.push(encoded);
   }
 
-  /** A record from elsewhere. `accepted` ones, and those that this one frees, are told to `accepted`. */
+  /**
+   * Takes a record from a peer. Calls `accepted` for it, if it is accepted, and for each held record that it
+   * unblocks.
+   */
   take(encoded: Encoded, accepted: (encoded: Encoded) => void): Taken {
     const { record } = encoded;
     const next = sequenceOf(this.accepted, record.origin) + 1;
@@ -102,7 +105,7 @@ export class Intake {
     }
   }
 
-  /** Gives up what waits for something that may never come; it is sent again by whoever has it. */
+  /** Drops the records that wait for dependencies which may never arrive. Peers send them again. */
   dropHeld(): void {
     this.#held.clear();
     this.#heldBytes = 0;

@@ -11,7 +11,7 @@ import { emptyStage, type Staged, stageChunk } from './scan.ts';
 import { type Applied, State } from './state.ts';
 import { sequenceOf, type Vector } from './vector.ts';
 
-/** What became durable and has now taken effect. */
+/** An entry that has become durable and was applied. */
 export type Settled =
   | { readonly kind: 'record'; readonly record: StoreRecord; readonly applied: Applied }
   /** With a quarantine, be it empty, when the replica has come back under another identity. */
@@ -22,7 +22,7 @@ export type Settled =
     }
   | { readonly kind: 'note' };
 
-/** For checks: called from inside, before a record takes effect and after a tombstone has gone. */
+/** Hooks for tests, called synchronously before a record is applied and after a tombstone is collected. */
 export interface Watch {
   applying(record: StoreRecord, state: State): void;
   collected(tombstone: Write): void;
@@ -88,7 +88,7 @@ export class Ledger {
     return sequenceOf(this.#intake.accepted, this.own.origin);
   }
 
-  /** What was set aside and is, as far as the journal knows, in no file yet. */
+  /** Quarantined writes that, according to the journal, are not in a file yet. */
   get quarantines(): readonly Quarantine[] {
     return this.#quarantines;
   }
@@ -169,7 +169,7 @@ export class Ledger {
     this.#note({ note: 'publish', rejoins });
   }
 
-  /** What is staged, and what it would mean for the writes that only this replica has. */
+  /** The staged snapshot, and its effect on the writes that only this replica has. */
   get staged(): Staged {
     return this.#staged;
   }
@@ -265,7 +265,7 @@ export class Ledger {
   }
 
   #replayRecord(record: StoreRecord): void {
-    // What is older is in the snapshot already: it was made while the journal went on.
+    // Older records are already in the snapshot, which was taken while appends continued.
     if (record.sequence > sequenceOf(this.#state.applied, record.origin)) this.#state.apply(record);
   }
 

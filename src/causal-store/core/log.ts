@@ -69,7 +69,10 @@ export class Log {
     }
   }
 
-  /** Where to begin for somebody who has `theirs`, when all that `mine` has more is here. */
+  /**
+   * The log position from which to send to a peer with vector `theirs`, if the log has all that it lacks of
+   * `mine`.
+   */
   positionFor(mine: Vector, theirs: Vector): number | undefined {
     let position = this.end;
     for (const [origin, sequence] of mine) {

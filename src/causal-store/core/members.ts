@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import { compareVersions, type MemberChange, type Opening, type VersionId } from './record.ts';
 
-/** What a register was last set by: the higher rank decides, within a rank the higher version. */
+/** The write that last set a register. The higher rank wins, and within a rank the higher version. */
 export interface SetBy extends VersionId {
   readonly rank: number;
 }
@@ -27,8 +27,8 @@ const unheardOf: Presence = { present: false, by: { rank: 0, stamp: 0, origin: '
 
 export interface Binding {
   /**
-   * Undefined: whoever comes from there has to join first, unless it was named in the first list. Of one
-   * that is no member: the incarnation that was removed; the node, if it was let in at the same time.
+   * For a member, undefined means that a replica at the address must join first, unless it was in the initial
+   * list. For a non-member, it is the removed incarnation, or the node if it was admitted concurrently.
    */
   readonly node: string | undefined;
   readonly by: SetBy;
@@ -41,8 +41,8 @@ export interface Member {
 }
 
 /**
- * Who belongs to the store: replicated state that commutes. An address has two registers, whether it is a
- * member and which node speaks for it; each keeps the highest of what it was set to.
+ * The store's membership, as replicated state whose updates commute. An address has two registers: whether it
+ * is a member, and which node is bound to it. Each keeps its highest write.
  */
 export class Members {
   readonly #members = new Map<string, Member>();
@@ -141,7 +141,7 @@ function registers(
   };
 }
 
-/** Whether nobody has spoken for it yet since it was named in the list of the first start. */
+/** Whether the member is in the initial list and no node has been bound to it yet. */
 export function isAwaited({ binding }: Member): boolean {
   return binding.node === undefined && binding.by.rank === ranks.binding.list;
 }

@@ -14,7 +14,10 @@ export interface Vouch {
   readonly by: Dot;
 }
 
-/** What is in effect of an origin for whoever has `by`: up to there, or all when it was abandoned. */
+/**
+ * The records of an origin that count as applied at a replica that has `by`: up to the given sequence, or all
+ * if the origin was abandoned.
+ */
 interface StandIn extends Vouch {
   readonly isAbandoned: boolean;
 }
@@ -24,8 +27,8 @@ export class Nodes {
   readonly #lives = new Map<string, Life>();
   readonly #current = new Map<string, Life>();
   /**
-   * By incarnation: the last records of those that were handed in for what it wrote. Any of them will do: to
-   * keep only the latest would take back what somebody was told is there.
+   * By incarnation, the last of the records that resubmitted its writes. Any of them suffices: keeping only
+   * the latest would retract what a client was told is present.
    */
   readonly #standIns = new Map<string, StandIn[]>();
 
@@ -42,7 +45,7 @@ export class Nodes {
     if (known === undefined || isLater(life, known)) this.#current.set(life.node, life);
   }
 
-  /** Nobody waits for any of it any more. */
+  /** Marks an origin as abandoned: no request waits for its records any more. */
   abandon(origin: string, by: Dot): void {
     this.#add(origin, { upTo: Number.POSITIVE_INFINITY, by, isAbandoned: true });
   }
@@ -60,7 +63,7 @@ export class Nodes {
     this.#standIns.set(origin, all.slice(0, limits.standInsMax));
   }
 
-  /** The latest life of a node. */
+  /** The latest incarnation of a node. */
   current(node: string): string | undefined {
     return this.#current.get(node)?.origin;
   }
@@ -76,19 +79,19 @@ export class Nodes {
     return this.#lives.get(origin)?.node;
   }
 
-  /** Whether whoever has so much has the dot, or what stands in for it. */
+  /** Whether `vector` covers the dot or its stand-in. */
   covers(vector: Vector, dot: Dot): boolean {
     return coversDot(vector, dot) || this.standInFor(vector, dot) !== dot;
   }
 
   /**
-   * What takes the dot's place for whoever has so much: the last record of those that were handed in for it,
-   * where all of them are there; and what took the place of that. Else the dot itself.
+   * Returns the dot's stand-in under `vector`: the last of the records that resubmitted it, if all of them
+   * are covered, followed transitively. Otherwise returns the dot itself.
    */
   standInFor(vector: Vector, dot: Dot): Dot {
     if (!this.#standIns.has(dot.origin)) return dot;
     let standIn = dot;
-    // Each stands in for an earlier one, unless somebody made them up: then a circle ends at what it passed.
+    // Each record stands in for an earlier one. Forged records could form a cycle, so stop at a visited one.
     const passed = new Set<string>();
     for (let reached = [dot]; reached.length > 0; ) {
       reached = reached

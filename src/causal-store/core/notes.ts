@@ -1,17 +1,17 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../std/index.ts';
 
 /**
- * What the journal holds besides records: who this replica is, whom its first list named, and snapshots on
- * their way. Their first bytes lie above all kinds of records.
+ * Journal entries other than records: this replica's identity, its initial member list, and snapshots being
+ * received. Their first bytes are above those of all kinds of record.
  */
 export type Note =
   | ({ readonly note: 'identity' } & Identity)
   | { readonly note: 'list'; readonly addresses: readonly string[] }
   | { readonly note: 'stage-begins' }
   | { readonly note: 'stage'; readonly chunk: Uint8Array }
-  /** What is staged becomes part of the state; or, with a new identity, takes its place. */
+  /** Merges the staged snapshot into the state or, with a new identity, replaces the state with it. */
   | { readonly note: 'publish'; readonly rejoins: Rejoining | undefined }
-  /** What was set aside when this incarnation began is in its file. */
+  /** The writes quarantined when this incarnation began have been saved to their file. */
   | { readonly note: 'quarantine-kept'; readonly origin: string };
 
 export interface Identity {
@@ -26,7 +26,7 @@ export interface Identity {
 export interface Rejoining extends Identity {
   /** That of its opening. */
   readonly stamp: number;
-  /** Where the others found its disk before it moved, if nobody is there any more. */
+  /** The disk's address before it moved, if no replica is there any more. */
   readonly leaves: string | undefined;
 }
 

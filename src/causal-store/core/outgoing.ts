@@ -2,10 +2,10 @@ import { encodeRecords } from '../messages.ts';
 import type { Intake } from './intake.ts';
 import { raise, sequenceOf, type Vector } from './vector.ts';
 
-/** What is on its way to a peer that has asked for what it lacks. */
+/** A transfer in progress to a peer that has pulled the records it lacks. */
 export interface Outgoing {
   readonly epoch: number;
-  /** What the peer had when it asked: what was sent since it may have dropped. */
+  /** The peer's vector at the time of its pull. It may have dropped what was sent since. */
   readonly had: Vector;
   /** Up to here each origin's records were sent, or the peer had them. */
   readonly sent: Map<string, number>;

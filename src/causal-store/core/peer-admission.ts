@@ -14,7 +14,7 @@ import { coversDot, sequenceOf } from './vector.ts';
 export function judge(
   { state, group }: { readonly state: State; readonly group: number },
   { address, greeting, forgotten }: Peer,
-  /** Whether somebody speaks from there now. */
+  /** Whether a replica is connected from that address now. */
   isThere: (address: string) => boolean,
 ): Judgement {
   if (greeting === undefined || greeting.group !== group) return 'foreign';
@@ -30,8 +30,8 @@ export function judge(
 }
 
 /**
- * Who was removed stays out until it is named again, or started again: the incarnation that spoke then, or
- * the one that it became when it was let in at the same time.
+ * A removed replica stays out until it is added again or restarted. This applies to the incarnation that was
+ * removed, or to the one it became if it was admitted concurrently.
  */
 function wasRemoved(state: State, { binding }: Member, { node, origin }: Peer['greeting'] & {}): boolean {
   if (binding.node === origin) return true;
@@ -39,8 +39,9 @@ function wasRemoved(state: State, { binding }: Member, { node, origin }: Peer['g
 }
 
 /**
- * A member's disk that speaks from somewhere else, and nobody speaks from its place: its opening, which says
- * so, is on its way. It need not be let in anew; when all move at once there would be nobody to do that.
+ * Detects a member's disk that connects from a new address while no replica is at its old one. Its opening
+ * record, which announces the move, is on its way. It need not be readmitted: if all members move at once,
+ * none could do that.
  */
 function hasMoved(
   state: State,
@@ -51,7 +52,7 @@ function hasMoved(
   return from !== undefined && !isThere(from.address);
 }
 
-/** Of its own claims, known here, one that it does not have when it greets. */
+/** Returns one of the peer's own claims that is known here but missing from its greeting. */
 export function forgottenBy(state: State, greeting: Greeting): Dot | undefined {
   for (const { origin, node } of state.nodes.lives) {
     if (node !== greeting.node) continue;
@@ -81,17 +82,17 @@ export function isTrueOf(state: State, { forgotten }: Verdict): boolean {
 }
 
 /**
- * Whether one side knows the other as a member, and is itself unknown to it. Where nobody else is there, the
- * one that does not know was away while the other was let in, and cannot hear of it but by joining.
+ * Whether one side knows the other as a member but is itself unknown to it. If no other replica is present,
+ * the unaware side was away while the other was admitted, and can learn of it only by joining.
  */
 export function isStrangeTo(ofOther: Judgement | undefined, byOther: Verdict | undefined): boolean {
   return ofOther === 'rejoin' && byOther?.judgement === 'open';
 }
 
 /**
- * Whether a verdict of `rejoin` is to be followed: not when it is the other one who is to be let in here,
- * nor when it comes from somebody who has just not heard yet that this replica was let in. Unless nobody
- * has, and waiting has not helped (`isLost`): whoever let it in may have lost its disk since.
+ * Whether to obey a `rejoin` verdict. It is ignored if the peer is the one to be admitted here, or if the
+ * peer has merely not heard yet that this replica was admitted. The exception is `isLost`: no peer has heard
+ * of it and waiting has not helped, so the admitting replica may have lost its disk.
  */
 export function mustRejoin(
   state: State,
@@ -104,7 +105,7 @@ export function mustRejoin(
   if (verdict.judgement !== 'rejoin') return false;
   const mine = state.members.get(own.address);
   if (mine === undefined || !mine.presence.present) return true;
-  // By all that is known here, too, somebody else speaks for the address, or nobody may.
+  // The local state agrees that another node is bound to the address, or that none may be.
   if (!isAwaited(mine) && mine.binding.node !== own.node) return true;
   if (isLost) return true;
   const theirs = state.members.get(other);

@@ -7,7 +7,7 @@ import type { Dot } from './record.ts';
 export class Peer {
   readonly address: string;
   isUp = false;
-  /** When it was last heard of; undefined: never, in this life. */
+  /** When the peer was last heard, or undefined if not yet in this incarnation. */
   lastHeardMs: number | undefined;
   /** Set while nothing is heard from it. */
   silentSinceMs: number | undefined;
@@ -18,19 +18,19 @@ export class Peer {
   forgotten: Dot | undefined;
   /** It judged this replica by a greeting that was out of date, and was sent another; once a connection. */
   isGreetedAgain = false;
-  /** What this replica makes of it, and it of this one. */
+  /** This replica's judgement of the peer, and the peer's of this replica. */
   judgement: Judgement | undefined;
   verdict: Verdict | undefined;
 
-  /** Receiving. Records count only under the present epoch, and only once it was asked for. */
+  /** Receiving side. Records count only under the current epoch, and only after a pull. */
   epoch = 0;
   takes = false;
-  /** When it is asked next, if it is heard of then. */
+  /** The time of the next pull, if the peer is reachable then. */
   pullDueMs = 0;
   isHealing = false;
   /** Something it sent was dropped: the next question must begin anew. */
   hasDropped = false;
-  /** It waits to be told that what it sent is durable. */
+  /** The peer waits for an acknowledgement that its records are durable. */
   wantsAck = false;
   /** Up to here its records were acknowledged to it. */
   acknowledged = 0;
@@ -49,7 +49,7 @@ export class Peer {
     this.address = address;
   }
 
-  /** Whether it is time to report this again: it goes on for as long as nobody does anything about it. */
+  /** Whether to report the condition again. It persists until an operator intervenes. */
   isReportDue(what: 'fenced' | 'stamp-refused', nowMs: number): boolean {
     const isDue = nowMs >= (this.#reportedMs.get(what) ?? Number.NEGATIVE_INFINITY) + limits.warnEveryMs;
     if (isDue) this.#reportedMs.set(what, nowMs);
@@ -78,12 +78,12 @@ export class Peer {
     return this.takes && this.isOpen;
   }
 
-  /** When it may be asked next; never while nothing is heard from it. */
+  /** The earliest time of the next pull; never while the peer is silent. */
   get askAtMs(): number {
     return this.isOpen && this.silentSinceMs === undefined ? this.pullDueMs : Number.POSITIVE_INFINITY;
   }
 
-  /** How long it has been silent, at least. */
+  /** A lower bound on how long the peer has been silent. */
   silenceMs(nowMs: number): number {
     return this.silentSinceMs === undefined ? 0 : nowMs - this.silentSinceMs;
   }

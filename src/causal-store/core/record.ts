@@ -1,6 +1,6 @@
 /**
- * What replicas exchange and journal. Every record has a dot: the place it has in the stream of its origin,
- * which is one incarnation (one life) of one node. Within a stream the sequence runs from 1 without a gap.
+ * The records that replicas exchange and journal. Every record has a dot: its position in the stream of its
+ * origin, which is one incarnation of one node. Within a stream, sequences run from 1 without gaps.
  */
 export interface Dot {
   /** An incarnation: 16 hexadecimal digits, drawn at random at every start. */
@@ -10,9 +10,8 @@ export interface Dot {
 }
 
 /**
- * What decides between two values of one key, the same everywhere: the higher stamp, then the higher dot.
- * It is the dot and stamp under which a value was first written; a value that is handed in again by a
- * replica that comes back keeps them.
+ * Orders two values of one key identically on all replicas: the higher stamp wins, then the higher dot. These
+ * are the dot and stamp of the original write; a value that a rejoining replica resubmits keeps them.
  */
 export interface VersionId extends Dot {
   /** Hybrid logical time (Kulkarni et al. 2014): milliseconds of the wall clock times 1024, or later. */
@@ -23,7 +22,7 @@ interface RecordHead extends Dot {
   /** The shard group the dot belongs to. */
   readonly group: number;
   readonly stamp: number;
-  /** What must be applied before it, besides the records before it in its own stream. */
+  /** The records that must be applied before this one, besides the earlier ones of its own stream. */
   readonly dependencies: readonly Dot[];
 }
 
@@ -42,7 +41,7 @@ export interface Write extends RecordHead {
  */
 export interface Claim extends RecordHead {
   readonly kind: 'claim';
-  /** Nothing but claims was applied since the last: nobody needs to claim this one. */
+  /** Only claims were applied since the last claim, so no replica needs to claim this one. */
   readonly isEcho: boolean;
 }
 
@@ -58,13 +57,14 @@ export interface Opening extends RecordHead {
   /** Where they found it before, if that has changed: the node leaves that place. */
   readonly leaves: string | undefined;
   /**
-   * Incarnations of this node that ended before all of their records were taken: what was worth keeping
-   * are the next `handsIn` records of this stream, and whoever has those waits for nothing more of theirs.
+   * Incarnations of this node that ended before all their records were accepted. The next `handsIn` records
+   * of this stream resubmit the writes worth keeping, and a replica that has those waits for nothing more
+   * from these incarnations.
    */
   readonly abandons: readonly string[];
   /**
-   * How much of other nodes' incarnations took effect here, and the others did not have. They may get it, or
-   * never: in effect it is there as well for whoever has those records.
+   * Records of other nodes' incarnations that were applied here but that the other replicas lacked, and may
+   * never get. They count as applied at any replica that has the resubmitted records.
    */
   readonly vouches: readonly Dot[];
   readonly handsIn: number;
@@ -76,13 +76,13 @@ export interface MemberChange extends RecordHead {
   readonly address: string;
   readonly present: boolean;
   /**
-   * Who is let in: the node that joins, undefined when an operator named the address only. Who is removed:
-   * the incarnation that spoke for the address, and is kept out from now on.
+   * For an admission, the joining node, or undefined if an operator named only the address. For a removal,
+   * the incarnation that was bound to the address, which is kept out from now on.
    */
   readonly who: string | undefined;
   /**
-   * The address was a member already to whoever let it in: only who speaks for it changes. So a join that was
-   * under way does not undo the word of an operator who removed it meanwhile.
+   * The admitting replica already knew the address as a member, so only its binding changes. A join in flight
+   * therefore cannot undo an operator's concurrent removal.
    */
   readonly rebinds: boolean;
 }

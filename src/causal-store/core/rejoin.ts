@@ -22,13 +22,13 @@ export interface Rejoined {
 }
 
 /**
- * How a replica comes back that was not counted on any more: it was removed, its disk is new, or an old
- * copy. The others' state, the snapshot, takes the place of its own: what that covers and does not have was
- * deleted. Writes that only this replica has are handed in again by a new incarnation, under the stamps
- * and dots they had, so they win and lose as they would have. Only where the others may have forgotten a
- * delete, a missing key whose write is older than the horizon, can nobody tell: that write is set aside.
+ * Rejoins a replica that the others no longer counted on, because it was removed or its disk is new or an old
+ * copy. The others' snapshot replaces its state: a key that the snapshot covers but lacks was deleted. A new
+ * incarnation resubmits the writes that only this replica has, under their original stamps and dots, so
+ * conflicts resolve as they would have. One case is undecidable: a missing key whose write is older than the
+ * horizon, where the others may have forgotten a delete. That write is quarantined.
  *
- * A function of its arguments alone: replaying the journal gives the same records again.
+ * The function is pure, so replaying the journal yields the same records.
  */
 export function rejoin(
   old: State,
@@ -88,7 +88,7 @@ function surplusOf(old: State, covered: ReadonlyMap<string, number>): Write[] {
 /** Incarnations of the own disk of which the others will never get all. */
 function abandonedBy(old: State, was: Identity, covered: ReadonlyMap<string, number>): string[] {
   const abandoned = new Set([was.origin]);
-  // What was abandoned before by an opening that nobody else will ever have.
+  // Carries over the origins abandoned by an opening record that no other replica will ever get.
   for (const [origin, by] of old.nodes.abandoned) if (!coversDot(covered, by)) abandoned.add(origin);
   for (const { origin, node } of old.nodes.lives) {
     if (node === was.node && sequenceOf(old.applied, origin) > sequenceOf(covered, origin)) {
@@ -99,8 +99,9 @@ function abandonedBy(old: State, was: Identity, covered: ReadonlyMap<string, num
 }
 
 /**
- * What of others the old state had and the others lack, themselves perhaps included by now: it is handed in
- * as far as it still decides anything. So nobody waits for ever for a dot that nobody has any more.
+ * Returns the other nodes' records that the old state had and the other replicas lack, perhaps including
+ * their authors by now. They are resubmitted as far as they still decide a value, so no request waits for
+ * ever for a dot that no replica has.
  */
 function vouchedBy(
   old: State,

@@ -20,9 +20,9 @@ export interface ReplicaOptions {
   readonly group: number;
   readonly causalWaitMs: number;
   readonly antiEntropyMs: number;
-  /** For jitter. */
+  /** Seeds the jitter. */
   readonly seed: number;
-  /** A new identity, of a disk or of a life: 16 random hexadecimal digits. */
+  /** Returns a new id for a disk or an incarnation: 16 random hexadecimal digits. */
   readonly newId: () => string;
   readonly watch?: Watch | undefined;
   readonly buffers?: BufferLimits | undefined;
@@ -43,7 +43,7 @@ export class Replica implements Core<Event, Effect> {
   readonly #collection: GarbageCollector;
   #effects: Effect[] = [];
   #startedAtMs = 0;
-  /** What the wall clock showed at the event under way. */
+  /** The wall-clock time of the current event. */
   #wallMs = 0;
   #refusing: 'full' | 'busy' | undefined;
 
@@ -107,7 +107,7 @@ export class Replica implements Core<Event, Effect> {
     return Math.min(this.#clients.dueMs, this.#exchange.dueMs, this.#claims.dueMs);
   }
 
-  /** Addresses it keeps a link to: the members, and those it was told of at its start. */
+  /** The addresses to keep links to: the members, and those configured at start-up. */
   contacts(): string[] {
     const { members } = this.#ledger.state;
     const strangers = this.#options.list.filter((address) => members.get(address) === undefined);
@@ -197,7 +197,7 @@ export class Replica implements Core<Event, Effect> {
         this.#exchange.onDown(event.address, nowMs);
         this.#admission.onPeerDown(event.address);
         this.#exchange.forgetStranger(event.address);
-        // Who speaks from elsewhere may be the one that spoke from there.
+        // A peer at another address may be the replica that was at this one.
         this.#exchange.judgeAll();
         break;
       case 'peer-silent':
@@ -290,7 +290,7 @@ export class Replica implements Core<Event, Effect> {
     const node = members.get(address)?.binding.node;
     const current = node === undefined ? undefined : nodes.current(node);
     const peer = this.#exchange.peer(address);
-    // Who greeted long ago may have started again since, as others may have told.
+    // A peer that greeted long ago may have restarted since, as other replicas may have reported.
     return peer?.isUp === true ? (peer.lastOrigin ?? current) : (current ?? peer?.lastOrigin);
   }
 

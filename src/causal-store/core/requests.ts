@@ -117,7 +117,7 @@ export class Confirmations {
     return dueMs;
   }
 
-  /** Of each queue the first ones that it takes. */
+  /** Removes from the front of each queue the requests that `takes` accepts. */
   #take(takes: (each: Confirming) => boolean): Confirming[] {
     const taken: Confirming[] = [];
     for (const waiting of this.#waiting.values()) {

@@ -9,7 +9,7 @@ import { coversDot, type Vector } from './vector.ts';
 const chunkKinds = { entries: 1, end: 2, endPiece: 3 } as const;
 
 export interface ScanOptions {
-  /** Only what somebody with this vector lacks; all of it without one. */
+  /** Restricts the scan to the records that this vector lacks. Without it, everything is scanned. */
   readonly beyond?: Vector | undefined;
   /** Records that are accepted and not yet applied, for a snapshot that takes the place of a journal. */
   readonly tail?: () => Iterable<Encoded>;
@@ -37,7 +37,7 @@ export class Scan {
   #changed = new Set<string>();
   #isScanned = false;
   #isEnded = false;
-  /** Of the end: what has not been handed out yet. */
+  /** The part of the trailer that has not been returned yet. */
   #rest: Uint8Array = nothing;
 
   constructor(state: State, options: ScanOptions = {}) {
@@ -65,7 +65,7 @@ export class Scan {
     return this.#withPiece();
   }
 
-  /** Nobody wants the rest. */
+  /** Aborts the scan. */
   close(): void {
     this.#isEnded = true;
     this.#rest = nothing;
@@ -83,7 +83,7 @@ export class Scan {
     return false;
   }
 
-  /** What is left has to be sent in one go, while nothing else is done. */
+  /** The remainder has to be sent in one step, which blocks other work. */
   #isRestLong(): boolean {
     if (this.#changed.size > this.#buffers.scanRestMax) return true;
     let characters = 0;
@@ -137,7 +137,7 @@ export class Scan {
 
 export interface Staged {
   readonly writes: Write[];
-  /** Of the end: what has come of it. */
+  /** The pieces of the trailer received so far. */
   readonly pieces: Uint8Array[];
   /** All of them together. */
   endBytes: number;
@@ -150,7 +150,7 @@ export function emptyStage(): Staged {
   return { writes: [], pieces: [], endBytes: 0, header: undefined, tail: [] };
 }
 
-/** What a snapshot of somebody else must keep to. */
+/** Limits on a snapshot received from a peer. */
 export interface StageBounds {
   readonly group: number;
   readonly stampMax: number;

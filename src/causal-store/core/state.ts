@@ -5,7 +5,7 @@ import type { Dot, StoreRecord } from './record.ts';
 import { Table } from './table.ts';
 import { raise } from './vector.ts';
 
-/** What applying a record did to its key. */
+/** The effect of applying a record on its key. */
 export interface Applied {
   readonly existed: boolean;
 }
@@ -13,10 +13,10 @@ export interface Applied {
 const untouched: Applied = { existed: false };
 
 /**
- * What a replica has applied: a function of the set of records alone, whatever the order they came in
- * within causality. Nothing in here knows of disks, peers or time.
+ * The state that a replica has applied. It depends only on the set of records, not on their order within
+ * causality, and knows nothing of disks, peers or time.
  *
- * Invariants: what is applied is causally closed; equal vectors mean equal keys, values and members.
+ * Invariants: the applied records are causally closed; equal vectors imply equal keys, values and members.
  * @internal
  */
 export class State {
@@ -65,8 +65,8 @@ export class State {
   }
 
   /**
-   * Of incarnations that have ended: what is of use only while they may claim more. A node that no address
-   * is bound to any more, a wiped disk's or a removed one's, claims nothing before it has joined as another.
+   * Drops the data of ended incarnations that is useful only while they may claim more. A node that is no
+   * longer bound to an address, after a wipe or a removal, claims nothing until it has joined as a new node.
    */
   forgetEnded(): void {
     const bound = this.members.boundNodes();
@@ -77,8 +77,8 @@ export class State {
   }
 
   /**
-   * Works out again what every member has, and forgets what only had to be kept for those that had not.
-   * Nothing is stable while a member is one that nobody speaks for.
+   * Recomputes the stable vector, and drops the data that was kept only for lagging members. Nothing is
+   * stable while a member has no node bound to it.
    */
   settle(): boolean {
     const speakers: string[] = [];

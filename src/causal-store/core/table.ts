@@ -19,9 +19,9 @@ export class Table {
   #tombstoneCount = 0;
   /** The highest stamp of a tombstone that is gone: below it, a missing key may be a deleted one. */
   horizon = 0;
-  /** Told of every tombstone that goes. For checks. */
+  /** Called for every collected tombstone, for tests. */
   onCollected: ((tombstone: Write) => void) | undefined;
-  /** Told of every key that changes. */
+  /** Called for every key that changes. */
   #observers = new Set<(key: string) => void>();
 
   /** Keys with a value. */
@@ -68,8 +68,8 @@ export class Table {
   }
 
   /**
-   * Removes tombstones that every member is known to have. None while somebody reads the keys one after the
-   * other: he may have what was deleted, and would never hear of the delete.
+   * Removes the tombstones that every member is known to have. It removes none during a scan, whose reader
+   * may already have the deleted value and would never learn of the delete.
    */
   collect(stable: Vector): number {
     if (this.#observers.size > 0) return 0;
@@ -94,7 +94,7 @@ export class Table {
   }
 }
 
-/** What another replica's write of a key means here, when it comes from behind what has been forgotten. */
+/** Judges another replica's write of a key that predates the tombstones already collected. */
 export function judgeSurplus(
   mine: Write,
   theirs: Write | undefined,
@@ -102,7 +102,7 @@ export function judgeSurplus(
 ): 'wins' | 'loses' | 'undecidable' {
   const version: VersionId = versionOf(mine);
   if (theirs !== undefined) return compareVersions(version, versionOf(theirs)) > 0 ? 'wins' : 'loses';
-  // Whoever has what depends on a delete must not be shown what it deleted, should that still come.
+  // A client that has seen an effect of a delete must not see the deleted value, should it still arrive.
   if (mine.value === undefined) return 'wins';
   return version.stamp > horizon ? 'wins' : 'undecidable';
 }

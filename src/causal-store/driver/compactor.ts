@@ -8,7 +8,7 @@ export interface ShorteningOptions {
   readonly clock: Clock;
   readonly journal: Journal;
   readonly ledger: Ledger;
-  /** Of the snapshot that the journal began with; 0 without one. */
+  /** Size of the snapshot that the journal started from, or 0 if there was none. */
   readonly snapshotBytes: number;
   readonly failed: (message: string) => void;
   /** The store has been read: what was forgotten meanwhile can go. */
@@ -55,7 +55,7 @@ export class Compactor {
   }
 }
 
-/** Who the replica is, then everything it has. */
+/** Yields the replica's identity, and then its whole state. */
 function chunksOf(scan: Scan, identity: Uint8Array): () => Uint8Array | undefined {
   let first: Uint8Array | undefined = identity;
   return () => {

@@ -36,7 +36,7 @@ export interface CausalStoreOptions {
   readonly observe?: Observe<StoreEvent | JournalEvent> | undefined;
   /** Shows in the trace of a write that it was copied here. */
   readonly handleTraced?: HandleTraced | undefined;
-  /** For checks. */
+  /** Hooks for tests. */
   readonly watch?: Watch | undefined;
 }
 
@@ -44,7 +44,7 @@ export type OpenedStore =
   | {
       readonly ok: true;
       readonly store: CausalStore;
-      /** What of the journal could not be read; peers give it back, where they have it. */
+      /** The unreadable parts of the journal. Peers restore them if they can. */
       readonly damage: readonly Damage[];
     }
   | { readonly ok: false; readonly message: string };
@@ -89,7 +89,8 @@ export function openCausalStore(options: CausalStoreOptions, done: (opened: Open
     disk: host.disk,
     clock: host.clock,
     folder: `${folder}/journal`,
-    // What a disk has lost is lost: the peers have most of it, and tell whether this replica may be believed.
+    // Damaged records are dropped: the peers have most of them, and judge whether this replica can be
+    // trusted.
     onDamage: 'truncate' as const,
     fatal: (failure: { readonly message: string }) => options.fatal(failure.message),
     segmentBytes: options.segmentBytes,
@@ -121,7 +122,7 @@ function replicaOf(options: CausalStoreOptions, newId: () => string): Replica {
   return new Replica({ address, list, group, causalWaitMs, antiEntropyMs, seed, newId, watch, buffers });
 }
 
-/** What is in the way of a replica that has been read, if anything is. */
+/** Returns the problem, if any, that prevents the replayed replica from starting. */
 function whyNot(replica: Replica, { unreadable }: Replaying, folder: string): string | undefined {
   if (unreadable !== undefined) {
     return `The journal in ${folder} cannot be read by this version: ${unreadable}`;
@@ -134,7 +135,9 @@ function whyNot(replica: Replica, { unreadable }: Replaying, folder: string): st
   );
 }
 
-/** Of all replicas, as far as this one knows: each has given the vector an entry. */
+/**
+ * Counts the starts of all replicas, as far as this one knows. Each start has added an entry to the vector.
+ */
 function startsOf({ ledger }: Replica): number {
   return ledger.state.applied.size;
 }
@@ -142,9 +145,9 @@ function startsOf({ ledger }: Replica): number {
 /** Hands the journal to the replica. Its bytes are whole; whether they make sense shows here. */
 class Replaying implements Replay {
   readonly #replica: Replica;
-  /** What was wrong with the first entry that made no sense; nothing behind it is looked at. */
+  /** The problem with the first invalid entry. Everything after it is ignored. */
   unreadable: string | undefined;
-  /** Of the snapshot the journal begins with. */
+  /** Size of the snapshot that the journal starts from. */
   snapshotBytes = 0;
 
   constructor(replica: Replica) {

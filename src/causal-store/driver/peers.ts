@@ -21,7 +21,7 @@ import {
   snapshotStream,
 } from '../messages.ts';
 
-/** What a peer does, as the core is told. */
+/** Events from peers, as passed to the core. */
 export interface PeerListener {
   up(address: string): void;
   down(address: string): void;
@@ -29,16 +29,16 @@ export interface PeerListener {
   heard(address: string): void;
   paused(pausedMs: number): void;
   message(from: string, kind: number, payload: Uint8Array): void;
-  /** False: nobody wants it. */
+  /** Returns false to refuse the snapshot. */
   snapshotBegins(incoming: Incoming): boolean;
   snapshotChunk(incoming: Incoming, chunk: Uint8Array): void;
-  /** Whether there is room for more on the way to the disk. */
+  /** Whether the journal has capacity for more of the snapshot. */
   canStage(): boolean;
   snapshotLost(incoming: Incoming): void;
   snapshotSent(to: string, scan: Scan): void;
   /** The next message of records for a peer, when there is something to send. */
   nextRecords(address: string): Uint8Array | 'too-far-behind' | undefined;
-  /** What it lacks has to be sent as a snapshot. */
+  /** The peer's missing records have to be sent as a snapshot. */
   behind(address: string): void;
 }
 
@@ -116,7 +116,7 @@ export class Peers {
 
   send(to: string, kind: number, payload: Uint8Array): void {
     const link = this.#up.get(to);
-    // What control messages need is kept free of records; a link over even that bound is of no use.
+    // Records leave capacity for control messages. A link that exceeds even that bound is unusable.
     if (link !== undefined && !link.send(kind, payload)) this.cutOff(to);
     if (kind === messageKinds.ack) this.#options.traces.answered(to);
   }
@@ -164,8 +164,8 @@ export class Peers {
   }
 
   /**
-   * Undefined, a refusal, for one that answers nothing that was asked. A disk slower than the link holds the
-   * stream back; a sender that sends nothing more is given up: another may have the snapshot.
+   * Returns undefined to refuse a snapshot that was not requested. A disk slower than the link applies
+   * backpressure. A sender that stalls is abandoned, because another may have the snapshot.
    */
   #receive(from: string, head: Uint8Array, stream: LinkStream): ChunkReceiver | undefined {
     const { host, listener } = this.#options;

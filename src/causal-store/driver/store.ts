@@ -58,7 +58,7 @@ export interface KeyVersion {
 
 type Ask = {
   readonly key: string;
-  /** What the client got last; the empty text at first. */
+  /** The last token that the client received; initially the empty string. */
   readonly token: string;
 };
 
@@ -74,7 +74,7 @@ export interface StoreParts {
   readonly host: Host;
   readonly replica: Replica;
   readonly journal: Journal | undefined;
-  /** Of the snapshot that the journal began with. */
+  /** Size of the snapshot that the journal started from. */
   readonly snapshotBytes: number;
   readonly folder: string | undefined;
   readonly address: string;

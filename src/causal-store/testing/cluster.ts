@@ -21,11 +21,11 @@ export const port = 8090;
 export interface ClusterOptions {
   readonly seed?: number;
   readonly profile?: FaultProfile;
-  /** Of every store: what a test wants otherwise than by default. */
+  /** Overrides the default options of every store. */
   readonly store?: Partial<CausalStoreOptions>;
 }
 
-/** What a replica reported. */
+/** An event that a replica reported. */
 export interface ClusterEvent {
   readonly atMs: number;
   readonly host: string;
@@ -220,7 +220,7 @@ function listen(host: Host, store: CausalStore, at: number): void {
   );
 }
 
-/** The token of an answer that has one. */
+/** Returns the token of a response that has one. */
 export function tokenOf(answer: StoreResult): string {
   return 'token' in answer ? answer.token : '';
 }

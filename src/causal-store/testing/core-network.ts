@@ -68,13 +68,13 @@ export class CoreNetwork {
     if (appends > 0) this.do(address, { type: 'durable', appends });
   }
 
-  /** Both sides of a link are told that it stands. */
+  /** Reports to both sides that their link is up. */
   link(one: string, two: string): void {
     this.do(one, { type: 'peer-up', address: two });
     this.do(two, { type: 'peer-up', address: one });
   }
 
-  /** Takes the next batch of records for a peer off its sender, as a link with room would. */
+  /** Takes the next batch of records for a peer from its sender, as a link with spare capacity would. */
   pump(from: string, to: string): Message | undefined {
     const payload = this.replica(from).exchange.nextRecords(to);
     if (payload === undefined || payload === 'too-far-behind') return undefined;

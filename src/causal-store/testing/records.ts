@@ -142,4 +142,4 @@ function randomVersion(prng: Prng, stampMax: number): VersionId {
   return { stamp: prng.below(2) * Math.floor(stampMax / 2), ...randomDot(prng) };
 }
 
-/** Of any length: as many small ones as large ones. */
+/** Generates values of any length, small ones as often as large ones. */

@@ -1,6 +1,6 @@
 import { Story } from './story.ts';
 
-/** What a newcomer should have seen: each is told as a run on the simulator tells it. */
+/** Annotated example runs for newcomers, generated on the simulator. */
 export const stories: Readonly<Record<string, () => string>> = {
   'read-elsewhere': readElsewhere,
   'cut-link': cutLink,

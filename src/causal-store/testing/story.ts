@@ -3,11 +3,11 @@ import type { StoreRecord } from '../core/record.ts';
 import { decodeToken, type StoreResult } from '../index.ts';
 import { addressOf, Cluster, tokenOf } from './cluster.ts';
 
-/** A cluster whose life is written down line by line, each with the second it happened in. */
+/** A cluster whose events are recorded line by line, each with its time in seconds. */
 export class Story {
   readonly cluster: Cluster;
   readonly #lines: string[] = [];
-  /** By incarnation: `r1.2` for the second life of r1. */
+  /** Display names by incarnation: `r1.2` is the second incarnation of r1. */
   readonly #names = new Map<string, string>();
   readonly #lives = new Map<string, number>();
 
@@ -22,7 +22,7 @@ export class Story {
     return `${this.#lines.join('\n')}\n`;
   }
 
-  /** What is to be learnt from what follows. */
+  /** Adds a commentary on what follows. */
   say(...lines: readonly string[]): void {
     this.#lines.push('', ...lines.map((line) => `# ${line}`));
   }
@@ -40,7 +40,7 @@ export class Story {
     this.cluster.runFor(seconds * 1000);
   }
 
-  /** What these replicas have applied, or all. */
+  /** Prints the applied vectors of these replicas, or of all. */
   applied(...names: readonly string[]): void {
     for (const name of names.length > 0 ? names : this.cluster.names) {
       if (!this.cluster.isUp(name)) continue;
@@ -89,7 +89,7 @@ export class Story {
     return `${kind} ${this.nameOf(origin)}:${sequence}, which says it has ${has}`;
   }
 
-  /** Learnt from those that live now: asked for before another life begins. */
+  /** Names are learnt from the running replicas, so call this before another incarnation begins. */
   nameOf(origin: string): string {
     for (const name of this.cluster.names) {
       if (this.cluster.isUp(name)) this.#learn(name, this.cluster.store(name).replica.ledger.own.origin);
@@ -105,7 +105,7 @@ export class Story {
   }
 }
 
-/** Somebody who carries a token from answer to request. */
+/** A client that carries its token from each response to the next request. */
 export class StoryClient {
   readonly #story: Story;
   readonly #name: string;
@@ -130,7 +130,7 @@ export class StoryClient {
     return this.#ask(`GET ${key} at ${at}`, () => this.#story.cluster.get(at, key, this.token));
   }
 
-  /** Takes over the token of somebody who tells about it. */
+  /** Takes over the token of another client. */
   hears(from: StoryClient): void {
     this.token = from.token;
     this.#story.tell(`${this.#name} hears of it from ${from.#name}, and has the token ${this.#shown}`);

@@ -8,12 +8,12 @@ import type { Position } from './core/positions.ts';
 import { failureOf } from './errors.ts';
 import { ConnectionPool, type PoolOptions } from './pool.ts';
 
-/** What a health check found. */
+/** The result of a health check. */
 export interface Health {
   readonly mode: 'writable' | 'read-only' | 'standby';
   readonly systemId: string;
   readonly timelineId: number;
-  /** What a primary has flushed, or a standby has replayed. */
+  /** The WAL position that a primary has flushed, or a standby has replayed. */
   readonly position: Position;
   /** See `epochSql`. */
   readonly epoch: string;
@@ -90,7 +90,7 @@ export class Server {
     if (mode !== before && (before === 'read-only' || before === 'standby')) this.#pool.reset();
   }
 
-  /** Asks a primary for its current position. */
+  /** Queries a primary's current position. */
   async position(): Promise<Position> {
     const [systemId, requestedAtMs] = [this.health?.systemId, this.#clock.nowMs()];
     const row = await this.#ask<HealthRow>(positionSql).catch(throwTransient);

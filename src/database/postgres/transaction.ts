@@ -112,7 +112,7 @@ class PostgresTransaction implements Session {
     throw this.#parts.server.translate(beginError(error), { isWrite: this.#isWrite });
   }
 
-  /** Asks what became of the transaction after the response to its COMMIT was lost. */
+  /** Queries the transaction's outcome after the response to its COMMIT was lost. */
   async #resolve(id: string): Promise<'committed' | 'aborted' | 'unknown'> {
     const { clock } = this.#parts;
     const endMs = retryDeadlineMs(clock);

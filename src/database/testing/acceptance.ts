@@ -4,7 +4,7 @@ import { type Migrations, sql, type Transaction } from '../index.ts';
 import { add, migrations, openNotes, removing, type Tables, textsIn } from './open.ts';
 import type { TestPlace } from './place.ts';
 
-/** What every engine does alike. */
+/** Tests the behaviour that all engines share. */
 export function databaseAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   const place = async () => (await removing(newPlace())).place;
   const open = async () => openNotes(await place());

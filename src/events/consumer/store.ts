@@ -13,7 +13,7 @@ export interface Cursor {
   readonly dueMs: number;
 }
 
-/** What is recorded of an event that has failed. */
+/** The stored record of a failed event. */
 export type Failed = Pick<Tables['holdfast_event_parked'], 'state' | 'attempts' | 'due' | 'error'>;
 
 export interface Parked {

@@ -25,7 +25,7 @@ export class Readers {
     if (last !== undefined && atMs - last.atMs < intervalMs) return;
     const insert = this.#tables.insertInto('holdfast_event_readers');
     if (last === undefined && parts > 1) {
-      // The other partitions need their events too, even if no instance has asked for them yet.
+      // The other partitions need their events too, even if no instance has requested them yet.
       const all = Array.from({ length: parts }, (_, part) => ({
         service,
         consumer,

@@ -6,7 +6,7 @@ export interface ClockStage extends Stage {
   readonly clock: Clock;
 }
 
-/** What every Clock does. */
+/** Registers the tests that every `Clock` must pass. */
 export function clockAcceptance(name: string, make: MakeStage<ClockStage>): void {
   describe(`Clock: ${name}`, () => {
     it('never goes back and goes on', on(make, neverGoesBack));

@@ -7,7 +7,7 @@ export async function excludes(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/lock`;
   for (let round = 0; round < 3; round++) {
     const first = await take(stage, path);
-    // Nothing else is made for it, either: that would need room.
+    // Locking creates no other file, which would need disk space.
     expect(await list(stage, stage.folder)).toEqual(['lock']);
     await fail(stage, 'in-use', (done) => stage.disk.lock(path, done));
     await fail(stage, 'in-use', (done) => stage.disk.lock(`${stage.folder}/./lock`, done));

@@ -62,7 +62,7 @@ export async function renames(stage: DiskStage): Promise<void> {
   await succeed<void>(stage, (done) => disk.rename(`${folder}/new`, `${folder}/current`, done));
   expect(await list(stage, folder)).toEqual(['current']);
   expect(await read(stage, `${folder}/current`)).toBe('new bytes');
-  // Who had the old one open still reads the old one.
+  // A handle opened earlier still reads the old file.
   const bytes = await succeed<Uint8Array>(stage, (done) => old.read(0, 100, done));
   expect(new TextDecoder().decode(bytes)).toBe('old');
   await succeed<void>(stage, (done) => old.close(done));

@@ -43,7 +43,7 @@ export async function failsAlone(stage: DiskStage): Promise<void> {
   faults.heal(id);
   await succeed<void>(stage, (done) => plain.sync(done));
   const back = await succeed<Uint8Array>(stage, (done) => plain.read(0, 20_000, done));
-  // Of what failed any part may be there; of the rest all is.
+  // Any part of the failed write may be present; all other writes must be complete.
   back.set(bytes.subarray(4000, 6000), 4000);
   expectEqualBytes(back, bytes);
   for (const file of [plain, through]) {

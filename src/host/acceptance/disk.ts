@@ -15,7 +15,7 @@ export interface DiskStage extends Stage {
   readonly faults: Faults;
 }
 
-/** What every Disk does as long as nothing crashes. */
+/** Registers the tests that every `Disk` must pass in the absence of crashes. */
 export function diskAcceptance(name: string, make: MakeStage<DiskStage>): void {
   describe(`Disk: ${name}`, () => {
     describe('names', () => {

@@ -60,7 +60,7 @@ export async function finish(stage: NetworkStage, { client, server, listener }: 
   listener.close();
 }
 
-/** Bytes that tell their place in a stream. */
+/** Returns bytes whose values depend on their position in the stream. */
 export function pattern(length: number, salt: number): Uint8Array {
   const bytes = new Uint8Array(length);
   let state = salt + 1;
@@ -71,7 +71,7 @@ export function pattern(length: number, salt: number): Uint8Array {
   return bytes;
 }
 
-/** Writes all of `bytes` in pieces, waiting for `drained` where it has to, then ends if asked. */
+/** Writes all of `bytes` in pieces, waiting for `drained` when necessary, and optionally ends the stream. */
 export function writeAll(
   end: Transcript,
   bytes: Uint8Array,

@@ -68,7 +68,7 @@ export async function backpressure(stage: NetworkStage): Promise<void> {
       expect(pieces * piece.byteLength, 'the queue is bounded').toBeLessThan(64 * megabyte);
     }
   };
-  // What the systems on both sides buffer comes on top of the queue: fill until nothing drains any more.
+  // Both kernels buffer data in addition to the queue, so write until nothing drains any more.
   pair.client.on.drained = fill;
   fill();
   let quiet = 0;
@@ -107,7 +107,7 @@ export async function stopsReading(stage: NetworkStage): Promise<void> {
   const pair = await connected(stage, (end) => end.do((connection) => connection.setReading(false)));
   const { client, server } = pair;
   client.do((connection) => connection.write(pattern(3000, 8)));
-  // The way there is known to work: the answer to something sent later comes back.
+  // A response to a later write proves that this direction works.
   server.do((connection) => connection.write(new Uint8Array([1])));
   await stage.until(() => client.receivedBytes === 1, 'the other direction works');
   expect(server.receivedBytes).toBe(0);

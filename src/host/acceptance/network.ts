@@ -15,7 +15,7 @@ export interface NetworkStage extends Stage {
   readonly nowhere: Address;
 }
 
-/** What every Network does. */
+/** Registers the tests that every `Network` must pass. */
 export function networkAcceptance(name: string, make: MakeStage<NetworkStage>): void {
   describe(`Network: ${name}`, () => {
     describe('listening', () => {

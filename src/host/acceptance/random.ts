@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Random } from '../random.ts';
 
-/** What every Random does. */
+/** Registers the tests that every `Random` must pass. */
 export function randomAcceptance(name: string, make: () => Random): void {
   describe(`Random: ${name}`, () => {
     it('gives whole numbers of 32 bits, each bit set about half of the time', () => {
@@ -48,7 +48,7 @@ export function randomAcceptance(name: string, make: () => Random): void {
       expect(seen.size).toBe(2000);
       const numbers = new Set<number>();
       for (let draw = 0; draw < 5000; draw++) numbers.add(random.u32());
-      // Of 5000 draws from 2^32 two are equal once in 340 runs; ten never.
+      // Among 5000 draws from 2^32, one collision occurs once in 340 runs; ten practically never do.
       expect(numbers.size).toBeGreaterThan(4990);
     });
   });

@@ -12,7 +12,7 @@ export class Transcript implements ConnectionHandlers {
   receivedBytes = 0;
   failure: NetworkFailure | undefined;
   connection: Connection | undefined;
-  /** What else to do when something happens. */
+  /** Additional handlers, called after an event is recorded. */
   on: Partial<ConnectionHandlers> = {};
   readonly #accepted: boolean;
   #inside = false;
@@ -59,7 +59,7 @@ export class Transcript implements ConnectionHandlers {
     this.#note('received');
     this.chunks.push(bytes.slice());
     this.receivedBytes += bytes.byteLength;
-    // It is ours: whoever else still reads it will find rubbish.
+    // The receiver owns the array. Overwriting it exposes any other code that still reads it.
     bytes.fill(0xee);
     this.on.received?.(bytes);
   }

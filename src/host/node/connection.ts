@@ -21,7 +21,7 @@ export class NodeConnection implements Connection {
   #error: Error | undefined;
   #opened: boolean;
   #reading = true;
-  /** `write` has answered false and `drained` is owed. */
+  /** `write` has returned false, so `drained` must be called. */
   #owesDrained = false;
   #endedHere = false;
   #endedThere = false;

@@ -3,7 +3,7 @@ import { assert } from '../../std/index.ts';
 import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../disk.ts';
 import { diskFailure } from './failure.ts';
 
-/** What an operation asks of the disk: those that need room fail while a fault says it is full. */
+/** Whether an operation needs disk space. Those that do fail while a disk-full fault is active. */
 export type Need = 'room' | 'nothing';
 
 /** Lets an operation start, later, or at once fail, as the injected faults say. */
@@ -13,7 +13,8 @@ export type Gate = (need: Need, start: () => void, refuse: (failure: DiskFailure
 const transferBytesMax = 1024 * 1024 * 1024;
 
 /**
- * An open file. It is closed behind the last operation under way: the system may reuse its number at once.
+ * An open file. It closes only after its last pending operation, because the OS may reuse the descriptor at
+ * once.
  */
 export class NodeDiskFile implements DiskFile {
   readonly #descriptor: number;

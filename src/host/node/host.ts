@@ -24,10 +24,7 @@ export function nodeHost(options: NodeHostOptions): Host {
   return { clock, random, network, disk, faults };
 }
 
-/**
- * What a process's environment says about faults: `HOLDFAST_FAULTS=on` lets them in, anything else does
- * not.
- */
+/** Returns whether the environment allows fault injection, which only `HOLDFAST_FAULTS=on` does. */
 export function faultsAllowedBy(environment: Readonly<Record<string, string | undefined>>): boolean {
   return environment.HOLDFAST_FAULTS === 'on';
 }

@@ -4,7 +4,7 @@ import type { DiskFailure, DiskLock, Done } from '../disk.ts';
 /** Locks that are held: one whose owner forgot it must not be collected and so let go. */
 const held = new Set<DatabaseSync>();
 
-/** SQLite's codes: somebody else has locked the file; the file cannot be opened or made. */
+/** SQLite error codes: another connection has locked the file; the file cannot be opened or created. */
 const busy = 5;
 const cannotOpen = 14;
 
@@ -20,7 +20,7 @@ export function takeLock(path: string, done: Done<DiskLock>): void {
     let database: DatabaseSync | undefined;
     try {
       database = new DatabaseSync(path, { timeout: 0 });
-      // Else the transaction makes a file of its own beside it, for which a full disk has no room.
+      // Otherwise the transaction creates a journal file, which fails on a full disk.
       database.exec('PRAGMA journal_mode = MEMORY');
       database.exec('BEGIN EXCLUSIVE');
     } catch (error) {

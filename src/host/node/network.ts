@@ -57,7 +57,7 @@ export class NodeNetwork implements Network {
     server.listen({ host: address.host, port: address.port });
   }
 
-  /** What was read of it already can be put back with `unshift` before. */
+  /** Bytes already read from the socket can be put back with `unshift` before this call. */
   adopt(socket: Socket, accept: Accept): void {
     const remote = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 };
     const connection = this.#connection(socket, remote, true);

@@ -11,7 +11,7 @@ export type Beginning =
   | {
       readonly kind: 'found';
       readonly position: number;
-      /** Of its snapshot; undefined for the empty beginning. */
+      /** Number of chunks in the snapshot; undefined when recovery starts from the empty state. */
       readonly chunks: number | undefined;
       /** Newer snapshots that cannot be used, the newest first. */
       readonly damage: readonly Damage[];

@@ -4,7 +4,7 @@ import { ask, type Steps } from '../steps.ts';
 import { blockBytes, frameBytes, frameLength, frameProblem, isZero, opensWrite, viewOf } from '../wire.ts';
 
 export interface FramesEnd {
-  /** Of the first frame that was not read. */
+  /** Sequence number of the first frame that was not read. */
   readonly sequence: number;
   /** Where it begins, or would. */
   readonly offset: number;
@@ -49,13 +49,13 @@ export function* readFrames(
 
 interface Visited {
   readonly sequence: number;
-  /** Of all whole frames. */
+  /** Total length of the complete frames. */
   readonly length: number;
   /** Where the last of them that begins a write stands. */
   readonly lastWrite: number | undefined;
   /** undefined: all that is wanted or all there is; cut: the bytes end within a frame; else a problem. */
   readonly end: 'cut' | string | undefined;
-  /** Of the frame that is cut off, as far as is known. */
+  /** Size of the truncated frame, as far as it is known. */
   readonly cutBytes: number;
 }
 

@@ -62,7 +62,7 @@ export class Quarantine {
   }
 }
 
-/** Writes a file of its own, if there is room for it. */
+/** Writes the bytes to a separate file, if the disk has space. */
 function* keep(disk: Disk, to: string, bytes: Uint8Array): Steps<void> {
   const opened = yield* attempt<DiskFile>((done) =>
     disk.open(to, { create: true, writeThrough: true }, done),

@@ -15,20 +15,20 @@ export type Recovery =
   | { readonly kind: 'newer'; readonly message: string }
   | ({ readonly kind: 'recovered' } & Past);
 
-/** What a journal holds when it has been opened. */
+/** The state of a journal after recovery. */
 export interface Past {
-  /** Of the next record. */
+  /** Position of the next record. */
   readonly position: number;
-  /** Of the snapshot that was replayed. */
+  /** Position of the snapshot that was replayed. */
   readonly snapshotPosition: number | undefined;
   /** How many were replayed. */
   readonly records: number;
-  /** Of the records replayed. */
+  /** Total size of the replayed records. */
   readonly bytes: number;
-  /** What was found and dealt with: nothing of it will be found again. */
+  /** Damage that was found and handled. The next recovery will not find it again. */
   readonly damage: readonly Damage[];
   readonly segmentIndex: SegmentIndex;
-  /** Of the next segment. */
+  /** Number of the next segment. */
   readonly nextNumber: number;
 }
 
@@ -44,7 +44,7 @@ export interface Replay {
 
 export interface RecoverOptions extends Place {
   readonly onDamage: 'stop' | 'truncate';
-  /** Told before anything is changed: a crash on the way cannot swallow it. */
+  /** Called before anything is changed, so that a crash during the repair cannot hide the damage. */
   readonly report: (damage: Damage) => void;
 }
 
@@ -52,7 +52,7 @@ export interface RecoverOptions extends Place {
 export function* recover(options: RecoverOptions, replay: Replay): Steps<Recovery> {
   const { disk, folder, onDamage, report } = options;
   const listing = readNames(yield* ask<readonly string[]>((done) => disk.list(folder, done)));
-  // Of a snapshot that is there the name must stay, before anything is removed for its sake.
+  // The snapshot's name must be durable before the files that it replaces are removed.
   yield* ask<void>((done) => disk.syncDirectory(folder, done));
   for (const name of listing.temporaries) yield* discard(options, name);
   const surveyed = yield* surveyAll(options, listing.segments);
@@ -127,7 +127,7 @@ function* surveyAll(place: Place, numbers: readonly number[]): Steps<SurveyedAll
   return { kind: 'surveyed', segments };
 }
 
-/** What cannot be removed is ignored now, and found again next time. */
+/** A file that cannot be removed is ignored now, and found again by the next recovery. */
 function* discard({ disk, folder }: Place, name: string): Steps<void> {
   yield* attempt<void>((done) => disk.remove(`${folder}/${name}`, done));
 }

@@ -8,7 +8,7 @@ import { type FramesEnd, readFrames, type Visit } from './frames.ts';
 import { isZeroFrom, type Surveyed } from './survey.ts';
 
 export interface Walked {
-  /** Of the first record that is not there. */
+  /** Position of the first missing record. */
   readonly position: number;
   /** The last write that was read; undefined when there was none. */
   readonly lastWrite: LastWrite | undefined;

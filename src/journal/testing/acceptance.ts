@@ -8,7 +8,7 @@ import type { JournalStage } from './stage.ts';
 
 export type MakeStage = () => JournalStage;
 
-/** What a journal does on every disk. */
+/** Tests the behaviour of a journal on any disk. */
 export function journalAcceptance(name: string, make: MakeStage): void {
   const on = (body: (stage: JournalStage) => Promise<void>) => async () => {
     const stage = make();

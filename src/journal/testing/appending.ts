@@ -53,7 +53,7 @@ export async function groups(stage: JournalStage): Promise<void> {
   const sizes = (): number[] =>
     opened.events.flatMap((event) => (event.type === 'committed' ? [event.records] : []));
   expect(sizes()).toEqual([100]);
-  // What those who are told append goes together as well.
+  // Records appended from `durable` callbacks are batched as well.
   let told = 0;
   for (let index = 0; index < 10; index++) {
     opened.journal.append(record('a'), () => {
@@ -126,7 +126,7 @@ export async function restarts(stage: JournalStage): Promise<void> {
     const opened = await open(stage);
     expect(texts(opened.records)).toEqual(labels(0, written));
     expect(opened.journal.position).toBe(written);
-    // Each life has a segment of its own, if it writes at all.
+    // Each incarnation that writes has its own segment.
     expect((await names(stage, '.segment')).length).toBe(life === 0 ? 1 : life === 4 ? 4 : life + 1);
     if (life === 3) {
       await opened.close();

@@ -57,7 +57,7 @@ export async function whereItIs(stage: JournalStage): Promise<void> {
   await fill(stage, 4, 8, true);
   await damageFile(stage, segmentName(2), offsetOf(3) + 20);
   expect(await damageOf(stage)).toMatchObject({ where: 'tail', position: 7 });
-  // What follows was written together with it: a torn write looks the same.
+  // The following records were in the same write, so this looks like a torn write.
   await damageFile(stage, segmentName(2), offsetOf(1) + 20);
   expect(await damageOf(stage)).toMatchObject({ where: 'tail', position: 5 });
   await damageFile(stage, segmentName(2), offsetOf(0) + 20);
@@ -175,7 +175,7 @@ export async function missingSegment(stage: JournalStage): Promise<void> {
 export async function slack(stage: JournalStage): Promise<void> {
   await fill(stage, 0, 3);
   await fill(stage, 3, 6);
-  // Behind the records of the first, in zeros that nobody will ever read.
+  // After the records of the first segment, in zeros that are never read.
   await damageFile(stage, segmentName(1), offsetOf(3) + 200);
   const opened = await open(stage);
   expect(texts(opened.records)).toEqual(labels(0, 6));

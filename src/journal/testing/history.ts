@@ -1,11 +1,11 @@
 import type { Damage } from '../index.ts';
 
 /**
- * What a journal was told, as somebody who cannot be crashed remembers it. A recovery has to show all that
- * was reported durable, and nothing but what was appended, in order, each once.
+ * A record of a journal's appends that survives crashes. Recovery must replay every record that was reported
+ * durable, and only appended records, in order, each once.
  */
 export class History {
-  /** What was appended at each position; the last of it may be there or not. */
+  /** The record appended at each position. The last ones may or may not have survived. */
   #appended: string[] = [];
   #durable = 0;
   /** Whether bytes may rot: then records may be lost, but not in silence. */

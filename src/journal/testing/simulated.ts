@@ -12,7 +12,7 @@ export interface SimulatedStage extends JournalStage {
   readonly host: SimulatedHost;
 }
 
-/** A calm simulation with one host, and its disk as told. */
+/** A fault-free simulation with one host and the given disk profile. */
 export function simulated(seed: number, disk: Partial<DiskProfile> = {}): SimulatedStage {
   const simulation = createSimulation({ seed, profile: { ...calm, disk: { ...calm.disk, ...disk } } });
   return {

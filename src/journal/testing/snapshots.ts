@@ -61,7 +61,7 @@ export async function whileAppending(stage: JournalStage): Promise<void> {
       ended = true;
     },
   );
-  // Asked for no more than fits into one turn.
+  // The source was read for at most one turn.
   expect(chunks).toBeLessThan(7);
   await stage.until(() => ended && durable === position - 1, 'all is durable');
   expect(position).toBeGreaterThan(20);

@@ -82,7 +82,7 @@ export class Opened {
 
 export type TestOptions = Partial<Omit<JournalOptions, 'clock'>>;
 
-/** Opens the journal of a stage, with segments of 4 KiB unless told otherwise; undefined: it was refused. */
+/** Opens the journal of a stage, with 4 KiB segments by default. Returns undefined if opening failed. */
 export async function tryOpen(
   stage: JournalStage,
   options: TestOptions = {},
@@ -193,7 +193,7 @@ export function record(text: string, bytes = text.length): Uint8Array {
   return record;
 }
 
-/** What `record` was made of. */
+/** Returns the text that `record` encoded. */
 export function textOf(bytes: Uint8Array): string {
   return new TextDecoder().decode(bytes).replace(/\.+$/, '');
 }

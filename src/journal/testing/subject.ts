@@ -10,7 +10,7 @@ export interface SubjectOptions {
   readonly olderSnapshots: 0 | 1;
   /** Whether bytes may rot. */
   readonly rots: boolean;
-  /** What is done with the journal each time it is open. */
+  /** The workload, run each time the journal has opened. */
   readonly work: (journal: Journal, host: Host) => void;
   /** The disk as the journal sees it. */
   readonly disk?: ((disk: Disk) => Disk) | undefined;
@@ -22,7 +22,7 @@ export class Subject {
   readonly history: History;
   readonly #options: SubjectOptions;
   readonly #prng: Prng;
-  /** What went wrong first. */
+  /** The first problem found. */
   problem: string | undefined;
   /** Undefined while it is being opened, or is down. */
   journal: Journal | undefined;

@@ -2,7 +2,7 @@ import type { Disk, DiskFailure, DiskFile, DiskLock, Done, OpenOptions } from '.
 
 type Operation = 'open' | 'write' | 'syncDirectory';
 
-/** A disk that counts what is open and what is done, and fails what it is told to. */
+/** A disk that counts open files and operations, and fails selected operations. */
 export class WatchedDisk implements Disk {
   readonly #disk: Disk;
   /** The next operations of a kind fail like this, until it is taken back. */

@@ -42,7 +42,7 @@ export class Announcing {
     this.#step({ type: 'withdraw', nowMs: this.#options.host.clock.nowMs() });
   }
 
-  /** Stops at once; the registry is told nothing and drops the instance when its lease runs out. */
+  /** Stops at once without deregistering. The registry drops the instance when its lease expires. */
   close(): void {
     this.#timer?.cancel();
     this.#giveUp?.();

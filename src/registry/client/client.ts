@@ -16,7 +16,7 @@ export interface RegistryClientOptions {
   /** The cluster key, sent with registrations. */
   readonly key?: string | undefined;
   readonly observe?: Observe<RegistryEvent> | undefined;
-  /** For how many keep-alives what a registry does not list (yet) is kept after a reconnect. */
+  /** After a reconnect, instances that the registry does not list yet are kept for this many keep-alives. */
   readonly confirmBeats?: number | undefined;
   /** HTTP by default. Closed with the client. */
   readonly transport?: RegistryTransport | undefined;
@@ -32,7 +32,7 @@ export interface RegistryClient {
 }
 
 export interface AnnounceOptions {
-  /** How long the registry lists it without hearing from it; 6 s by default, 1 to 60 s. */
+  /** How long the instance stays listed without a renewal; 6 s by default, 1 to 60 s. */
   readonly leaseMs?: number | undefined;
 }
 

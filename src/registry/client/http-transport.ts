@@ -108,7 +108,7 @@ const jsonType = { 'content-type': 'application/json' };
 /** Returns undefined for a body that is not a registry's. */
 type ReadReply = (body: Readonly<Record<string, unknown>>) => AnnounceAnswer | undefined;
 
-/** An HTTP answer of the registry in the announcer's words. */
+/** Converts an HTTP response of the registry for the announcer. */
 function interpret(status: number, text: string, read: ReadReply): AnnounceAnswer {
   const body = Object(parsed(text));
   const why: string =

@@ -1,2 +1,2 @@
-// What a service needs of the registry, without the stores of the registry itself.
+// The client side of the registry, without its stores.
 export { createRegistryClient } from './client.ts';

@@ -20,7 +20,11 @@ const table: readonly [what: string, text: string, blocks: readonly Partial<SseB
     [{ data: '' }, { data: '\n' }],
   ],
   ['a comment', ': alive\n\n', [{ event: 'message', id: '', data: undefined }]],
-  ['a comment has the last id', 'id: e-1\n\n: alive\r\n\r\n', [{ id: 'e-1' }, { id: 'e-1', data: undefined }]],
+  [
+    'a comment has the last id',
+    'id: e-1\n\n: alive\r\n\r\n',
+    [{ id: 'e-1' }, { id: 'e-1', data: undefined }],
+  ],
   ['a name without data', 'event: a\n\n\n', [{ event: 'a', data: undefined }, { event: 'message' }]],
   ['a comment with an id', ': alive\nid: e-1\n\n', [{ id: 'e-1', data: undefined }]],
   [

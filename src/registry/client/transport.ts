@@ -16,7 +16,7 @@ export interface RegistryTransport {
 
 /** @internal */
 export interface WatchListener {
-  /** The registry answered; a stream follows. */
+  /** The registry has responded, and a stream follows. */
   opened(): void;
   /** Bytes of the stream: server-sent events. */
   received(chunk: Uint8Array): void;

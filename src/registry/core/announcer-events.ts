@@ -1,7 +1,7 @@
 import type { Instance } from '../../calls/index.ts';
 import type { AnnouncerReport } from '../events.ts';
 
-/** @internal What happens to an announcer. `attempt` numbers its requests; `random` is in [0, 1). */
+/** @internal Input events of an announcer. `attempt` numbers its requests; `random` is in [0, 1). */
 export type AnnouncerEvent =
   /** Announce this, from now on: at the start, and again whenever the state (or anything else) changed. */
   | { readonly type: 'announce'; readonly nowMs: number; readonly instance: Instance }
@@ -26,7 +26,7 @@ export type AnnounceAnswer =
   | { readonly result: 'key-refused' }
   /** The registry does not take this announcement; repeating it soon is of no use. */
   | { readonly result: 'rejected'; readonly why: string }
-  /** No answer, or one that means "later". */
+  /** No response arrived, or a retryable error. */
   | { readonly result: 'failed'; readonly why: string };
 
 /** @internal */
@@ -38,7 +38,7 @@ export type AnnouncerEffect =
       readonly sequence: number;
     }
   | { readonly type: 'delete'; readonly attempt: number; readonly instance: Instance }
-  /** Its answer is no longer wanted. */
+  /** Cancels a request whose response is no longer needed. */
   | { readonly type: 'cancel'; readonly attempt: number }
   /** Send `woken` at this moment; replaces the one before. Undefined: none is needed. */
   | { readonly type: 'wake'; readonly atMs: number | undefined }

@@ -33,7 +33,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
   #standing: Standing = 'new';
   #everListed = false;
   #failures = 0;
-  /** The end of the request under way, or the time of the next one. */
+  /** The deadline of the request in flight, or the time of the next request. */
   #dueMs: number | undefined;
   #giveUpMs = Number.POSITIVE_INFINITY;
   #wakeMs: number | undefined;
@@ -144,7 +144,10 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     this.#dueMs = nowMs + backoffMs(this.#failures, random);
   }
 
-  /** Woken late: this process did not run. An answer that waits to be read is heard before it is given up. */
+  /**
+   * A late wake-up means that this process was paused. A response that is waiting to be read gets time before
+   * the timeout.
+   */
   #allowForPause(nowMs: number): void {
     if (this.#wakeMs === undefined || nowMs - this.#wakeMs <= limits.lateWakeMs) return;
     if (this.#sending && this.#dueMs !== undefined) this.#dueMs = nowMs + limits.requestTimeoutMs;
@@ -207,7 +210,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
 
   #fell(answer: Extract<AnnounceAnswer, { result: 'rejected' | 'failed' | 'removed' }>): void {
     const standing = answer.result === 'rejected' ? 'rejected' : 'failing';
-    // An answer that said more than "not now" stays the news until there is a better one.
+    // A definite refusal stays the reported status until a better response arrives.
     if (this.#standing === standing || this.#standing === 'key-refused' || this.#standing === 'fenced')
       return;
     this.#standing = standing;

@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import type { Change, Position, WatchFrame } from '../watch-frame.ts';
 import type { History } from './history.ts';
 
-/** What is known at a position, and how it came about. */
+/** The list at a position, and the changes that led to it. */
 export interface Known {
   readonly position: Position;
   readonly warming: boolean;
@@ -21,7 +21,7 @@ export function missedSince(
   return missed?.filter((change) => service === undefined || change.service === service);
 }
 
-/** What a watcher that has seen everything up to `from` is sent first: what it missed, or all there is. */
+/** Returns the first frames for a watcher that resumes at `from`: the changes it missed, or a snapshot. */
 export function beginning(
   known: Known,
   instances: readonly Registered[],

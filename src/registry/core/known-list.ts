@@ -22,7 +22,7 @@ export class KnownList {
     return this.#kept.size;
   }
 
-  /** What callers see, in the order of ids; the same array for as long as nothing changes. */
+  /** Returns the visible instances, sorted by id. The array stays the same until something changes. */
   shown(): readonly Instance[] {
     return this.#shown;
   }
@@ -71,7 +71,9 @@ export class KnownList {
     this.#shown = [...all.values()].sort((left, right) => (left.id < right.id ? -1 : 1));
   }
 
-  /** Of one id only: sorting a thousand for each change was most of what a watcher did. */
+  /**
+   * Updates one id in place, because sorting the whole list on each change would dominate a watcher's work.
+   */
   #show(id: string): void {
     const instance = this.#kept.get(id) ?? this.#listed.get(id);
     const at = this.#indexOf(id);
@@ -80,7 +82,7 @@ export class KnownList {
     this.#shown = this.#shown.toSpliced(at, present ? 1 : 0, ...(instance === undefined ? [] : [instance]));
   }
 
-  /** Of the first that is not before the id. */
+  /** The index of the first instance whose id is not less than `id`. */
   #indexOf(id: string): number {
     let low = 0;
     let high = this.#shown.length;

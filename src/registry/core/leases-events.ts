@@ -2,7 +2,7 @@ import type { Instance } from '../../calls/index.ts';
 import type { Position, WatchFrame } from '../watch-frame.ts';
 
 /**
- * What happens to a registry. `nowMs` is monotonic; `request` and `watcher` are the driver's own numbers.
+ * Input events of a registry. `nowMs` is monotonic; `request` and `watcher` are the driver's own numbers.
  * @internal
  */
 export type LeasesEvent =
@@ -36,12 +36,12 @@ export type LeasesEvent =
   /** Every `limits.tickMs`. */
   | { readonly type: 'tick'; readonly nowMs: number };
 
-/** @internal What becomes of a put. */
+/** @internal The outcome of a put. */
 export type PutDecision =
   | { readonly result: 'listed'; readonly revision: number; readonly leaseMs: number }
   /** This incarnation was removed, or a later one took its place. */
   | { readonly result: 'fenced'; readonly by: Instance | undefined }
-  /** There is no room, by the bound of this name, and nothing has changed. */
+  /** The named limit is reached, and nothing has changed. */
   | { readonly result: 'full'; readonly bound: 'instancesMax' | 'instanceBytesMax' | 'listBytesMax' };
 
 /** @internal */
@@ -52,7 +52,10 @@ export interface RemoveDecision {
   readonly revision: number;
 }
 
-/** @internal So many leases ran out together that none is dropped for now. As of the last tick. */
+/**
+ * Self-preservation as of the last tick: so many leases expired together that none is dropped for now.
+ * @internal
+ */
 export interface Held {
   readonly silent: number;
   readonly total: number;

@@ -76,7 +76,7 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
     return { silent, total, remainingMs };
   }
 
-  /** What is listed, of one service or of all. */
+  /** Lists the instances of one service, or of all. */
   list(service?: string): readonly Registered[] {
     const names = service === undefined ? [...this.#services.keys()] : [service];
     return names.flatMap((name) =>
@@ -106,7 +106,7 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
     return this.#effects;
   }
 
-  /** Ticks come every quarter of a second. When none came for long, nobody could renew either. */
+  /** Ticks come every 250 ms. After a long gap between them, no instance could renew its lease either. */
   #noticeStall(nowMs: number): void {
     const gapMs = nowMs - this.#lastMs;
     this.#lastMs = nowMs;

@@ -1,7 +1,7 @@
 import type { Registered } from '../instance.ts';
 import type { Change, Position, WatchFrame } from '../watch-frame.ts';
 
-/** What the shared store says about itself. `askedMs` is when it was asked, by this registry's clock. */
+/** The shared store's status. `askedMs` is the time of the query, on this registry's clock. */
 export interface StoreWord {
   readonly askedMs: number;
   readonly position: Position;
@@ -14,11 +14,9 @@ export interface StoredChange {
   readonly change: Change;
 }
 
-/**
- * What happens to a mirror. `nowMs` is monotonic; `watcher` and `request` are the driver's own numbers.
- */
+/** Input events of a mirror. `nowMs` is monotonic; `watcher` and `request` are the driver's own numbers. */
 export type MirrorEvent =
-  /** An answer to the question that is put every `limits.tickMs`. */
+  /** The response to the status query that is sent every `limits.tickMs`. */
   | { readonly type: 'word'; readonly nowMs: number; readonly word: StoreWord }
   /** The whole list at a position, and the changes that led there, oldest first, as far as they are kept. */
   | {
@@ -28,9 +26,9 @@ export type MirrorEvent =
       readonly instances: readonly Registered[];
       readonly changes: readonly Change[];
     }
-  /** What the history has after the mirror's own position, in order. */
+  /** The changes after the mirror's own position, in order. */
   | { readonly type: 'changes'; readonly nowMs: number; readonly changes: readonly StoredChange[] }
-  /** The store did not answer, or not as it should. */
+  /** The store did not respond, or its response was invalid. */
   | { readonly type: 'failed'; readonly nowMs: number; readonly why: string }
   | {
       readonly type: 'watch';
@@ -45,11 +43,11 @@ export type MirrorEvent =
   | { readonly type: 'give-up'; readonly request: number };
 
 export type MirrorEffect =
-  /** Ask for the whole list. Answered by `loaded` or `failed`. */
+  /** Requests the whole list. The driver responds with `loaded` or `failed`. */
   | { readonly type: 'load' }
   | { readonly type: 'send'; readonly watcher: number; readonly frame: WatchFrame }
   /** To every watcher that has begun; a change only to those of its service. */
   | { readonly type: 'broadcast'; readonly frame: WatchFrame }
-  /** The watcher is told no more. */
+  /** Ends the watcher's stream. */
   | { readonly type: 'end'; readonly watcher: number; readonly why: string }
   | { readonly type: 'reached'; readonly request: number };

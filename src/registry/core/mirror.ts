@@ -27,14 +27,14 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   #history: History;
   #loading = false;
   #loadedAskedMs = Number.NEGATIVE_INFINITY;
-  /** What the store confirmed and the mirror has yet to reach, since when. */
+  /** A status that the store has confirmed and the mirror has not reached yet, and since when. */
   #ahead: { readonly word: StoreWord; readonly sinceMs: number } | undefined;
   #aliveMs: number;
-  /** Since when the store does not answer. */
+  /** Since when the store has not responded. */
   #failing: { readonly sinceMs: number; why: string } | undefined;
-  /** Who has begun. */
+  /** Watchers whose streams have begun. */
   readonly #watchers = new Map<number, string | undefined>();
-  /** Who came with a position that may be one we have yet to reach. */
+  /** Watchers that resume from a position which the mirror may not have reached yet. */
   readonly #arriving = new Map<number, WatchEvent>();
   readonly #awaiting = new Map<number, StoreWord>();
   #effects: MirrorEffect[] = [];

@@ -1,5 +1,5 @@
 /**
- * What happens to the probing of instances that hold no lease of their own. `nowMs` is monotonic; `id` names
+ * Input events for the probing of instances that hold no lease of their own. `nowMs` is monotonic; `id` names
  * an instance; `probe` numbers the requests sent to all of them.
  * @internal
  */
@@ -31,9 +31,9 @@ export type ProbeOutcome = { readonly ok: true } | { readonly ok: false; readonl
 export type ProbingEffect =
   /** Send a request, and `probed` when it has ended. */
   | { readonly type: 'probe'; readonly id: string; readonly probe: number }
-  /** Its answer is no longer wanted. */
+  /** Cancels a probe whose response is no longer needed. */
   | { readonly type: 'cancel'; readonly id: string; readonly probe: number }
-  /** It lives: list it, or renew its lease. */
+  /** The instance is healthy: list it, or renew its lease. */
   | { readonly type: 'put'; readonly id: string }
   /** It fails and is held: renew its lease, and list nothing that is not listed. */
   | { readonly type: 'keep'; readonly id: string }

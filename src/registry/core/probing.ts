@@ -18,9 +18,9 @@ interface Probed {
   failingSinceMs: number;
   /** The last of them. */
   why: string;
-  /** When the next probe is due, or the one under way has taken too long. */
+  /** When the next probe is due, or the one in flight times out. */
   dueMs: number;
-  /** The one under way. */
+  /** The probe in flight. */
   probe: number | undefined;
 }
 
@@ -45,7 +45,7 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
   #wakeMs: number | undefined;
   #effects: ProbingEffect[] = [];
 
-  /** `seed` spreads the probes: instances enrolled together are not asked together for ever. */
+  /** `seed` spreads the probes, so that instances enrolled together are not probed together for ever. */
   constructor(options: { readonly seed: number }) {
     this.#prng = new Prng(options.seed);
   }
@@ -146,7 +146,7 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
       this.#effects.push({ type: 'forget', id, failingMs, why });
       return;
     }
-    // Held ones are asked as often as ever, so that it shows when they are back.
+    // Held instances are probed at the normal rate, so that their recovery is noticed.
     const isHeld = this.#hold.untilMs !== undefined && probed.listed;
     if (isHeld) this.#effects.push({ type: 'keep', id });
     const doubledMs = limits.probeBackoffMinMs * 2 ** (probed.failures - 1);

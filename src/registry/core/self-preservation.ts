@@ -31,8 +31,8 @@ export class SelfPreservation {
   }
 
   /**
-   * What becomes of those that are due. free: they go; begun: they are held from now on; held: they still
-   * are; released: the time is up, and they go after all.
+   * Decides the fate of the instances that are due to expire. `free`: they expire. `begun`: they are held
+   * from now on. `held`: they are still held. `released`: the hold has ended, and they expire after all.
    */
   judge({ due, failing, total }: Sighting, nowMs: number): 'free' | 'begun' | 'held' | 'released' {
     const most = failing >= limits.massExpiryMin && failing * 2 > total;
@@ -55,7 +55,7 @@ export class SelfPreservation {
     return 'released';
   }
 
-  /** Time in which nobody could come back does not count. */
+  /** Extends the hold by a period in which no instance could renew. */
   extend(gapMs: number): void {
     if (this.#held !== undefined) this.#held.untilMs += gapMs;
   }

@@ -3,13 +3,13 @@ import type { ViewReport } from '../events.ts';
 import type { Position, WatchFrame } from '../watch-frame.ts';
 
 /**
- * What happens to a watcher. `attempt` numbers its connections: news of an earlier one is ignored. `random`
- * is in [0, 1).
+ * Input events of a watcher. `attempt` numbers its connections: events of an earlier one are ignored.
+ * `random` is in [0, 1).
  * @internal
  */
 export type ViewEvent =
   | { readonly type: 'start'; readonly nowMs: number }
-  /** The registry answered and will send frames. */
+  /** The registry has responded and will send frames. */
   | { readonly type: 'opened'; readonly attempt: number; readonly nowMs: number }
   | {
       readonly type: 'frame';
@@ -31,7 +31,7 @@ export type ViewEvent =
 
 /** @internal */
 export type ViewEffect =
-  /** Open a watch stream; with `from`, ask to resume after it. */
+  /** Opens a watch stream, resuming after `from` if it is given. */
   | {
       readonly type: 'connect';
       readonly attempt: number;

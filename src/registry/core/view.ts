@@ -197,7 +197,7 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
   }
 
   #failed(why: string, nowMs: number, random: number): void {
-    // Before anything is known `asking` decides how long to wait for the first word.
+    // While nothing is known, `asking` decides how long to wait for the first response.
     if (this.#known) this.#lost(why);
     // A stream that breaks again and again right after it opened counts as failures in a row.
     if (this.#state === 'open' && nowMs - this.#openedMs >= limits.backoffMaxMs) this.#failures = 0;

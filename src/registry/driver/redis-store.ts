@@ -55,7 +55,7 @@ export class RedisStore implements RegistryStore {
   #run = '';
   #lastNumber = 0;
   #timer: Timer | undefined;
-  /** Undefined until the first question was answered, or was not. */
+  /** Undefined until the first query has succeeded or failed. */
   #reached: boolean | undefined;
   #isClosed = false;
 
@@ -159,8 +159,8 @@ export class RedisStore implements RegistryStore {
   }
 
   /**
-   * Runs a script on this store's connection, for what else its registries share. `key` is the rest of the
-   * name of the one key it uses. Answers within two times `limits.storeCommandMs`.
+   * Runs a script on this store's connection, for other state that its registries share. `key` is the suffix
+   * of the one key that the script uses. Settles within twice `limits.storeCommandMs`.
    */
   async run(script: RedisScript, key: string, args: readonly string[]): Promise<ScriptOutcome> {
     const { state } = this.#link;
@@ -186,7 +186,10 @@ export class RedisStore implements RegistryStore {
     for (const told of [...this.#awaiting.values()]) told(false);
   }
 
-  /** `done` hears of a failure; `then` gets the answer, and until when it may make the asker wait. */
+  /**
+   * `done` is called on failure. Otherwise `then` gets the reply, and the deadline for responding to the
+   * caller.
+   */
   #ask<Outcome>(
     ask: (connection: RedisConnection) => Promise<Reply<Outcome>>,
     done: (outcome: Unavailable) => void,
@@ -211,7 +214,7 @@ export class RedisStore implements RegistryStore {
     return redisFailure(error, this.#address.shown).message;
   }
 
-  /** Calls `told` once the mirror shows what the store said, or with false when that takes too long. */
+  /** Calls `told` once the mirror has reached the store's status, or with false on timeout. */
   #whenReached(word: StoreWord, untilMs: number, told: (reached: boolean) => void): void {
     if (this.#isClosed) {
       told(false);

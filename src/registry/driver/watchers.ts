@@ -8,13 +8,13 @@ export interface Watcher {
   readonly end: (why: string) => void;
 }
 
-/** Who watches a store, by number. A watcher hears what all hear from its own first frame on. */
+/** A store's watchers, by number. A watcher gets broadcast frames from its own first frame on. */
 export class Watchers {
   readonly #watchers = new Map<number, Watcher>();
   readonly #begun = new Set<number>();
   readonly #observe: Observe<StoreEvent>;
 
-  /** `observe`: the store's own observer, told of changes after the watchers. */
+  /** `observe` is the store's own observer, which is notified of changes after the watchers. */
   constructor(observe: Observe<StoreEvent>) {
     this.#observe = observe;
   }

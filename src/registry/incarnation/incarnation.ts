@@ -4,9 +4,9 @@ const startDigits = 9;
 const ordered = new RegExp(`^[0-9a-z]{${startDigits}}-[0-9a-f]{8}$`);
 
 /**
- * A name for one life of a process: `<wall clock at its start, base 36>-<random>`. Later lives of an
- * instance sort after earlier ones, so that late news of a dead process is recognised even by a registry
- * that just started and remembers nothing.
+ * Returns an id for one run of a process: `<wall clock at its start, base 36>-<random>`. Later incarnations
+ * of an instance sort after earlier ones, so even a freshly started registry recognises a late message from a
+ * dead process.
  * @internal
  */
 export function newIncarnation(host: Pick<Host, 'clock' | 'random'>): string {
@@ -15,8 +15,8 @@ export function newIncarnation(host: Pick<Host, 'clock' | 'random'>): string {
 }
 
 /**
- * Whether `candidate` may take the place of `current`: not when both tell their start and the candidate's
- * is earlier. Incarnations of another form have no order; then the last to come wins.
+ * Whether `candidate` may replace `current`. It may not if both contain a start time and the candidate's is
+ * earlier. Incarnations of another form are unordered, and the last to arrive wins.
  * @internal
  */
 export function mayReplace(candidate: string, current: string): boolean {

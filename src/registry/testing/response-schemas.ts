@@ -1,4 +1,5 @@
-// What the registry sends. wire.test.ts holds these against a snapshot, and the encoded frames against them.
+// Schemas of the registry's responses. wire.test.ts checks them against a snapshot, and the encoded frames
+// against them.
 
 import { z } from 'zod';
 import { described, incarnation, instanceId, serviceName } from '../schemas.ts';

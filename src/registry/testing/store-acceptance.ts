@@ -13,7 +13,7 @@ const waiting = { timeout: testMs, concurrent: true };
 
 type Play = (session: StoreSession) => Promise<void>;
 
-/** What every RegistryStore does, in memory or not. */
+/** Registers the tests that every `RegistryStore` must pass. */
 export function storeAcceptance(name: string, make: MakeStoreStage): void {
   const on = (leaseMs: number, options: OpenOptions, play: Play) => async () => {
     const stage = await make(options);

@@ -96,7 +96,7 @@ export class StoreSession {
     return new WatchSession(this, { service, from });
   }
 
-  /** So many revisions into the life of the store. */
+  /** The position at the given revision of the store's current epoch. */
   async at(revision: number): Promise<Position> {
     const { position } = await this.list();
     return { epoch: position.epoch, revision };
@@ -116,7 +116,7 @@ export class StoreSession {
   }
 }
 
-/** What one watcher was sent. Lines leave keep-alives out, unless they are all there is to say. */
+/** Records the frames sent to one watcher. Its lines omit keep-alives, unless there is nothing else. */
 export class WatchSession {
   readonly frames: WatchFrame[] = [];
   readonly #session: StoreSession;

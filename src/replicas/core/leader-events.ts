@@ -1,4 +1,4 @@
-/** What the search for the leader is told, and what it wants done. `Token` is a request outside. */
+/** Events and effects of leader discovery. `Token` identifies a request of the driver. */
 
 /** @internal */
 export type LeaderEvent<Token> =
@@ -6,7 +6,7 @@ export type LeaderEvent<Token> =
   | { readonly type: 'replicas'; readonly replicas: readonly string[] }
   /** A request that only the leader can serve. */
   | { readonly type: 'request'; readonly request: Token }
-  /** It was answered, or nobody waits for it any more. */
+  /** The request got a response, or its caller stopped waiting. */
   | { readonly type: 'settled'; readonly request: Token }
   /** The replica it was sent to did not serve it; `hint`: who leads, says that replica. */
   | {
@@ -15,18 +15,18 @@ export type LeaderEvent<Token> =
       readonly replica: string;
       readonly hint?: string | undefined;
     }
-  /** What a replica that was asked says, or that it cannot be reached. */
+  /** The result of checking a replica. */
   | { readonly type: 'checked'; readonly replica: string; readonly result: CheckResult }
   | { readonly type: 'woken' };
 
-/** @internal silent: no answer in time, which says nothing. */
+/** @internal `silent` means that no response arrived in time, which proves nothing. */
 export type CheckResult = 'leads' | 'follows' | 'gone' | 'silent';
 
 /** @internal */
 export type LeaderEffect<Token> =
-  /** Sends a request. Under way elsewhere, it is given up there: it carries a key, and happens once. */
+  /** Sends a request, and aborts it if it is in flight to another replica. Its key makes it execute once. */
   | { readonly type: 'send'; readonly request: Token; readonly replica: string }
-  /** Asks a replica whether it leads. */
+  /** Checks whether a replica is the leader. */
   | { readonly type: 'check'; readonly replica: string }
   /** Wakes the core once, this much later; replaces an earlier one. */
   | { readonly type: 'wake'; readonly afterMs: number }

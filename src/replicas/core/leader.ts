@@ -5,7 +5,7 @@ import type { CheckResult, LeaderEffect, LeaderEvent } from './leader-events.ts'
 type Effects<Token> = readonly LeaderEffect<Token>[];
 
 export interface LeaderOptions {
-  /** How often the replicas are asked who leads while that is known. */
+  /** Interval between leadership checks while the leader is known. */
   readonly checkMs: number;
 }
 
@@ -30,7 +30,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   readonly #requests = new Map<Token, string | undefined>();
   /** How many of them are at the leader. */
   #atLeader = 0;
-  /** Replicas that were asked and have not answered. */
+  /** Replicas with a check in flight. */
   readonly #asked = new Set<string>();
   #haste = 0;
 
@@ -38,7 +38,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     this.#checkMs = checkMs;
   }
 
-  /** Who is believed to lead. */
+  /** The presumed leader. */
   get leader(): string | undefined {
     return this.#leader;
   }
@@ -71,7 +71,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     const [preferred] = replicas;
     if (preferred === undefined) return this.#leader === undefined ? [] : this.#lose();
     if (this.#leader !== undefined) return replicas.includes(this.#leader) ? [] : this.#lose();
-    // Nobody has been asked yet: it is probably the one that the replicas prefer too.
+    // No replica has been checked yet, so guess the one that the replicas also prefer.
     const guess = isFirst ? this.#follow(preferred) : [];
     return [...guess, ...this.#checkAll(), this.#wake()];
   }
@@ -100,7 +100,9 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     return [{ type: 'report', report: { type: 'found', replica } }, ...this.#placeAll()];
   }
 
-  /** What is under way at the old leader may still be answered, and stays there until there is a new one. */
+  /**
+   * Requests in flight to the old leader may still complete, so they stay there until a new leader is known.
+   */
   #lose(): Effects<Token> {
     const replica = this.#leader as string;
     this.#leader = undefined;
@@ -128,7 +130,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     return effects;
   }
 
-  /** A request that is not at the leader goes there, if there is room. */
+  /** Sends a request to the leader, if it is not there already and there is capacity. */
   #place(request: Token): Effects<Token> {
     const replica = this.#leader;
     if (replica === undefined || this.#requests.get(request) === replica) return [];

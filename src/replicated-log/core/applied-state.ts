@@ -4,10 +4,10 @@ import type { StateMachine } from '../machine.ts';
 import type { Log } from './log.ts';
 import { type Applied, Requests } from './requests.ts';
 
-/** @internal Told of everything that takes effect, for checks. */
+/** @internal Called for every applied entry, so that tests can check it. */
 export type WatchApplied = (index: number, term: number, command: Uint8Array | undefined) => void;
 
-/** What a snapshot holds of the state: chunks for the machine, and for the remembered requests. */
+/** The state in a snapshot: chunks for the state machine, and for the deduplication table. */
 export interface StateChunks {
   readonly state: readonly Uint8Array[];
   readonly requests: readonly Uint8Array[];
@@ -37,7 +37,7 @@ export class AppliedState {
     this.#watch = watch;
   }
 
-  /** Of the last entry that has taken effect. */
+  /** Index of the last applied entry. */
   get index(): number {
     return this.#index;
   }

@@ -1,6 +1,6 @@
 /**
- * The term a replica is in and whom it gave its vote: durable before anybody hears of it (Raft, 5.2). nobody:
- * in this term it votes for none, because it may have voted already and forgotten.
+ * A replica's term and vote, which are durable before any other replica learns of them (Raft, 5.2). A vote of
+ * `nobody` means that the replica abstains in this term, because it may have voted already and forgotten.
  */
 export interface Ballot {
   readonly term: number;

@@ -10,7 +10,7 @@ export type Role = 'follower' | 'candidate' | 'leader';
 
 export interface ConsensusOptions extends LeadOptions {
   readonly election: Election;
-  /** Nobody whose log is behind this may lead; see `recovery.ts`. */
+  /** A replica whose log is behind this position must not lead; see `recovery.ts`. */
   readonly floor: () => Position | undefined;
 }
 
@@ -20,7 +20,7 @@ export interface ConsensusOptions extends LeadOptions {
  */
 export class Consensus {
   readonly #options: ConsensusOptions;
-  /** A candidate asks first whether it would be elected. */
+  /** A candidate begins with a pre-vote. */
   #role: Role = 'follower';
   #isPreVote = false;
   #lead: LeaderTerm | undefined;
@@ -106,21 +106,24 @@ export class Consensus {
     this.#options.election.hasten(this.#options.outbox.nowMs);
   }
 
-  /** Others may lead by now; whoever does is heard before long. */
+  /** Another replica may have become leader during the pause; if so, its heartbeat arrives soon. */
   paused(pausedMs: number): void {
     const { state, election, outbox } = this.#options;
     if (this.#lead === undefined) election.postpone(outbox.nowMs);
     else if (pausedMs >= limits.electionMs) this.follow(state.term, 'this process did not run for a while');
   }
 
-  /** By term first (Raft, 5.1): what is older is told so, what is newer makes a follower of anybody. */
+  /**
+   * Handles a message, term first (Raft, 5.1): an older term is rejected, and a newer one makes this replica
+   * a follower.
+   */
   hear(from: Member, message: Exclude<Message, { kind: 'recall' | 'recalled' }>): void {
     if (message.kind === 'request-vote') {
       this.#hearRequest(from, message);
       return;
     }
     const { state, outbox } = this.#options;
-    // Who would vote for us says so in the term that we would stand in.
+    // A granted pre-vote carries the term in which this replica would stand.
     const isPromised = message.kind === 'vote' && message.isPreVote && message.isGranted;
     if (message.term > state.term && !isPromised) this.follow(message.term, 'another has a later term');
     if (message.term < state.term) {
@@ -194,7 +197,7 @@ export class Consensus {
   #hearRequest(from: Member, request: RequestVote): void {
     const { state, election, outbox, floor } = this.#options;
     const { term, last, isPreVote, isHandover } = request;
-    // Whoever hears a leader helps nobody to unseat it (thesis, 4.2.3).
+    // A replica that hears from a leader does not help to depose it (thesis, 4.2.3).
     const isHeard = !this.#isLeaderLost && outbox.nowMs - this.#contactMs < limits.electionMs;
     if ((this.#lead !== undefined || isHeard) && !isHandover) return;
     const isGood = election.isUpToDate(last, floor());

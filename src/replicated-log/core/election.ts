@@ -17,7 +17,7 @@ export class Election {
   readonly #prng: Prng;
   readonly #votes = new Set<number>();
   #atMs = Number.POSITIVE_INFINITY;
-  /** Candidacies since somebody led. */
+  /** Candidacies since there last was a leader. */
   #candidacies = 0;
 
   constructor(state: PersistentState, prng: Prng) {
@@ -25,7 +25,7 @@ export class Election {
     this.#prng = prng;
   }
 
-  /** When nobody will have led for long enough. */
+  /** The time at which the election timeout expires. */
   get atMs(): number {
     return this.#atMs;
   }
@@ -37,7 +37,7 @@ export class Election {
     this.#atMs = nowMs + (electionMs + this.#turnMs(electionStepMs)) * 2 ** doublings;
   }
 
-  /** Somebody leads. */
+  /** Records that there is a leader. */
   settle(): void {
     this.#candidacies = 0;
   }
@@ -51,7 +51,7 @@ export class Election {
     this.#atMs = Number.POSITIVE_INFINITY;
   }
 
-  /** What to ask of all others. Its own vote counts from the start. */
+  /** Starts a candidacy and returns the vote request. The candidate's own vote counts from the start. */
   stand(isPreVote: boolean, isHandover: boolean): RequestVote {
     if (!isPreVote) this.#candidacies++;
     this.#votes.clear();
@@ -74,7 +74,7 @@ export class Election {
     return this.#state.membership.isMajority(({ id }) => this.#votes.has(id));
   }
 
-  /** Whether its log has all that was ever committed, as far as this replica can tell. */
+  /** Whether a candidate's log has every committed entry, as far as this replica knows. */
   isUpToDate(last: Position, floor: Position | undefined): boolean {
     if (floor !== undefined && comparePositions(last, floor) < 0) return false;
     return comparePositions(last, this.#state.log.last) >= 0;

@@ -13,8 +13,7 @@ export function isMemberId(id: number): boolean {
 }
 
 /**
- * What a member is in the log at some index. Learners get all entries and count in no majority (thesis,
- * 4.2.1).
+ * A member's role at some index of the log. Learners get all entries but count in no quorum (thesis, 4.2.1).
  */
 export interface Seat extends Member {
   readonly isVoter: boolean;

@@ -3,7 +3,7 @@ import type { StateChunks } from './applied-state.ts';
 import type { Member } from './entry.ts';
 import type { DiskCondition } from './recovery.ts';
 
-/** Whoever asked; the core hands it back with the answer. */
+/** An opaque token for a request. The core returns it with the response. */
 export type Asker = unknown;
 
 export type Proposal = {
@@ -33,12 +33,12 @@ export type Event = { readonly nowMs: number } & (
       readonly type: 'message';
       readonly from: string;
       readonly kind: number;
-      /** It is kept, as part of the log: nobody else may use it. */
+      /** The log takes ownership of these bytes: the caller must not use them again. */
       readonly payload: Uint8Array;
     }
   /** This process did not run for so long. */
   | { readonly type: 'paused'; readonly pausedMs: number }
-  /** So many more of the records that were appended are durable. */
+  /** This many further appended records are durable. */
   | { readonly type: 'durable'; readonly records: number }
   | { readonly type: 'disk'; readonly refusing: 'full' | 'busy' | undefined }
   | { readonly type: 'propose'; readonly proposal: Proposal }
@@ -47,7 +47,7 @@ export type Event = { readonly nowMs: number } & (
   /** A snapshot to a follower has been sent, or broke off. */
   | { readonly type: 'snapshot-sent'; readonly to: string }
   | { readonly type: 'snapshot-received'; readonly from: string; readonly received: Received }
-  /** What was received is on the own disk. */
+  /** The received snapshot is on the local disk. */
   | { readonly type: 'snapshot-saved' }
   /** It is written down that this disk has forgotten promises. */
   | { readonly type: 'doubt-noted' }
@@ -93,7 +93,7 @@ export type Effect =
   | { readonly type: 'status' }
   | { readonly type: 'report'; readonly report: Report };
 
-/** Why somebody wants to lead. */
+/** The reason for starting an election. */
 export type ElectionCause = 'timeout' | 'link-lost' | 'handover';
 
 /** @internal */
@@ -101,7 +101,10 @@ export type Report =
   | { readonly type: 'election'; readonly term: number; readonly cause: ElectionCause }
   | { readonly type: 'leader'; readonly term: number; readonly id: number }
   | { readonly type: 'stepped-down'; readonly term: number; readonly why: string }
-  /** This disk has forgotten promises: no vote, no answer until all others have said what they know. */
+  /**
+   * The disk may have lost promises. The replica neither votes nor responds until all others have reported
+   * what they know.
+   */
   | { readonly type: 'doubt'; readonly why: 'damaged' | 'old-copy' | 'blank' }
   /** The others keep a log that they began without this replica, which has one of its own: it stays out. */
   | { readonly type: 'stranger' }

@@ -5,9 +5,9 @@ import type { PersistentState } from './persistent-state.ts';
 export type Append = Extract<Message, { kind: 'append' }>;
 
 /**
- * Makes the own log that of the leader (Raft, 5.3). Entries are taken only behind one that is the same as the
- * leader's, so equal terms at an index mean equal logs up to there (Log Matching). What differs is cut off:
- * it was never committed. The answer waits for the disk.
+ * Makes the local log match the leader's (Raft, 5.3). Entries are accepted only after one that matches the
+ * leader's, so equal terms at an index imply equal logs up to it (Log Matching). A conflicting suffix was
+ * never committed, and is truncated. The response is sent once the entries are durable.
  */
 export function takeAppend(
   state: PersistentState,
@@ -15,7 +15,7 @@ export function takeAppend(
   { previous, entries }: Append,
 ): { readonly match: number } | { readonly hint: { readonly term: number; readonly index: number } } {
   const { log } = state;
-  // What a snapshot covers was committed, and is the same everywhere.
+  // Entries covered by a snapshot were committed, so they are the same on all replicas.
   if (previous.index >= log.base.index && log.termAt(previous.index) !== previous.term) {
     return { hint: log.lastUpTo(previous.term, previous.index) };
   }

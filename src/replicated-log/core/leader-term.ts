@@ -51,7 +51,7 @@ export class LeaderTerm {
     return this.#leadership.progressOf(id)?.match;
   }
 
-  /** False: nobody but this replica has heard of a majority for too long, and it should not lead any more. */
+  /** Returns false if this replica has not heard from a majority for too long, and must step down. */
   wake(): boolean {
     const { state, outbox, applied } = this.#options;
     const { nowMs } = outbox;
@@ -64,7 +64,7 @@ export class LeaderTerm {
       this.#leadership.heartbeat(applied.index);
     }
     this.#handover.wake(this.#refusing === 'full');
-    // What was held back for a handover that came to nothing.
+    // Flushes the entries that were held back for a leadership transfer that failed.
     if (state.hasUnwritten) this.flush();
     return true;
   }
@@ -131,8 +131,8 @@ export class LeaderTerm {
   }
 
   /**
-   * Commits what a majority has, and answers whoever waited for it. False: this replica is no voter any
-   * more.
+   * Commits the entries that a majority has, and responds to the waiting requests. Returns false if this
+   * replica is no longer a voter.
    */
   settle(): boolean {
     const { state, applied, outbox } = this.#options;

@@ -18,7 +18,7 @@ export class LeadershipTransfer {
   #lookAtMs: number;
   #held: Proposal[] = [];
   #heldBytes = 0;
-  /** Those that did not take it up: others are asked before them. */
+  /** Replicas that did not complete a transfer. Others are tried before them. */
   readonly #reluctant = new Set<number>();
 
   constructor(leadership: Leadership, outbox: Outbox) {
@@ -50,7 +50,7 @@ export class LeadershipTransfer {
     this.#heldBytes += proposal.command.byteLength;
   }
 
-  /** Looks whether somebody else should lead, or whether he has not taken it up in time. */
+  /** Checks whether another replica should lead, or whether a transfer has timed out. */
   wake(isDiskFull: boolean): void {
     const { nowMs } = this.#outbox;
     if (nowMs >= this.#endsAtMs) this.#giveUp();
@@ -70,7 +70,7 @@ export class LeadershipTransfer {
     this.#outbox.report({ type: 'handover', to: to.id });
   }
 
-  /** Once the successor has everything it is asked to stand. */
+  /** Once the successor has all entries, it is instructed to start an election. */
   settle(): void {
     if (this.#to === undefined || this.#isAsked || !this.#leadership.hasAll(this.#to.id)) return;
     this.#isAsked = true;

@@ -8,7 +8,10 @@ import { Progress } from './progress.ts';
 
 interface Read {
   readonly asker: Asker;
-  /** Confirmed once a majority has answered this heartbeat: nobody had replaced the leader before. */
+  /**
+   * The read is confirmed once a majority has acknowledged this heartbeat, which proves that the leader had
+   * not been replaced.
+   */
   readonly round: number;
 }
 
@@ -50,7 +53,7 @@ export class Leadership {
     return this.#first;
   }
 
-  /** Whether so many more proposals, with so many bytes, may be under way. */
+  /** Whether this many further proposals, of this total size, may be in flight. */
   hasRoom(proposals: number, bytes: number): boolean {
     const isMany = this.#askers.size + proposals > limits.proposalsMax;
     return !isMany && this.#proposedBytes + bytes <= limits.proposalBytesMax;
@@ -67,7 +70,7 @@ export class Leadership {
     this.#askers.set(state.log.lastIndex, asker);
   }
 
-  /** Takes whoever proposed what has taken effect at an index. */
+  /** Removes and returns the request that proposed the entry applied at `index`. */
   askerAt(index: number): Asker | undefined {
     const asker = this.#askers.get(index);
     if (asker === undefined) return undefined;
@@ -77,7 +80,7 @@ export class Leadership {
     return asker;
   }
 
-  /** Who has proposed or asked something and has no answer yet. */
+  /** Returns the proposals and reads that have no response yet. */
   left(): { readonly proposals: readonly Asker[]; readonly reads: readonly Asker[] } {
     return { proposals: [...this.#askers.values()], reads: this.#reads.map(({ asker }) => asker) };
   }
@@ -130,7 +133,7 @@ export class Leadership {
     return this.#progress.get(id);
   }
 
-  /** What a majority of the voters has on their disks, if it is of this term. */
+  /** The highest index that is durable on a majority of the voters, if its entry is of this term. */
   committed(): number {
     const { id, membership } = this.#options.state;
     const reached = membership.reachedByMajority((voter) =>
@@ -196,7 +199,7 @@ export class Leadership {
     return membership.seats.filter((seat) => seat.id !== id);
   }
 
-  /** Knows those who have a seat, and nobody else. */
+  /** Tracks the progress of exactly the current members. */
   #seat(): void {
     const { state, outbox } = this.#options;
     const others = this.#others();

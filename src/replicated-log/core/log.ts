@@ -16,7 +16,7 @@ export class Log {
   /** Entries at the front of the array that are dropped already. */
   #dropped = 0;
   #droppedBytes = 0;
-  /** Of all entries in the array. */
+  /** Total size of the entries in the array. */
   #bytes = 0;
 
   constructor(base: Position = { term: 0, index: 0 }) {

@@ -2,13 +2,16 @@ import { must } from '../../std/index.ts';
 import type { Member, Seat } from './entry.ts';
 
 /**
- * Who takes part, as the log says: the seats of its last entry about them are in force, committed or not
- * (thesis, 4.1). One change at a time, so that any majority before and any after share a member.
+ * The cluster's membership according to the log. The last configuration entry applies, whether committed or
+ * not (thesis, 4.1). Only one change is made at a time, so any majority before it and any majority after it
+ * share a member.
  */
 export class Membership {
   /** By index, the first no later than the log's base. */
   #history: { readonly index: number; readonly seats: readonly Seat[] }[];
-  /** Of those named at the start, by id: they may have moved since the log was written. */
+  /**
+   * Addresses of the members configured at start-up, by id. They may have moved since the log was written.
+   */
   readonly #addresses: ReadonlyMap<number, string>;
 
   constructor(seats: readonly Seat[], index = 0) {
@@ -68,7 +71,7 @@ export class Membership {
     this.#history = this.#history.filter((each, at) => at === 0 || each.index < index);
   }
 
-  /** What was in force before `index` is not asked for any more. */
+  /** Drops the configurations that were superseded before `index`. */
   dropUntil(index: number): void {
     const first = this.#history.findLastIndex((each) => each.index <= index);
     if (first > 0) this.#history = this.#history.slice(first);

@@ -5,7 +5,7 @@ import type { Member } from './entry.ts';
 import type { Effect, Report } from './events.ts';
 import type { PersistentState } from './persistent-state.ts';
 
-/** What a step comes to: effects in their order, and the time at which it happens. */
+/** The result of a step: its effects in order, and the time at which it happens. */
 export class Outbox {
   nowMs = 0;
   /** Addresses of those that can be reached. */
@@ -42,10 +42,10 @@ export class Outbox {
   }
 
   /**
-   * Sends it once all that was appended so far is durable. Not if another term has begun by then: what it
-   * says of the log may not be true any more, and would count for the leader of the old term. On a full disk
-   * votes and answers to heartbeats would pile up: they are asked for again. What tells of entries is bounded
-   * by how many a leader sends.
+   * Sends a message once all records appended so far are durable. It is dropped if another term has begun by
+   * then: its statement about the log may no longer be true, and would count for the old term's leader. On a
+   * full disk, votes and heartbeat responses are dropped so that they do not pile up; they will be requested
+   * again. Acknowledgements of entries are bounded by how many entries a leader sends.
    */
   promise(to: Member, message: Message): void {
     const state = this.#state;

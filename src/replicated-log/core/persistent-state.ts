@@ -11,7 +11,7 @@ export interface PersistentStateOptions {
   /** At the first start. */
   readonly seats: readonly Seat[];
   readonly append: (record: Uint8Array) => void;
-  /** Of entries in one record. */
+  /** Maximum size of the entries in one record. */
   readonly batchBytesMax: number;
 }
 
@@ -78,7 +78,7 @@ export class PersistentState {
     return this.#underWay.length === 0;
   }
 
-  /** From now on this is somebody's journal. */
+  /** Marks the journal as belonging to a replica. */
   begin(): void {
     if (this.#owner !== undefined) return;
     this.#owner = this.id;
@@ -131,7 +131,7 @@ export class PersistentState {
     else this.#waiting.push({ records, run });
   }
 
-  /** So many more records are durable. */
+  /** Records that this many further records are durable. */
   durable(records: number): void {
     for (const isPromise of this.#underWay.splice(0, records)) if (isPromise) this.#mark++;
     this.#durable += records;
@@ -146,7 +146,7 @@ export class PersistentState {
     this.#written = base.index;
   }
 
-  /** What a snapshot of everything up to `index` begins with. */
+  /** Returns the head of a snapshot of everything up to `index`. */
   head(index: number): SnapshotHead {
     const { id, ballot, log, membership, marks } = this;
     return {
@@ -189,9 +189,9 @@ export class PersistentState {
   }
 
   /**
-   * Whatever stood from `first` on gives way. Those that a snapshot covers are passed over. It may know of
-   * records that come only behind it, because they waited for room on the disk: then each is replayed upon
-   * its own effect, and what the last of them has cut off must not come back.
+   * Replaces the entries from `first` on, skipping those that a snapshot covers. A snapshot may reflect
+   * records that follow it in the journal, because they waited for disk space. Each of those is then replayed
+   * on top of its own effect, and entries that the last of them truncated must not reappear.
    */
   replayEntries(first: number, entries: readonly Entry[]): void {
     const { log } = this;

@@ -8,13 +8,13 @@ export class Progress {
   match = 0;
   next: number;
   state: 'probing' | 'replicating' | 'snapshot' = 'probing';
-  /** Heard last in this term; it is given the time to answer at first. */
+  /** When the follower was last heard in this term. It starts with a full timeout in which to respond. */
   heardMs: number;
-  /** The last heartbeat it has answered. */
+  /** The last heartbeat that the follower has acknowledged. */
   round = 0;
   /** Since when it has been reachable and replicating; undefined while it is not. */
   steadySinceMs: number | undefined;
-  /** The last index of each message with entries that is not answered. */
+  /** The last index of each unacknowledged message with entries. */
   #inFlight: number[] = [];
   #isWaiting = false;
 
@@ -56,7 +56,7 @@ export class Progress {
     this.#probe(Math.max(this.match + 1, next));
   }
 
-  /** It has answered a heartbeat: what it has not answered before that is tried again. */
+  /** The follower has acknowledged a heartbeat, so earlier unacknowledged messages are sent again. */
   heard(round: number): void {
     if (round > this.round) this.round = round;
     this.#isWaiting = false;
@@ -68,12 +68,12 @@ export class Progress {
     this.state = 'snapshot';
   }
 
-  /** All of it has arrived, or it broke off: the next answer shows which. */
+  /** The snapshot transfer completed or broke off; the next response shows which. */
   snapshotEnded(): void {
     if (this.state === 'snapshot') this.#probe(this.next);
   }
 
-  /** The link is new. Whoever is there now may have less on his disk than he had. */
+  /** The link is new, so the follower may have less on its disk than before. */
   linked(): void {
     const next = this.match > 0 ? this.match + 1 : this.next;
     this.match = 0;

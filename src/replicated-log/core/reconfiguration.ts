@@ -33,7 +33,9 @@ export class Reconfiguration {
     this.#leadership.changeSeats(seats);
   }
 
-  /** Goes on with what is begun, also by a leader before, and answers when all of it is committed. */
+  /**
+   * Continues a change in progress, even one of a previous leader, and responds when all of it is committed.
+   */
   settle(commit: number): void {
     if (!this.#isSettled(commit)) return;
     const { seats } = this.#state.membership;
@@ -49,12 +51,12 @@ export class Reconfiguration {
     if (isDone) this.#end({ kind: 'changed' });
   }
 
-  /** Leadership is lost: nobody knows here what becomes of it. */
+  /** Leadership is lost, so the outcome of the change is unknown to this replica. */
   leave(): void {
     this.#end({ kind: 'unknown' });
   }
 
-  /** Who never comes up can be removed again: it would be in the way for ever. */
+  /** A new member that never starts can be removed again; otherwise it would block changes for ever. */
   #mayBegin(change: Change, commit: number): boolean {
     const pending = this.#asked?.change;
     const isGivenUp = change.kind === 'remove' && pending?.kind === 'add' && pending.id === change.id;

@@ -5,7 +5,10 @@ import type { PersistentState } from './persistent-state.ts';
 
 export type Recalled = Extract<Message, { kind: 'recalled' }>;
 
-/** doubted: damage, or a note of an earlier life; blank: nothing is there; whole: all that was written is. */
+/**
+ * `doubted`: damage, or a recovery marker of an earlier incarnation. `blank`: the disk is empty. `whole`: all
+ * writes are present.
+ */
 export type DiskCondition = 'whole' | 'doubted' | 'blank';
 
 export type Verdict =
@@ -31,7 +34,7 @@ export type Verdict =
 export class Recovery {
   readonly #state: PersistentState;
   readonly #patienceMs: number;
-  /** By address: whoever answers may be nobody that this disk has heard of. */
+  /** Responses by address, because a responder may be unknown to this disk. */
   readonly #answers = new Map<string, Recalled>();
   #condition: DiskCondition;
   #sinceMs = 0;
@@ -39,7 +42,7 @@ export class Recovery {
   /** When it was last judged what is known. */
   #judgedMs = 0;
   #floor: Position | undefined;
-  /** What it has found out is on its way to the disk. */
+  /** The result of the recovery is being written to disk. */
   #isBeingNoted = false;
   #isOver = false;
 
@@ -67,27 +70,30 @@ export class Recovery {
     return this.#sinceMs;
   }
 
-  /** Nobody whose log is behind this gets a vote, oneself included. */
+  /** No replica whose log is behind this position gets a vote, including this one. */
   get floor(): Position | undefined {
     return this.#floor;
   }
 
-  /** When to ask again, or to stop waiting. */
+  /** The time to repeat the requests, or to stop waiting. */
   get wakeAtMs(): number {
     if (this.#isOver) return Number.POSITIVE_INFINITY;
-    // When that has passed it waits for answers alone.
+    // After that time, recovery waits only for responses.
     const isPatient = this.#enoughAtMs > this.#judgedMs;
     return isPatient ? Math.min(this.#askAtMs, this.#enoughAtMs) : this.#askAtMs;
   }
 
-  /** Those to be asked now: also who has answered, since the members may be others by then. */
+  /**
+   * Returns the members to query now. This includes those that have responded, since the membership may have
+   * changed.
+   */
   due(nowMs: number): readonly Seat[] {
     if (this.#isOver || nowMs < this.#askAtMs) return [];
     this.#askAtMs = nowMs + limits.recallEveryMs;
     return this.#others();
   }
 
-  /** Somebody can be reached who could not. */
+  /** Repeats the requests, because a peer has become reachable. */
   askAgain(): void {
     this.#askAtMs = 0;
   }
@@ -118,7 +124,7 @@ export class Recovery {
     return 'done';
   }
 
-  /** Its log has come as far as the best of those it was told of. */
+  /** Whether the local log has caught up with the most advanced one that was reported. */
   catchUp(): boolean {
     if (this.#floor === undefined || comparePositions(this.#state.log.last, this.#floor) < 0) return false;
     this.#floor = undefined;
@@ -132,8 +138,8 @@ export class Recovery {
   }
 
   /**
-   * Two of three disks were emptied, and this replica was away when a new log began on them. Whatever it has
-   * promised, some leader or candidate has heard; here nobody has heard of anything.
+   * Detects that two of three disks were emptied, and a new log began on them while this replica was away.
+   * Some leader or candidate has seen every promise that it made, but here no peer has seen any.
    */
   get #isStranger(): boolean {
     const others = this.#others();
@@ -171,7 +177,7 @@ export class Recovery {
     );
   }
 
-  /** The voters as whoever has the latest log knows them; at first, as they were named. */
+  /** The other voters, according to the replica with the latest log; initially, as configured. */
   #others(): readonly Seat[] {
     const { log, membership, id } = this.#state;
     let last = log.last;

@@ -18,7 +18,7 @@ export interface ReplicaOptions {
   readonly seed: number;
   readonly machine: StateMachine;
   readonly buffers: LogBuffers;
-  /** How long a replica whose disk is whole waits for those who might remember more than it does. */
+  /** How long a replica with an intact disk waits for peers that might remember more than it does. */
   readonly recallPatienceMs: number;
   readonly watch?: WatchApplied | undefined;
 }
@@ -94,7 +94,7 @@ export class Replica implements Core<Event, Effect> {
   step(event: Event): readonly Effect[] {
     this.#outbox.begin(event.nowMs);
     this.#take(event);
-    // What was only just proposed or asked is nowhere yet: nothing has become possible by it.
+    // A new proposal or read has not been written or sent yet, so it cannot have enabled any progress.
     if (event.type === 'propose' || event.type === 'read') return this.#outbox.effects;
     this.#consensus.settle();
     this.#noteMarks();
@@ -182,7 +182,7 @@ export class Replica implements Core<Event, Effect> {
     else this.#consensus.wake();
   }
 
-  /** Asks those that have not answered, and takes part once enough of them have. */
+  /** Queries the peers that have not responded, and rejoins once enough of them have. */
   #recollect(): void {
     const recovery = this.#recovery;
     const outbox = this.#outbox;
@@ -229,7 +229,7 @@ export class Replica implements Core<Event, Effect> {
       this.#recovery?.answered(from, message);
       this.#recollect();
     } else if (this.#recovery?.isUnderWay === false) {
-      // Also from somebody who has no seat here yet: the entry that gives it may be in this very message.
+      // Also accepts a sender that is not a member yet: the entry that adds it may be in this very message.
       this.#consensus.hear({ id: sender.id, address: from }, message);
     }
   }
@@ -246,7 +246,7 @@ export class Replica implements Core<Event, Effect> {
     this.#consensus.install({ id: received.head.id, address: from }, received);
   }
 
-  /** What snapshots cover is kept in memory only for followers that lag a little. */
+  /** Entries covered by a snapshot are kept in memory only for followers that lag slightly. */
   #shorten(index: number): void {
     const { log, membership } = this.state;
     const { trailingEntriesMax, trailingBytesMax } = this.#options.buffers;
@@ -259,7 +259,7 @@ export class Replica implements Core<Event, Effect> {
     this.#marksAtMs = this.#outbox.nowMs + limits.marksDelayMs;
   }
 
-  /** Asked after every step: told only when something is new. */
+  /** Called after every step. Reports the status only if it has changed. */
   #showStatus(): void {
     const { membership, term } = this.state;
     const shown = this.#shown;
@@ -271,7 +271,7 @@ export class Replica implements Core<Event, Effect> {
   }
 }
 
-/** What was last told of the status. */
+/** The last reported status. */
 interface Shown {
   readonly role: Role;
   readonly term: number;

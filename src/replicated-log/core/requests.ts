@@ -56,7 +56,7 @@ export class Requests {
     this.#answered.clear();
     this.#bytes = 0;
     for (const chunk of chunks) {
-      // What is kept for long does not hold on to the chunk it came in.
+      // Copies the bytes, so that long-lived data does not retain the chunk it arrived in.
       const reader = new ByteReader(Buffer.copyBytesFrom(chunk));
       while (!reader.done) this.keep(reader.text(), reader.varint(), reader.view(reader.varint()));
     }

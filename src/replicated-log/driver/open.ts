@@ -46,7 +46,7 @@ export interface ReplicatedLogOptions {
   readonly recallPatienceMs?: number | undefined;
   /** Shows in the trace of a proposal that it was taken here. */
   readonly handleTraced?: HandleTraced | undefined;
-  /** For checks. */
+  /** Observes applied entries, for tests. */
   readonly watch?: WatchApplied | undefined;
 }
 
@@ -204,7 +204,7 @@ class Replaying implements Replay {
   /** Let go of once it is read: it may be large. */
   #snapshot: SnapshotReader | undefined = new SnapshotReader();
   snapshotBytes = 0;
-  /** What was wrong with the first thing that made no sense; nothing behind it is looked at. */
+  /** The first inconsistency found. Everything after it is ignored. */
   #problem: string | undefined;
 
   constructor(replica: Replica) {
@@ -221,7 +221,7 @@ class Replaying implements Replay {
     this.#read(() => this.replica.state.replay(decodeRecord(Buffer.copyBytesFrom(bytes))));
   }
 
-  /** What is in the way of a replica that has been read, if anything is. */
+  /** Returns the problem, if any, that prevents the replayed replica from starting. */
   finish(): string | undefined {
     this.#begin();
     if (this.#problem === undefined) return undefined;

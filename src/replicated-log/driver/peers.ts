@@ -14,7 +14,7 @@ import { limits } from '../limits.ts';
 import { messageKinds, snapshotStream } from '../messages.ts';
 import { SnapshotReader } from '../snapshot.ts';
 
-/** What another replica does, as the core is told. */
+/** Events from other replicas, as passed to the core. */
 export interface PeerListener {
   up(address: string): void;
   down(address: string): void;
@@ -102,7 +102,7 @@ export class Peers {
     if (this.#dialled.delete(to)) this.#dialled.set(to, this.#links.connect(to));
   }
 
-  /** What was sent in this turn leaves now. */
+  /** Sends the messages queued in this turn now. */
   flush(): void {
     for (const link of this.#up.values()) link.flush();
     this.#options.traces.flushed();

@@ -2,7 +2,7 @@ import type { Disk } from '../../host/index.ts';
 
 const name = 'forgotten';
 
-/** `failure` is what the disk says, for people. */
+/** `failure` is the disk's error message. */
 type Outcome = (failure: string | undefined) => void;
 
 /**

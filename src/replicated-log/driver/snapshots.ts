@@ -9,11 +9,11 @@ export interface SnapshotsOptions {
   readonly journal: Journal;
   readonly replica: Replica;
   readonly buffers: LogBuffers;
-  /** Of the snapshot that the journal began with; 0 without one. */
+  /** Size of the snapshot that the journal started from, or 0 if there was none. */
   readonly snapshotBytes: number;
   /** The journal has a snapshot of everything up to `index`. */
   readonly shortened: (index: number) => void;
-  /** What came from another replica is durable. */
+  /** Called when a snapshot received from another replica is durable. */
   readonly saved: () => void;
   readonly failed: (message: string) => void;
 }
@@ -47,7 +47,7 @@ export class Snapshots {
     if (isDue && clock.nowMs() >= this.#notBeforeMs) this.#take();
   }
 
-  /** Does nothing while one is under way: it is due again when that is over. */
+  /** Does nothing while a snapshot is in progress; the next becomes due when that one ends. */
   #take(): void {
     const { clock, journal, replica, buffers, shortened, saved, failed } = this.#options;
     const { index } = replica.applied;

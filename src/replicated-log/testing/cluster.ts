@@ -20,11 +20,11 @@ import { ListMachine } from './list-machine.ts';
 
 export interface ClusterOptions {
   readonly profile?: FaultProfile;
-  /** Of every log: what a test wants otherwise than by default. */
+  /** Overrides the default options of every log. */
   readonly log?: Partial<ReplicatedLogOptions>;
 }
 
-/** What a replica reported. */
+/** An event that a replica reported. */
 export interface ClusterEvent {
   readonly host: string;
   readonly type: string;

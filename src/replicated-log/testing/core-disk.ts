@@ -8,7 +8,7 @@ import { SnapshotReader, snapshotOf } from '../snapshot.ts';
 export class CoreDisk {
   snapshot: readonly Uint8Array[] = [];
   records: Uint8Array[] = [];
-  /** Of the records. */
+  /** Number of durable records. */
   durable = 0;
   /** It is written down that promises were forgotten. */
   isDoubted = false;
@@ -32,7 +32,7 @@ export class CoreDisk {
     this.isDoubted = false;
   }
 
-  /** What was not durable is gone. */
+  /** Discards the records that were not durable. */
   powerCut(): void {
     this.records.length = this.durable;
   }

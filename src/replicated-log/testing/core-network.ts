@@ -55,7 +55,7 @@ export class CoreNetwork {
   readonly #options: CoreNetworkOptions;
   readonly #disks = new Map<string, CoreDisk>();
   readonly #lives = new Map<string, Life>();
-  /** What replicas want of their disks, beside records. */
+  /** Pending disk operations of each replica, other than appends. */
   readonly #wishes = new Map<string, ('save-snapshot' | 'note-doubt')[]>();
   readonly #links = new Set<string>();
   readonly #founders: number;
@@ -73,7 +73,7 @@ export class CoreNetwork {
     }
   }
 
-  /** All, or these, are up, linked, and have asked each other what they may have forgotten. */
+  /** Returns a network whose replicas (all, or the given ones) are up, linked and recovered. */
   static ready(
     addresses: readonly string[],
     options?: CoreNetworkOptions,
@@ -147,7 +147,7 @@ export class CoreNetwork {
     this.do(two, { type: 'link-up', address: one });
   }
 
-  /** What was on its way is lost. */
+  /** Cuts a link. Messages in flight are lost. */
   cut(one: string, two: string): void {
     if (!this.#links.delete(nameOfLink(one, two))) return;
     this.parcels = this.parcels.filter(({ from, to }) => nameOfLink(from, to) !== nameOfLink(one, two));
@@ -159,7 +159,7 @@ export class CoreNetwork {
     for (const other of this.addresses) if (other !== address) this.cut(address, other);
   }
 
-  /** All that a replica has asked of its disk is done. */
+  /** Completes all pending disk operations of a replica. */
   sync(address: string): void {
     const disk = this.disk(address);
     const records = disk.undurable;
@@ -184,7 +184,7 @@ export class CoreNetwork {
     this.do(address, { type: 'shortened', index });
   }
 
-  /** What a leader sends to whoever lacks what it has dropped. */
+  /** Returns the snapshot that a leader sends to a follower that lacks compacted entries. */
   snapshotOf(address: string): Received {
     const reader = new SnapshotReader();
     const replica = this.replica(address);
@@ -228,7 +228,7 @@ export class CoreNetwork {
     this.do(address, { type: 'wake' });
   }
 
-  /** Everybody lives, for so long, with disks and a network that take no time. */
+  /** Runs all replicas for `ms`, with disks and a network that take no time. */
   pass(ms: number): void {
     const untilMs = this.nowMs + ms;
     for (let turn = 0; turn < 100_000; turn++) {
@@ -268,7 +268,10 @@ export class CoreNetwork {
     throw new Error(`The election of ${address} does not end.`);
   }
 
-  /** Proposes a text, under its own name unless a request is given; that is also who gets the answer. */
+  /**
+   * Proposes a text. The text also serves as the request's id, unless one is given; the response is stored
+   * under that id.
+   */
   propose(address: string, text: string, request = '', asker: Asker = text): void {
     this.do(address, { type: 'propose', proposal: { asker, command: Buffer.from(text), request } });
     this.do(address, { type: 'flush' });

@@ -3,7 +3,7 @@ import { tornTails, wipedDisk } from './stories/disks.ts';
 import { handover, learner, preVote } from './stories/leaders.ts';
 import { figure7, figure8 } from './stories/paper.ts';
 
-/** What a newcomer should have seen: each is told as the cores tell it. */
+/** Annotated example runs for newcomers, generated from the cores' own events. */
 export const stories: Readonly<Record<string, () => string>> = {
   'figure-7': figure7,
   'figure-8': figure8,

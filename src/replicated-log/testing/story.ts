@@ -8,10 +8,10 @@ import { wordOf } from './entries.ts';
 export class Story {
   readonly network: CoreNetwork;
   readonly #lines: string[];
-  /** Of answers. */
+  /** Number of responses printed so far. */
   #told = 0;
 
-  /** `lines`: what has been told before, of others. */
+  /** `lines` is the text of earlier stories. */
   constructor(network: CoreNetwork, title: string, lines = [title, '='.repeat(title.length)]) {
     this.network = network;
     this.#lines = lines;
@@ -26,7 +26,7 @@ export class Story {
     return `${this.#lines.join('\n')}\n`;
   }
 
-  /** What is to be learnt from what follows. */
+  /** Adds a commentary on what follows. */
   say(...lines: readonly string[]): void {
     this.#lines.push('', ...lines.map((line) => `# ${line}`.trimEnd()));
   }
@@ -65,7 +65,7 @@ export class Story {
     this.tell(`    ${address.padEnd(this.#width)}  has the members ${shown.join(', ')}`);
   }
 
-  /** Nobody leads, as far as this one knows, and it is the first to lose patience. */
+  /** Makes this replica lose its leader and time out first. */
   elect(address: string, isToldInFull = false): void {
     this.network.elect(address, isToldInFull ? (parcel) => this.tell(this.#lineOf(parcel)) : undefined);
     const { role, state } = this.network.replica(address);
@@ -73,7 +73,7 @@ export class Story {
     this.tell(`${address} stands, and ${outcome}`);
   }
 
-  /** These two talk, and nobody else, until they have nothing more to say or it is enough. */
+  /** Delivers messages between these two replicas only, until there are none left or `isEnough` holds. */
   talk(one: string, two: string, isEnough: () => boolean = () => false): void {
     for (let turn = 0; turn < 100; turn++) {
       if (isEnough()) return;
@@ -86,7 +86,7 @@ export class Story {
     throw new Error(`${one} and ${two} do not come to an end.`);
   }
 
-  /** Everything is delivered, and told; what is said again before there was an answer is told once. */
+  /** Delivers and prints all messages. A message that is repeated before its response is printed once. */
   play(): void {
     const told = new Set<string>();
     this.network.settle((parcel) => {
@@ -97,7 +97,7 @@ export class Story {
     this.answers();
   }
 
-  /** Everything is delivered; of that only the answers are told. */
+  /** Delivers all messages, and prints only the responses to clients. */
   settle(): void {
     this.network.settle();
     this.answers();
@@ -117,7 +117,7 @@ export class Story {
     return Math.max(...this.network.addresses.map(({ length }) => length));
   }
 
-  /** What clients have been told since the last time. */
+  /** Prints the responses that clients have received since the last call. */
   answers(): void {
     const answers = [...this.network.answers];
     for (const [asker, answer] of answers.slice(this.#told)) {

@@ -22,7 +22,9 @@ export interface DiskOptions {
   readonly recorder: Recorder;
 }
 
-/** What an operation does, for the faults that may befall it; `room` is a change that needs some. */
+/**
+ * The kind of an operation, which determines the faults that apply. `room` is a change that needs disk space.
+ */
 export type Nature = 'read' | 'change' | 'room' | 'sync';
 
 /** Lets operations take their time and effect, fail, and report: what files and the disk have in common. */
@@ -92,7 +94,7 @@ export class DiskActions implements Holder {
     });
   }
 
-  /** Reports without the disk having been asked. */
+  /** Reports an outcome without accessing the disk. */
   report<T>(done: Done<T>, outcome: Outcome<T>): void {
     this.#options.post(() => done(outcome));
   }

@@ -1,10 +1,10 @@
 import { limits } from '../limits.ts';
 
-/** A file's bytes, in memory that grows by doubling, and which of its blocks have been given room. */
+/** A file's bytes, in a buffer that grows by doubling, and the set of its allocated blocks. */
 export class Content {
   #bytes: Uint8Array<ArrayBuffer>;
   #length: number;
-  /** By number. A gap, or what a file was extended by, takes no room until it is written. */
+  /** Allocated block numbers. A hole or an extension takes no space until it is written. */
   readonly #blocks: Set<number>;
 
   constructor(bytes: Uint8Array = new Uint8Array(0), blocks: Iterable<number> = []) {
@@ -43,15 +43,15 @@ export class Content {
     this.#length = length;
   }
 
-  /** How many have room on the disk. */
+  /** Number of allocated blocks. */
   get blocks(): number {
     return this.#blocks.size;
   }
 
   /**
-   * How many of `length` bytes from `position` on can be written if the disk has so many blocks to give. A
-   * block half used has room for more on some file systems only, so where there is none to give there is
-   * none behind the end.
+   * Returns how many of `length` bytes at `position` can be written with the given number of free blocks.
+   * Only some file systems let a partly used block grow on a full disk, so with no free blocks nothing fits
+   * past the end.
    */
   roomAt(position: number, length: number, freeBlocks: number): number {
     const end = freeBlocks === 0 ? Math.min(position + length, this.#length) : position + length;

@@ -4,7 +4,7 @@ import type { DiskActions, Nature } from './actions.ts';
 import type { FileNode } from './inode.ts';
 import type { Outcome } from './medium.ts';
 
-/** An open file. As on the real host it closes behind the last operation under way. */
+/** An open file. As on the real host, it closes after its last pending operation. */
 export class SimulatedDiskFile implements DiskFile {
   readonly #path: string;
   readonly #node: FileNode;
@@ -41,7 +41,7 @@ export class SimulatedDiskFile implements DiskFile {
     let order = 0;
     const write = (): Outcome<void> => {
       if (!this.#hasRoom(position, bytes.byteLength)) {
-        // What room there is it takes.
+        // The write uses whatever space remains.
         this.#writePart(position, this.#actions.freeBlocks > 0 ? bytes : this.#somePart(bytes));
         return { ok: false, failure: { kind: 'full', message: 'The disk is full.' } };
       }
@@ -118,7 +118,7 @@ export class SimulatedDiskFile implements DiskFile {
     return bytes.subarray(0, this.#actions.prng.below(bytes.byteLength + 1));
   }
 
-  /** As far as there is room. Returns the order of the change; 0 when nothing was written. */
+  /** Writes as much as fits. Returns the order of the change; 0 when nothing was written. */
   #writePart(position: number, bytes: Uint8Array): number {
     const part = bytes.subarray(0, this.#node.roomAt(position, bytes.byteLength, this.#actions.freeBlocks));
     return part.byteLength === 0 ? 0 : this.#node.write(position, part);

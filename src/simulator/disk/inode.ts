@@ -15,7 +15,7 @@ interface Change {
   settled: boolean;
 }
 
-/** Whoever has a lock. dying: it has ended, and something that it began is still under way. */
+/** The holder of a lock. `dying` means that it has ended but still has an operation in flight. */
 export interface Holder {
   readonly state: 'alive' | 'dying' | 'gone';
 }
@@ -86,7 +86,10 @@ export class FileNode {
     this.#pending = this.#pending.filter((change) => change.order > mark);
   }
 
-  /** What should have become durable is torn; what did not is forgotten, though readers still see it. */
+  /**
+   * Tears the writes that should have become durable. The lost parts stay visible to readers but are never
+   * persisted.
+   */
   failSync(mark: number, prng: Prng): void {
     for (const change of this.#pending) {
       if (change.settled) apply(this.#durable, change.edit);
@@ -120,7 +123,7 @@ export class FileNode {
     return new FileNode(content);
   }
 
-  /** Takes the lock if nobody has it; else says how its holder is. */
+  /** Takes the lock if it is free; otherwise returns the state of its holder. */
   lock(holder: Holder): Holder['state'] {
     const state = this.#holder?.state ?? 'gone';
     if (state === 'gone') this.#holder = holder;
@@ -136,7 +139,7 @@ export class FileNode {
     return [...this.handles.values()].some((holder) => holder.state !== 'gone');
   }
 
-  /** Of `length` bytes from `position` on, so many can be written. */
+  /** Returns how many of `length` bytes at `position` can be written. */
   roomAt(position: number, length: number, freeBlocks: number): number {
     return this.cached.roomAt(position, length, freeBlocks);
   }

@@ -31,7 +31,7 @@ export class Medium {
   #names = new NameLog();
   /** Nothing new fits: files cannot grow, gaps in them not be filled, and names not be made. */
   full = false;
-  /** Files without a name that may still be open: they keep their room as long as they are. */
+  /** Unlinked files that may still be open. They keep their space until they are closed. */
   readonly #nameless = new Set<FileNode>();
   /** Virtual time at which an operation last failed by chance. */
   failedUs = Number.NEGATIVE_INFINITY;

@@ -60,7 +60,7 @@ export class Endpoint {
     return this.#state === 'closed';
   }
 
-  /** First packet: `open`, or the answer to one. */
+  /** Sends the first packet: `open`, or the response to one. */
   start(): void {
     this.#send(this.initiator ? 'open' : 'opened');
     this.#patience.await();
@@ -192,7 +192,7 @@ export class Endpoint {
     });
   }
 
-  /** Sends what the window has room for. */
+  /** Sends as much as the window allows. */
   #flush(): void {
     if (this.#state !== 'open') return;
     const out = this.#out;

@@ -129,7 +129,7 @@ class SimulatedConnection implements Connection {
   }
 }
 
-/** A connection to a host that does not exist, until its program has been told so. */
+/** A connection to a host that does not exist, until the failure is reported to the program. */
 class NoConnection implements Connection {
   readonly remote: Address;
   #destroyed = false;

@@ -23,7 +23,7 @@ export class ReceiveQueue {
     return this.#unreadBytes;
   }
 
-  /** Room for bytes that nobody has read yet. */
+  /** Remaining capacity for unread bytes. */
   get windowBytes(): number {
     return Math.max(0, limits.receiveBytesMax - this.#unreadBytes);
   }

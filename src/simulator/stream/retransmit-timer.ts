@@ -1,10 +1,7 @@
 import { limits } from '../limits.ts';
 import type { Event } from '../timeline.ts';
 
-/**
- * How an endpoint waits for an answer: it tries again after doubling times, and gives up when it has heard
- * nothing at all for too long.
- */
+/** Retransmits with exponential backoff, and gives up when nothing has been received for too long. */
 export class RetransmitTimer {
   readonly #nowMs: () => number;
   readonly #after: (delayMs: number, run: () => void) => Event;
@@ -34,7 +31,7 @@ export class RetransmitTimer {
     this.#giveUp = options.giveUp;
   }
 
-  /** Something was sent that wants an answer. */
+  /** Starts waiting for an acknowledgement. */
   await(): void {
     if (this.#waiting) return;
     this.#waiting = true;
@@ -43,12 +40,12 @@ export class RetransmitTimer {
     if (this.#timer === undefined) this.#arm(this.#waitMs);
   }
 
-  /** The peer lives, whatever it said. */
+  /** Any packet shows that the peer is alive. */
   heard(): void {
     this.#heardMs = this.#nowMs();
   }
 
-  /** What was waited for has come, or some of it. */
+  /** Some or all of the awaited acknowledgements have arrived. */
   progress(stillWaiting: boolean): void {
     this.#waitMs = limits.retransmitMsMin;
     this.#dueMs = this.#nowMs() + this.#waitMs;

@@ -1,13 +1,14 @@
 /**
- * What one packet of a byte stream carries. Positions count the stream's bytes from 0; its end takes one.
+ * One packet of a byte stream. Positions count the stream's bytes from 0; the end of the stream takes one
+ * position.
  */
 export interface Segment {
   /** Unlike a pair of ports never used again: a replayed packet finds no later connection. */
   readonly connection: number;
   readonly toAcceptor: boolean;
   /**
-   * open: asks for a connection to `port`; opened: there is one; data; ack; probe: asks for an ack;
-   * reset: there is no such connection, or no more.
+   * `open` requests a connection to `port`, and `opened` accepts it. `probe` requests an `ack`. `reset` means
+   * that the connection does not exist, or no longer does.
    */
   readonly kind: 'open' | 'opened' | 'data' | 'ack' | 'probe' | 'reset';
   readonly port: number;
@@ -17,7 +18,7 @@ export interface Segment {
   readonly end: boolean;
   /** Everything before this position has arrived. */
   readonly acknowledged: number;
-  /** How much more the sender of this segment has room for. */
+  /** The receive window of this segment's sender. */
   readonly windowBytes: number;
 }
 

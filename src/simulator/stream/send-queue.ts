@@ -7,8 +7,8 @@ interface Chunk {
 }
 
 /**
- * What one side has written, from the first byte not acknowledged on. Invariant: acknowledged <= sent <=
- * end, where the end of the stream, once said, takes one position behind the last byte.
+ * The bytes that one side has written, from the first unacknowledged one. Invariant: acknowledged <= sent <=
+ * end, where the end of the stream, once written, takes one position after the last byte.
  */
 export class SendQueue {
   #chunks: Chunk[] = [];
@@ -80,7 +80,7 @@ export class SendQueue {
     return { bytes, end };
   }
 
-  /** What `slice` gave from here was sent for the first time. */
+  /** Records that the result of `slice` was sent for the first time. */
   advance(length: number, end: boolean): void {
     this.#sent += length + (end ? 1 : 0);
     assert(this.#sent <= this.#end, 'no more is sent than was written');

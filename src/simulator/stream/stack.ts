@@ -14,7 +14,7 @@ export interface Node extends Station {
   readonly powered: boolean;
 }
 
-/** What all stacks of a simulation have in common. */
+/** State shared by all network stacks of a simulation. */
 export interface Internet {
   readonly timeline: Timeline;
   readonly packets: Packets;
@@ -23,7 +23,7 @@ export interface Internet {
   readonly find: (host: string) => Node | undefined;
 }
 
-/** What a program does with a new connection: its handlers, and how they are called. */
+/** A program's handlers for a new connection, and how they are called. */
 export type Welcome = (endpoint: Endpoint, remote: Address) => void;
 
 interface Bound {
@@ -45,7 +45,8 @@ export class Stack {
   readonly #endpoints = new Map<number, { readonly endpoint: Endpoint; readonly peer: Node }>();
   readonly #lingering: { readonly key: number; readonly untilUs: number }[] = [];
   /**
-   * Connections once asked of this machine: a replayed `open` must not open a second one under its number.
+   * Connections already requested of this machine: a replayed `open` must not open a second one with the same
+   * number.
    */
   readonly #known = new Set<number>();
   #lastPort = firstEphemeralPort - 1;

@@ -1,7 +1,7 @@
 import type { Event } from '../timeline.ts';
 import type { Segment } from './segment.ts';
 
-/** What an endpoint needs of the machine it is on. */
+/** The services that an endpoint needs from its machine. */
 export interface Wire {
   readonly nowMs: () => number;
   readonly silenceMsMax: () => number;

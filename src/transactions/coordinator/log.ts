@@ -29,7 +29,10 @@ export const notFound = (id: string): HoldfastError =>
 
 /** The transactions of one service. All its instances share the log, and write by compare-and-set. */
 export class TransactionLog {
-  /** Tells this log from another of the same service, which must not presume that a transaction aborted. */
+  /**
+   * Distinguishes this log from another of the same service, which must not presume that a transaction
+   * aborted.
+   */
   readonly id: string;
   readonly #database: Database<AnyTables>;
   readonly #plain: Executor;
@@ -178,6 +181,6 @@ function columnsOf(record: TransactionRecord): unknown[] {
   return [id, version, stateOf(record), dueMs, finishedMs, JSON.stringify(record)];
 }
 
-/** What the log stores of an idempotency key. */
+/** The stored form of an idempotency key. */
 export const hashKey = (name: string, key: string): string =>
   createHash('sha256').update(`${name}\n${key}`).digest('base64url');

@@ -123,7 +123,8 @@ export class Run {
   }
 
   /**
-   * Asking in order means that transactions with the same participants queue for locks and do not deadlock.
+   * Preparing in order means that transactions with the same participants queue for locks and do not
+   * deadlock.
    */
   async #collectVotes(): Promise<Votes> {
     const { steps } = this.#record;

@@ -7,7 +7,7 @@ import {
   type TransactionState,
 } from '../core/record.ts';
 
-/** What anyone who has the id may see. It contains no input, results or error messages. */
+/** The status that any holder of the id may see. It contains no input, results or error messages. */
 export interface TransactionStatus {
   readonly id: string;
   readonly name: string;
@@ -20,7 +20,7 @@ export interface TransactionStatus {
   }[];
 }
 
-/** What operators see. Times are milliseconds since the Unix epoch. */
+/** The details shown to operators. Times are milliseconds since the Unix epoch. */
 export interface TransactionDetails extends TransactionStatus {
   readonly steps: readonly (TransactionStatus['steps'][number] & {
     readonly compensationAttempts?: number | undefined;

@@ -2,12 +2,12 @@
  * The coordinator's transitions of two-phase commit with presumed abort (Mohan, Lindsay and Obermarck, 1986).
  * Votes are not logged: a coordinator that finds an undecided transaction aborts it. A commit is repeated
  * until every participant has acknowledged it. An abort is sent once, because a participant that misses it
- * asks.
+ * queries the coordinator.
  */
 import { assert } from '../../std/index.ts';
 import { backOff, cancellation, type Failure, finish, lease, type TransactionRecord } from './record.ts';
 
-/** The participants are asked in order. `prepared` of them voted yes, and then the next one did not. */
+/** The participants are prepared in order. `prepared` of them voted yes, and then the next one did not. */
 export interface Votes {
   readonly prepared: number;
   readonly failure?: Failure | undefined;

@@ -25,7 +25,7 @@ const late: StepResponse = {
   failure: { code: 'aborted', message: 'The transaction has already been aborted.' },
 };
 
-/** Applies the requests of coordinators, each once, and asks them about what is left open. */
+/** Applies each request of a coordinator once, and queries coordinators about unresolved steps. */
 export class Participant {
   readonly #context: ServiceContext;
   readonly #plain: Kysely<AnyTables>;
@@ -67,7 +67,7 @@ export class Participant {
   }
 
   /**
-   * Asks coordinators about the records that are due. A prepared step follows the decision, and any other
+   * Queries coordinators about the records that are due. A prepared step follows the decision, and any other
    * record is removed once the coordinator has forgotten the transaction. Returns whether more may be due.
    */
   async inquire(): Promise<boolean> {

@@ -24,7 +24,7 @@ const request = (phase, more) => ({
   ...more,
 });
 
-/** What holds for sagas on both database engines. */
+/** Tests sagas on a database engine. */
 export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
   it('runs steps of each kind, and compensates them in reverse order after a refusal', async () => {
     const start = await openStage(newPlace, ['shop', 'bank']);
@@ -134,7 +134,7 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
   });
 }
 
-/** What holds for participants and two-phase commit on both database engines. */
+/** Tests participants and two-phase commit on a database engine. */
 export function participantAcceptance(newPlace: () => Promise<TestPlace>): void {
   it('applies duplicates once, refuses an action after its compensation, and needs the key', async () => {
     const start = await openStage(newPlace, ['bank']);

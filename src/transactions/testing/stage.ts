@@ -13,7 +13,7 @@ export interface Parts {
   readonly transactions?: TransactionDefinitions;
   /** How far the instance's wall clock is ahead. */
   readonly aheadMs?: number;
-  /** A further instance listens on a port of its own, which nobody calls. */
+  /** An additional instance listens on its own port, which receives no calls. */
   readonly isFurther?: boolean;
 }
 

@@ -5,9 +5,9 @@ import { limits } from '../../limits.ts';
 export interface RedisAddress {
   /** As it was given, with the password in it: never log it. */
   readonly url: string;
-  /** For people: host, port and database. */
+  /** The host, port and database, for messages. */
   readonly shown: string;
-  /** What every key begins with. */
+  /** The prefix of every key. */
   readonly prefix: string;
 }
 
@@ -21,7 +21,7 @@ export function redisAddress(url: string, prefix: string = defaultPrefix): Redis
   const parsed = URL.parse(url);
   const isRedis = parsed?.protocol === 'redis:' || parsed?.protocol === 'rediss:';
   if (parsed === null || !isRedis || parsed.hostname === '' || !/^\/?(\d{1,5})?$/.test(parsed.pathname)) {
-    // What was given may hold a password, so it is not repeated.
+    // The URL may contain a password, so the message does not repeat it.
     const form = 'redis://127.0.0.1:6379, redis://user:password@host:6379/0 or rediss://... for TLS';
     throw new HoldfastError('invalid_argument', `REDIS_URL must be an address such as ${form}.`);
   }

@@ -12,8 +12,8 @@ export interface ConnectionOptions {
 }
 
 /**
- * One connection to Redis, from its first command to its end; it is never mended. A command that is not
- * answered in time ends it: the answers to later ones would come behind that one's.
+ * One connection to Redis, which never reconnects. A command that times out ends it, because the replies to
+ * later commands would queue behind the missing one.
  */
 export class RedisConnection {
   readonly #options: ConnectionOptions;
@@ -41,7 +41,7 @@ export class RedisConnection {
       RESP: 2,
       disableOfflineQueue: true,
       commandsQueueMaxLength: limits.storeCommandsMax,
-      // Deadlines are kept here: the library's own ends with a command's sending, not with its answer.
+      // Deadlines are enforced here: the library's timeout covers only sending a command, not its reply.
       commandOptions: { timeout: 0 },
       socket: { reconnectStrategy: false, connectTimeout: limits.storeConnectMs, ...tls },
     }) as unknown as Client;
@@ -50,7 +50,7 @@ export class RedisConnection {
     return connection;
   }
 
-  /** False once it has ended: then nobody knows what became of the commands that it failed. */
+  /** False once the connection has ended. The outcome of the commands that it failed is unknown. */
   get isOpen(): boolean {
     return this.#failure === undefined;
   }
@@ -72,7 +72,7 @@ export class RedisConnection {
     return this.#within(withinMs, this.#client.sendCommand(parts));
   }
 
-  /** Ends it because what it answers makes no sense. */
+  /** Ends the connection because of an invalid reply. */
   fail(error: unknown): void {
     this.#end(redisFailure(error, this.#options.address.shown));
   }

@@ -1,7 +1,7 @@
 import { describeError } from '../../../std/index.ts';
 import { limits } from '../../limits.ts';
 
-/** Why Redis cannot be used, in a sentence for people. */
+/** An error whose message explains to an operator why Redis cannot be used. */
 export class RedisFailure extends Error {
   override readonly name = 'RedisFailure';
 
@@ -20,7 +20,7 @@ const outOfMemory = /\bOOM\b/;
 
 type Explain = (where: string) => string;
 
-/** By what stands in Redis' answer, wherever in it: scripts wrap the errors of what they call. */
+/** Patterns match anywhere in Redis' reply, because scripts wrap the errors of the commands they call. */
 const answers: readonly (readonly [RegExp, Explain])[] = [
   [outOfMemory, (where) => `${where} is full: give it more maxmemory, or remove other data.`],
   [
@@ -47,7 +47,7 @@ const answers: readonly (readonly [RegExp, Explain])[] = [
   [/max number of clients/, (where) => `${where} takes no more connections: raise its maxclients.`],
 ];
 
-/** What a connection or a command ended with, in a sentence. */
+/** Converts the error of a connection or a command into a readable failure. */
 export function redisFailure(error: unknown, shown: string): RedisFailure {
   if (error instanceof RedisFailure) return error;
   const where = `Redis at ${shown}`;

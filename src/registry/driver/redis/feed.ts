@@ -27,7 +27,7 @@ export class Feed {
       host,
       address,
       onUp: (connection) => {
-        // What it fails with has ended the connection, and the link makes another.
+        // A failure has already ended the connection, and the link opens another.
         this.#follow(connection).catch((error) => connection.fail(error));
       },
     });
@@ -49,7 +49,7 @@ export class Feed {
       const from = revision();
       const changes = from === undefined ? undefined : await leases.follow(connection, from);
       if (changes !== undefined && this.#link.state === connection) onChanges(changes);
-      // What does not follow on the list comes again at once, until the list was loaded.
+      // Changes that do not follow on the list would be returned again at once, until the list is reloaded.
       if (changes?.length !== 0 && revision() === from) await after(host.clock, limits.tickMs);
     }
   }

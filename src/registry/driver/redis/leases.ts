@@ -13,11 +13,11 @@ import { type ScriptName, scriptsFor } from './scripts.lua.ts';
 
 type Report = Extract<StoreEvent, { type: 'began' }> | LeasesReport;
 
-/** What a script answered: where the store stands, and what came of the request. */
+/** A script's reply: the store's status, and the outcome of the request. */
 export interface Reply<Outcome> {
   readonly word: StoreWord;
   readonly held: Held | undefined;
-  /** What happened to the store meanwhile, told to whoever asked next. */
+  /** Events in the store since the last call, delivered to the next caller. */
   readonly reports: readonly Report[];
   readonly outcome: Outcome;
 }
@@ -35,7 +35,7 @@ export interface LoadedList {
 export interface LeasesOptions {
   readonly prefix: string;
   readonly settings: ScriptSettings;
-  /** The name of the next life of the store, should this call begin one. */
+  /** Returns the name of the store's next epoch, in case this call begins one. */
   readonly newEpoch: () => string;
   readonly nowMs: () => number;
 }

@@ -26,16 +26,16 @@ local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)`;
 
 /**
- * What every script begins with: LeasesCore's state, kept in Redis. Each script is one step of that core,
- * so that all registries decide alike and nothing happens between two halves of a decision.
+ * The prologue of every script: LeasesCore's state, kept in Redis. Each script is one step of that core, so
+ * that all registries decide alike and nothing happens between two halves of a decision.
  *
  * - state: a hash; its fields are read below. instances: `service/id` to incarnation, bytes and JSON, a line
  *   each. leases: `service/id` by when it runs out. renewals: by when one of it has been missed. sequences:
- *   the last put's number, or nothing.
- *   fences: `service/id/incarnation` in the order in which they came. changes: a stream, ids are revisions.
- * - Leases run by `clock`, which goes on only while somebody asks: a gap longer than the stall limit, and a
- *   clock set back, count for nothing. So no lease runs out for the time in which Redis, or every registry,
- *   was away.
+ *   the last put's number, or nothing. fences: `service/id/incarnation` in the order in which they came.
+ *   changes: a stream, ids are revisions.
+ * - Leases run by `clock`, which advances only while scripts are called: a gap longer than the stall limit,
+ *   and a clock set back, count for nothing. So no lease runs out for the time in which Redis, or every
+ *   registry, was away.
  * - ARGV[1] is the run id of this Redis process. Another one than before means a restart, and a restart may
  *   have lost the last changes: the revisions begin again under a new epoch, which is ARGV[2]. The leases
  *   that are left stay. When keys are missing (flushed, evicted), everything begins again.
@@ -75,7 +75,7 @@ redis.call('HSET', state, 'last', now, 'clock', clock, 'size', size, 'bytes', by
 ${shared(historyMax)}`;
 }
 
-/** What scripts do to leases; `word` is what every one of them answers, and some more. */
+/** Lease operations that the scripts share. Every script builds its reply with `word`. */
 function shared(historyMax: number): string {
   return `
 local function whole_number(number)

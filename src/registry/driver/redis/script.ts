@@ -7,16 +7,16 @@ export interface RedisScript {
   readonly sha: string;
 }
 
-/** @internal What came of a script that is not the store's own. */
+/** @internal The outcome of a script other than the store's own. */
 export type ScriptOutcome =
   | { readonly result: 'answered'; readonly answer: unknown }
   | {
       readonly result: 'failed';
-      /** A sentence for people. */
+      /** A readable explanation. */
       readonly why: string;
       /** Redis has no memory left. */
       readonly noRoom: boolean;
-      /** It was sent and not answered. */
+      /** The script was sent, but no reply arrived. */
       readonly mayHaveRun: boolean;
     };
 
@@ -25,7 +25,7 @@ export function redisScript(source: string): RedisScript {
   return { source, sha: createHash('sha1').update(source).digest('hex') };
 }
 
-/** What the script answers. Rejects with a RedisFailure, as `RedisConnection.call` does. */
+/** Resolves to the script's reply. Rejects with a RedisFailure, as `RedisConnection.call` does. */
 export function runScript(
   connection: RedisConnection,
   { source, sha }: RedisScript,
@@ -34,7 +34,7 @@ export function runScript(
 ): Promise<unknown> {
   const rest = [String(keys.length), ...keys, ...args];
   return connection.call(['EVALSHA', sha, ...rest]).catch((error: Error) => {
-    // Redis forgets scripts when it restarts or is told to. Then nothing was run.
+    // Redis forgets scripts on a restart or a flush. In that case nothing was run.
     if (!String(error.cause).includes('NOSCRIPT')) throw error;
     return connection.call(['EVAL', source, ...rest]);
   });

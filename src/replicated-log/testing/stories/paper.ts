@@ -11,7 +11,7 @@ function journal(term: number, log: string): readonly LogRecord[] {
   ];
 }
 
-/** What is to be learnt from each follower. */
+/** The point that each follower illustrates. */
 const lessons: Readonly<Record<string, string>> = {
   a: 'a lacks an entry. It says where its log ends, and gets what is behind that.',
   b: 'b lacks seven. They come in one go.',

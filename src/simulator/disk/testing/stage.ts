@@ -16,7 +16,7 @@ export interface Stage {
   ok<T>(begin: (done: Done<T>) => void): T;
 }
 
-/** A calm simulation with one host, and its disk as told. */
+/** A fault-free simulation with one host and the given disk profile. */
 export function stage(seed: number, disk: Partial<DiskProfile> = {}): Stage {
   const simulation = createSimulation({ seed, profile: { ...calm, disk: { ...calm.disk, ...disk } } });
   const host = simulation.host('a');
