@@ -2,8 +2,20 @@ import type { Timer } from '../host/index.ts';
 import type { Prng } from '../std/index.ts';
 import type { DiskImage } from './disk/medium.ts';
 import type { SimulatedHost } from './host.ts';
+import type { Partition } from './links.ts';
 import type { FaultSchedule } from './profile.ts';
-import type { Simulation } from './simulation.ts';
+
+/** The part of a simulation that faults are injected into. */
+interface Target {
+  readonly hosts: readonly SimulatedHost[];
+  after(delayMs: number, run: () => void): Timer;
+  partition(
+    from: readonly string[],
+    to: readonly string[],
+    options: { readonly oneWay: boolean },
+  ): Partition;
+  clog(from: string, to: string, durationMs: number): void;
+}
 
 /** Copies of disks are taken this often, to be put back after a power cut. */
 const imageEveryMs = 1000;
@@ -13,14 +25,14 @@ const imageEveryMs = 1000;
  * Only hosts with a program are crashed, paused or damaged; any link may fail.
  */
 export class Injector {
-  readonly #simulation: Simulation;
+  readonly #simulation: Target;
   readonly #schedule: FaultSchedule;
   readonly #prng: Prng;
   readonly #damaged = new Set<string>();
   readonly #images = new Map<string, DiskImage>();
   #timers = new Set<Timer>();
 
-  constructor(simulation: Simulation, schedule: FaultSchedule, prng: Prng) {
+  constructor(simulation: Target, schedule: FaultSchedule, prng: Prng) {
     this.#simulation = simulation;
     this.#schedule = schedule;
     this.#prng = prng;

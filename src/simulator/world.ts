@@ -1,9 +1,14 @@
 import type { Prng } from '../std/index.ts';
-import type { SimulatedHost } from './host.ts';
+import type { Station } from './packets.ts';
 import type { DiskProfile } from './profile.ts';
 import type { Internet } from './stream/stack.ts';
 import type { Life, Timeline } from './timeline.ts';
 import type { Recorder } from './trace.ts';
+
+/** A host as the destination of messages. */
+interface Receiver extends Station {
+  receiveMessage(message: unknown, from: string): void;
+}
 
 /** State shared by all hosts of a simulation. */
 export interface World {
@@ -15,6 +20,6 @@ export interface World {
   readonly internet: Internet;
   readonly diskPrng: Prng;
   readonly diskProfile: () => DiskProfile;
-  readonly hosts: (name: string) => SimulatedHost | undefined;
+  readonly hosts: (name: string) => Receiver | undefined;
   readonly describe: (message: unknown) => string;
 }

@@ -1,4 +1,4 @@
-import type { CommandContext, RunningInstance } from './config.ts';
+import type { CommandContext, RunningInstance } from './command-context.ts';
 
 /**
  * A system's support for drills. The platform injects faults and measures; the system supplies clients that

@@ -5,15 +5,14 @@ export {
   defineConfig,
   type ModuleService,
 } from './app.ts';
+export type { CommandContext, RunningInstance } from './command-context.ts';
 export {
-  type CommandContext,
   type Config,
   type DemoContext,
   type DeployOptions,
   defineSystem,
   type GatewayOptions,
   type LoadContext,
-  type RunningInstance,
   type ServerConfig,
   type Service,
   type ServiceOverride,

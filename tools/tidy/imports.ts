@@ -1,7 +1,7 @@
 import { isBuiltin } from 'node:module';
 import path from 'node:path';
 import type { AnyNode, Program } from 'acorn';
-import type { Manifest } from './tree.ts';
+import type { Manifest } from './files.ts';
 import { lineAt, lineOf, walk } from './walk.ts';
 
 /** One place where a file imports from another, or exports what another has. */

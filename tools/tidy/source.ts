@@ -1,8 +1,8 @@
 import { stripTypeScriptTypes } from 'node:module';
 import path from 'node:path';
 import { type Comment, type Program, parse } from 'acorn';
+import type { Manifest, TextFile } from './files.ts';
 import { type ImportSite, importsOf } from './imports.ts';
-import type { Manifest, TextFile } from './tree.ts';
 
 /**
  * One file of code, parsed. TypeScript is parsed as Node runs it: types are blanked out, and what remains

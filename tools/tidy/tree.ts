@@ -1,5 +1,6 @@
 import fs from 'node:fs';
 import path from 'node:path';
+import type { Manifest, TextFile } from './files.ts';
 import { isGenerated } from './layout.ts';
 import { parseSource, type Source } from './source.ts';
 
@@ -13,21 +14,6 @@ export interface Tree {
   has(path: string): boolean;
   /** Whether a folder is there, and every folder that is. */
   readonly folders: ReadonlySet<string>;
-}
-
-export interface TextFile {
-  readonly path: string;
-  readonly text: string;
-  readonly lines: readonly string[];
-}
-
-/** The parts of package.json that rules ask for. */
-export interface Manifest {
-  readonly name: string;
-  readonly exports: Readonly<Record<string, string>>;
-  readonly bin: Readonly<Record<string, string>>;
-  readonly scripts: Readonly<Record<string, string>>;
-  readonly dependencies: Readonly<Record<string, string>>;
 }
 
 const ignored = new Set(['node_modules', '.git', '.holdfast', '.cache', 'coverage', 'dist']);

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../disk.ts';
-import type { DiskStage } from './disk.ts';
+import type { DiskStage } from './disk-stage.ts';
 
 /** Begins an operation; the port's promise that it completes later and once is checked on the way. */
 export function ask<T>(

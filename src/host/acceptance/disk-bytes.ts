@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { DiskFile } from '../disk.ts';
-import type { DiskStage } from './disk.ts';
 import { ask, fail, open, read, succeed, write } from './disk-ask.ts';
+import type { DiskStage } from './disk-stage.ts';
 import { expectEqualBytes, pattern } from './network-pair.ts';
 
 export async function readsBack(stage: DiskStage): Promise<void> {

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { DiskLock } from '../disk.ts';
-import type { DiskStage } from './disk.ts';
 import { ask, fail, list, succeed } from './disk-ask.ts';
+import type { DiskStage } from './disk-stage.ts';
 
 export async function excludes(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/lock`;

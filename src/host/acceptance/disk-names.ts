@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import type { DiskStage } from './disk.ts';
 import { fail, list, open, read, succeed, write } from './disk-ask.ts';
+import type { DiskStage } from './disk-stage.ts';
 
 export async function makesFolders(stage: DiskStage): Promise<void> {
   const { disk, folder } = stage;

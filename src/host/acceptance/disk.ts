@@ -1,19 +1,11 @@
 import { describe, it } from 'vitest';
-import type { Disk } from '../disk.ts';
 import type { Faults } from '../faults.ts';
 import * as bytes from './disk-bytes.ts';
 import * as locks from './disk-locks.ts';
 import * as names from './disk-names.ts';
 import * as room from './disk-room.ts';
-import { type MakeStage, on, type Stage } from './stage.ts';
-
-export interface DiskStage extends Stage {
-  readonly disk: Disk;
-  /** An empty folder. */
-  readonly folder: string;
-  /** Those of the disk's host, to be injected. */
-  readonly faults: Faults;
-}
+import type { DiskStage } from './disk-stage.ts';
+import { type MakeStage, on } from './stage.ts';
 
 /** Registers the tests that every `Disk` must pass in the absence of crashes. */
 export function diskAcceptance(name: string, make: MakeStage<DiskStage>): void {

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { NetworkFailure } from '../network.ts';
-import type { NetworkStage } from './network.ts';
 import { connect, connected, finish, listen } from './network-pair.ts';
+import type { NetworkStage } from './network-stage.ts';
 import type { Transcript } from './transcript.ts';
 
 export async function takesFreePorts(stage: NetworkStage): Promise<void> {

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { Address, Listener } from '../network.ts';
-import type { NetworkStage } from './network.ts';
+import type { NetworkStage } from './network-stage.ts';
 import { Transcript } from './transcript.ts';
 
 /** Listens; `accepted` gathers the server's end of each connection. */

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import type { NetworkStage } from './network.ts';
 import { connect, connected, expectEqualBytes, finish, listen, pattern, writeAll } from './network-pair.ts';
+import type { NetworkStage } from './network-stage.ts';
 import type { Transcript } from './transcript.ts';
 
 const megabyte = 1024 * 1024;

@@ -1,19 +1,9 @@
 import { describe, it } from 'vitest';
-import type { Address, Network } from '../network.ts';
 import * as breaking from './network-breaking.ts';
 import * as listening from './network-listening.ts';
+import type { NetworkStage } from './network-stage.ts';
 import * as streaming from './network-streaming.ts';
-import { type MakeStage, on, type Stage } from './stage.ts';
-
-export interface NetworkStage extends Stage {
-  /** The two sides; they may be the same. */
-  readonly server: Network;
-  readonly client: Network;
-  /** Where `server` listens and `client` finds it. */
-  readonly host: string;
-  /** An address there is no way to. */
-  readonly nowhere: Address;
-}
+import { type MakeStage, on } from './stage.ts';
 
 /** Registers the tests that every `Network` must pass. */
 export function networkAcceptance(name: string, make: MakeStage<NetworkStage>): void {

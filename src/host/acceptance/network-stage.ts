@@ -1,0 +1,12 @@
+import type { Address, Network } from '../network.ts';
+import type { Stage } from './stage.ts';
+
+export interface NetworkStage extends Stage {
+  /** The two sides; they may be the same. */
+  readonly server: Network;
+  readonly client: Network;
+  /** Where `server` listens and `client` finds it. */
+  readonly host: string;
+  /** An address there is no way to. */
+  readonly nowhere: Address;
+}
