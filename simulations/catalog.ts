@@ -13,9 +13,9 @@ import { toystoreScenario } from './scenarios/toystore/scenario.ts';
 /** A scenario with a mistake planted in it: some seed must make it fail, or the scenario proves nothing. */
 export interface Canary {
   readonly scenario: Scenario;
-  /** What is wrong, on purpose. */
+  /** Describes the deliberate bug. */
   readonly bug: string;
-  /** What a failure must say, where one check in particular has to find it. */
+  /** Text that the failure must contain, if one particular check has to find the bug. */
   readonly foundBy?: string | undefined;
 }
 
@@ -54,7 +54,7 @@ export const canaries: readonly Canary[] = [
   })),
 ];
 
-/** Runs of a scenario when nobody says how many: those that are short make up for it by their number. */
+/** The default number of seeds. Short scenarios get more. */
 export function seedsByDefault({ name }: Scenario): number {
   return { calls: 10_000, causal: 2_000, log: 2_000, toystore: 2_000 }[name] ?? 100;
 }

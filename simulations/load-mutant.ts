@@ -13,13 +13,13 @@ export interface SourceChange {
 /** A mistake planted in the source of a folder. */
 export interface SourceMutant extends SourceChange {
   readonly name: string;
-  /** What is wrong, on purpose. */
+  /** Describes the deliberate bug. */
   readonly bug: string;
   /** Where one mistake alone would be made good elsewhere. */
   readonly besides?: readonly SourceChange[] | undefined;
 }
 
-/** What is copied and loaded. */
+/** The folder that is copied and loaded. */
 export interface MutatedFolder {
   /** src by default. */
   readonly within?: 'src' | 'systems' | undefined;

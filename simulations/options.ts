@@ -14,7 +14,7 @@ export interface SimulationOptions {
   readonly quick?: boolean | undefined;
 }
 
-/** What the command line asks for, or what to print instead of running. */
+/** Parses the command line into options, or into a text to print instead of running. */
 export function parseOptions(
   args: readonly string[],
 ):

@@ -31,7 +31,7 @@ export interface Session {
   readonly print: (line: string) => void;
 }
 
-/** Runs what the options ask for, a line for each scenario. */
+/** Runs the selected scenarios, and prints a line for each. */
 export function runSession(session: Session): { readonly passed: number; readonly failed: number } {
   const { scenario: name } = session.options;
   const chosen = scenarios.filter((scenario) => name === undefined || scenario.name === name);
@@ -51,7 +51,7 @@ function runOne(session: Session, scenario: Scenario): boolean {
   return seed === undefined ? runMany(session, scenario) : replay(session, scenario, seed);
 }
 
-/** One seed, its story told as it happens, and again in silence. */
+/** Runs one seed while printing its trace, and then again silently. */
 function replay({ print }: Session, scenario: Scenario, seed: number): boolean {
   const printer = new TracePrinter(scenario, print);
   const whole = { transcriptLines: simulatorLimits.transcriptLinesMax };
@@ -104,7 +104,7 @@ function runCanaries(session: Session): boolean {
   return lost.length === 0;
 }
 
-/** The seed that found it before comes first, unless the canaries are asked for by name. */
+/** The seed that found the bug before comes first, unless the canaries are selected by name. */
 function* seedsFor({ scenario: { name } }: Canary, { options, regressions }: Session): Generator<number> {
   if (options.scenario !== allCanaries) yield* regressions.get(name) ?? [];
   for (let seed = 1; seed <= canarySeedsMax; seed++) yield seed;

@@ -31,7 +31,7 @@ export interface SmallRegistry {
   readonly url: string;
   /** The packages that were downloaded, in order. */
   readonly downloads: string[];
-  /** How downloads are answered: at once, not before the mode changes, or one of them with status 500. */
+  /** Sets how downloads respond: at once, not until the mode changes, or one of them with status 500. */
   set(mode: Mode): void;
 }
 
@@ -42,7 +42,7 @@ interface Package {
   readonly archive: Buffer;
 }
 
-/** `node-pinned`, of version `nodeVersion`, brings a Node that only tells a version; `plain` is empty. */
+/** `node-pinned`, of version `nodeVersion`, brings a Node that only prints its version; `plain` is empty. */
 export async function createSmallProject(nodeVersion = '1.0.0'): Promise<SmallProject> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast setup '));
   const root = path.join(folder, 'project');

@@ -1,4 +1,4 @@
-/** What a run of tests came to. Remarks are for the person who reads the end of it, one line each. */
+/** The result of a test run. Remarks are printed at its end, one line each. */
 export interface Outcome {
   readonly passed: number;
   readonly failed: number;

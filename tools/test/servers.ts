@@ -54,17 +54,17 @@ const servers: readonly NeededServer[] = [
   },
 ];
 
-/** What those tests begin with, as root or as the root of a user namespace. */
+/** The command that those tests begin with, as root or as the root of a user namespace. */
 function bridgeOfItsOwn(): string[] {
   const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user'];
   return [...user, '--net', 'ip', 'link', 'add', 'sw', 'type', 'bridge'];
 }
 
-/** What the tests that need a server, and the modules they use it by, are named after; and its client. */
+/** Each server's name, as used in the names of tests and modules that need it, and its client library. */
 export const neededServers: readonly Pick<NeededServer, 'name' | 'client'>[] = servers;
 
 export interface LeftOut {
-  /** For vitest. */
+  /** Arguments for vitest. */
   readonly args: readonly string[];
   readonly remarks: readonly string[];
 }

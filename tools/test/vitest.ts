@@ -7,7 +7,7 @@ import type { Outcome } from './outcome.ts';
 /** The parts of vitest's JSON report that are read. */
 interface Report {
   readonly testResults: readonly {
-    /** Of the file. */
+    /** The name of the test file. */
     readonly name: string;
     readonly status: string;
     readonly assertionResults: readonly {

@@ -4,7 +4,7 @@ export interface TextFile {
   readonly lines: readonly string[];
 }
 
-/** The parts of package.json that rules ask for. */
+/** The parts of package.json that rules use. */
 export interface Manifest {
   readonly name: string;
   readonly exports: Readonly<Record<string, string>>;

@@ -41,7 +41,7 @@ export const subEntries: readonly string[] = [
   'src/service/testing',
 ];
 
-/** What proves the platform and is no part of what runs: for tests and simulations. */
+/** Folders that only tests and simulations use. They are not part of a running system. */
 export const proofFolders: readonly string[] = ['simulator', 'checkers', 'simulate'];
 
 export function rankOf(folder: string): number | undefined {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describeFinding, type Rule } from './finding.ts';
 import { readTree } from './tree.ts';
 
-/** What a rule says about a repository of these files, as it is printed. */
+/** Returns a rule's findings, as printed, for a repository of these files. */
 export function findingsOf(rule: Rule, files: Readonly<Record<string, string>>): string[] {
   return inSmallTree(files, (root) => {
     return [...rule.check(readTree(root))].map((finding) => describeFinding(rule, finding));

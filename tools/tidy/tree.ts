@@ -4,7 +4,7 @@ import type { Manifest, TextFile } from './files.ts';
 import { isGenerated } from './layout.ts';
 import { parseSource, type Source } from './source.ts';
 
-/** What a rule looks at: every file of the repository, read once. Paths are relative, with `/`. */
+/** The input of a rule: every file of the repository, read once. Paths are relative, with `/`. */
 export interface Tree {
   readonly files: ReadonlyMap<string, TextFile>;
   /** Code that was written by hand. */

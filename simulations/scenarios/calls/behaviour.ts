@@ -9,11 +9,11 @@ const kinds = [
 /** How an instance treats requests at the moment. */
 export interface Behaviour {
   readonly kind: (typeof kinds)[number];
-  /** How long an answer takes. */
+  /** Response latency. */
   readonly latencyMs: number;
   /** flaky: of its requests. */
   readonly failureShare: number;
-  /** flapping: it is well and ill in turns of this length. */
+  /** For `flapping`: the length of the alternating healthy and unhealthy periods. */
   readonly periodMs: number;
 }
 

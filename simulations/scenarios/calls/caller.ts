@@ -19,7 +19,9 @@ const keys = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6', 'k7', 'k8'];
 /** Between calls, once all is well. */
 const calmGapMs = 250;
 
-/** One life of the calling program: calls at random moments, each step of its core looked at. */
+/**
+ * One incarnation of the calling program. It calls at random times, and every step of its core is checked.
+ */
 export class Caller implements Books {
   readonly host: Host;
   readonly violations: Violations;
@@ -107,7 +109,7 @@ export class Caller implements Books {
     this.succeeded = 0;
   }
 
-  /** What is not yet as it should be when all is well. */
+  /** Returns the rule that is not yet satisfied after all faults are healed. */
   lacking(): readonly [Rule, string] | undefined {
     if (this.succeeded === 0) return ['recovery', 'no call has succeeded since all is well'];
     const { fleet, queued } = this.#upstream.core;

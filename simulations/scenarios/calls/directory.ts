@@ -5,7 +5,7 @@ import { pick } from './plan.ts';
 export const service = 'a';
 export const port = 80;
 
-/** Nobody listens there: an instance that is listed and refuses connections. */
+/** A port without a listener, for an instance that is listed but refuses connections. */
 const deafPort = 81;
 
 /** The registry's list as the caller sees it: instances come, go, drain, are replaced, moved and weighed. */
@@ -19,7 +19,7 @@ export class Directory implements Discovery {
     this.#names = names;
   }
 
-  /** For one caller, in its latest life. */
+  /** Serves one caller, in its latest incarnation. */
   watch(_service: string, listener: (view: DiscoveryView) => void): () => void {
     this.#listener = listener;
     listener(this.#view);

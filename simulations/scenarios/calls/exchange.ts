@@ -3,7 +3,7 @@ import type { Host } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
 import type { Violations } from './rules.ts';
 
-/** What a call sends: one line. */
+/** A request, which is sent as one line. */
 export interface Request {
   readonly number: number;
   readonly idempotent: boolean;
@@ -26,12 +26,12 @@ export function parseRequest(line: string): Request {
   };
 }
 
-/** What comes back: `head` when more follows, then the status and when to come again. */
+/** Formats a response: `head` if more follows, then the status and the retry delay. */
 export function formatAnswer(status: number, retryAfterMs = 0): string {
   return `${status} ${retryAfterMs}\n`;
 }
 
-/** What a caller's exchanges have in common. */
+/** State shared by a caller's exchanges. */
 export interface Books {
   readonly host: Host;
   readonly violations: Violations;
@@ -45,7 +45,7 @@ export interface Books {
 export class SimulatedCall extends Exchange {
   readonly request: Request;
   readonly deadlineMs: number;
-  /** The caller was paused meanwhile: nobody could end it in time. */
+  /** The caller was paused meanwhile, so the exchange could not end in time. */
   paused = false;
   readonly #books: Books;
   #ended = false;

@@ -4,7 +4,7 @@ import type { Behaviour } from './behaviour.ts';
 import { port } from './directory.ts';
 import { formatAnswer, parseRequest, type Request } from './exchange.ts';
 
-/** What an instance needs of the run it is part of. */
+/** The parts of the run that an instance uses. */
 export interface Surroundings {
   readonly prng: Prng;
   readonly poisonResets: boolean;
@@ -14,7 +14,7 @@ export interface Surroundings {
 
 type Reply = (status: number, retryAfterMs?: number) => void;
 
-/** One instance of the service: answers, or does not, as its temper is at the moment. */
+/** Runs one instance of the service, which responds according to its current behaviour. */
 export function runInstance(name: string, host: Host, run: Surroundings): void {
   const accept = (connection: Connection): ConnectionHandlers => {
     let request = '';
@@ -67,7 +67,7 @@ function fails({ kind, failureShare, periodMs }: Behaviour, host: Host, prng: Pr
   return kind === 'failing' || kind === 'fast-failing';
 }
 
-/** A good answer to a stream has a head, and an end some time later. */
+/** A successful streaming response has a head, and ends some time later. */
 function answer(
   host: Host,
   connection: Connection,

@@ -4,7 +4,7 @@ import type { Prng } from 'holdfast/std';
 /** ordinary: anything may go wrong. poison, fast-failing: only that, to see what it does alone. */
 export type Regime = 'ordinary' | 'poison' | 'fast-failing';
 
-/** What a run is like, drawn at its start. */
+/** The parameters of a run, drawn at its start. */
 export interface Plan {
   readonly regime: Regime;
   readonly names: readonly string[];

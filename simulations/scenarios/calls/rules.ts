@@ -1,4 +1,4 @@
-/** What must hold of calls, by the name under which a failing run says what broke. */
+/** The invariants of calls, by the name that a failing run reports. */
 export const rules = {
   budget: 'retries stay within the budget, those of what was never sent aside',
   repeats: 'nothing is sent again that must not be, nor too often, nor twice to one instance',

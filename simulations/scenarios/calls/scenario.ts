@@ -13,11 +13,12 @@ import { Violations } from './rules.ts';
 
 /**
  * One caller and two to five instances of a service over a lossy network: instances are slow, busy, broken,
- * silent, well and ill in turns, crash and come back, and the list of them changes. The caller's decisions
- * are those of production: its core and driver, with a transport of one connection an attempt. Some runs
- * have only requests that fail everywhere, or one instance that fails fast, and nothing else.
+ * silent, flapping, crash and come back, and the list of them changes. The caller's decisions are those of
+ * production: its core and driver, with a transport of one connection an attempt. Some runs have only
+ * requests that fail everywhere, or one instance that fails fast, and nothing else.
  *
- * `rules` says what is held: at every step of the core, and in the end when all is well again.
+ * `rules` lists the invariants, which are checked at every step of the core, and at the end when all faults
+ * are healed.
  */
 export function callsScenario(mutant?: Mutant): Scenario {
   let Driver: typeof UpstreamDriver | undefined = mutant === undefined ? UpstreamDriver : undefined;

@@ -33,7 +33,7 @@ export interface Step {
   readonly spent: number;
   /** Attempts that ended in it: by their outcome, or given up, which leaves none. */
   readonly ended: readonly { readonly attempt: Attempt; readonly outcome: Outcome | undefined }[];
-  /** Attempts under way after it, as events and effects say. */
+  /** The attempts in flight after the step, according to events and effects. */
   readonly underWay: ReadonlySet<Attempt>;
 }
 

@@ -1,12 +1,12 @@
 import { decodeToken, type StoreResult } from 'holdfast/causal-store';
 import type { SimulatedReplica } from './replica.ts';
 
-/** What ailed a replica may be felt for so long: it reads its disk, and tries a full one again. */
+/** How long a fault may still affect a replica, which reads its disk or retries a full one. */
 const recoveryMs = 3_000;
 
 /**
- * What a replica owes a client that asks it, cut off or not: an answer in time, and a favourable one, as long
- * as nothing ails its machine and it has what the client has seen.
+ * Checks that a replica, partitioned or not, responds in time and successfully, as long as its machine is
+ * healthy and it has what the client has seen.
  */
 export class AvailabilityCheck {
   readonly #replica: SimulatedReplica;
@@ -22,7 +22,7 @@ export class AvailabilityCheck {
     this.#isOwed = replica.isWellSince(this.#sinceMs) && canServe(replica, kind, token);
   }
 
-  /** What is wrong with this answer, or with there being none; undefined when nothing is. */
+  /** Returns the problem with this response or its absence, or undefined if there is none. */
   breach(answer: StoreResult | undefined): string | undefined {
     if (!this.#isOwed || !this.#replica.isWellSince(this.#sinceMs)) return undefined;
     if (answer !== undefined && 'token' in answer) return undefined;

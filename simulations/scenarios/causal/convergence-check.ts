@@ -4,10 +4,10 @@ import type { Simulation } from 'holdfast/simulator';
 import type { Kept, SetAside } from './durability-check.ts';
 import type { SimulatedReplica } from './replica.ts';
 
-/** Longer than it takes to exchange all after a cut, and to try again what a disk had no room for. */
+/** Longer than it takes to exchange everything after a partition, and to retry writes to a full disk. */
 const quietMs = 6_000;
 
-/** Within this time a request must have been answered as it should be. */
+/** A request must get its expected response within this time. */
 const patienceMs = 3_000;
 /** With small buffers: what is too much for them is exchanged anew, after some seconds. */
 const patienceOfSmallMs = 15_000;
@@ -17,7 +17,7 @@ export interface AftermathOptions {
   readonly simulation: Simulation;
   readonly replicas: readonly SimulatedReplica[];
   readonly history: CausalHistory;
-  /** Then others may lag behind, and a replica be about to take a snapshot: one is asked again. */
+  /** With small buffers, replicas may lag or be about to take a snapshot, so a request is repeated. */
   readonly areBuffersSmall: boolean;
   readonly onBroken: (what: string) => void;
 }
@@ -27,9 +27,9 @@ const key = 'after';
 type Told = Extract<StoreResult, { readonly token: string }>;
 
 /**
- * What has to work when all is healed and has settled. Writes that were told to be set aside stand in a file.
- * Then each replica takes a write that all disks confirm, and every other one has it at once; at last it is
- * deleted everywhere.
+ * Checks the store after all faults are healed and it has settled. Writes reported as quarantined must be in
+ * a file. Then each replica takes a write that all disks confirm, and every other replica must have it at
+ * once. Finally the write is deleted everywhere.
  */
 export class ConvergenceCheck implements Kept {
   readonly #options: AftermathOptions;

@@ -1,7 +1,7 @@
 import { compareVersions, decodeToken, type State, versionOf, type Write } from 'holdfast/causal-store';
 import type { SimulatedReplica } from './replica.ts';
 
-/** What a client was told is done. */
+/** A write that was acknowledged to a client. */
 export interface Acknowledged {
   readonly token: string;
   readonly by: SimulatedReplica;
@@ -18,7 +18,7 @@ export interface SetAside {
   readonly dot: string;
 }
 
-/** What stands in the files of all replicas. */
+/** The contents of all replicas' quarantine files. */
 export interface Kept {
   readonly setAside: readonly SetAside[];
   /** Some of it can no longer be read as it was written. */
@@ -45,7 +45,7 @@ export class DurabilityCheck {
     this.#acknowledged.push(acknowledged);
   }
 
-  /** What is not as it was promised, by the state in which all replicas are in the end. */
+  /** Returns the guarantee, if any, that the replicas' final state violates. */
   broken(state: State | undefined, kept: Kept): string | undefined {
     const later = new Later(this.#writes.values(), kept);
     for (const { token, by, copies, atMs } of this.#acknowledged) {
@@ -74,7 +74,7 @@ export class DurabilityCheck {
   }
 }
 
-/** What may have taken the place of a write without deciding its key in the end, by key. */
+/** By key, the writes that may have replaced another write without being the key's final value. */
 class Later {
   readonly #deletes = new Map<string, Version[]>();
   readonly #setAside = new Map<string, Version[]>();

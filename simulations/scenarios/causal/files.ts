@@ -33,7 +33,7 @@ export function filesIn(
   });
 }
 
-/** Removes the files of a folder, as somebody would who moves it away. What fails is left. */
+/** Removes the files of a folder, like an operator who moves it away. Failures are ignored. */
 export function emptyFolder(disk: Disk, folder: string, done: () => void): void {
   disk.list(folder, (listed) => {
     const names = listed.ok ? [...listed.value] : [];

@@ -15,14 +15,14 @@ export const findings = {
 } as const;
 
 /**
- * A mistake planted in the source of the causal store, and the check that has to find it.
+ * A bug planted in the source of the causal store, and the check that has to find it.
  *
  * Left to tests beside the source, as no run of this size meets what they need: stability in one round
  * (`claims.test.ts`: an old copy of a disk whose lost claims only some have heard of), an old copy and a
- * removed replica believed (`door.test.ts`), undecidable writes handed in (`rejoin.test.ts`), changes during
- * a scan (`scan.test.ts`: here tables are read in one turn), writes that are set aside and not written to
- * their file (`disk.e2e.test.ts`: one run in 150 has any), and what is no matter of safety: an answer to an
- * earlier question, and the time after a cut (`store.test.ts`).
+ * removed replica believed (`peer-admission.test.ts`), undecidable writes resubmitted (`rejoin.test.ts`),
+ * changes during a scan (`scan.test.ts`: here tables are read in one turn), writes that are quarantined and
+ * not written to their file (`disk.e2e.test.ts`: one run in 150 has any), and what is no matter of safety: a
+ * response to an earlier request, and the time after a cut (`store.test.ts`).
  */
 export interface Mutant extends SourceMutant {
   readonly foundBy: keyof typeof findings;
@@ -38,7 +38,7 @@ export function loadOpenCausalStore(mutant: Mutant): typeof openCausalStore {
   return (loadMutant(causalStore, mutant) as { openCausalStore: typeof openCausalStore }).openCausalStore;
 }
 
-/** The least of the vectors that peers ask with, whatever of it has arrived here. */
+/** The minimum of the vectors that peers pull with, whether or not their records have arrived here. */
 const plainMinimum = `
     peer.vector = accepted;
     const { state } = ledger;

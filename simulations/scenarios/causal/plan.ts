@@ -1,19 +1,19 @@
 import type { CausalStoreOptions } from 'holdfast/causal-store';
 import type { Prng } from 'holdfast/std';
 
-/** What one run is about. */
+/** The parameters of one run. */
 export interface Plan {
   readonly replicas: readonly string[];
   readonly sessions: number;
   readonly keys: readonly string[];
-  /** Of ten requests, so many are puts and so many deletes; the rest are gets. */
+  /** The number of puts and of deletes in ten requests. The rest are gets. */
   readonly puts: number;
   readonly deletes: number;
   /** Mean time between two requests of a session. */
   readonly thinkMs: number;
   /** How often a session moves to another replica. */
   readonly moveChance: number;
-  /** How many disks a write asks for, at most. */
+  /** The maximum number of disks that a write requests. */
   readonly copiesMax: number;
   /** Mean time between changes of the members by an operator; 0 for none. */
   readonly viewChangeEveryMs: number;

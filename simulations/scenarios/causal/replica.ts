@@ -28,14 +28,14 @@ export interface ReplicaOptions {
   readonly onWrite: (write: Write) => void;
 }
 
-/** One replica of the store on its machine, over all its lives. */
+/** One replica of the store on its machine, across all its incarnations. */
 export class SimulatedReplica {
   readonly name: string;
   readonly #options: ReplicaOptions;
   #store: CausalStore | undefined;
   /** Reports of damage, of the journal's own files. */
   readonly #found: { readonly file: string; readonly atMs: number }[] = [];
-  /** Writes set aside, as told in this life. */
+  /** The number of writes reported as quarantined in this incarnation. */
   quarantined = 0;
 
   constructor(options: ReplicaOptions) {
@@ -57,12 +57,12 @@ export class SimulatedReplica {
     return this.#options.machine.up ? this.#store : undefined;
   }
 
-  /** Undefined, too, while it is stopped: nobody gets an answer. */
+  /** Also undefined while the replica is paused, since it responds to no request then. */
   get answering(): CausalStore | undefined {
     return this.#options.machine.paused ? undefined : this.store;
   }
 
-  /** Whether it has been so for a while: then it owes an answer to whoever asks. */
+  /** Whether the replica has been healthy for this long, and so must respond to every request. */
   isWellSince(ms: number): boolean {
     return this.#options.machine.ailedMs <= ms;
   }
@@ -147,13 +147,14 @@ export class SimulatedReplica {
         if (!opened.ok) {
           simulation.note(name, 'not-opened', opened.message);
           const again = (): void => void host.clock.setTimer(retryMs, () => this.#run(host));
-          // What its snapshot held is nowhere else here: the journal is moved away, as is advised.
+          // The snapshot's contents exist nowhere else on this disk, so the journal is moved away, as the
+          // message advises.
           if (opened.message.includes('is damaged')) emptyFolder(host.disk, `${folder}/journal`, again);
           else again();
           return;
         }
         this.#store = opened.store;
-        // What was durable and not in effect yet when the last life ended is nowhere told.
+        // Writes that were durable but not yet applied when the last incarnation ended were never reported.
         for (const write of opened.store.replica.ledger.state.table.writes()) onWrite(write);
         listen(host, opened.store);
       },

@@ -14,12 +14,12 @@ import { Session } from './session.ts';
 const lookEvery = 200;
 
 /**
- * A cluster of three to nine replicas, and clients that move between them, under everything that can go
- * wrong with networks, disks, clocks and processes; now and then an operator removes and adds members. The
- * replicas are those of production, links and journals included. Checked from inside while it runs, and at
- * the end from outside: the history of all clients must be causally consistent, nothing acknowledged may
- * be missing, and when all is healed the replicas must become equal, with nothing left to forget. Replicas
- * that nothing ails answer all the time; in the end all of them do.
+ * A cluster of three to nine replicas, and clients that move between them, under everything that can go wrong
+ * with networks, disks, clocks and processes; now and then an operator removes and adds members. The replicas
+ * are those of production, links and journals included. Checked from inside while it runs, and at the end
+ * from outside: the history of all clients must be causally consistent, nothing acknowledged may be missing,
+ * and when all is healed the replicas must become equal, with no tombstones left. Healthy replicas respond
+ * all the time; in the end all of them do.
  */
 export function causalScenario(mutant?: Mutant): Scenario {
   let open = mutant === undefined ? openCausalStore : undefined;
@@ -99,7 +99,7 @@ class CausalSubject implements Subject {
   }
 
   unsettled(): string | undefined {
-    // Asked after every event: looked at only now and then, as states are.
+    // This is called after every event, so the costly comparison of states runs only occasionally.
     if (this.#events % lookEvery === 0) this.#lacking = this.#look() ?? this.#aftermath.lacking();
     return this.#lacking;
   }
@@ -176,7 +176,7 @@ class CausalSubject implements Subject {
     });
   }
 
-  /** The power of all fails at once: only what is on the disks is left, of nobody's memory anything. */
+  /** Cuts the power of all replicas at once, so that only their disks' contents survive. */
   #blackOut(): void {
     const { prng } = this.#simulation;
     for (const { name } of this.#replicas) {

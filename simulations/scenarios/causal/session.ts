@@ -6,10 +6,10 @@ import type { Acknowledged } from './durability-check.ts';
 import type { Plan } from './plan.ts';
 import type { SimulatedReplica } from './replica.ts';
 
-/** A client that gets no answer gives the request up. */
+/** A client abandons a request after this long without a response. */
 const patienceMs = 2_000;
 
-/** A client that is told so often in a row to come back later begins anew, as one who has seen nothing. */
+/** After this many consecutive refusals a client starts a new session with an empty token. */
 const refusalsMax = 40;
 
 export interface SessionOptions {
@@ -33,7 +33,7 @@ type Operation =
 interface Asked {
   readonly operation: Operation;
   readonly replica: SimulatedReplica;
-  /** When the replica answered. */
+  /** When the replica responded. */
   readonly atMs: number;
 }
 
@@ -60,7 +60,7 @@ export class Session {
     this.#isOver = true;
   }
 
-  /** What was asked and not answered yet may have taken effect all the same. */
+  /** Abandons the request in flight, which may still have taken effect. */
   giveUp(): void {
     this.#giveUp();
   }
@@ -87,7 +87,7 @@ export class Session {
     const replica = this.#replica;
     let isSettled = false;
     this.#giveUp = () => settle(undefined);
-    // The answer, or the lack of one, settles it: whatever comes first.
+    // The response or the timeout settles the request, whichever comes first.
     const settle = (answer: StoreResult | undefined, atMs = simulation.nowMs): void => {
       if (isSettled) return;
       isSettled = true;

@@ -31,7 +31,7 @@ export class LogChecks {
     this.#leaders.set(term, id);
   }
 
-  /** Leader Completeness, of whoever has the latest term. */
+  /** Checks Leader Completeness for the leader with the latest term. */
   looksAtLeaders(replicas: readonly SimulatedLog[]): void {
     for (const { log, id } of replicas) {
       if (log === undefined || log.replica.role !== 'leader') continue;

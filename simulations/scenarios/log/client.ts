@@ -5,9 +5,9 @@ import { placeIn } from './machine.ts';
 import type { Plan } from './plan.ts';
 import type { SimulatedLog } from './replica.ts';
 
-/** A client gives an operation up after so long: nobody knows then whether it took effect. */
+/** A client abandons an operation after this long. Its outcome is then unknown. */
 const patienceMs = 20_000;
-/** An answer that does not come is asked for again, perhaps elsewhere. */
+/** A request without a response is repeated after this long, perhaps to another replica. */
 const repeatMs = 1_000;
 
 export interface ClientOptions {
@@ -17,7 +17,7 @@ export interface ClientOptions {
   readonly history: ListHistory;
 }
 
-/** Adds texts to the list, or looks how long it is: one thing at a time, at whoever it believes to lead. */
+/** Appends texts to the list or reads its length, one operation at a time, at the presumed leader. */
 export class ListClient {
   readonly #name: string;
   readonly #options: ClientOptions;
@@ -62,7 +62,7 @@ export class ListClient {
       if (isSettled) return;
       isSettled = true;
       const answer = output === undefined ? undefined : { output, returnMs: simulation.nowMs };
-      // What only looks and gets no answer says nothing.
+      // A read without a response proves nothing.
       if (input !== undefined || answer !== undefined)
         history.record({ client: this.#name, callMs, input, answer });
       simulation.note(this.#name, input === undefined ? 'look' : `add ${input}`, `${output}`);

@@ -32,7 +32,7 @@ export function drawFaults(prng: Prng): FaultProfile {
       partitionMsMax: 2_000,
       asymmetricChance: 0.4,
     };
-    // What a disk is still at may be out of date when it is done.
+    // A slow disk operation may be out of date when it completes.
     const slow = prng.chance(0.5) ? { latencyMsMax: 100 + prng.below(500) } : {};
     return { network, disk: { ...disk, ...slow }, clock, schedule: { ...schedule, ...whole, ...often } };
   }

@@ -1,6 +1,6 @@
 import { checkLinearizable, type Model, type TimedOperation } from 'holdfast/checkers';
 
-/** What was added, or undefined for a look at how many there are. */
+/** The appended text, or undefined for a read of the length. */
 export type ListInput = string | undefined;
 
 /** A list as clients see it: who adds gets the place, who looks the length. */
@@ -19,7 +19,7 @@ const listModel: Model<number, ListInput, number> = {
   describeState: (length) => `there are ${length}`,
 };
 
-/** What clients did, and whether one list explains all they saw. */
+/** Records the clients' operations, and checks that one list explains all their results. */
 export class ListHistory {
   readonly #operations: TimedOperation<ListInput, number>[] = [];
   readonly #added = new Map<string, number>();
@@ -30,7 +30,7 @@ export class ListHistory {
     if (input !== undefined && answer !== undefined) this.#added.set(input, answer.output);
   }
 
-  /** What is wrong with the list that was left, undefined when nothing is. */
+  /** Returns the problem with the final list, or undefined if there is none. */
   broken(texts: readonly string[]): string | undefined {
     if (new Set(texts).size < texts.length) return 'Something was added twice';
     for (const [text, place] of this.#added) {

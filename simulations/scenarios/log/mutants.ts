@@ -13,13 +13,13 @@ export const findings = {
 } as const;
 
 /**
- * A mistake planted in the source of the replicated log, and the check that has to find it.
+ * A bug planted in the source of the replicated log, and the check that has to find it.
  *
  * Left to tests beside the source, as runs of this size hardly ever meet what they need: promises that leave
  * before they are durable, or after their term (`outbox.test.ts`; a disk that then lacks them is found out by
- * its mark), own entries counted too early and reads that nobody confirms (`leadership.test.ts`), entries
- * taken behind a snapshot that is not durable yet (`consensus.test.ts`), and what a follower is believed to
- * have after it was gone (`progress.test.ts`).
+ * its mark), own entries counted too early and unconfirmed reads (`leadership.test.ts`), entries accepted
+ * after a snapshot that is not durable yet (`consensus.test.ts`), and what a follower is believed to have
+ * after it was gone (`progress.test.ts`).
  */
 export interface Mutant extends SourceMutant {
   readonly foundBy: keyof typeof findings;

@@ -1,7 +1,7 @@
 import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
 
-/** What one run is about. */
+/** The parameters of one run. */
 export interface Plan {
   readonly size: number;
   readonly clients: number;

@@ -27,7 +27,7 @@ export interface SimulatedLogOptions {
   readonly leads: (id: number, term: number) => void;
 }
 
-/** One replica of the log on its machine, over all its lives. */
+/** One replica of the log on its machine, across all its incarnations. */
 export class SimulatedLog {
   readonly id: number;
   readonly name: string;
@@ -50,7 +50,7 @@ export class SimulatedLog {
     return this.#options.machine.up ? this.#log : undefined;
   }
 
-  /** Undefined, too, while it is stopped: nobody gets an answer. */
+  /** Also undefined while the replica is paused, since it responds to no request then. */
   get answering(): ReplicatedLog | undefined {
     return this.#options.machine.paused ? undefined : this.log;
   }
@@ -72,7 +72,7 @@ export class SimulatedLog {
         machine: this.#list,
         segmentBytes: 32 * 1024,
         buffers,
-        // Disks are lost and put back here: nobody goes on before all who may remember have been heard.
+        // Disks are lost and restored here, so recovery must wait for every peer that may remember a promise.
         recallPatienceMs: Number.POSITIVE_INFINITY,
         fatal: (message) => {
           simulation.note(name, 'fatal', message);

@@ -82,7 +82,7 @@ function withoutRevision(frame: WatchFrame): WatchFrame {
   return { type: 'change', position: { ...frame.position, revision }, change };
 }
 
-/** Claims that a renewal was answered, and sends none. */
+/** Reports that a renewal succeeded, without sending it. */
 export class NeverRenewing implements RegistryTransport {
   readonly #transport: RegistryTransport;
   readonly #host: Host;

@@ -15,7 +15,7 @@ const confirmMsMin = 5_500;
 export class Checks {
   problem: string | undefined;
   /**
-   * What each instance announces at this moment, by id: the truth. Withdrawn and dead ones are not in it.
+   * The ground truth: each instance's current registration, by id. Withdrawn and dead instances are absent.
    */
   readonly truth = new Map<string, Instance>();
   readonly #simulation: Simulation;
@@ -104,7 +104,7 @@ export class Checks {
   }
 }
 
-/** One life of a watcher. */
+/** Checks one incarnation of a watcher. */
 class WatcherChecks implements StreamTap {
   readonly #name: string;
   readonly #checks: Checks;

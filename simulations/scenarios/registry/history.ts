@@ -1,12 +1,12 @@
 import { type Change, type Registered, sameInstance, type WatchFrame } from 'holdfast/registry';
 
-/** All changes of one life of a registry, and what a watcher of one service must get of them. */
+/** All changes in one epoch of a registry, from which the frames that a watcher must get are derived. */
 export class EpochHistory {
   readonly #changes: Change[] = [];
   readonly #gone = new Set<string>();
   readonly #listed = new Map<string, string>();
 
-  /** What is wrong with a change as the next one, if anything. */
+  /** Appends the next change, and returns the problem with it, if any. */
   append(change: Change): string | undefined {
     const expected = this.#changes.length + 1;
     this.#changes.push(change);
@@ -27,7 +27,7 @@ export class EpochHistory {
     return undefined;
   }
 
-  /** What is wrong with a frame that reaches a watcher of `service` standing at `revision`, if anything. */
+  /** Returns the problem, if any, with a frame that reaches a watcher of `service` at `revision`. */
   problemOf(frame: WatchFrame, service: string, revision: number | undefined): string | undefined {
     const at = frame.position.revision;
     if (frame.type === 'snapshot') return this.#problemOfSnapshot(frame.instances, service, at);

@@ -24,11 +24,11 @@ import { addressOf, SimulatedTransport } from './transport.ts';
  * divides. Registries and instances crash, pause and come back; instances drain and are replaced. Store,
  * client and cores are those of production; only HTTP is not.
  *
- * Held at every step: within one life of a registry each change has the next revision, and a watcher gets
+ * Checked at every step: within one epoch of a registry each change has the next revision, and a watcher gets
  * each exactly once; an incarnation that was removed is not listed again, none supersedes a later one, and
- * none is listed with what it never announced; of an id at most one incarnation is shown; what is known
- * stays known, and changes only on a registry's word; an instance that lives and is heard by its registry
- * is not dropped. In the end all lists are equal and true.
+ * none is listed with what it never registered; of an id at most one incarnation is shown; what is known
+ * stays known, and changes only on a registry's message; an instance that is running and is heard by its
+ * registry is not dropped. In the end all lists are equal and true.
  */
 export function registryScenario(bug?: RegistryBug): Scenario {
   return {
@@ -64,7 +64,7 @@ class RegistrySubject implements Subject {
   readonly #bug: RegistryBug | undefined;
   readonly #checks: Checks;
   readonly #registries: readonly string[];
-  /** By host: what it lists, or shows, in its present life. */
+  /** By host, the list or view of its current incarnation. */
   readonly #stores = new Map<string, RegistryStore>();
   readonly #shown = new Map<string, Parameters<typeof sameInstances>[0]>();
   /** By host: makes its instance leave in order. */

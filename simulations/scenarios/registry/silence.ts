@@ -1,6 +1,6 @@
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 
-/** How long a registry may have heard nothing of an instance before dropping it needs no other reason. */
+/** A registry may drop an instance without any other reason after this long without hearing from it. */
 const quietMs = 5_400;
 
 /** News travels: what was dropped for a reason this long ago may reach a watcher only now. */
@@ -9,7 +9,7 @@ const reasonLastsMs = 60_000;
 /** A registry that was paused for longer adds the time to every lease. */
 const pauseMsMin = 1_250;
 
-/** What one registry has heard of the instances, as the truth has it. Only time in which it ran counts. */
+/** The ground truth of when one registry heard from each instance. Only time in which it ran counts. */
 export class Silence {
   readonly #simulation: Simulation;
   readonly #host: SimulatedHost;
@@ -28,7 +28,7 @@ export class Silence {
     this.#host = host;
   }
 
-  /** It starts, or starts again, knowing nobody. */
+  /** The registry starts or restarts with an empty list. */
   started(): void {
     for (const incarnation of this.#heard.keys()) this.#note(incarnation);
     this.#startedMs = this.#simulation.nowMs;

@@ -22,7 +22,7 @@ export interface FromRegistry {
   readonly answer: AnnounceAnswer;
 }
 
-/** What the checks hear of a client's streams. */
+/** Lets the checks observe a client's streams. */
 export interface StreamTap {
   opened(registry: string): void;
   /** Called around the client's own handling of the bytes. */

@@ -10,7 +10,7 @@ import {
   catalogName,
 } from './catalog.ts';
 
-/** A question whose answer does not come is sent again this often, until nobody waits any more. */
+/** A request without a response is resent at this interval, until its caller stops waiting. */
 const repeatMs = 400;
 const patienceMs = 5_000;
 
@@ -31,10 +31,10 @@ export class CatalogLine implements Catalog {
     });
   }
 
-  /** `done` is called once: with nothing when there is no answer in time. */
+  /** `done` is called once, with undefined if no response arrives in time. */
   ask(question: CatalogQuestion, done: (answer: CatalogAnswer | undefined) => void): void {
     const { clock, random } = this.#host;
-    // Answers to a former life may still be under way.
+    // Responses to an earlier incarnation may still be in flight.
     const call = random.u32();
     const send = (): void =>
       this.#simulation.send(this.#name, catalogName, { call, question } satisfies Asked);

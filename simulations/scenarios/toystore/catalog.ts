@@ -20,7 +20,7 @@ export type CatalogQuestion =
 
 export type CatalogAnswer = StockResult | { readonly kind: 'seen'; readonly holding: Holding };
 
-/** Questions and answers are datagrams: more may go wrong with them than with HTTP. */
+/** Requests and responses are datagrams, which can fail in more ways than HTTP. */
 export interface Asked {
   readonly call: number;
   readonly question: CatalogQuestion;
@@ -47,7 +47,7 @@ export class SimulatedCatalog {
     this.machine.boot((host) => this.#live(host));
   }
 
-  /** What has become of each toy; undefined while it is not open. */
+  /** The stock of each toy, or undefined while the catalog is not open. */
   get holdings(): readonly Holding[] | undefined {
     let found: readonly Holding[] | undefined;
     if (!this.machine.up || this.machine.paused) return undefined;

@@ -3,7 +3,7 @@ import { Book } from '../../../systems/toystore/order/core/book.ts';
 import { OrderReplica } from '../../../systems/toystore/order/order-replica.ts';
 import type { OrderCode } from './replica.ts';
 
-/** What of the toy store a run takes from here: the real thing, or a copy with a mistake in it. */
+/** The toy store's code for a run: the real code, or a copy with a planted bug. */
 export interface Code extends OrderCode {
   readonly openCatalog: typeof openCatalog;
 }

@@ -66,7 +66,7 @@ export class Customer {
     return { key: `${this.#name}.${++this.#purchases}`, name, quantity };
   }
 
-  /** Whoever hears nothing may ask again with the same key, here or elsewhere. */
+  /** A customer that gets no response may retry with the same key, at any front end. */
   #buy(purchase: Purchase): void {
     const { simulation, history } = this.#options;
     const told = history.orders(this.#name, purchase);

@@ -1,15 +1,15 @@
 import type { Address, Host } from 'holdfast/host';
 
-/** What comes of a question. */
+/** The outcome of a request. */
 export type Reply<Answer> =
   | { readonly kind: 'answered'; readonly answer: Answer }
-  /** There is no answer, and there will be none. */
+  /** The connection broke, so no response will come. */
   | { readonly kind: 'broken'; readonly mayHaveArrived: boolean };
 
 /**
- * Asks over a connection of its own, as HTTP does without keep-alive: the question arrives once or not at
- * all, and whoever answers notices when the asker has left. `done` is called once, later; never after the
- * function that is returned was.
+ * Sends a request over its own connection, like HTTP without keep-alive: it arrives at most once, and the
+ * server notices when the client has left. `done` is called once, asynchronously, and never after the
+ * returned function was called.
  */
 export function ask<Answer>(
   { network }: Pick<Host, 'network'>,
@@ -44,7 +44,7 @@ export function ask<Answer>(
   };
 }
 
-/** `answer` gets each question, and returns what is to be called when its asker leaves before the reply. */
+/** `answer` handles each request, and returns a function to call if the client leaves before the reply. */
 export function serve<Question, Answer>(
   { network }: Pick<Host, 'network'>,
   port: number,

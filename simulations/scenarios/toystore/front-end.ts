@@ -11,13 +11,13 @@ import { membersOf, type OrderQuestion, replicaName } from './replica.ts';
 
 const port = 8100;
 
-/** What one life of its process has. */
+/** The state of one incarnation of the process. */
 interface Present {
   readonly orders: OrderLine;
   readonly catalog: CatalogLine;
   readonly cache: Cache<Holding>;
   readonly feed: InvalidationFeed;
-  /** Who waits for an answer hears when the connection breaks. */
+  /** Callers that wait for a response, and are notified when the connection breaks. */
   readonly waiting: Set<() => void>;
 }
 
@@ -51,7 +51,7 @@ export class SimulatedFrontEnd {
     });
   }
 
-  /** A toy as the cache has it, or the catalog; nothing when neither answers. */
+  /** Looks a toy up in the cache or the catalog. The result is undefined if neither responds. */
   look(name: string, done: (holding: Holding | undefined) => void): void {
     this.#serve(done, ({ cache, catalog }, reply) => {
       cache.ask(
@@ -66,7 +66,7 @@ export class SimulatedFrontEnd {
     });
   }
 
-  /** A request reaches the process that is there now, or nobody; so does its answer. */
+  /** A request, and likewise its response, reaches only the incarnation that is running now. */
   #serve<Answer>(
     done: (answer: Answer | undefined) => void,
     run: (present: Present, reply: (answer: Answer | undefined) => void) => void,

@@ -21,13 +21,13 @@ interface Found {
   readonly order: Order | undefined;
 }
 
-/** What customers did and were told, and whether the books that are left agree with it. */
+/** Records the customers' requests and responses, and checks the final order books against them. */
 export class ShopHistory {
   readonly stock = new StockSeen();
   readonly #simulation: Simulation;
   readonly #appends: Append[] = [];
   readonly #found: Found[] = [];
-  /** By key, with the time when it was asked for first. */
+  /** Purchases by key, with the time of the first request. */
   readonly #purchases = new Map<string, Purchase & { readonly sinceMs: number }>();
   readonly #numbers = new Map<string, number>();
   #problem: string | undefined;
@@ -49,7 +49,7 @@ export class ShopHistory {
     return this.#numbers.get(key);
   }
 
-  /** Somebody orders; the function returned takes what comes of it. */
+  /** Records an order. The returned function records its outcome. */
   orders(client: string, purchase: Purchase): (outcome: OrderOutcome | undefined) => void {
     const callMs = this.#simulation.nowMs;
     const known = this.#numbers.get(purchase.key);
@@ -63,7 +63,7 @@ export class ShopHistory {
         return;
       }
       const answer = output === undefined ? undefined : { output, returnMs: this.#simulation.nowMs };
-      // The number may be one that an earlier call was given, whose answer was lost.
+      // The number may have been assigned to an earlier call whose response was lost.
       const fromMs = typeof output === 'number' ? sinceMs : callMs;
       this.#appends.push({ client, callMs: fromMs, input: textOf(purchase), answer });
       if (typeof output !== 'number') return;
@@ -72,7 +72,7 @@ export class ShopHistory {
     };
   }
 
-  /** Somebody looks an order up. */
+  /** Records the lookup of an order. */
   finds(client: string, number: number): (outcome: OrderOutcome | undefined) => void {
     const callMs = this.#simulation.nowMs;
     return (outcome) => {
@@ -82,7 +82,7 @@ export class ShopHistory {
     };
   }
 
-  /** What is wrong with the books in the end, undefined when nothing is. */
+  /** Returns the problem with the final order books, or undefined if there is none. */
   broken(books: ReadonlyMap<string, Book>): string | undefined {
     const finals = [...books].map(([replica, book]) => this.#finalOf(replica, book));
     const contents = finals[0]?.entries.map(({ content }) => content) ?? [];
@@ -106,7 +106,7 @@ export class ShopHistory {
   }
 }
 
-/** Undefined when nobody knows whether there is an order. */
+/** Returns undefined if it is unknown whether the order exists. */
 function numberIn(outcome: OrderOutcome | undefined): number | 'failed' | undefined {
   if (outcome?.kind === 'accepted') return outcome.number;
   if (outcome === undefined || (outcome.kind === 'unserved' && outcome.mayHaveArrived)) return undefined;
@@ -117,7 +117,7 @@ function textOf({ key, name, quantity }: Purchase): string {
   return `${key}: ${quantity} ${name}`;
 }
 
-/** Who looks an order up is not told its key: any that has the rest will do. */
+/** A lookup does not return the order's key, so any order with the same other fields matches. */
 function textFound(order: Order | undefined, contents: readonly string[]): string | null {
   if (order === undefined) return null;
   const content = contents[order.number] ?? '';

@@ -7,7 +7,7 @@ import { type OrderQuestion, type OrderReply, orderPort } from './replica.ts';
 
 export type OrderOutcome =
   | Exclude<OrderReply['answer'], { kind: 'elsewhere' }>
-  /** Nobody said anything in time. */
+  /** No replica responded in time. */
   | { readonly kind: 'unserved'; readonly mayHaveArrived: boolean };
 
 interface Waiting {
@@ -15,7 +15,7 @@ interface Waiting {
   readonly untilMs: number;
   readonly done: (outcome: OrderOutcome) => void;
   timer: Timer | undefined;
-  /** Gives up what is under way; another one for each sending. */
+  /** Aborts the request in flight. Each attempt sets a new one. */
   leave: (() => void) | undefined;
   /** A replica may have got it and not said what became of it. */
   isOpen: boolean;
@@ -104,7 +104,7 @@ export class OrderLine {
     waiting.done(outcome);
   }
 
-  /** A leader alone can answer a linearizable read, whether or not there is such an order. */
+  /** Only a leader can serve a linearizable read, whether or not the order exists. */
   #check(replica: string): void {
     const end = (result: CheckResult): void => {
       timer.cancel();

@@ -2,7 +2,7 @@ import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
 import type { Product } from '../../../systems/toystore/catalog/core/entries.ts';
 
-/** What one run is about. */
+/** The parameters of one run. */
 export interface Plan {
   readonly replicas: number;
   readonly frontEnds: number;
@@ -16,7 +16,7 @@ export interface Plan {
   readonly patienceMsMin: number;
   readonly toys: readonly Product[];
   readonly restockMs: number;
-  /** How often a front end asks who leads. */
+  /** Interval between a front end's leadership checks. */
   readonly checkMs: number;
   /** Small ones are full now and then: a replica that lags is sent a snapshot. */
   readonly buffers: Partial<LogBuffers>;

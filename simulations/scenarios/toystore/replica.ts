@@ -9,7 +9,7 @@ import { CatalogLine } from './catalog-line.ts';
 import { serve } from './exchange.ts';
 import type { Plan } from './plan.ts';
 
-/** Where the replicas speak to each other, and where front ends ask them. */
+/** The port for traffic between replicas, and the one for requests from front ends. */
 const peerPort = 8111;
 export const orderPort = 8211;
 
@@ -22,7 +22,7 @@ export type OrderQuestion =
 
 export interface OrderReply {
   readonly answer: OrderAnswer | FindAnswer;
-  /** Who leads, as far as this replica knows. */
+  /** The leader, as far as this replica knows. */
   readonly leader: string | undefined;
 }
 
@@ -44,7 +44,7 @@ export function memberWith(id: number): Member {
   return { id, address: `${replicaName(id)}:${peerPort}` };
 }
 
-/** One order replica on its machine, over all its lives: the service without HTTP. */
+/** One order replica on its machine, across all its incarnations: the service without HTTP. */
 export class SimulatedReplica {
   readonly id: number;
   readonly machine: SimulatedHost;
@@ -92,7 +92,7 @@ export class SimulatedReplica {
         machine: book,
         segmentBytes: 32 * 1024,
         buffers: this.#plan.buffers,
-        // Disks are lost and put back here: nobody goes on before all who may remember have been heard.
+        // Disks are lost and restored here, so recovery must wait for every peer that may remember a promise.
         recallPatienceMs: Number.POSITIVE_INFINITY,
         onStatus: (status) => replica?.onStatus(status),
         fatal: (message) => {

@@ -18,9 +18,9 @@ const lookEvery = 200;
 
 /**
  * The whole toy store: front ends with their caches, the catalog, the order replicas over their replicated
- * log, and customers; only HTTP is not what it is in production. Whatever goes wrong, who was told a number
- * has exactly that order, who was told that it failed has none, and nobody sees less than was acknowledged
- * before. In the end all replicas have the same books, and the stock that was taken is what was ordered.
+ * log, and customers; only HTTP is not what it is in production. Under any fault, a customer who received a
+ * number has exactly that order, one who received a failure has none, and no read misses an acknowledged
+ * write. In the end all replicas have the same books, and the stock that was taken is what was ordered.
  */
 export function toystoreScenario(mutant?: Mutant): Scenario {
   let loaded = mutant === undefined ? code : undefined;

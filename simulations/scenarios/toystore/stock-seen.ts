@@ -6,8 +6,8 @@ type Counts = Pick<Holding, 'taken' | 'released' | 'restocked'>;
 const nothing: Counts = { taken: 0, released: 0, restocked: 0 };
 
 /**
- * What all customers together know of the stock. Whoever looks must find what anybody knew of before: what
- * others have seen, and what they were told they have bought.
+ * The customers' combined knowledge of the stock. A read must reflect all earlier reads and confirmed
+ * purchases.
  */
 export class StockSeen {
   /** The first thing that cannot be. */
@@ -19,7 +19,7 @@ export class StockSeen {
     this.#sold.set(name, this.#soldOf(name) + quantity);
   }
 
-  /** Somebody begins to look; the function returned takes what is found. */
+  /** Records the start of a read. The returned function checks its result. */
   looks(who: string, name: string): (holding: Holding) => void {
     const known = this.#seen.get(name) ?? nothing;
     const sold = this.#soldOf(name);

@@ -6,7 +6,7 @@ import { memberWith, type SimulatedReplica } from './replica.ts';
 const leaderPauseMs = 30_000;
 const imageEveryMs = 500;
 
-/** What befalls the toy store beside what strikes any host: some of it in each run. */
+/** Faults specific to the toy store, in addition to those of any host. Each run has some of them. */
 export class Troubles {
   readonly #simulation: Simulation;
   readonly #replicas: readonly SimulatedReplica[];
@@ -24,14 +24,14 @@ export class Troubles {
     if (replicas.length > 3) this.#changeMembers(1_000 + prng.below(3_000));
   }
 
-  /** Nothing new goes wrong, but whoever stands still does so to the end. */
+  /** Injects no new faults, but lets current pauses run to their end. */
   stop(): void {
     this.#isOver = true;
     // All are woken now; this one not before its time.
     this.#simulation.after(0, () => this.#paused?.pause());
   }
 
-  /** The leader, as far as anybody can tell. */
+  /** The current leader, as far as it can be determined. */
   get leader(): ReplicatedLog | undefined {
     const leaders = this.#replicas.flatMap(({ log }) => (log?.status().isLeading === true ? [log] : []));
     return leaders.sort((one, other) => other.status().term - one.status().term)[0];
@@ -79,7 +79,7 @@ export class Troubles {
     this.#simulation.after(leaderPauseMs, () => machine.resume());
   }
 
-  /** Nobody reaches the catalog, perhaps for longer than anybody waits for an order. */
+  /** Isolates the catalog, perhaps for longer than an order's timeout. */
   #cutOff(catalog: SimulatedHost): void {
     if (this.#isOver) return;
     const { prng, hosts } = this.#simulation;

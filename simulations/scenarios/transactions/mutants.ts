@@ -2,7 +2,7 @@ import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
 import type { Library } from './services.ts';
 
 export interface Mutant extends SourceMutant {
-  /** What the failure must say. */
+  /** The pattern that the failure must match. */
   readonly foundBy: RegExp;
 }
 

@@ -5,7 +5,7 @@
 import type { Simulated, SimulateOptions } from 'holdfast/simulate';
 import { items, type Job, type Library, servicesOf } from './services.ts';
 
-/** What clients were told, by transaction. */
+/** The outcomes that clients received, by transaction. */
 interface Told {
   readonly started: Set<string>;
   readonly outcomes: Map<string, 'commit' | 'abort'>;

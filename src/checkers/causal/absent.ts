@@ -21,21 +21,23 @@ export interface Inexplicable {
 }
 
 /**
- * Finds out what the gets that found nothing saw, where the store did not tell: the state before every write,
- * or one of the key's deletes. The paper has no deletes; this is what goes beyond it.
+ * Infers what each get that found nothing saw, where the store did not report it: the initial state, or one
+ * of the key's deletes. The paper has no deletes; this part goes beyond it.
  *
  * - The initial state is possible while no write of the key is in the read's causal past.
- * - A delete is possible unless it comes after the read, or an acknowledged write of the key that is in the
- *   read's past comes after it. An unknown delete may take effect at any time: only the first holds for it.
- * - With none possible the history is wrong. With one, it was seen: a `wr` edge like any other, from which
- *   more may follow, so this goes round until nothing is new. A read that may have seen the initial state
- *   says nothing. With several, nobody knows which; inference.ts uses that there was one.
+ * - A delete is possible unless it comes after the read, or an acknowledged write of the key in the read's
+ *   past comes after it. An unknown delete may take effect at any time, so only the first condition applies
+ *   to it.
+ * - If nothing is possible, the history is inconsistent. If exactly one delete is, the read saw it: a `wr`
+ *   edge like any other, from which more may follow, so the inference runs to a fixed point. A read that may
+ *   have seen the initial state adds nothing. If several deletes are possible, inference.ts uses only the
+ *   fact that the read saw one of them.
  *
- * A read that had two possibilities outside of its past keeps them until one turns out to come after it, or
- * comes into its past: looked at first, they spare most of the work of all rounds but the first.
+ * A read with two candidates outside its past keeps them until one turns out to come after it, or enters its
+ * past. Checking these two first saves most of the work of all rounds but the first.
  *
- * What is called wrong is wrong: nothing is concluded from one of several possibilities. The converse does
- * not hold: to try all combinations of the unsettled reads would take exponential time.
+ * The check is sound, because nothing is concluded from one of several candidates. It is not complete: trying
+ * all combinations of the unsettled reads would take exponential time.
  */
 export class AbsentReads {
   readonly #setting: Setting;
@@ -61,21 +63,21 @@ export class AbsentReads {
     }
   }
 
-  /** The gets that found nothing, without being told why. */
+  /** The gets that found nothing and did not report which delete they saw. */
   #open(): Int32Array {
     const { layout, source } = this.#setting;
     return layout.filter((read) => at(layout.code, read) === code.absent && at(source, read) === none);
   }
 }
 
-/** What all rounds look at. */
+/** The input shared by all rounds. */
 interface Setting {
   readonly layout: Layout;
   readonly source: Int32Array;
   readonly clocks: Clocks;
   readonly acknowledged: Visible;
   readonly deletes: Deletes;
-  /** For each read two deletes that it could have seen when it was last looked at, or `none`. */
+  /** For each read, two deletes that were candidates when it was last examined, or `none`. */
   readonly possible: readonly [Int32Array, Int32Array];
 }
 
@@ -127,7 +129,7 @@ class Round {
       this.inexplicable.push({ read, values: [...values, ...unknown] });
       return;
     }
-    // What is in the past already changes no clock.
+    // An operation that is already in the past changes no clock.
     const isNew = another === undefined && !this.#clocks.hasPastOf(read, only);
     if (another !== undefined || (isNew && !mayBeNew)) {
       this.#unsettled.push(read);
@@ -139,7 +141,7 @@ class Round {
     }
   }
 
-  /** Of each session the last write of the key that is in the read's past. */
+  /** For each session, the last write of the key in the read's past. */
   #last(visible: Visible, read: number): readonly number[] {
     const found: number[] = [];
     const key = at(this.#layout.key, read);

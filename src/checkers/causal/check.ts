@@ -23,7 +23,9 @@ export type CausalVerdict =
 
 export interface CausalViolation {
   readonly kind: ViolationKind;
-  /** For people: what is wrong, the few operations that show it, why each comes before the next. */
+  /**
+   * A readable explanation: the violation, the few operations that show it, and why each precedes the next.
+   */
   readonly lines: readonly string[];
 }
 
@@ -46,7 +48,7 @@ export function checkCausal(history: CausalHistory): CausalVerdict {
 class Check {
   readonly #layout: Layout;
   readonly #source: Int32Array;
-  /** What is known when the check ends. */
+  /** The graph at the end of the check. */
   graph: Graph;
 
   constructor(layout: Layout, source: Int32Array) {

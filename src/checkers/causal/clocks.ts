@@ -17,7 +17,7 @@ export class Clocks {
   readonly #layout: Layout;
   readonly #width: number;
   readonly #entries: Int32Array;
-  /** What each read saw in the last sweep. */
+  /** The write that each read saw in the last sweep. */
   readonly #source: Int32Array;
   /** Whether an operation's clock grew in this sweep. */
   readonly #hasGrown: Uint8Array;

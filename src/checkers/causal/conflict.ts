@@ -9,8 +9,8 @@ import { type Link, pathTo, shortestPath } from './paths.ts';
 import { Search } from './search.ts';
 
 /**
- * Of the cycles with more than one inferred order the one that takes the fewest operations to show, among
- * those looked at: a shortest one through each of some inferred orders, first those found on a cycle.
+ * Among the examined cycles with more than one inferred order, returns the one with the fewest operations. It
+ * examines a shortest cycle through each of some inferred orders, starting with those found on a cycle.
  */
 export function conflict(graph: Graph, inferred: Inferred, cycle: readonly number[]): Conflict | undefined {
   let best: Conflict | undefined;
@@ -57,8 +57,8 @@ function sharing(graph: Graph, orders: readonly Order[]): readonly Order[] {
 }
 
 /**
- * A read that has a write in its past has there what happened before that write as well. Inference tells of
- * each session only the last write: where one before will do, the last is left out.
+ * A read that has a write in its past also has that write's predecessors there. Inference reports only each
+ * session's last write, which is left out where an earlier one suffices.
  */
 function shortened(graph: Graph, orders: readonly Order[]): readonly Order[] {
   for (const [index, { link, past }] of orders.entries()) {

@@ -7,7 +7,7 @@ import { isDelete, isRead } from './operation.ts';
 import { type Link, pathFrom, shortestPath } from './paths.ts';
 import { Search } from './search.ts';
 
-/** What shows that a history is wrong: a few operations, and why each comes before the next. */
+/** The proof that a history is inconsistent: a few operations, and why each precedes the next. */
 export type Evidence =
   | { readonly type: 'unwritten'; readonly read: number }
   | { readonly type: 'wrong-key'; readonly read: number; readonly write: number }

@@ -5,7 +5,7 @@ import { kindOf, meanings } from './kind.ts';
 import { OperationText } from './operation-text.ts';
 import type { Link } from './paths.ts';
 
-/** Tells people what is wrong: what it is called, the operations that show it, and how they contradict. */
+/** Explains a violation: its name, the operations that show it, and how they contradict each other. */
 export function explain(graph: Graph, evidence: Evidence): readonly string[] {
   const kind = kindOf(graph, evidence);
   return [`${kind}: ${meanings[kind]}`, ...new Explanation(graph).of(evidence)];

@@ -38,7 +38,7 @@ export class CausalHistory {
     return session;
   }
 
-  /** What a replica holds in the end, once every acknowledged write has reached every replica. */
+  /** Records a replica's final state, once every acknowledged write has reached every replica. */
   final(replica: string): FinalState {
     const known = this.#finals.get(replica);
     if (known !== undefined) return known;

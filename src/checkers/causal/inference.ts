@@ -14,14 +14,14 @@ export interface Inferred {
 }
 
 /**
- * The orders between writes that what was read implies (AWDIT, section 4: saturation): a read that returned
- * `to`, with another write `from` of the same key in its causal past, puts `from` before `to`. Of each
- * session only the last such write is told, and nothing that happens-before says already: the others follow.
+ * The orders between writes that the reads imply (AWDIT, section 4: saturation): a read that returned `to`,
+ * with another write `from` of the same key in its causal past, puts `from` before `to`. Of each session only
+ * the last such write is reported, and no order that happens-before already implies: the others follow.
  *
  * A get that found nothing and may have seen several deletes saw one of them, which is not after the read. It
- * stands as a delete of its own, numbered after the operations. What the read has in its past comes before
- * it, and it comes before a value that is read by one who has the read in its past. Nothing is said of it and
- * other deletes: it may be one of them.
+ * is represented by a stand-in delete, numbered after the operations. The read's past comes before the
+ * stand-in, which comes before any value returned by a read that has this read in its past. It is not ordered
+ * against other deletes, since it may be one of them.
  */
 export class Inference {
   readonly #layout: Layout;
@@ -92,8 +92,9 @@ export class Inference {
   }
 
   /**
-   * What can be seen in the past of reads, all of one key and session, comes before what they saw: the
-   * innermost loop of the checker. Run by run, since then what it moves along stays in registers.
+   * Orders the writes visible in the past of reads, all of one key and session, before the writes that those
+   * reads saw. This is the checker's innermost loop. It works run by run, so that its cursors stay in
+   * registers.
    */
   #before(visible: Visible, key: number, reads: Int32Array): void {
     const { where, writes } = visible;
@@ -109,7 +110,7 @@ export class Inference {
         while (cursor < end && at(where, cursor) <= entry) cursor++;
         if (cursor === start) continue;
         const seen = at(this.#source, read);
-        // What happened before says it already, through where the write can be seen.
+        // Happens-before already implies this order, through the point where the write is visible.
         const isSaid =
           seen < this.#layout.count && at(where, cursor - 1) <= this.#clocks.entry(seen, session);
         if (!isSaid && at(writes, cursor - 1) !== seen) this.#add(at(writes, cursor - 1), seen, read);

@@ -5,7 +5,7 @@ import { at, none } from './ints.ts';
 import { isDelete } from './operation.ts';
 import type { Link } from './paths.ts';
 
-/** What is wrong, in the field's words; the sentence says it to people. */
+/** The standard names of violations, each with a sentence that explains it. */
 export const meanings = {
   'unwritten-value': 'A read returned what no client wrote.',
   'wrong-key': 'A read returned what was written to another key.',

@@ -22,8 +22,8 @@ export class Layout {
   /** For each mark the operation that writes it, or `none`. */
   readonly writer: Int32Array;
   /**
-   * The operation before in the same session, unknown writes left out: those are in nobody's past until
-   * somebody reads them.
+   * The previous operation of the same session. Unknown writes are skipped: they are in no operation's past
+   * until they are read.
    */
   readonly previous: Int32Array;
   readonly #columns: ReturnType<CausalHistory['columns']>;

@@ -29,7 +29,7 @@ export class OperationText {
     return `${this.name(operation)} ${this.#called(operation)}`;
   }
 
-  /** Whether it was found out which delete this read saw: the store did not tell. */
+  /** Whether the delete that this read saw was inferred, because the store did not report it. */
   isSettled(operation: number): boolean {
     const { layout, source } = this.#graph;
     const isUntold = at(layout.code, operation) === code.absent && at(layout.mark, operation) === none;

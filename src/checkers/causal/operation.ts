@@ -1,4 +1,4 @@
-/** What an operation is, as it stands in a column of a history. */
+/** The kinds of operation, as stored in a column of a history. */
 export const code = {
   put: 0,
   delete: 1,
@@ -18,7 +18,7 @@ export function isDelete(of: number): boolean {
   return of === code.delete || of === code.unknownDelete;
 }
 
-/** A write whose answer was lost. */
+/** Whether this is a write whose response was lost. */
 export function isUnknown(of: number): boolean {
   return of >= code.unknownPut;
 }

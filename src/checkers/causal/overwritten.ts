@@ -19,9 +19,9 @@ export function overwritten(graph: Graph, inferred: Inferred, clocks: Clocks): O
 }
 
 /**
- * The reads with a write in their past that has in its own what they returned, as many as are looked at.
- * Inference tells of each session only the last write a read has in its past; that is enough to know the
- * read, since it has all in its past that the writes before it have.
+ * Returns a bounded number of stale reads: those with a write in their past that overwrote the value they
+ * returned. Inference reports only each session's last write in a read's past. That suffices, since its past
+ * includes that of the session's earlier writes.
  */
 function staleReads(graph: Graph, inferred: Inferred, clocks: Clocks): ReadonlySet<number> {
   const found = new Set<number>();

@@ -8,7 +8,7 @@ export class Readers {
   readonly #start: Int32Array;
 
   constructor(layout: Layout, source: Int32Array) {
-    // Those that saw no write of the history are put last, where nobody looks.
+    // Reads that saw no write of the history are put last, where they are never visited.
     const isWrite = (write: number): boolean => write >= 0 && write < layout.count;
     const { order, start } = grouping(
       source.map((write) => (isWrite(write) ? write : layout.count)),

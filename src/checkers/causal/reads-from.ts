@@ -2,14 +2,15 @@ import { at, none } from './ints.ts';
 import type { Layout } from './layout.ts';
 import { code, isDelete, isRead } from './operation.ts';
 
-/** What a read can have wrong by itself. */
+/** Violations that a single read shows by itself. */
 export type BadRead =
   | { readonly type: 'unwritten'; readonly read: number }
   | { readonly type: 'wrong-key'; readonly read: number; readonly write: number };
 
 /**
- * For each read the write whose value it returned: the relation `wr`. What found nothing has a writer only
- * where the store told which delete it saw; the others have `none`, and absent.ts looks at them.
+ * Computes the relation `wr`: for each read, the write whose value it returned. A read that found nothing has
+ * a writer only if the store reported which delete it saw; the others have `none`, and absent.ts examines
+ * them.
  */
 export function readsFrom(layout: Layout): { readonly source: Int32Array; readonly bad?: BadRead } {
   const source = new Int32Array(layout.count).fill(none);

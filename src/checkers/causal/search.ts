@@ -17,15 +17,18 @@ export class Search {
   readonly #graph: Graph;
   readonly #direction: Direction;
   readonly #withInferred: boolean;
-  /** For what was found: the operation it was found from, how, and how far that is from the origin. */
+  /**
+   * For each operation found: its predecessor in the search, the kind of edge, and its distance from the
+   * origin.
+   */
   readonly #from: Int32Array;
   readonly #how: Int32Array;
   readonly #links: Int32Array;
   readonly #queue: Int32Array;
-  /** What was found last, and is to be widened, is from `taken` to before `found`. */
+  /** The frontier to expand runs from `taken` to just before `found`. */
   #taken = 0;
   #found = 0;
-  /** Of each session all before this were found, or all from this on. */
+  /** For each session, the boundary of the operations found: all before it, or all from it on. */
   readonly #edge: Int32Array;
   #hasFoundFinals = false;
 

@@ -36,7 +36,7 @@ export class CausalSession implements FinalState {
   }
 }
 
-/** What a replica holds in the end; keys that are not named are not compared. */
+/** A replica's final state. Keys that are not named are not compared. */
 export interface FinalState {
   get(key: string, value: Mark): this;
   absent(key: string, by?: Mark): this;

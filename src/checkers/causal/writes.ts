@@ -11,7 +11,7 @@ export function acknowledgedWrites(layout: Layout): Visible {
   return new Visible(layout, writes, writes);
 }
 
-/** The unknown writes: they can be seen only where somebody read them. */
+/** The unknown writes, which are visible only where they were read. */
 export function unknownWrites(layout: Layout, source: Int32Array): Visible {
   const readAt = layout.filter((operation) => {
     const write = at(source, operation);

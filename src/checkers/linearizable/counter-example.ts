@@ -9,9 +9,12 @@ export interface CounterExample<Input, Output> {
   readonly operations: readonly TimedOperation<Input, Output>[];
   /** The longest order that some of them fit in, first to last. */
   readonly prefix: readonly TimedOperation<Input, Output>[];
-  /** What would have to come next, and cannot. */
+  /** The operation that would have to come next, but cannot. */
   readonly stuck: TimedOperation<Input, Output>;
-  /** For people: the operations, a client a line, the order that fits, and what does not. */
+  /**
+   * A readable explanation: the operations with one line per client, the order that fits, and the one that
+   * does not.
+   */
   readonly lines: readonly string[];
 }
 
@@ -52,7 +55,10 @@ function fits(names: readonly string[], state: string): string {
   return `The longest order that fits: ${dots}${names.slice(-limits.namedMax).join(', ')}. Then ${state}.`;
 }
 
-/** The longest order, and what it leads to. Who was let off may stand where its answer would be wrong. */
+/**
+ * Replays the longest order. An operation treated as pending may be placed where its real response would be
+ * wrong.
+ */
 function replay<State, Input, Output>(
   model: Model<State, Input, Output>,
   { best, kept }: Core<Input, Output>,

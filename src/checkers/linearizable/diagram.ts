@@ -5,8 +5,8 @@ import type { TimedOperation } from './operation.ts';
 type Operation = TimedOperation<unknown, unknown>;
 
 /**
- * Draws operations in order of time, a line for each client, a mark at each call and return; who has no
- * answer has an open end. What one client did at the same time takes another line.
+ * Draws operations in time order, with a line for each client and a mark at each call and return. An
+ * operation without a response has an open end. Overlapping operations of one client take another line.
  *
  *     ms  0          10         20         30
  *     a   |-write 1--|          |-read 2---|
@@ -74,7 +74,7 @@ function drawn(
   return { column, text: `${text.padEnd(end - column, '-')}|` };
 }
 
-/** What a client did, in as few lines as it overlaps itself. */
+/** Arranges a client's operations in as few lines as their overlaps allow. */
 function rowsOf(operations: readonly Operation[]): readonly (readonly Operation[])[] {
   const rows: Operation[][] = [];
   for (const operation of operations) {

@@ -8,15 +8,15 @@ interface Event {
 }
 
 /**
- * The calls and returns of the operations that are not placed yet, in order of time: Wing and Gong's doubly
- * linked list. Before the first return stand the calls of those that may come next: all others are called
- * after somebody returned who would then come later. An entry is a number, larger for a later moment. Whoever
- * has no answer has a moment, and no entry in the list.
+ * The calls and returns of the operations not yet placed, in time order: Wing and Gong's doubly linked list.
+ * The calls before the first return are those that may come next; every other operation was called after one
+ * that has returned, and must follow it. An entry is a number that grows with time. An operation without a
+ * response has a time, but no entry in the list.
  */
 export class EntryList {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
-  /** Of a call its return, of all else `none`. */
+  /** For a call, its return; for any other entry, `none`. */
   readonly #returnOf: Int32Array;
   readonly #operationOf: Int32Array;
   readonly #callOf: Int32Array;
@@ -68,7 +68,7 @@ export class EntryList {
     return at(this.#callOf, operation);
   }
 
-  /** Takes an operation out. What comes after its call can still be asked for. */
+  /** Removes an operation. The successor of its call can still be queried. */
   lift(operation: number): void {
     const call = this.callOf(operation);
     this.#unlink(at(this.#returnOf, call));

@@ -1,15 +1,18 @@
 /** Bounds of the linearizability checker. */
 export const limits = {
   operationsMax: 1 << 22,
-  /** Steps of the model that a check takes, unless it is told: some ten seconds. Then it is undecided. */
+  /** Default maximum of model steps in one check, about ten seconds. After that the result is undecided. */
   stepsMax: 20_000_000,
   /** Steps that are spent on making a counter-example smaller. */
   shrinkStepsMax: 3_000_000,
-  /** Of those that are left, what one try takes at most. */
+  /** The maximum fraction of the remaining steps that one shrinking attempt may use. */
   shrinkTryShare: 0.1,
-  /** Of the configurations that a search remembers. Past that it goes on, and may meet one again. */
+  /**
+   * Maximum size of the configurations that a search remembers. Beyond it the search continues, and may
+   * repeat work.
+   */
   memoBytesMax: 1 << 28,
-  /** What a remembered configuration takes besides its characters. */
+  /** The overhead of a remembered configuration, besides its characters. */
   memoEntryBytes: 64,
   /** A counter-example is first looked for in so many operations before the one that cannot be placed. */
   windows: [8, 32, 128, 512, 2_048],

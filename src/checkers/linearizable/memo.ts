@@ -10,7 +10,9 @@ export class Memo {
     this.#bytesMax = bytesMax;
   }
 
-  /** Whether it is not known to have been met. Once there is no room what is new is not remembered. */
+  /**
+   * Whether the configuration has not been recorded before. Once the memo is full, new ones are not recorded.
+   */
   isNew(configuration: string): boolean {
     if (this.#seen.has(configuration)) return false;
     const bytes = configuration.length + limits.memoEntryBytes;

@@ -4,11 +4,11 @@ import type { TimedOperation } from './operation.ts';
 export type Answered<Output> = { readonly output: Output } | undefined;
 
 /**
- * What is known of an operation whatever the state is. The search leaves out what cannot help because of it:
+ * An operation's effect in any state, which lets the search prune:
  *
  * - `observes`: leaves every state as it is. A read, a refusal.
  * - `overwrites`: is possible in every state, and leads to the same one from all. A write.
- * - `changes`: anything else; always right to say.
+ * - `changes`: anything else; always a safe choice.
  */
 export type Effect = 'observes' | 'overwrites' | 'changes';
 
@@ -33,8 +33,8 @@ export interface Model<State, Input, Output> {
   partition(
     history: readonly TimedOperation<Input, Output>[],
   ): Iterable<readonly TimedOperation<Input, Output>[]>;
-  /** For people: `write 1`, `read -> 2`. */
+  /** Describes an operation in explanations: `write 1`, `read -> 2`. */
   describe(input: Input, answered: Answered<Output>): string;
-  /** For people: `the value is 2`. */
+  /** Describes a state in explanations: `the value is 2`. */
   describeState(state: State): string;
 }

@@ -4,8 +4,8 @@ import type { TimedOperation } from './operation.ts';
 import type { Pending } from './pending.ts';
 
 /**
- * Which operations without an answer could be what others need that wait. Where all of the former overwrite,
- * what each leads to is known, and so is, once and for all, whose answer it could explain.
+ * Determines which pending operations could explain the results of waiting ones. If all pending operations
+ * overwrite, their resulting states are fixed, so the responses that each could explain are computed once.
  */
 export class Needs<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
@@ -13,7 +13,7 @@ export class Needs<State, Input, Output> {
   readonly #all: readonly number[];
   /** The state each group leads to; undefined when one of them does not overwrite. */
   readonly #written: readonly State[] | undefined;
-  /** For each operation that was asked for, the groups that could explain it. */
+  /** For each operation queried so far, the groups that could explain it. */
   readonly #explaining = new Map<number, readonly number[]>();
   #steps = 0;
 

@@ -1,7 +1,7 @@
 import { HoldfastError } from '../../std/index.ts';
 import { limits } from './limits.ts';
 
-/** What came back to the client, and when. */
+/** The response that the client received, and when. */
 export interface Completion<Output> {
   /** Not before the call. */
   readonly returnMs: number;

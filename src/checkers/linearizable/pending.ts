@@ -9,8 +9,8 @@ interface Group {
 }
 
 /**
- * The operations without an answer. Those that do the same are one group, of which it is enough to take the
- * one that was called first: whoever is left can still do what that one could.
+ * The operations without a response. Equivalent ones form a group, in which only the earliest needs to be
+ * tried: the remaining ones can still do whatever it could.
  */
 export class Pending<Input, Output> {
   readonly #groups: readonly Group[];

@@ -12,7 +12,7 @@ export type Finding = 'linearizable' | 'not-linearizable' | 'undecided';
 /** An operation in its place in the order that is tried. */
 interface Move<State> {
   readonly operation: number;
-  /** Of an operation without an answer, else `none`. */
+  /** The group of an operation without a response, or else `none`. */
   readonly group: number;
   /** Placed because nothing speaks against it: no other choice was left out. */
   readonly isForced: boolean;
@@ -24,11 +24,12 @@ interface Move<State> {
  * Looks for an order of the operations of one part that an atomic object could have done them in, each
  * between its call and its return: Wing and Gong's depth-first search (1993) with Lowe's memo of the
  * configurations met, the set of placed operations and the state (2017), as Porcupine has it (Athalye 2017).
- * Ours is what saves work without changing what is found:
+ * Two optimisations of our own save work without changing the result:
  *
- * - What observes is placed as soon as it fits: it could be moved there from any later place.
- * - What has no answer is placed for an effect that is needed: never where it leaves the state as it is,
- *   right before what overwrites it, or where none is waiting that could need it.
+ * - An operation that only observes is placed as soon as it fits: it could be moved there from any later
+ *   place.
+ * - An operation without a response is placed only if its effect is needed: never where it leaves the state
+ *   as it is, right before an overwrite, or where no waiting operation could need it.
  */
 export class Search<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
@@ -41,10 +42,10 @@ export class Search<State, Input, Output> {
   readonly #moves: Move<State>[] = [];
   #state: State;
   #key: string;
-  /** What is tried next: a call of the list, and when there is none left a group without answers. */
+  /** The next candidate: a call from the list or, when none is left, a group of pending operations. */
   #cursor = 0;
   #group = 0;
-  /** Those placed that have an answer. */
+  /** The number of placed operations that have a response. */
   #placed = 0;
   #steps = 0;
   #best: Move<State>[] = [];
@@ -102,7 +103,7 @@ export class Search<State, Input, Output> {
     const { input, answer } = this.#at(operation);
     const effect = this.#effectOf(operation);
     const isInVain = effect === 'overwrites' && (this.#moves.at(-1)?.group ?? none) !== none;
-    // What observes would have been placed already.
+    // An operation that only observes would have been placed already.
     if (effect === 'observes' || isInVain) return false;
     this.#steps++;
     const state = this.#model.step(this.#state, input, answer);
@@ -121,7 +122,7 @@ export class Search<State, Input, Output> {
     return false;
   }
 
-  /** Those that may come next and answer according to the state. */
+  /** The operations that may come next and whose result depends on the state. */
   #waiting(): readonly number[] {
     if (this.#pending.groupCount === 0) return [];
     const waiting: number[] = [];
@@ -132,7 +133,7 @@ export class Search<State, Input, Output> {
     return waiting;
   }
 
-  /** Places all that observe and fit. Whoever returns makes room for those called later. */
+  /** Places all observing operations that fit. Each one's return makes later calls eligible. */
   #settle(): void {
     let entry = this.#list.first;
     for (; this.#list.isCall(entry); entry = this.#list.after(entry)) {

@@ -12,11 +12,10 @@ export interface Core<Input, Output> {
 }
 
 /**
- * Finds few operations that show why a part is not linearizable. To leave an operation out could turn right
- * into wrong: a read would return what nobody wrote. So it is let off instead, as if it had no answer: it may
- * have taken effect at any time after its call, or never. What is linearizable stays so; what still is not
- * proves that the whole is not. Of those kept none can be let off, unless the steps run out before that is
- * known.
+ * Finds a few operations that show why a part is not linearizable. Removing an operation could make a correct
+ * history incorrect: a read would return a value that was never written. So it is treated as pending instead:
+ * it may have taken effect at any time after its call, or never. A linearizable history stays so, and one
+ * that still is not proves that the whole is not. The result is minimal, unless the steps run out first.
  */
 export class Shrink<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
@@ -106,7 +105,7 @@ export function stuckOf<Input, Output>({ kept, best }: Core<Input, Output>): Tim
     .reduce((first, other) => (returnOf(other) < returnOf(first) ? other : first));
 }
 
-/** The operation, as if nobody knew what became of it. */
+/** Returns the operation with an unknown outcome. */
 export function letOff<Input, Output>({
   client,
   callMs,

@@ -16,7 +16,10 @@ export function givenTwice(marks: readonly Mark[]): LogViolation | undefined {
   return undefined;
 }
 
-/** Whether every number holds what everybody was told. Without a log they are held against each other. */
+/**
+ * Checks that every number holds the entry that clients saw there. Without a log, their observations are
+ * compared with each other.
+ */
 export function wrongContent(
   marks: readonly Mark[],
   log: readonly LogEntry[] | undefined,

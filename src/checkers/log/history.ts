@@ -8,7 +8,7 @@ import { limits } from './limits.ts';
  */
 export type Append = TimedOperation<string, number | 'failed'>;
 
-/** What stood at a number; null where nothing did. */
+/** A read of the entry at a number. The output is null if there was none. */
 export type NumberRead = TimedOperation<number, string | null>;
 
 export interface LogEntry {
@@ -22,7 +22,10 @@ export interface FinalLog {
   readonly entries: readonly LogEntry[];
 }
 
-/** What clients saw of a log that numbers its entries from 0, in any order, and what became of it. */
+/**
+ * The clients' operations, in any order, on a log that numbers its entries from 0, and the log's final
+ * contents.
+ */
 export interface LogHistory {
   readonly appends: readonly Append[];
   readonly reads: readonly NumberRead[];

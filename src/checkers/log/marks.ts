@@ -1,7 +1,7 @@
 import type { LogHistory } from './history.ts';
 import type { Shown } from './violation.ts';
 
-/** What one operation tells of a number: what stands there, and when it can have come there. */
+/** One operation's evidence about a number: the entry there, and when it can have been appended. */
 export interface Mark {
   readonly number: number;
   /** Null where the operation found nothing yet. */
@@ -13,7 +13,7 @@ export interface Mark {
   readonly operation: Shown;
 }
 
-/** In the order of the numbers. Who has no number, or no answer, leaves no mark. */
+/** Returns the marks sorted by number. An operation without a number or a response leaves none. */
 export function marksOf({ appends, reads }: LogHistory): readonly Mark[] {
   const marks: Mark[] = [];
   for (const operation of appends) {

@@ -5,7 +5,7 @@ import { type LogViolation, violation } from './violation.ts';
  * Whether the entries can have come in the order of their numbers: no entry may be known to have come only
  * after a higher one was there already. One pass, with the latest of the entries so far.
  *
- * `marks` are in the order of their numbers. Those below `firstNumber` were there before anybody asked.
+ * `marks` are in the order of their numbers. Those below `firstNumber` were there before the first operation.
  */
 export function wrongOrder(marks: readonly Mark[], firstNumber: number): LogViolation | undefined {
   let latest: Mark | undefined;
@@ -14,7 +14,7 @@ export function wrongOrder(marks: readonly Mark[], firstNumber: number): LogViol
     if (mark.number < firstNumber && mark.notBeforeMs > Number.NEGATIVE_INFINITY) {
       return early(mark, firstNumber);
     }
-    // All that is told of a number counts before any of it is judged.
+    // All evidence about a number is collected before any of it is judged.
     for (let each = marks[next]; each?.number === mark.number; each = marks[++next]) {
       if (latest === undefined || each.notBeforeMs > latest.notBeforeMs) latest = each;
     }

@@ -4,10 +4,10 @@ import { isAppend, type Mark } from './marks.ts';
 import { type LogViolation, quoted, violation } from './violation.ts';
 
 /**
- * Whether every entry that nobody was given the number of can be a request without an answer, each of which
- * stands for one entry at most. Such a request may take effect at any time after its call, so it explains an
- * entry unless that, or a higher one, was there before. Requests that ask for the same are interchangeable:
- * of those, the earliest explains the lowest entry. A foreign one needs none.
+ * Checks that every entry whose number no client received can be explained by a request without a response,
+ * each of which explains at most one entry. Such a request may take effect at any time after its call, so it
+ * explains an entry unless that entry, or a higher one, was there before. Identical requests are
+ * interchangeable: the earliest explains the lowest entry. A foreign entry needs no explanation.
  */
 export function unexplained(
   appends: readonly Append[],
@@ -61,7 +61,10 @@ function because(appends: readonly Append[], number: number, content: string): L
   return violation('unexplained', sentence, shown);
 }
 
-/** Who was told that it failed says most, who got another number least. */
+/**
+ * An append that was reported as failed is the strongest evidence, and one that got another number the
+ * weakest.
+ */
 function rankOf({ answer }: Append): number {
   if (answer === undefined) return 1;
   return answer.output === 'failed' ? 0 : 2;

@@ -8,7 +8,7 @@ export type LogViolationKind =
   | 'diverged'
   /** One number was given to two requests. */
   | 'doubled'
-  /** What was given a number, or read, is not there. */
+  /** An entry that was acknowledged or read is missing. */
   | 'lost'
   /** Something else stands at the number than what was put there, or read. */
   | 'altered'
@@ -21,7 +21,7 @@ export type LogViolationKind =
 
 export interface LogViolation {
   readonly kind: LogViolationKind;
-  /** For people: what is wrong, and the few operations that show it. */
+  /** A readable explanation: the violation, and the few operations that show it. */
   readonly lines: readonly string[];
 }
 

@@ -1,14 +1,14 @@
 /**
- * A look inside the replicas of a causal store while they run: it is told what each applies and forgets, and
- * shown their states now and then. It holds what the store's design promises:
+ * Checks the replicas of a causal store from inside while they run. It receives each applied record and
+ * collected tombstone, and their states from time to time. It checks the store's invariants:
  *
- * - dots are unique and gapless: a dot stands for the same record everywhere, and is applied behind the one
+ * - dots are unique and gapless: a dot stands for the same record everywhere, and is applied after the one
  *   before it;
  * - what is applied is causally closed: nothing is applied before what it depends on;
  * - equal vectors mean equal states;
- * - a delete that was forgotten never returns: whoever has applied it has nothing older for its key.
+ * - a delete that was forgotten never returns: a replica that has applied it has nothing older for its key.
  *
- * It shares no code with the store: what it needs to know of it is handed in.
+ * It shares no code with the store: what it needs of the store is passed in.
  */
 export interface Dot {
   readonly origin: string;
@@ -46,7 +46,7 @@ export class ReplicasChecker {
   readonly #forgotten = new Map<string, Tombstone>();
   #problem: string | undefined;
 
-  /** What was broken first, in one sentence; undefined when nothing was. */
+  /** One sentence about the first violation, or undefined if there was none. */
   get problem(): string | undefined {
     return this.#problem;
   }

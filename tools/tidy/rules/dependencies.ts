@@ -3,7 +3,7 @@ import { isPage, isTest, isUnder } from '../layout.ts';
 
 const exampleDependencies = ['@duckdb/node-api'];
 
-/** What ships imports only what comes with it. The acceptance suites are tests that others call. */
+/** Shipped code imports only the package's dependencies. The acceptance suites are tests that users call. */
 export const dependencies: Rule = {
   name: 'dependencies',
   *check(tree) {

@@ -1,7 +1,7 @@
 import type { Rule } from '../finding.ts';
 import { lineAt } from '../walk.ts';
 
-/** What package.json offers is there, and is an index. */
+/** Every export of package.json exists and is an index file. */
 export const exports: Rule = {
   name: 'exports',
   *check(tree) {

@@ -50,7 +50,7 @@ function isTestCall(node: Node | undefined): boolean {
   }
 }
 
-/** A function that declares tests for whoever calls it: an acceptance suite. */
+/** Whether the function declares tests for its caller, as an acceptance suite does. */
 function groupsTests(node: FunctionNode): boolean {
   if (node.body.type !== 'BlockStatement') return false;
   return (node.body as BlockStatement).body.some(

@@ -51,7 +51,7 @@ function exportsOf(source: Source): { name: string; line: number }[] {
 function exportedBy(node: AnyNode): string[] {
   if (node.type !== 'ExportNamedDeclaration') return [];
   const { declaration } = node;
-  // What is passed on is found where it is declared, unless it gets another name on the way.
+  // A re-export is checked where it is declared, unless it is renamed.
   if (!declaration) return node.specifiers.map(({ exported }) => ('name' in exported ? exported.name : ''));
   if (declaration.type === 'VariableDeclaration')
     return declaration.declarations.flatMap(({ id }) => namesIn(id));

@@ -7,8 +7,8 @@ import type { Tree } from '../tree.ts';
 
 /**
  * A test that needs a server says so in its name, `store.redis.test.ts`, and no other test does: it is left
- * out where the server is missing. What needs the server is a module called `testing/redis...`, whoever
- * imports it, and what is only for tests and imports the client library itself.
+ * out where the server is missing. These need the server: a module called `testing/redis...`, its importers,
+ * and test code that imports the client library itself.
  */
 export const neededServer: Rule = {
   name: 'needed-server',
@@ -28,7 +28,7 @@ export const neededServer: Rule = {
   },
 };
 
-/** What only tests use and needs the server, by itself or by what it imports. */
+/** Returns the test code that needs the server, directly or through its imports. */
 function needingFiles(tree: Tree, server: string, client: string | undefined): ReadonlySet<string> {
   const tests = tree.sources.filter(({ path: file }) => isTest(file));
   const needing = new Set(

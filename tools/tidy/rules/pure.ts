@@ -81,7 +81,10 @@ function isAllowed(source: Source, site: ImportSite): boolean {
   return isOwn(source, site) || site.target.path === 'src/std/index.ts';
 }
 
-/** Of the same folder of src, or the same system, and loaded at run time; a driver is never a core's own. */
+/**
+ * Whether the import is of the same folder of src, or the same system, and loaded at run time. A driver never
+ * counts as a core's own.
+ */
 function isOwn(source: Source, { target, typeOnly }: ImportSite): boolean {
   if (target.kind !== 'file' || typeOnly || target.path.includes('/driver/')) return false;
   return areaOf(source.path) === areaOf(target.path);

@@ -12,7 +12,7 @@ export const scripts: Rule = {
   *check(tree) {
     const known = tree.manifest.scripts;
     for (const { path, text } of tree.files.values()) {
-      // The change log tells of commands as they were.
+      // The change log may name commands that no longer exist.
       if (!/\.(md|ya?ml)$|^\.ci\//.test(path) || path === 'CHANGELOG.md') continue;
       for (const match of text.matchAll(mention)) {
         const name = match[1] ?? match[2] ?? '';

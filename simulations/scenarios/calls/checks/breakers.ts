@@ -21,7 +21,7 @@ export class BreakersCheck implements Check {
     }
   }
 
-  /** The slot is taken exactly while a probe is under way, so that none is lost. */
+  /** The slot is taken exactly while a probe is in flight, so that none is lost. */
   #probes({ core, underWay }: Step): void {
     const probes = new Map<Endpoint, number>();
     for (const { isProbe, epoch, endpoint } of underWay) {

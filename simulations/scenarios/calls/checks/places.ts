@@ -1,7 +1,7 @@
 import type { Violations } from '../rules.ts';
 import { type Check, type Endpoint, idOf, type Step } from '../watch.ts';
 
-/** Rule `places`: what an instance has under way, against what was sent and has not ended. */
+/** Rule `places`: an instance's in-flight count matches the attempts that were sent and have not ended. */
 export class PlacesCheck implements Check {
   readonly #violations: Violations;
   readonly #inFlightMax: number;

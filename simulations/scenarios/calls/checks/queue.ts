@@ -9,7 +9,9 @@ const toleranceMs = 1;
 export class QueueCheck implements Check {
   readonly #violations: Violations;
   readonly #lengthMax: number;
-  /** When the caller was last paused, in its own time: nobody can leave in time then. */
+  /**
+   * When the caller was last paused, on its own clock. No call can leave the queue in time during a pause.
+   */
   readonly #pausedAtMs: () => number;
   #waiting: { readonly call: CoreCall; readonly sinceMs: number }[] = [];
 
@@ -40,7 +42,7 @@ export class QueueCheck implements Check {
     return this.#waiting.length;
   }
 
-  /** Whether somebody waits for too long. */
+  /** Checks that no call waits too long. */
   look(nowMs: number): void {
     const [oldest] = this.#waiting;
     if (oldest === undefined || this.#pausedAtMs() >= oldest.sinceMs) return;

@@ -2,7 +2,7 @@ import { limits, type Outcome } from 'holdfast/calls';
 import type { Violations } from '../rules.ts';
 import { type Attempt, type Check, type CoreCall, idOf, type Step } from '../watch.ts';
 
-/** What is known of a call's attempts. */
+/** The recorded attempts of a call. */
 interface History {
   readonly sent: Attempt[];
   /** Whether everything that has ended provably never left. */

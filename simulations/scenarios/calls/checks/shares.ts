@@ -4,7 +4,7 @@ import { type Check, type Endpoint, idOf, type Step } from '../watch.ts';
 /** Attempts from which on a share means something. */
 const sharedMin = 60;
 
-/** Of the attempts that an instance gets once it is known to fail: a tenth, and some that chance brings. */
+/** The maximum share of attempts for an instance known to fail: a tenth, plus a margin for chance. */
 const shareMax = 0.1;
 const strayMax = 3;
 
@@ -35,7 +35,7 @@ export class AttractionCheck implements Check {
     }
   }
 
-  /** What comes now is not about it any more. */
+  /** Stops counting, because later attempts no longer concern this failure. */
   end(): void {
     this.#isOver = true;
     if (this.#sent < sharedMin || this.#attracted <= shareMax * this.#sent + strayMax) return;
@@ -61,7 +61,7 @@ export class PoisonCheck implements Check {
     for (const effect of effects) {
       if (effect.type !== 'report' || effect.report.type !== 'ejected') continue;
       const { instance, why } = effect.report;
-      // A probe that meets a poisoned request ejects nobody anew.
+      // A probe that meets a poisoned request causes no new ejection.
       const isNew = [...before].some(([each, { state }]) => idOf(each) === instance && state === 'closed');
       if (isNew) this.#violations.broken('poison', `${instance} is ejected: ${why}`);
     }

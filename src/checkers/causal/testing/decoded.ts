@@ -12,7 +12,7 @@ export interface Operation {
   readonly before: readonly number[];
 }
 
-/** What a read saw when it was no write. */
+/** Sources of a read that saw no write. */
 export const initial = -1;
 export const untold = -2;
 

@@ -20,14 +20,14 @@ export class Guarantees {
     this.#past = happensBefore(this.#decoded);
   }
 
-  /** Whether no operations depend on each other: the definitions ask for that. */
+  /** Whether the causal order is acyclic, as the definitions require. */
   isAcyclic(): boolean {
     return this.#past.isIrreflexive();
   }
 
   /**
-   * Of all reads. Undefined where the definitions do not say: operations depend on each other, or a get that
-   * found nothing does not tell which delete it saw.
+   * The guarantees that any read violates. Undefined where the definitions do not apply: the causal order has
+   * a cycle, or a get that found nothing does not report which delete it saw.
    */
   broken(): ReadonlySet<ViolationKind> | undefined {
     if (!this.isAcyclic()) return undefined;
@@ -49,7 +49,7 @@ export class Guarantees {
     }
   }
 
-  /** Of one read, were this the write it saw; `untold` for none. */
+  /** The guarantees that one read would violate had it seen this write; `untold` stands for none. */
   brokenBy(read: number, seen: number): ReadonlySet<ViolationKind> {
     const found = new Set<ViolationKind>();
     for (const [write, { type, key }] of this.#decoded.operations.entries()) {
@@ -70,7 +70,7 @@ export class Guarantees {
     return operations.some(({ type, key }) => type === 'delete' && key === operations[read]?.key);
   }
 
-  /** What a read broke that missed a write. */
+  /** The guarantee that a read violated by missing a write. */
   #guarantee(read: number, seen: number, write: number): ViolationKind {
     const { operations, source } = this.#decoded;
     if (operations[write]?.type === 'delete' && operations[seen]?.type === 'put')

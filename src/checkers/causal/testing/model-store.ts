@@ -10,11 +10,11 @@ export interface ModelStoreOptions {
   /** Shares of the operations; the others are gets. */
   readonly putShare: number;
   readonly deleteShare: number;
-  /** Of the writes, those whose answer is lost. */
+  /** The fraction of writes whose response is lost. */
   readonly unknownShare: number;
   /** How many operations there are to one delivery of some writes from one replica to another. */
   readonly operationsPerDelivery: number;
-  /** Whether a get that finds nothing tells which delete it saw. */
+  /** Whether a get that finds nothing reports which delete it saw. */
   readonly tellsDeletes: boolean;
 }
 
@@ -45,10 +45,10 @@ interface Client {
 }
 
 /**
- * A causally consistent store in miniature, whose clients' histories are right by construction: to measure
- * checkers with, and to test them with what is then changed. Replicas apply each other's writes late, each
- * after all it depends on, and keep the write with the highest stamp. A client carries what it has seen from
- * replica to replica in a token. A write without an answer takes effect at once, later or never, and is not
+ * A causally consistent store in miniature, whose clients' histories are correct by construction. They serve
+ * to benchmark checkers and, once mutated, to test them. Replicas apply each other's writes late, each after
+ * all it depends on, and keep the write with the highest stamp. A client carries what it has seen from
+ * replica to replica in a token. A write without a response takes effect at once, later or never, and is not
  * in its client's token. The same seed gives the same history.
  */
 export class ModelStore {
@@ -56,7 +56,7 @@ export class ModelStore {
   readonly #prng: Prng;
   readonly #replicas: readonly Replica[];
   readonly #clients: readonly Client[];
-  /** What writes without an answer are still going to do. */
+  /** The deferred effects of writes without a response. */
   readonly #late: (() => void)[] = [];
   #marks = 0;
 
@@ -86,7 +86,7 @@ export class ModelStore {
     return { session: client.name, operation };
   }
 
-  /** Delivers everything, and tells what the replicas hold then. */
+  /** Delivers everything, and returns the replicas' final states. */
   end(): readonly Recorded[] {
     while (
       this.#replicas.some((to) => this.#replicas.some((from, origin) => this.#deliver(to, from, origin)))

@@ -12,7 +12,7 @@ import { Relation } from './relation.ts';
 export function isCausal(history: CausalHistory): boolean {
   const { operations, source, isWellFormed } = decode(history);
   const tryFrom = (first: number, chosen: readonly number[]): boolean => {
-    // What is wrong with some reads untold stays so.
+    // A history that is inconsistent with some reads unresolved stays inconsistent.
     if (!isConsistent({ operations, source: chosen })) return false;
     const read = [...chosen.keys()].find(
       (each) => each >= first && isUntold({ operations, source: chosen }, each),
@@ -32,8 +32,8 @@ export function isAccepted(history: CausalHistory): boolean {
 }
 
 /**
- * What the reads of a well-formed history saw, with the deletes that gets which found nothing must have seen.
- * Undefined when one can have seen none, or operations depend on each other.
+ * Returns the source of each read of a well-formed history, including the deletes that empty gets must have
+ * seen. Returns undefined if such a get has no possible source, or the causal order has a cycle.
  */
 export function settledSource(history: CausalHistory): readonly number[] | undefined {
   const { operations, source } = decode(history);
@@ -66,7 +66,7 @@ function isConsistent({ operations, source }: Told): boolean {
     for (const write of writesBefore(operations, past, read)) {
       if (write === saw) continue;
       if (saw === initial) return false;
-      // What stands for some delete may be the very one that was seen.
+      // A stand-in may represent the very delete that was seen.
       if (operations[write]?.type === 'stand-in' && operations[saw]?.type !== 'put') continue;
       order.add(write, saw);
     }

@@ -13,7 +13,7 @@ export type Way = 'circular' | 'lost' | 'overwritten' | 'conflict';
 
 /**
  * The smallest number of operations that are wrong by themselves in this way, by trying all sets of them: no
- * counter-example can be smaller. For short histories without final states, whose gets tell which delete
+ * counter-example can be smaller. For short histories without final states, whose gets report which delete
  * they saw.
  */
 export function smallestWrong(operations: readonly Recorded[], way: Way): number {

@@ -3,8 +3,8 @@ import type { CausalHistory, CausalOperation } from '../history.ts';
 import { historyOf, type Recorded } from './recorded.ts';
 
 /**
- * A history as a few lines: a session, and what it did in order; `lose` is a put whose answer was lost,
- * `absent` a get that found nothing. What a replica holds in the end stands behind `end of`.
+ * Parses a history with one line per session. `lose` is a put whose response was lost, and `absent` a get
+ * that found nothing. A replica's final state follows `end of`.
  *
  *     a: put x 1, delete x d1, lose x 2
  *     b: get x 1, absent x d1

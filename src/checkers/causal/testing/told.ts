@@ -1,7 +1,7 @@
 import { checkCausal } from '../check.ts';
 import { parse } from './story.ts';
 
-/** What people are told of a history: see story.ts for its form. */
+/** Returns the checker's explanation of a history, given in the form of story.ts. */
 export function told(story: string): readonly string[] {
   const verdict = checkCausal(parse(story));
   return verdict.ok ? ['consistent'] : verdict.violation.lines;

@@ -1,6 +1,6 @@
 import type { Model } from '../model.ts';
 
-/** What a register holds; null for nothing. Compared with `===`: not NaN. */
+/** A register's value, or null if it is empty. Values are compared with `===`, so NaN is not allowed. */
 export type RegisterValue = string | number | boolean | null;
 
 export type RegisterInput =

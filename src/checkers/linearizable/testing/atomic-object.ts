@@ -3,7 +3,7 @@ import type { TimedOperation } from '../operation.ts';
 
 /** An object that does one thing at a time, in place: what a model describes, written another way. */
 export interface AtomicObject<Input, Output> {
-  /** Something to ask of it. */
+  /** Generates a random input. */
   input(prng: Prng): Input;
   apply(input: Input): Output;
 }
@@ -12,9 +12,9 @@ export interface ClientsOptions {
   readonly seed: number;
   readonly clients: number;
   readonly operations: number;
-  /** Of the operations, those whose answer is lost. */
+  /** The fraction of operations whose response is lost. */
   readonly lostShare: number;
-  /** How long operations take at most; between them clients wait as long at most. */
+  /** The maximum duration of an operation, and of a client's pause between operations. */
   readonly takesMsMax: number;
 }
 
@@ -24,14 +24,14 @@ interface Planned<Input> {
   readonly callMs: number;
   /** When it takes effect; it may be never. */
   readonly effectMs: number;
-  /** Undefined when the answer is lost. */
+  /** Undefined if the response is lost. */
   readonly returnMs: number | undefined;
 }
 
 /**
- * What clients see of an atomic object over a slow network: linearizable by construction. Each operation
- * takes effect at some moment between its call and its return; one whose answer is lost at some later moment,
- * or never. Times are whole, so that some fall together. The same seed gives the same history.
+ * Generates a history of an atomic object over a slow network: linearizable by construction. Each operation
+ * takes effect at some moment between its call and its return; one whose response is lost at some later
+ * moment, or never. Times are integers, so that some coincide. The same seed gives the same history.
  */
 export function simulate<Input, Output>(
   object: AtomicObject<Input, Output>,

@@ -3,15 +3,15 @@ import type { RegisterInput, RegisterOutput, RegisterValue } from '../models/reg
 import type { TimedOperation } from '../operation.ts';
 import type { QueueInput } from './queue.ts';
 
-/** What stands between the bars. */
+/** The operation written between two bars. */
 interface Call<Input, Output> {
   readonly input: Input;
   readonly output: Output;
 }
 
 /**
- * A history as it is drawn, a line for each client. A bar is a call or a return, its column the time; an
- * operation without an answer has an open end.
+ * Parses a drawn history with a line for each client. A bar is a call or a return, and its column is the
+ * time. An operation without a response has an open end.
  *
  *     a: |write 1|      |read 2|
  *     b:      |write 2 ...

@@ -47,7 +47,7 @@ function singles<Input, Output>(
   };
 }
 
-/** An operation that answers otherwise. */
+/** Changes the response of an operation. */
 function answering<Input, Output>(
   one: TimedOperation<Input, Output>,
   output: Output,
@@ -68,7 +68,7 @@ function exchanging<Input, Output>(
   });
 }
 
-/** An operation is taken out, as if nobody had asked for it. */
+/** Removes an operation, as if it had never been called. */
 function missing<Input, Output>(
   name: string,
   isMeant: (one: TimedOperation<Input, Output>) => boolean,

@@ -53,7 +53,7 @@ function changeSome<Input, Output>(prng: Prng, history: TimedOperation<Input, Ou
       break;
     }
     default:
-      // What some other one answered, be it of the same kind or not.
+      // Uses the output of another operation, of the same kind or not.
       history[index] = { ...one, answer: { returnMs, output: other.answer.output } };
   }
 }

@@ -4,7 +4,7 @@ import type { TimedOperation } from '../operation.ts';
 /**
  * Linearizability by its definition, for small histories of one part: tries every order of the operations in
  * which none comes after one that was called when it had returned already, with and without those that have
- * no answer. Shares nothing with the checker but the model's steps.
+ * no response. Shares nothing with the checker but the model's steps.
  */
 export function isLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -20,7 +20,7 @@ export function isLinearizable<State, Input, Output>(
   });
 }
 
-/** How many operations with an answer can be put in order from the start, before none of the others fits. */
+/** The number of completed operations in the longest valid prefix of an order. */
 export function longestOrder<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly TimedOperation<Input, Output>[],

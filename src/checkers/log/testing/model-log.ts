@@ -33,7 +33,7 @@ export class ModelLog implements AtomicObject<Asked, number | string | null> {
   }
 }
 
-/** What clients see of such a log, and what three replicas hold in the end: right by construction. */
+/** Generates a correct history of such a log, with the final contents of three replicas. */
 export function rightHistory(options: ClientsOptions, contents: number, refusedShare: number): LogHistory {
   const log = new ModelLog(options.seed, contents, refusedShare);
   const appends: Append[] = [];

@@ -6,7 +6,7 @@ import { pick } from './model-log.ts';
 /** A way in which a log can go wrong, as a change of a history that was right. */
 export interface Mutation {
   readonly name: string;
-  /** What it may be called; a change may show in several ways. */
+  /** The acceptable kinds of violation, since a mutation may show in several ways. */
   readonly kinds: readonly LogViolationKind[];
   /** Undefined where there is nothing to change. It may come out right all the same. */
   changed(history: LogHistory, prng: Prng): LogHistory | undefined;
