@@ -1,4 +1,5 @@
 import type { Disk } from '../disk.ts';
+import type { Faults } from '../faults.ts';
 import type { Stage } from './stage.ts';
 
 export interface DiskStage extends Stage {

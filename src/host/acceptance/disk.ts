@@ -1,5 +1,4 @@
 import { describe, it } from 'vitest';
-import type { Faults } from '../faults.ts';
 import * as bytes from './disk-bytes.ts';
 import * as locks from './disk-locks.ts';
 import * as names from './disk-names.ts';

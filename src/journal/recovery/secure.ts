@@ -18,7 +18,7 @@ export function* secure({ disk, folder }: Place, { number, from, to }: LastWrite
     const written = yield* attempt<void>((done) => file.write(from, bytes, done));
     if (written.ok) return;
     if (written.failure.kind !== 'full') throw new StepFailure(written.failure);
-    // There is no space to rewrite the bytes, as on a copy-on-write file system, so only the first case is covered.
+    // No space for a rewrite, as on a copy-on-write file system: only the first case is covered.
     yield* ask<void>((done) => file.sync(done));
   } finally {
     yield* attempt<void>((done) => file.close(done));
