@@ -186,7 +186,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     expect(asText).toEqual({
       code: 1,
       out: '',
-      err: `echo-b-1 is paused: it cannot say whom it calls.\n${sentence}`,
+      err: `echo-b-1 is paused: it cannot report its upstreams.\n${sentence}`,
     });
     expect(asJson).toMatchObject({ code: 1, out: '[]\n', err: expect.stringContaining(sentence) });
     expect((await folder.run('calls', 'explain', 'eco-a')).err).toMatch(

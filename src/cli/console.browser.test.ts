@@ -145,7 +145,7 @@ it(
       .waitFor({ timeout: 5_000 });
 
     await go('Drills');
-    await page.getByText('Passed: every promise was kept').waitFor({ timeout: verdictMs });
+    await page.getByText('Passed: all guarantees held').waitFor({ timeout: verdictMs });
     const waits = page.getByRole('figure', { name: 'Client latency' });
     expect(await waits.locator('.mark').allTextContents()).toContain(`kill ${killed}`);
     const stall = await page.locator('dt:text("Longest stall") + dd').innerText();
@@ -174,9 +174,9 @@ it('says which drill runs, and how it broke a promise in no more room than there
   const request = { drill: 'kill', system: 'echo' };
   await drills.hold(request);
   await drills.tell({ type: 'begun', atMs: Date.now(), ...request });
-  const others = page.getByText('One drill at a time: kill of echo runs.');
+  const others = page.getByText('One drill at a time: kill of echo is running.');
   await others.waitFor();
-  const marked = page.getByRole('link', { name: 'Drills kill of echo runs' });
+  const marked = page.getByRole('link', { name: 'Drills kill of echo is running' });
   await marked.waitFor();
   expect(await page.getByRole('button', { name: /^Run / }).first().isDisabled()).toBe(true);
   const counterExample = ['orders 17 and 18 are twice in the log '.repeat(20)];
@@ -208,7 +208,7 @@ it('takes an instance out of everybody’s choice, and puts it back', async () =
   const notice = page.getByRole('status').filter({ hasText: 'toystore-order-1 is ejected' });
   expect(await notice.innerText()).not.toContain('npx');
   // The mark of what was done stands where the last minutes end.
-  const minutes = await page.getByRole('slider', { name: 'Moment shown' }).boundingBox();
+  const minutes = await page.getByRole('slider', { name: 'Selected time' }).boundingBox();
   const told = await notice.boundingBox();
   expect(told?.x).toBeGreaterThanOrEqual((minutes?.x ?? 0) + (minutes?.width ?? Number.NaN));
   await row.getByRole('button', { name: 'Restore' }).click();
@@ -417,7 +417,7 @@ it('goes back to the moment of the death, when nothing can be done any more', as
     .getByRole('region', { name: 'Events' })
     .getByText(/kill toystore-order/)
     .waitFor();
-  await page.getByRole('slider', { name: 'Moment shown' }).focus();
+  await page.getByRole('slider', { name: 'Selected time' }).focus();
   for (let second = 0; second < 3; second++) await page.keyboard.press('ArrowLeft');
   await page.getByText(/^as of \d\d:/).waitFor();
   await go('Instances');

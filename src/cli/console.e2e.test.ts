@@ -108,12 +108,12 @@ describe('what the console does', { timeout: waitMs }, () => {
     const before = (await marks()).length;
     for (const action of ['pause', 'resume', 'kill', 'stop', 'start']) await folder.run(action, 'echo-b');
     process.kill((await folder.row('echo-a-2')).pid ?? 0, 'SIGKILL');
-    await expect.poll(marks).toContain('died: echo-a-2 died and was started again');
+    await expect.poll(marks).toContain('died: echo-a-2 crashed and was restarted');
     await expect.poll(async () => (await folder.row('echo-a-2')).state).toBe('ready');
     expect((await marks()).slice(before)).toEqual([
       ...['action: pause echo-b', 'action: resume echo-b', 'action: kill echo-b'],
       ...['action: stop echo-b', 'action: start echo-b'],
-      'died: echo-a-2 died and was started again',
+      'died: echo-a-2 crashed and was restarted',
     ]);
   });
 

@@ -107,19 +107,19 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
     interrupted.child.kill('SIGINT');
     expect(await interrupted.exit).toEqual({ code: 1, signal: null });
     expect(interrupted.err).toBe(
-      'All is healed. There is no verdict.\n' +
-        'What its clients have brought along may still be there: The client stays.\n',
+      'All faults are removed. There is no verdict.\n' +
+        'The test data of the drill may not have been removed: The client stays.\n',
     );
     expect(await states()).toEqual(['ready']);
 
     const stopped = folder.start(['drill', 'registry-down']);
     await stopped.sees(/stopped: the registry/);
     expect((await folder.run('drill', 'stop')).out).toBe(
-      'The drill registry-down of pair is stopped, and all is healed.\n',
+      'The drill registry-down of pair is stopped, and all faults are removed.\n',
     );
     expect(await states()).toEqual(['ready']);
     expect((await stopped.exit).code).toBe(1);
-    expect((await folder.run('drill', 'stop')).out).toBe('No drill runs.\n');
+    expect((await folder.run('drill', 'stop')).out).toBe('No drill is running.\n');
   });
 
   it('says what was done by hand meanwhile, and which drills have not run because of it', async () => {

@@ -14,7 +14,7 @@ describe('holdfast gateway', { timeout: waitMs }, () => {
     folder = new TestFolder(config);
     const alone = await folder.run('gateway', 'explain', 'http://localhost:8000/a/x?y', '--method', 'put');
     expect(alone.out).toMatch(/^PUT \/a\/x\?y goes to echo-a as \/x\?y\n {2}by the route \/a\/\*\n/);
-    expect(alone.err).toBe('The gateway does not run here: it cannot say which instances there are.\n');
+    expect(alone.err).toBe('The gateway does not run here: the instances cannot be listed.\n');
     await folder.up();
     // The fixture that stands for the gateway calls nobody.
     const running = await folder.run('gateway', 'explain', '/a');

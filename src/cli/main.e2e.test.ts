@@ -68,7 +68,7 @@ describe('a mistake on the command line', { timeout: waitMs }, () => {
     [['ps', '--jsn'], "Unknown option '--jsn'. Did you mean --json? See: npx holdfast ps --help\n"],
     [['--cofig', 'x', 'ps'], "Unknown option '--cofig'. Did you mean --config? See: npx holdfast --help\n"],
     [['stop'], "Missing required argument 'name'. See: npx holdfast stop --help\n"],
-    [['calls'], 'Say which service is to be explained: npx holdfast calls explain echo-a\n'],
+    [['calls'], 'Name the service to explain: npx holdfast calls explain echo-a\n'],
     [['up', '--config'], "Option '--config <file>' argument missing. See: npx holdfast up --help\n"],
     [['pair', 'shwo'], "Unknown command 'shwo'. Did you mean show? See: npx holdfast pair --help\n"],
   ])('%j names the nearest, exit code 2', async (args, expected) => {

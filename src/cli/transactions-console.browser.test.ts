@@ -18,11 +18,11 @@ it(
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     await page.goto((await folder.run('console')).out.trim());
     await page.getByRole('link', { name: 'Transactions' }).click();
-    const chosen = page.getByRole('region', { name: 'Chosen transaction' });
+    const chosen = page.getByRole('region', { name: 'Selected transaction' });
 
     await page.getByRole('link', { name: waiting.slice(0, 8) }).click();
     await chosen.getByRole('button', { name: 'Cancel and compensate' }).click();
-    await chosen.getByText('It is aborted. The transaction was cancelled.').waitFor();
+    await chosen.getByText('State: aborted. The transaction was cancelled.').waitFor();
 
     process.kill(pid, 'SIGSTOP');
     try {
@@ -36,7 +36,7 @@ it(
     } finally {
       process.kill(pid, 'SIGCONT');
     }
-    await chosen.getByText('It is committed.').waitFor();
+    await chosen.getByText('State: committed.').waitFor();
 
     const notes = new DatabaseSync(globSync(`${folder.data}/**/notes.sqlite`)[0], { timeout: 5_000 });
     onTestFinished(() => notes.close());
@@ -49,7 +49,7 @@ it(
       await chosen.getByRole('button', { name: 'Retry now' }).click();
       return chosen.innerText();
     };
-    await expect.poll(retry, { timeout: startMs }).toMatch(/It is stuck/);
+    await expect.poll(retry, { timeout: startMs }).toMatch(/State: stuck/);
     const rows = page.getByRole('table', { name: 'Transactions' }).getByRole('row');
     await expect.poll(() => rows.nth(1).innerText()).toMatch(new RegExp(`${stuck.slice(0, 8)}\\s+stuck`));
     if (process.env.SCREENSHOT) await page.screenshot({ path: process.env.SCREENSHOT });
@@ -60,7 +60,7 @@ it(
     );
     notes.exec('ALTER TABLE misplaced RENAME TO notes');
     expect((await folder.run('transactions', 'retry', stuck)).out).toMatch(/^Retrying/);
-    await chosen.getByText('It is committed.').waitFor({ timeout: startMs });
+    await chosen.getByText('State: committed.').waitFor({ timeout: startMs });
   },
   3 * startMs,
 );

@@ -95,7 +95,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
     }`;
     folder = new TestFolder(configText(twoServices).replace('  load,', `  load, demo: ${demo},`));
     const up = await folder.up();
-    await up.sees(/What there is to look at in pair is not complete, .*: There is no echo-c here\./);
+    await up.sees(/The demo data of pair is incomplete, .*: There is no echo-c here\./);
     expect(up.out).toContain(`Look at http://127.0.0.1:${(await folder.row('echo-b-1')).port}\n`);
     await folder.run('down');
     const empty = await folder.up(['--no-demo']);

@@ -9,7 +9,7 @@ export const admin: SystemCommand = {
   async run({ args, addressOf, clusterKey, running, print, complain }) {
     const [username, ...rest] = args;
     if (username === undefined || username === '' || rest.length > 0) {
-      complain('Say one username: npx holdfast barbershop admin anna');
+      complain('Give one username: npx holdfast barbershop admin anna');
       return 2;
     }
     const address = addressOf('authen');

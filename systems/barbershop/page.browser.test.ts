@@ -362,7 +362,7 @@ it('a barber sets hours and confirms what a customer books, who later cancels an
   await lena.page.getByRole('button', { name: 'Keep my account' }).scrollIntoViewIfNeeded();
   await inspect(lena, 'grace');
   await press(lena, 'Keep my account');
-  await lena.page.getByText('Your account, appointments and conversations go').waitFor();
+  await lena.page.getByText('Your account, appointments and conversations are deleted').waitFor();
   await lena.open('/appointments');
   await press(lena, 'Cancel');
   await lena.page.getByText('Cancelled').waitFor();

@@ -56,12 +56,8 @@ describe('holdfast calls explain', { timeout: 30_000 }, () => {
   it.each([
     [['calls', 'explain', 'nobody'], 2, 'There is no service nobody, and no caller.'],
     [['calls', 'explain', 'gateway'], 1, 'No running process calls gateway.'],
-    [
-      ['calls', 'show', 'echo-a'],
-      2,
-      'Say which service is to be explained: npx holdfast calls explain echo-a',
-    ],
-    [['calls', 'explain'], 2, 'Say which service is to be explained: npx holdfast calls explain echo-a'],
+    [['calls', 'show', 'echo-a'], 2, 'Name the service to explain: npx holdfast calls explain echo-a'],
+    [['calls', 'explain'], 2, 'Name the service to explain: npx holdfast calls explain echo-a'],
   ])('answers %j with exit code %i', async (args, code, text) => {
     const failure = await running.run(...args).catch((error: unknown) => error);
     expect(failure).toMatchObject({ code, stderr: expect.stringContaining(text) });

@@ -10,7 +10,7 @@ export const run: RunCommand = async (invocation) => {
   const { args, options, out, err } = invocation;
   const [what, name, ...rest] = args;
   if (what !== 'explain' || name === undefined || rest.length > 0) {
-    err.line('Say which service is to be explained: npx holdfast calls explain echo-a');
+    err.line('Name the service to explain: npx holdfast calls explain echo-a');
     return exitCodes.usage;
   }
   const cluster = await findCluster(invocation);

@@ -54,11 +54,11 @@ async function stop({ options, folder, out, err }: Invocation): Promise<number> 
   }
   const { stopped, healed } = await found.client.drills.stop();
   if (stopped === null) {
-    out.line('No drill runs.');
+    out.line('No drill is running.');
     return exitCodes.fine;
   }
   const text = `The drill ${stopped.drill} of ${stopped.system} is stopped`;
-  if (healed) out.line(`${text}, and all is healed.`);
+  if (healed) out.line(`${text}, and all faults are removed.`);
   else err.line(`${text}, but not all are ready again. See: npx holdfast ps`);
   return healed ? exitCodes.fine : exitCodes.failed;
 }
@@ -116,7 +116,7 @@ async function runAll(
       if (end.kind !== 'judged') {
         err.line(unjudgedText(end));
         if (end.leftBehind !== undefined)
-          err.line(`What its clients have brought along may still be there: ${end.leftBehind}`);
+          err.line(`The test data of the drill may not have been removed: ${end.leftBehind}`);
         return exitCodes.failed;
       }
       reports.push(end.report);
@@ -137,7 +137,9 @@ async function runAll(
 function unjudgedText(end: Exclude<DrillEnd, { readonly kind: 'judged' }>): string {
   if (end.kind === 'lost')
     return 'Another user has stopped the drill, or holdfast up has ended: no verdict.';
-  const state = end.healed ? 'All is healed.' : 'Not all are ready again: npx holdfast ps shows which.';
+  const state = end.healed
+    ? 'All faults are removed.'
+    : 'Not all are ready again: npx holdfast ps shows which.';
   return `${state} There is no verdict.`;
 }
 

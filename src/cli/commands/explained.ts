@@ -19,7 +19,7 @@ export async function explainUpstreams(
 ): Promise<Explained | undefined> {
   const { instance, state } = row;
   if (state === 'paused') {
-    err.line(`${instance} is paused: it cannot say whom it calls.`);
+    err.line(`${instance} is paused: it cannot report its upstreams.`);
     return undefined;
   }
   try {
@@ -27,7 +27,7 @@ export async function explainUpstreams(
     const { upstreams } = (await ask(row, path, key)) as Omit<Explained, 'caller'>;
     return { caller: instance, upstreams };
   } catch (error) {
-    err.line(`${instance} does not say whom it calls (${describeError(error)}).`);
+    err.line(`${instance} does not report its upstreams (${describeError(error)}).`);
     return undefined;
   }
 }

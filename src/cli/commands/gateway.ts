@@ -35,9 +35,7 @@ export const run: RunCommand = async (invocation) => {
     err.line(error.message);
     return exitCodes.failed;
   }
-  err.line(
-    'Say what is to be done: validate [file], explain <url> or schema. See: npx holdfast gateway --help',
-  );
+  err.line('Name a subcommand: validate [file], explain <url> or schema. See: npx holdfast gateway --help');
   return exitCodes.usage;
 };
 
@@ -68,7 +66,7 @@ async function showInstances(service: string, invocation: Invocation): Promise<v
   const found = await findRunning(dataFolder);
   const gateway = found.kind === 'running' && found.list.processes.find((row) => row.service === 'gateway');
   if (!gateway || gateway.pid === null) {
-    err.line('The gateway does not run here: it cannot say which instances there are.');
+    err.line('The gateway does not run here: the instances cannot be listed.');
     return;
   }
   const answer = await explainUpstreams(gateway, service, readClusterKey(dataFolder), invocation);

@@ -49,7 +49,7 @@ const processes: readonly Drill[] = [
   },
   {
     name: 'rolling-restart',
-    summary: 'instances are restarted one after the other, as a deployment does it',
+    summary: 'instances are restarted one at a time, as in a deployment',
     isSpared: true,
     isFor: hasSpares,
     async run(drillTarget) {
@@ -68,7 +68,7 @@ const processes: readonly Drill[] = [
     async run(drillTarget) {
       for (let count = 0; count < 4; count++) {
         const leader = await drillTarget.leader();
-        drillTarget.say(`killed, as it leads: ${leader}`);
+        drillTarget.say(`killed the leader: ${leader}`);
         await drillTarget.act('kill', [leader]);
         await drillTarget.heal();
         await drillTarget.pass(limits.betweenMs);
@@ -77,7 +77,7 @@ const processes: readonly Drill[] = [
   },
   {
     name: 'registry-down',
-    summary: 'the registry is away for longer than its leases last',
+    summary: 'the registry is down for longer than its lease TTL',
     isSpared: true,
     isFor: (_, topology) => topology.processes.some(({ role }) => role === 'registry'),
     async run(drillTarget) {
@@ -91,7 +91,7 @@ const processes: readonly Drill[] = [
 const machines: readonly Drill[] = [
   {
     name: 'slow-link',
-    summary: `whatever goes to or from an instance takes ${limits.slowLinkMs} ms longer`,
+    summary: `${limits.slowLinkMs} ms of latency is added to all traffic of an instance`,
     isSpared: true,
     isFor: hasSpares,
     async run(drillTarget) {
@@ -103,13 +103,13 @@ const machines: readonly Drill[] = [
   },
   {
     name: 'lossy-link',
-    summary: 'the links of an instance break off, again and again',
+    summary: 'the network links of an instance fail repeatedly',
     isSpared: true,
     isFor: hasSpares,
     async run(drillTarget) {
       const victims = await drillTarget.victims();
       const loss = drillTarget.between(victims, { drop: true });
-      drillTarget.say(`links that break off and on: ${listed(victims)}`);
+      drillTarget.say(`flapping links: ${listed(victims)}`);
       // Loss comes in bursts (Gilbert, 1960).
       const endMs = performance.now() + limits.brokenMs;
       while (performance.now() < endMs) {
@@ -134,7 +134,7 @@ const machines: readonly Drill[] = [
   },
   {
     name: 'disk-full',
-    summary: 'the disk of an instance takes nothing more',
+    summary: 'the disk of an instance is full',
     isSpared: true,
     isFor: keepsData,
     async run(drillTarget) {
@@ -169,7 +169,7 @@ export function drillsFor(system: ResolvedSystem, topology: Topology): readonly 
   const outages = Object.entries(system.drill.outages ?? {}).map(
     ([name, service]): Drill => ({
       name,
-      summary: `${service} is away for a while, and no other service can do its work`,
+      summary: `${service} is down for a while, and has no fallback`,
       isSpared: false,
       isFor: () => true,
       async run(drillTarget) {

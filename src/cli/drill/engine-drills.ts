@@ -15,7 +15,7 @@ export const engineDrills: readonly Drill[] = [
     ...needs('postgres'),
     async run(drillTarget) {
       const [primary = ''] = await waitFor(drillTarget, 'postgres', 'primary', (names) => names.length > 0);
-      drillTarget.say(`killed, the primary: ${primary}`);
+      drillTarget.say(`killed the primary: ${primary}`);
       await drillTarget.act('kill', [primary]);
       const isReplaced = ([name]: string[]): boolean => name !== undefined && name !== primary;
       const [successor] = await waitFor(drillTarget, 'postgres', 'primary', isReplaced);
@@ -46,14 +46,14 @@ export const engineDrills: readonly Drill[] = [
     async run(drillTarget) {
       const before = await waitFor(drillTarget, 'redis', 'primary', (names) => names.length > 2);
       const [first = '', second = ''] = before;
-      drillTarget.say(`hangs, a primary: ${first}`);
+      drillTarget.say(`paused a primary: ${first}`);
       await drillTarget.act('pause', [first]);
       await waitFor(drillTarget, 'redis', 'primary', (names) =>
         names.some((name) => !before.includes(name)),
       );
       await drillTarget.heal();
       await waitFor(drillTarget, 'redis', 'replica', (names) => names.includes(first));
-      drillTarget.say(`killed, a primary: ${second}`);
+      drillTarget.say(`killed a primary: ${second}`);
       await drillTarget.act('kill', [second]);
       await drillTarget.pass(limits.brokenMs / 2);
     },

@@ -104,7 +104,7 @@ export function readCut(
     throw wrong(`${one.system.name} has no ${strange || 'such part'}.${guess}`);
   }
   if (own.every(({ service, instance }) => names.includes(service) || names.includes(instance))) {
-    throw wrong(`That is all of ${one.system.name}: nothing would be left to be cut off from.`);
+    throw wrong(`That is all of ${one.system.name}: a partition needs instances on both sides.`);
   }
   return names;
 }

@@ -18,8 +18,8 @@ export function plotsOf(report: DrillReport): readonly Timeline[] {
   const shape = {
     durationS: figures.at(-1)?.atS ?? report.durationS,
     events: [
-      { name: 'broken', atS: timesOf('broken') },
-      { name: 'healed', atS: timesOf('healed') },
+      { name: 'fault injected', atS: timesOf('broken') },
+      { name: 'recovered', atS: timesOf('healed') },
     ],
     sections: [],
   };
@@ -27,18 +27,18 @@ export function plotsOf(report: DrillReport): readonly Timeline[] {
   return [
     {
       ...shape,
-      title: `${name}: how long clients waited`,
-      description: 'The slowest response of each half second, and when parts of the system were broken.',
+      title: `${name}: client latency`,
+      description: 'The slowest response of each half second, and when faults were injected.',
       yLabel: 'slowest response, ms',
       series: [series('slowest', ({ slowestMs }) => slowestMs)],
     },
     {
       ...shape,
-      title: `${name}: what clients got`,
-      description: 'Responses and errors a second, and when parts of the system were broken.',
-      yLabel: 'a second',
+      title: `${name}: client throughput`,
+      description: 'Responses and errors per second, and when faults were injected.',
+      yLabel: 'requests/s',
       series: [
-        series('answers', ({ operations, errors, forMs }) => ((operations - errors) * 1000) / forMs),
+        series('responses', ({ operations, errors, forMs }) => ((operations - errors) * 1000) / forMs),
         series('errors', ({ errors, forMs }) => (errors * 1000) / forMs),
       ],
     },

@@ -83,7 +83,7 @@ function pageOf(report: DrillReport, plots: readonly string[]): string {
     `<p>${escaped(figuresText(report))}</p>`,
     `<table>${checkRows.join('\n')}</table>`,
     ...plots,
-    '<h2>What was done</h2>',
+    '<h2>Timeline</h2>',
     `<table>${stepRows.join('\n')}</table>`,
     ...errors,
     '</body>',

@@ -91,7 +91,7 @@ export class DrillTarget {
       if (found !== undefined) return found.name;
       await this.pass(limits.pollMs);
     }
-    throw new HoldfastError('unavailable', `${this.system.name} has had no leader for long.`);
+    throw new HoldfastError('unavailable', `${this.system.name} did not elect a leader in time.`);
   }
 
   /** Does to services or instances what the command of that name does. Throws what went wrong. */

@@ -9,7 +9,7 @@ export class EventStream {
 
   static async open(url: string, cookie: string): Promise<EventStream> {
     const { body, status } = await fetch(url, { headers: { cookie } });
-    if (body === null) throw new Error(`${url} was answered ${status} and nothing else.`);
+    if (body === null) throw new Error(`${url} returned status ${status} without a body.`);
     return new EventStream(body.pipeThrough(new TextDecoderStream()).getReader());
   }
 

@@ -92,7 +92,7 @@ export class Run {
       report: ({ spec }, report, reason) => {
         // Of a process that dies again and again the first time is news.
         if (report.kind === 'ended' && !report.exit.asked && report.againInMs === limits.backoffFirstMs)
-          this.#remember('died', `${spec.instance} died and was started again`);
+          this.#remember('died', `${spec.instance} crashed and was restarted`);
         if (report.kind === 'ready' && !this.#shown && report.restarts === 0) return;
         const isTrouble =
           report.kind === 'drain-timeout' || (report.kind === 'ended' && !report.exit.asked);

@@ -22,6 +22,6 @@ export function tooLarge(bound: string): HoldfastError {
 
 /** Too much waits already: clients come again. */
 export function busy(what: string): HoldfastError {
-  const text = `The collector is busy: ${what}. Come again in a moment.`;
+  const text = `The collector is busy: ${what}. Retry in a moment.`;
   return new HoldfastError('resource_exhausted', text, { retryAfterMs: limits.retryAfterMs });
 }

@@ -21,7 +21,7 @@ const about = (name: string, unit: string, description: string) => ({
 /** What the collector tells of itself on its `/metrics`: the counts of `/v1/status`. */
 export function measureCollector(meter: Meter, { intake, status, forwarder, shippers }: Parts): void {
   meter.total(
-    about('records', '{record}', 'What came in, by what became of it: stored, or why it was refused.'),
+    about('records', '{record}', 'Records received, by outcome: stored, or the reason for rejection.'),
     ['holdfast.signal', 'holdfast.outcome'],
     (tell) => {
       for (const signal of signals) {
@@ -32,11 +32,7 @@ export function measureCollector(meter: Meter, { intake, status, forwarder, ship
     },
   );
   meter.total(
-    about(
-      'requests.refused',
-      '{request}',
-      'Whole requests: bad ones, and those that come again as it was busy.',
-    ),
+    about('requests.refused', '{request}', 'Rejected requests: invalid ones, and those shed under load.'),
     ['holdfast.signal', 'holdfast.outcome'],
     (tell) => {
       for (const signal of signals) {
@@ -67,7 +63,7 @@ export function measureCollector(meter: Meter, { intake, status, forwarder, ship
   if (shippers.length > 0) measureShipping(meter, shippers);
   if (forwarder === undefined) return;
   meter.total(
-    about('forwarded', '{request}', 'Requests for the backend behind it, by what became of them.'),
+    about('forwarded', '{request}', 'Requests forwarded to the OTLP backend, by outcome.'),
     ['holdfast.outcome'],
     (tell) => {
       for (const [outcome, count] of Object.entries(forwarder.tally)) tell(count, outcome);

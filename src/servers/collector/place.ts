@@ -26,7 +26,7 @@ export async function takePlace({ env, host, log }: ServiceContext): Promise<Pla
     return { folder, leave: () => new Promise((resolve) => lock.release(() => resolve())) };
   }
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-collector-'));
-  log.warn({ error: 'HOLDFAST_DATA is not set: telemetry is forgotten when this ends.', folder });
+  log.warn({ error: 'HOLDFAST_DATA is not set: telemetry is deleted when the collector stops.', folder });
   return { folder, leave: async () => rmSync(folder, { recursive: true, force: true }) };
 }
 

@@ -29,7 +29,7 @@ export async function putInto(
   const text =
     by === undefined
       ? `This incarnation of ${what} was removed; a new one may register.`
-      : `${what} is announced by a later process, at ${by.host}:${by.port}. If both are to run, ` +
+      : `${what} is registered by a newer process, at ${by.host}:${by.port}. If both are to run, ` +
         'give one of them another HOLDFAST_INSTANCE.';
   throw new HoldfastError('already_exists', text);
 }

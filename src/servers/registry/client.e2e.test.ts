@@ -125,7 +125,7 @@ describe('a client', () => {
     const second = startClient([registry.address]);
     second.client.announce(instance('a-1', 2222), 'a');
     await until(() => expect(first.eventTypes()).toContain('superseded'));
-    const why = expect.stringMatching(/a\/a-1 is announced by a later process, at 127\.0\.0\.1:2222/);
+    const why = expect.stringMatching(/a\/a-1 is registered by a newer process, at 127\.0\.0\.1:2222/);
     expect(first.events.find(({ type }) => type === 'superseded')).toMatchObject({ why });
     expect(second.views.at(-1)).toMatchObject({ instances: [{ port: 2222 }] });
   });

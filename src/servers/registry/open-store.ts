@@ -66,12 +66,12 @@ function logStore(event: StoreEvent, log: Logger): void {
     }
     case 'expiry-released': {
       const lost = `${event.silent} of ${event.total} instances stayed silent`;
-      log.warn({ error: `${lost}: those whose leases are over are given up.` });
+      log.warn({ error: `${lost}: those with expired leases are removed.` });
       return;
     }
     case 'stalled': {
       const gap = `${Math.round(event.gapMs)} ms`;
-      log.warn({ error: `The registry did not run for ${gap}: every lease got as much on top.` });
+      log.warn({ error: `The registry did not run for ${gap}: every lease was extended by that time.` });
       return;
     }
     case 'began':

@@ -98,7 +98,7 @@ describe('the registry', () => {
   it('refuses incarnations that were superseded or removed', async () => {
     await registry.put('a-1');
     await registry.put('a-1', { incarnation: 'i2', port: 9090 });
-    expectError(await registry.put('a-1'), 409, 'already_exists', /later process, at 127\.0\.0\.1:9090/);
+    expectError(await registry.put('a-1'), 409, 'already_exists', /newer process, at 127\.0\.0\.1:9090/);
     await registry.remove('a-1', 'i2');
     expectError(await registry.put('a-1', { incarnation: 'i2' }), 409, 'already_exists', /was removed/);
   });

@@ -134,7 +134,7 @@ function readIncarnation(request: FastifyRequest): string {
   const { incarnation: value } = request.query as { readonly incarnation?: unknown };
   const parsed = incarnation.safeParse(value);
   if (parsed.success) return parsed.data;
-  throw invalid('Say which incarnation is to be removed: ?incarnation=...');
+  throw invalid('Name the incarnation to remove: ?incarnation=...');
 }
 
 const invalid = (text: string): HoldfastError => new HoldfastError('invalid_argument', text);

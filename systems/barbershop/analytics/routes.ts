@@ -65,7 +65,7 @@ export function analyticsRoutes(
 function authorizer(app: FastifyInstance, context: ServiceContext) {
   const { calls, env, host, log } = context;
   if (isLabMode(env)) {
-    log.warn("AUTH=lab: EVERYBODY may read all barbers' figures.");
+    log.warn("AUTH=lab: ANY CLIENT may read all barbers' statistics.");
     return async (): Promise<void> => {};
   }
   const gateways = new Gateways(context);

@@ -43,7 +43,7 @@ it('a gateway that was away is told whose tokens count no more once it is back',
   const revocation = await signOut();
   const after = Date.now();
   const said = () => authen.logged.join('');
-  await expect.poll(said, { timeout: 5_000 }).toMatch(/WARN .*does not hear of changed users for now/);
+  await expect.poll(said, { timeout: 5_000 }).toMatch(/WARN .*is not receiving user changes/);
   await openGateway();
   await expect.poll(() => heard.length, { timeout: 5_000 }).toBeGreaterThan(0);
   expect(heard[0]?.pathname).toBe(revocation);

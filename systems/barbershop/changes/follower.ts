@@ -76,6 +76,6 @@ export class Follower {
     if (error === undefined && this.#failures > 1) log.info('hears of changed users again', { follower });
     this.#failures = error === undefined ? 0 : this.#failures + 1;
     if (this.#failures !== 2) return;
-    log.warn({ follower, status: 'does not hear of changed users for now', error });
+    log.warn({ follower, status: 'is not receiving user changes', error });
   }
 }

@@ -42,7 +42,7 @@ export async function requestJson(
     throw new HoldfastError('unavailable', `${method} ${path} was not answered`, { cause });
   });
   if (status >= 400)
-    throw new HoldfastError(codeOf(status), `${method} ${path} was answered ${status} ${text}`);
+    throw new HoldfastError(codeOf(status), `${method} ${path} returned status ${status} ${text}`);
   return text === '' ? undefined : JSON.parse(text.trimEnd().split('\n').at(-1) ?? '');
 }
 

@@ -82,6 +82,6 @@ export class Guests {
     const answer = await fetch(url, { method, headers, ...sent });
     const text = await answer.text();
     if (answer.ok) return text === '' ? {} : (JSON.parse(text) as Fields);
-    throw new HoldfastError('unavailable', `${method} ${url} was answered ${answer.status} ${text}`);
+    throw new HoldfastError('unavailable', `${method} ${url} returned status ${answer.status} ${text}`);
   }
 }

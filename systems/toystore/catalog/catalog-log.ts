@@ -17,10 +17,10 @@ export function catalogLog(log: Logger): (event: JournalEvent | SourceEvent) => 
         log.info('the disk has space again');
         return;
       case 'snapshot-failed':
-        log.warn({ error: `The journal could not be cut short: ${event.failure.message}` });
+        log.warn({ error: `The journal could not be compacted: ${event.failure.message}` });
         return;
       case 'lapsed':
-        log.warn('a cache left without a word', { subscriber: event.subscriber });
+        log.warn('a cache subscriber disconnected unexpectedly', { subscriber: event.subscriber });
         return;
       case 'refused':
         log.warn('too many caches follow: one more is by-passed', { subscriber: event.subscriber });

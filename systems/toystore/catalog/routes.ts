@@ -16,8 +16,8 @@ const refusals: Readonly<Record<Refusal, readonly [status: number, message: stri
 /** Nothing was changed, except perhaps by one that is late: its id tells, whenever it is sent again. */
 const unwritten = {
   full: 'the disk is full: nothing was changed; free disk space, or try again later',
-  busy: 'too much is on its way to the disk: nothing was changed; try again later',
-  late: 'the disk has not taken it in time: query again, with the same request_id, whether it did',
+  busy: 'too many writes are pending: nothing was changed; try again later',
+  late: 'the write timed out: repeat the request with the same request_id to learn its outcome',
 } as const;
 
 /** A path with one slash at its end is the same path. */

@@ -26,7 +26,7 @@ it('a product is asked for once, until it changes; then the very next read has w
     return store.catalog.asked.slice(before);
   };
   expect(await asksOfFiveRounds()).toEqual(expect.arrayContaining(['Tux', '*']));
-  // On a machine that stands still for a second a lease runs out, and the cache begins anew.
+  // On a machine that stands still for a second a lease runs out, and the cache is cleared.
   await expect.poll(asksOfFiveRounds).toEqual([]);
   expect(await held()).toMatchObject({
     held: ['Tux'],

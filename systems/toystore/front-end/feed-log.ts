@@ -12,10 +12,10 @@ export function feedLog(log: Logger): (event: FeedEvent) => void {
         log.warn({ error: 'The catalog reports no changes: products are requested there until it does.' });
         return;
       case 'missed':
-        log.warn({ error: 'Changes in the catalog were missed: the cache begins anew.' });
+        log.warn({ error: 'Changes in the catalog were missed: the cache is cleared.' });
         return;
       case 'garbage':
-        log.error({ error: `${event.address} sends what no catalog sends.` });
+        log.error({ error: `${event.address} sent an invalid catalog message.` });
         return;
       case 'link':
         if (event.event.type !== 'refused') return;

@@ -23,7 +23,7 @@ it('says what was measured, in a table, plots and figures, and that all orders a
   for (const line of out.slice(0, out.indexOf('\n\n')).split('\n')) expect(line.length).toBeLessThan(80);
   expect(out).toContain(`${store.orders.length} orders read back as made.`);
   expect(out).toContain('The 3 replicas hold the same orders, once each, in order.');
-  expect(out).toMatch(/\nPassed: every promise was kept\.$/);
+  expect(out).toMatch(/\nPassed: all guarantees held\.$/);
   const { ok, parts } = JSON.parse(files['results.json']) as { ok: boolean; parts: unknown[] };
   expect(ok).toBe(true);
   const summary = { averageMs: expect.any(Number), p50Ms: expect.any(Number), p99Ms: expect.any(Number) };
@@ -77,7 +77,7 @@ describe('a store that with an order now and then', () => {
     const { code, err, files } = await visit(store, few);
     expect(code).toBe(1);
     expect(err).toMatch(expected);
-    expect(err).toMatch(/\nFAILED: a promise was broken, see above\.$/);
+    expect(err).toMatch(/\nFAILED: a guarantee was violated, see above\.$/);
     expect(JSON.parse(files['results.json'])).toMatchObject({ ok: false });
   });
 });
@@ -128,7 +128,7 @@ it('takes a store that somebody else runs as it is, and asks the customers alone
 it('says when there is no store, and what to do', async () => {
   store = await StandInStore.start();
   await expect(visit(store, { host: '127.0.0.1', port: '1' }, { running: false })).rejects.toThrow(
-    /127\.0\.0\.1:1 does not say which toys there are \(ECONNREFUSED\)\. Nothing runs here: start it/,
+    /127\.0\.0\.1:1 did not list its toys \(ECONNREFUSED\)\. Nothing runs here: start it/,
   );
 });
 

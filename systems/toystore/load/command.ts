@@ -24,7 +24,7 @@ export async function loadToystore(context: LoadContext): Promise<number> {
   }
   await writeFiles(folder, results);
   context.print(`Plots and metrics: ${folder}`);
-  say(isFine(results) ? 'Passed: every promise was kept.' : 'FAILED: a promise was broken, see above.');
+  say(isFine(results) ? 'Passed: all guarantees held.' : 'FAILED: a guarantee was violated, see above.');
   return isFine(results) ? 0 : 1;
 }
 

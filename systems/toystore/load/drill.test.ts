@@ -70,7 +70,7 @@ describe('with customers in the shop', () => {
     onTestFinished(() => store.close());
     const [stock, ...others] = (await drillOn(store, 1)).toReversed();
     expect(others.map(({ counterExample }) => counterExample)).toEqual([[], [], []]);
-    expect(stock?.notJudged).toMatch(/^The catalog does not show its books \(404 /);
+    expect(stock?.notJudged).toMatch(/^The catalog did not return its ledger \(404 /);
   });
 
   it('does not mind that somebody else buys something', async () => {

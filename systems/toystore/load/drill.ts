@@ -16,7 +16,8 @@ export async function startClients(context: DrillContext): Promise<Clients> {
   const { clients } = limits;
   const store = new StoreClient(context.addressOf('toystore'), clients);
   const { data: toys, problem } = await store.toys();
-  if (toys === undefined) throw new HoldfastError('unavailable', `The toy store says no toys: ${problem}`);
+  if (toys === undefined)
+    throw new HoldfastError('unavailable', `The toy store did not list its toys: ${problem}`);
   const leaving = new AbortController();
   const clientHistory = new ClientHistory(context.record);
   const startMs = performance.now();
@@ -78,7 +79,7 @@ export function logChecks(
   const agreed = checkLog({ appends: [], reads: [], finals }, { isForeign: () => true });
   if (!agreed.ok) {
     const notJudged =
-      'The replicas hold different orders, so there is no log to hold the responses against.';
+      'The replicas hold different orders, so there is no log to check the responses against.';
     return [
       { name: 'convergence', counterExample: agreed.violation.lines },
       { name: 'exactly-once', notJudged },

@@ -112,7 +112,7 @@ async function toysIn(
   const { data, problem } = await store.toys();
   if (data !== undefined && data.length > 0) return data.map(({ name }) => name);
   const hint = context.running ? '' : ' Nothing runs here: start it with `npm start` or `npx holdfast up`.';
-  const what = data === undefined ? `does not say which toys there are (${problem})` : 'has no toys';
+  const what = data === undefined ? `did not list its toys (${problem})` : 'has no toys';
   throw new HoldfastError('unavailable', `The toy store at ${address} ${what}.${hint}`);
 }
 

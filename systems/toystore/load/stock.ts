@@ -60,6 +60,6 @@ async function ledger({ addressOf, clusterKey }: CommandContext): Promise<readon
   if (answer.statusCode === 200) return fieldsOf(JSON.parse(text)).data as readonly Account[];
   throw new HoldfastError(
     'unavailable',
-    `The catalog does not show its books (${answer.statusCode} ${text}).`,
+    `The catalog did not return its ledger (${answer.statusCode} ${text}).`,
   );
 }

@@ -28,7 +28,7 @@ export async function runDemos(
     } catch (error) {
       if (isStopping()) return;
       const why = describeError(error);
-      print(`What there is to look at in ${name} is not complete, the next start goes on with it: ${why}`);
+      print(`The demo data of ${name} is incomplete, and the next start resumes loading it: ${why}`);
     }
   }
 }

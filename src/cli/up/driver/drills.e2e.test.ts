@@ -44,11 +44,11 @@ it('passes on what a drill says, to those who come late as well, also that it wa
   expect(await client.stop()).toEqual({ stopped: request, healed: true });
   expect(JSON.parse((await late.next()).value)).toMatchObject({ type: 'abandoned', healed: true });
   await expect.poll(() => lost.aborted).toBe(true);
-  await expect(client.tell(broken)).rejects.toThrow('No drill runs: it was stopped.');
+  await expect(client.tell(broken)).rejects.toThrow('No drill is running: it was stopped.');
   await expect(client.act({ action: 'pause', names: [] })).rejects.toThrow(
-    'No drill runs: it was stopped.',
+    'No drill is running: it was stopped.',
   );
-  await expect(client.impose({})).rejects.toThrow('No drill runs: it was stopped.');
+  await expect(client.impose({})).rejects.toThrow('No drill is running: it was stopped.');
 });
 
 it('does not say that all is healed when it is not', async () => {

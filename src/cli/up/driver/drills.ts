@@ -127,7 +127,7 @@ export class Drills {
    */
   requireOne(): Held {
     if (this.#held !== undefined && !this.#held.isOver) return this.#held;
-    throw new HoldfastError('failed_precondition', 'No drill runs: it was stopped.');
+    throw new HoldfastError('failed_precondition', 'No drill is running: it was stopped.');
   }
 
   #hindrance(): string | undefined {

@@ -47,7 +47,7 @@ export class Ejector {
     const absence = registry && absenceOf(registry.view.state);
     const done = `${instance} is ${isEjection ? 'ejected' : 'back'}`;
     if (absence !== undefined) {
-      const text = `${done}, but callers do not hear of it yet: ${absence.text}`;
+      const text = `${done}, but callers have not been notified yet: ${absence.text}`;
       return { ...no(text), undo: absence.undo };
     }
     if (!isEjection) return { instance, ok: true, text: `${done}: callers choose it again.` };

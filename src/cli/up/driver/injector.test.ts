@@ -42,6 +42,8 @@ it('says who does not hear of a fault; who is gone has none', async () => {
   const plan = { 'service-1': [{ kind: 'disk', full: true }] } as const;
   await injector.impose(plan, members);
   await services[0]?.drain();
-  await expect(injector.impose(plan, members)).rejects.toThrow(/^service-1 does not hear of its faults: /);
+  await expect(injector.impose(plan, members)).rejects.toThrow(
+    /^service-1 did not receive its fault plan: /,
+  );
   await injector.impose({}, []);
 });

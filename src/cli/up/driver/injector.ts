@@ -43,7 +43,7 @@ export class Injector {
     } catch (error) {
       // A process that is gone has taken its faults along.
       if (faults.length === 0 && (isRefused(error) || member.view.pid !== pid)) return;
-      const text = `${instance} does not hear of its faults: ${describeError(error)}`;
+      const text = `${instance} did not receive its fault plan: ${describeError(error)}`;
       throw new HoldfastError('unavailable', text, { cause: error });
     }
   }

@@ -84,7 +84,7 @@ async function tryAll(host: string, wanted: readonly WantedPort[]): Promise<(Wan
 async function describe({ service, port, failure }: WantedPort & Tried, config?: string): Promise<string> {
   // The ports of the engines are in their data, not in a config.
   const way = config ? `give ${service} another port in ${config}` : `choose another --data for ${service}`;
-  if (failure === 'EACCES') return `Port ${port} needs more rights than this user has: ${way}.`;
+  if (failure === 'EACCES') return `Port ${port} needs privileges that this user lacks: ${way}.`;
   if (failure !== 'EADDRINUSE') return `Port ${port} cannot be listened on (${failure}): ${way}.`;
   const owner = await portOwner(port);
   if (owner === undefined) return `Port ${port} is taken by another program. Stop it, or ${way}.`;

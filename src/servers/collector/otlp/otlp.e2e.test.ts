@@ -222,7 +222,7 @@ it.each<[string, string | Uint8Array, Record<string, string>, number, string]>([
   ['no gzip', 'garbage', { 'content-encoding': 'gzip' }, 400, 'The body is not valid gzip'],
   ['a zip bomb', bomb, { 'content-encoding': 'gzip' }, 413, 'unpacked it may have 16777216 bytes'],
   ['too much', Buffer.alloc(limits.bodyBytesMax + 1), {}, 413, 'The body is too large'],
-  ['another packing', 'x', { 'content-encoding': 'br' }, 415, 'packed with gzip'],
+  ['another packing', 'x', { 'content-encoding': 'br' }, 415, 'compressed with gzip'],
   ['another type', 'x', { 'content-type': 'text/plain' }, 415, 'Send OTLP as application/x-protobuf'],
 ])('refuses %s', async (_, body, headers, status, message) => {
   const answer = await collector.send('logs', body, headers);

@@ -50,7 +50,7 @@ function encodingOf({ headers }: FastifyRequest): {
   }
   const packing = headers['content-encoding']?.trim().toLowerCase() ?? 'identity';
   if (packing !== 'gzip' && packing !== 'identity') {
-    throw new HttpProblem(415, 'invalid_argument', 'Send the body as it is, or packed with gzip.');
+    throw new HttpProblem(415, 'invalid_argument', 'Send the body uncompressed, or compressed with gzip.');
   }
   return { isJson: type === contentTypes.json, isGzipped: packing === 'gzip' };
 }

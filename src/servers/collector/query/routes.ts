@@ -168,7 +168,7 @@ function placeIn(text: string): LogPlace | undefined {
   if (text === '') return undefined;
   const [, sliceMs, id] = /^(\d{13})\.(\d{1,16})$/.exec(text) ?? [];
   if (id !== undefined) return { sliceMs: Number(sliceMs), id: Number(id) };
-  throw invalid('after is what the page before said in next.');
+  throw invalid('after must be the value of next from the previous page.');
 }
 
 function quantilesIn(given: readonly string[]): readonly number[] {

@@ -66,7 +66,7 @@ function isPossible(search: string): boolean {
 }
 
 it('something has to be there', () => {
-  expect(() => termsOf('-retry')).toThrow('Say at least one word that is to be there');
+  expect(() => termsOf('-retry')).toThrow('The search needs at least one term without "-"');
 });
 
 it('as many words as are allowed are found, whatever they say; more are refused', () => {

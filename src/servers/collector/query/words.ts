@@ -24,7 +24,7 @@ export function termsOf(text: string): Term[] {
   );
   const told = terms.filter((term) => wordsIn(term.text).length > 0);
   if (told.length > 0 && told.every(({ isExcluded }) => isExcluded)) {
-    throw new HoldfastError('invalid_argument', 'Say at least one word that is to be there, without "-".');
+    throw new HoldfastError('invalid_argument', 'The search needs at least one term without "-".');
   }
   if (told.length > limits.termsMax) {
     const text = `Look for ${limits.termsMax} words at most; words in quotes count as one.`;

@@ -48,7 +48,7 @@ export class TailStreams {
     if (response === undefined) return;
     if (response.writableLength > limits.tailUnreadBytesMax) {
       this.#log.warn('tail ended', { error: 'It left too much unread.' });
-      this.#end(tail, response, 'You did not read what came: some of it would have been lost.');
+      this.#end(tail, response, 'The client read too slowly, so records would have been lost.');
       return;
     }
     response.write(formatEvent('records', { records, left }));

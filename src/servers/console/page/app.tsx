@@ -43,7 +43,7 @@ export function App() {
   return (
     <Frame screens={screens.filter(({ path: to }) => !hidden.includes(to))}>
       {Screen === undefined ? (
-        <Nothing title={`There is no ${path} here.`} />
+        <Nothing title={`Page not found: ${path}`} />
       ) : (
         <Guard key={path}>
           <Screen />

@@ -57,7 +57,7 @@ function RunningDrill() {
   const events = useCell(drillEvents);
   const begun = events.find(({ type }) => type === 'begun');
   if (begun?.type !== 'begun' || hasEnded(events)) return null;
-  const words = `${begun.drill} of ${begun.system} runs`;
+  const words = `${begun.drill} of ${begun.system} is running`;
   return (
     <>
       {' '}

@@ -54,7 +54,7 @@ export function TideLine({ children }: { readonly children: ReactNode }) {
         </svg>
         <input
           type="range"
-          aria-label="Moment shown"
+          aria-label="Selected time"
           aria-valuetext={atMs === undefined ? 'now' : clock(atMs)}
           // Whole steps, so that the last one ends now.
           min={toMs - Math.floor((toMs - fromMs) / stepMs) * stepMs}

@@ -48,5 +48,5 @@ export function isProbed(instance: Instance, { host, port }: Enrolment): boolean
 export function refusal(outcome: Extract<PutOutcome, { result: 'full' | 'fenced' }>): string {
   if (outcome.result === 'full') return 'the registry is full';
   if (outcome.by === undefined) return 'it was removed';
-  return `a process at ${outcome.by.host}:${outcome.by.port} announces itself by this id`;
+  return `a process at ${outcome.by.host}:${outcome.by.port} is registered with this id`;
 }

@@ -219,7 +219,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
         200,
       );
       await vi.waitFor(
-        () => expect(stage.logOf('probed no more')).toMatch(/announces itself by this id/),
+        () => expect(stage.logOf('probed no more')).toMatch(/is registered with this id/),
         patience,
       );
       expect(await stage.listed('authen')).toMatchObject([{ incarnation, port: 9 }]);

@@ -154,6 +154,6 @@ export class Workload {
 /** A repeated request finds that its first attempt has taken effect. The final comparison checks that. */
 async function unlessGone(request: Promise<unknown>): Promise<void> {
   await request.catch((error: Error) => {
-    if (!/was answered (401|404|409)/.test(error.message)) throw error;
+    if (!/returned status (401|404|409)/.test(error.message)) throw error;
   });
 }

@@ -40,7 +40,7 @@ export function Deletion({ session }: { readonly session: Session }) {
       <p role="status">
         {isPending
           ? `Your account will be deleted on ${when}. Until then your conversations are hidden.`
-          : 'Your account, appointments and conversations go, for you and for those you talked to.'}
+          : 'Your account, appointments and conversations are deleted, also for the other side.'}
         {isAccepted && ' One moment …'}
       </p>
       {isPending && (

@@ -25,14 +25,14 @@ export function BarberList({ barbers: { value, hasFailed, reload }, actions }: B
     if (!hasFailed) return <Notice waits>Looking who is in …</Notice>;
     return (
       <Notice>
-        <p>The list of barbers cannot be had right now.</p>
+        <p>The list of barbers cannot be loaded right now.</p>
         <button type="button" onClick={reload}>
           Try again
         </button>
       </Notice>
     );
   }
-  if (value.length === 0) return <Notice>Nobody is in yet: the first barber has to sign up.</Notice>;
+  if (value.length === 0) return <Notice>No barber has signed up yet.</Notice>;
   return (
     <ul className="barbers">
       {value.map((barber) => (

@@ -20,7 +20,7 @@ export function ChatList({ chats, open, session }: ChatListProps) {
         </Link>
       </Notice>
     ) : (
-      <Notice>No customer has written yet. Whoever does shows up here.</Notice>
+      <Notice>No customer has written yet. New chats appear here.</Notice>
     );
   }
   const now = new Date();

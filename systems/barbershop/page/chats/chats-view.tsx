@@ -28,7 +28,7 @@ export function ChatsView({ session, identifier }: ChatsViewProps) {
           <Notice>
             <p>
               {known === undefined
-                ? 'Your chats cannot be had right now.'
+                ? 'Your chats cannot be loaded right now.'
                 : 'This list may be out of date: the barbershop does not respond.'}
             </p>
             <button type="button" onClick={refreshChats}>

@@ -36,7 +36,7 @@ export function Messages({ chat, session, conversation, talk }: MessagesProps) {
       {talk.state === 'loading' && <Notice waits>Fetching what was said …</Notice>}
       {talk.state === 'failed' && (
         <Notice>
-          <p>The messages cannot be had right now.</p>
+          <p>The messages cannot be loaded right now.</p>
           <button type="button" onClick={() => conversation.load()}>
             Try again
           </button>

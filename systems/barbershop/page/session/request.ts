@@ -103,7 +103,7 @@ function errorOf(status: number, answer: unknown): RequestError {
     Array.isArray(told) ? [[name, told.join(' ')] as const] : [],
   );
   if (status === 400 && fields.length > 0) {
-    return new RequestError(status, 'Some of this has to be different.', Object.fromEntries(fields));
+    return new RequestError(status, 'Please correct the marked fields.', Object.fromEntries(fields));
   }
   return new RequestError(status, away);
 }

@@ -40,7 +40,7 @@ function Contract({ service }: { readonly service: string }) {
     <>
       <Table
         title={`${service}: operations`}
-        columns={['Operation', 'Route', 'Access', 'Token', 'Retried', 'Errors', 'Summary']}
+        columns={['Operation', 'Route', 'Access', 'Token', 'Retryable', 'Errors', 'Summary']}
         rows={operations.map(({ name, method, path, isPublic, auth, isRetryable, errors, summary }) => [
           name,
           `${method} ${path}`,
@@ -54,7 +54,7 @@ function Contract({ service }: { readonly service: string }) {
       {log !== undefined && (
         <Table
           title={`${service}: events (${log.names.join(', ')}), ${count(log.head)} published`}
-          columns={['Read by', 'Unread', 'Lag']}
+          columns={['Consumer', 'Backlog', 'Lag']}
           rows={readers.length > 0 ? readers : [['no consumer', '–', '–']]}
         />
       )}
@@ -95,7 +95,7 @@ interface TableProps {
 function Table({ title, columns, rows }: TableProps) {
   if (rows.length === 0) return null;
   return (
-    <section className="replicas">
+    <section className="replicas" data-numeric={columns.includes('Backlog') || undefined}>
       <h2>{title}</h2>
       <div className="wide">
         <table>

@@ -27,7 +27,8 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
               <th scope="col">Service</th>
               <th scope="col">Token</th>
               <th scope="col">Rate limit</th>
-              <th scope="col">Attempts</th>
+              <th scope="col">Max attempts</th>
+              <th scope="col">Attempt timeout</th>
               <th scope="col">Total timeout</th>
             </tr>
           </thead>
@@ -38,9 +39,8 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
                 <td>{route.service}</td>
                 <td>{route.auth === 'none' ? '–' : route.auth}</td>
                 <td>{rateText(route.rateLimit)}</td>
-                <td>
-                  {route.attemptsMax} of {duration(route.attemptTimeoutMs)}
-                </td>
+                <td>{route.attemptsMax}</td>
+                <td>{duration(route.attemptTimeoutMs)}</td>
                 <td>{duration(route.timeoutMs)}</td>
               </tr>
             ))}
@@ -54,7 +54,7 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
 function rateText(rate: RouteState['rateLimit']): string {
   if (rate === null) return 'none';
   const who = typeof rate.by === 'object' ? rate.by.header : rate.by;
-  return `${rate.perS}/s for each ${who}`;
+  return `${rate.perS}/s per ${who}`;
 }
 
 type File = NonNullable<GatewayState['file']>;

@@ -40,8 +40,7 @@ export function SettingTables({ instances }: Pick<EffectiveConfig, 'instances'>)
             {usual.length > 0 && (
               <details>
                 <summary>
-                  {special.length === 0 ? `All ${usual.length}` : `${usual.length} more`} as they are by
-                  default
+                  {special.length === 0 ? `All ${usual.length}` : `${usual.length} more`} at default values
                 </summary>
                 <SettingTable rows={usual} />
               </details>
@@ -68,7 +67,7 @@ function SettingTable({ rows }: { readonly rows: readonly Row[] }) {
             <td>
               {isSpecial(row) && row.byDefault !== undefined && (
                 <small>
-                  by default <code>{row.byDefault}</code>
+                  default: <code>{row.byDefault}</code>
                 </small>
               )}
             </td>

@@ -58,7 +58,7 @@ export function CourseView({ course, others }: CourseProps) {
         show={duration}
         topMin={100}
         showsPeak
-        series={[{ name: 'wait', tone: 'data', values: course.slowestMs }]}
+        series={[{ name: 'slowest', tone: 'data', values: course.slowestMs }]}
       />
       <Chart
         {...shape}
@@ -68,7 +68,7 @@ export function CourseView({ course, others }: CourseProps) {
         height={120}
         series={[
           { name: 'responses/s', tone: 'data', values: course.answersPerS },
-          { name: 'errors', tone: 'bad', values: course.errorsPerS },
+          { name: 'errors/s', tone: 'bad', values: course.errorsPerS },
         ]}
       />
       <ol className="steps">
@@ -87,17 +87,17 @@ function Verdict({ report, isLeftBroken }: Pick<Course, 'report' | 'isLeftBroken
     return (
       <p className="verdict" role="status">
         <strong>Stopped</strong> There is no verdict.{' '}
-        {isLeftBroken ? 'Not all are ready again: see Instances.' : 'All faults are removed.'}
+        {isLeftBroken ? 'Some instances have not recovered: see Instances.' : 'All faults are removed.'}
       </p>
     );
   }
   const { ok, operations, errors, longestStallMs, checks, system, drill } = report;
   const isBroken = checks.some(({ counterExample = [] }) => counterExample.length > 0);
-  const failure = isBroken ? 'a promise was broken' : 'not every promise could be judged';
+  const failure = isBroken ? 'a guarantee was violated' : 'a guarantee could not be checked';
   return (
     <section className="verdict" data-ok={ok} aria-label="Verdict">
       <p role="status">
-        <strong>{ok ? 'Passed: every promise was kept' : `Failed: ${failure}`}</strong>
+        <strong>{ok ? 'Passed: all guarantees held' : `Failed: ${failure}`}</strong>
       </p>
       <dl>
         <div>

@@ -52,7 +52,7 @@ function StopButton() {
         void tellOutcome(() => request('/api/drill/stop', {})).finally(() => setBusy(false));
       }}
     >
-      {isBusy ? 'Recovering' : 'Stop and heal everything'}
+      {isBusy ? 'Recovering' : 'Stop and remove faults'}
     </button>
   );
 }
@@ -90,7 +90,7 @@ function Catalogue({ running }: { readonly running: Course | undefined }) {
       {answer?.refusal != null && <p className="wrong">{answer.refusal}</p>}
       {running && (
         <p>
-          One drill at a time: {running.drill} of {running.system} runs.
+          One drill at a time: {running.drill} of {running.system} is running.
         </p>
       )}
       {answer !== undefined && systems.length === 0 && <p>No system defines a drill.</p>}

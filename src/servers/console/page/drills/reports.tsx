@@ -17,7 +17,7 @@ export function Reports({ newestMs }: { readonly newestMs: number }) {
             <th scope="col">Operations</th>
             <th scope="col">Errors</th>
             <th scope="col">Longest stall</th>
-            <th scope="col">When</th>
+            <th scope="col">Time</th>
           </tr>
         </thead>
         <tbody>

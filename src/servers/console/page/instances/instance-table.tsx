@@ -70,7 +70,7 @@ const Row = memo(function Row({ row, isLive, seconds: atMs }: RowProps) {
       <td>
         <span className="state">
           <Dot health={health} /> {wordOf(health)}
-          {isLeader && ', leads'}
+          {isLeader && ', leader'}
         </span>
         <small>
           {since !== '' && `for ${age(atMs - Date.parse(since))}`}
@@ -89,7 +89,7 @@ const Row = memo(function Row({ row, isLive, seconds: atMs }: RowProps) {
       </td>
       <td>
         {duration(traffic?.p99Ms)}
-        {traffic?.p99Ms == null && !!latencyMs && <small>callers expect {duration(latencyMs)}</small>}
+        {traffic?.p99Ms == null && !!latencyMs && <small>caller estimate {duration(latencyMs)}</small>}
       </td>
       <td>
         {inFlightMax === 0 ? '–' : inFlight}

@@ -32,7 +32,7 @@ export function Instances() {
         <Nothing title="Loading the process list." />
       ) : rows.length === 0 ? (
         <Nothing
-          title={only === 'troubled' ? 'All instances are healthy.' : `No instance of ${service} is here.`}
+          title={only === 'troubled' ? 'All instances are healthy.' : `${service} has no instances.`}
         />
       ) : (
         <InstanceTable rows={rows} atMs={shown.atMs} />

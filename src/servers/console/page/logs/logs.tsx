@@ -56,7 +56,9 @@ export function Logs() {
           </aside>
           <div>
             {counts !== undefined && counts.total > 0 && <Histogram counts={counts} />}
-            {left > 0 && <p className="scope">{count(left)} more came too fast to be shown.</p>}
+            {left > 0 && (
+              <p className="scope">{count(left)} more lines were skipped: the log rate is too high.</p>
+            )}
             {lines.length === 0 && !isAsking ? (
               <Nothing
                 title={isNarrowed ? 'No log lines match.' : 'No log lines in the last 15 minutes.'}

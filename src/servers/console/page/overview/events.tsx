@@ -10,8 +10,8 @@ export function Events({ marks, atMs }: { readonly marks: readonly Mark[]; reado
       <h2 id="events">Events</h2>
       {past.length === 0 ? (
         <p>
-          Nothing was killed, paused or stopped in the last 15 minutes, and nothing died.{' '}
-          <Way to="/drills">Run a drill</Way> to see what happens when something is.
+          No operator actions, injected faults or crashes in the last 15 minutes.{' '}
+          <Way to="/drills">Run a drill</Way> to inject a fault.
         </p>
       ) : (
         <ol>

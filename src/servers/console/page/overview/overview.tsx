@@ -71,7 +71,7 @@ export function Overview() {
             topMin={10}
             series={[
               { name: 'responses', tone: 'data', values: valuesOf(({ perS }) => perS) },
-              { name: 'failed', tone: 'bad', values: valuesOf(({ errorsPerS }) => errorsPerS) },
+              { name: 'errors', tone: 'bad', values: valuesOf(({ errorsPerS }) => errorsPerS) },
             ]}
           />
           <Chart

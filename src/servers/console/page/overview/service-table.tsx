@@ -24,7 +24,7 @@ export function ServiceTable({ shown, chosen }: { readonly shown: Now; readonly 
             <th scope="col">Errors</th>
             <th scope="col">p50</th>
             <th scope="col">p99</th>
-            <th scope="col">Trend</th>
+            <th scope="col">Request rate trend</th>
           </tr>
         </thead>
         <tbody>

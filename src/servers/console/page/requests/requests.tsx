@@ -103,7 +103,7 @@ function Latest({ path }: { readonly path: string }) {
                 <th scope="col">Duration</th>
                 <th scope="col">Spans</th>
                 <th scope="col">Failed spans</th>
-                <th scope="col">When</th>
+                <th scope="col">Time</th>
               </tr>
             </thead>
             <tbody>

@@ -51,7 +51,7 @@ export function Vectors({ replicas, shown }: VectorsProps) {
                   </td>
                 ))}
                 <td data-bad={missing > 0 || undefined}>
-                  {vector.size === 0 ? 'not responding' : missing === 0 ? 'nothing' : count(missing)}
+                  {vector.size === 0 ? 'not responding' : missing === 0 ? 'none' : count(missing)}
                 </td>
               </tr>
             );

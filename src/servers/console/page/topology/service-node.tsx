@@ -51,7 +51,7 @@ export function ServiceBox({ id: service, data }: NodeProps<ServiceNode>) {
         {healths.flatMap(({ name, health }) =>
           health === 'ready' ? [] : `${name} is ${wordOf(health)}. `,
         )}
-        {calls.map((edge) => `Calls ${edge.service} ${rate(edge.perS)} times a second. `)}
+        {calls.map((edge) => `Calls ${edge.service} at ${rate(edge.perS)} requests/s. `)}
       </span>
     </Way>
   );

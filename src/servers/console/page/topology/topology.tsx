@@ -61,7 +61,7 @@ function Legend() {
           <Dot health={health} /> {wordOf(health)}
         </span>
       ))}
-      <span>labels: calls/s, p99 latency, error rate</span>
+      <span>labels: requests/s, p99 latency, error rate</span>
     </p>
   );
 }

@@ -16,7 +16,8 @@ const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'abo
 export const hasTransactions = (instances: readonly InstanceRow[]): boolean =>
   instances.some(({ protocol }) => 'transactions.stuck' in protocol);
 
-const timeOf = (atMs: number): string => new Date(atMs).toLocaleString();
+const timeOf = (atMs: number): string =>
+  new Date(atMs).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
 
 /** The transactions of all coordinators, stuck ones first, and the steps of the chosen one. */
 export function Transactions() {
@@ -47,7 +48,7 @@ export function Transactions() {
       {[...(trouble === undefined ? [] : [trouble]), ...(answer?.problems ?? [])].map((problem) => (
         <Nothing key={problem} title={problem} />
       ))}
-      {answer?.transactions.length === 0 && <Nothing title="There are no such transactions." />}
+      {answer?.transactions.length === 0 && <Nothing title="No transactions match." />}
       {answer !== undefined && answer.transactions.length > 0 && (
         <List transactions={answer.transactions} chosen={id} state={state} />
       )}
@@ -123,15 +124,15 @@ function Chosen({ id, service, again, onAction }: ChosenProps) {
       onAction();
     });
   return (
-    <section className="transaction" aria-label="Chosen transaction">
+    <section className="transaction" aria-label="Selected transaction">
       <h2>
         {name} <code>{id}</code>
       </h2>
       <p>
-        It is {state}
+        State: {state}
         {state === 'stuck' && decision !== undefined && ` after the decision to ${decision}`}. {cause}{' '}
-        {nextMs !== undefined && `It continues at ${timeOf(nextMs)}. `}
-        {traceId !== undefined && <Way to={`/requests/${traceId}`}>Show the trace</Way>}
+        {nextMs !== undefined && `Resumes at ${timeOf(nextMs)}. `}
+        {traceId !== undefined && <Way to={`/requests/${traceId}`}>View trace</Way>}
       </p>
       <p className="actions">
         <button type="button" disabled={!mayRetry} onClick={act('retry', `Retrying ${name}.`)}>
