@@ -2,7 +2,7 @@ import type { Action } from '../control/index.ts';
 import { builtInBugs } from '../host/index.ts';
 import type { RunCommand } from './invocation.ts';
 
-/** The commands that are always there. Each is loaded when it is called: help needs none of them. */
+/** A built-in command. Each is loaded on demand, so that help loads none. */
 export interface Builtin {
   readonly name: string;
   /** Arguments in commander's notation. */

@@ -1,7 +1,7 @@
 import type { Output } from './terminal/output.ts';
 import type { WorkspaceOptions } from './workspace.ts';
 
-/** One call of a command: what was typed, and where it may print. */
+/** One invocation of a command: its arguments and its output streams. */
 export interface Invocation {
   readonly args: readonly string[];
   readonly options: WorkspaceOptions & {
@@ -38,7 +38,7 @@ export const exitCodes = {
   fine: 0,
   /** It could not be done. */
   failed: 1,
-  /** It was asked for in the wrong way. */
+  /** The command line is invalid. */
   usage: 2,
   /** Ctrl-C, for the second time: as a shell has it. */
   interrupted: 130,

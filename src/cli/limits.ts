@@ -1,9 +1,9 @@
 /** Bounds and periods of the command line and of `up`. */
 export const limits = {
-  /** First pause before a process that ended is started again; it doubles up to the second. */
+  /** Initial delay before a process is restarted. It doubles up to the maximum. */
   backoffFirstMs: 50,
   backoffMaxMs: 1000,
-  /** A process that lived this long is no longer crashing: the next pause is the first one again. */
+  /** A process that ran this long is no longer crash-looping, and its backoff is reset. */
   steadyMs: 5000,
   /** How much longer than its crashed predecessor a process has to stay up before it counts as ready. */
   probationMarginMs: 1000,
@@ -15,7 +15,7 @@ export const limits = {
   watchCheckMaxMs: 30_000,
   /** How long a process may drain before it is killed. */
   drainMaxMs: 12_000,
-  /** How long `up` waits for its last words to leave for where logs go. */
+  /** How long `up` waits for its last log lines to be exported. */
   ownLogsLeaveMaxMs: 500,
   /** How long `up` waits for everything to be ready before it says what is not. */
   readyWaitMaxMs: 15_000,
@@ -25,7 +25,7 @@ export const limits = {
   slowNamedMax: 3,
   /** How long a restarted instance waits to be listed by the registry. */
   listedWaitMaxMs: 5000,
-  /** From the registry's list to those who watch it, before the next instance is stopped. */
+  /** Time for a registry change to reach its watchers, before the next instance is stopped. */
   watchersHearMs: 200,
   /** How long a command waits for the instances it restarts, all together. */
   restartAllMaxMs: 30 * 60_000,
@@ -38,17 +38,17 @@ export const limits = {
   portPollMs: 50,
   /** How long the last output of a dead process is waited for before its end is reported. */
   lastOutputWaitMs: 50,
-  /** How long news of an ended instance may take to the registry. */
+  /** Timeout for deregistering an instance that has exited. */
   registryNoticeMaxMs: 500,
 
   /** Bytes of one line of output; the rest of a longer one is cut off. */
   lineBytesMax: 64 * 1024,
-  /** Lines of each process kept to find what it said last. */
+  /** The last lines of each process that are kept for its crash report. */
   lastLinesMax: 40,
   logFileBytesMax: 10 * 1024 * 1024,
-  /** Once per this a log file that cannot be written is tried again, and one that is gone is noticed. */
+  /** How often an unwritable log file is retried, and a removed one is detected. */
   logLookMs: 1000,
-  /** Output that a slow terminal has not taken yet; what comes on top is only in the log files. */
+  /** Output buffered for a slow terminal. Any excess goes only to the log files. */
   outputQueueBytesMax: 1024 * 1024,
   logLinesDefault: 100,
   /** Bytes read from the end of each log file to find the last lines. */
@@ -61,51 +61,51 @@ export const limits = {
   /** Characters that the last column of a table has at least, else its text goes on below the row. */
   lastColumnMin: 18,
 
-  /** How long one answer of the control server may take, unless it waits for processes. */
+  /** Timeout of a request to the control server, unless the request waits for processes. */
   controlAnswerMaxMs: 3000,
-  /** The longest is a drill's verdict, with its figures of some minutes. */
+  /** The largest body is a drill's verdict, with several minutes of samples. */
   controlBodyBytesMax: 512 * 1024,
   controlConnectionsMax: 256,
-  /** Connections that have not shown the key: the oldest is closed for one more. */
+  /** Unauthenticated connections. A new one beyond this closes the oldest. */
   controlStrangersMax: 32,
-  /** How often connections without a whole request are looked for. */
+  /** How often connections are checked for an incomplete request. */
   controlCheckMs: 500,
-  /** How long another `up` may take from claiming the data folder to answering. */
+  /** How long another `up` may take from claiming the data folder to responding. */
   claimSettleMaxMs: 3000,
-  /** Once per this a running `up` looks whether its record is still there. */
+  /** How often a running `up` checks that its run file still exists. */
   recordLookMs: 1000,
-  /** How long others wait for it to mend a record that cannot be read. */
+  /** How long other commands wait for `up` to repair an unreadable run file. */
   recordHealMaxMs: 2500,
 
-  /** How long a service may take to have its callers pass it over. */
+  /** Timeout for an instance to acknowledge its ejection. */
   ejectionAnswerMaxMs: 5000,
-  /** How long a service may take to hear of one fault. */
+  /** Timeout for an instance to acknowledge a fault. */
   faultAnswerMaxMs: 3000,
-  /** How long what a drill has broken may take to be ready again. */
+  /** Timeout for all instances to be ready again after a drill. */
   healMaxMs: 30_000,
-  /** A drill whose process has said nothing for so long hangs: it is ended. */
+  /** A drill that is silent for this long counts as hung, and is ended. */
   drillSilenceMaxMs: 15_000,
-  /** Events kept of a drill, for those who begin to follow it late. */
+  /** Events of a drill that are kept for late subscribers. */
   drillEventsMax: 4096,
-  /** Bytes that a follower has not taken yet, before it is cut off. */
+  /** Unread bytes at which a subscriber is disconnected. */
   followerBytesMax: 1024 * 1024,
 
-  /** What operators did and which processes died, kept for those who ask later. */
+  /** Operator actions and crashes that are kept for later queries. */
   eventsMax: 50,
 
-  /** Once per this the parent is looked at. */
+  /** How often the parent process is checked. */
   parentPollMs: 500,
   parentsMax: 8,
   /** Signals that come this close together are one: npm passes Ctrl-C on to a process that got it already. */
   sameSignalMs: 30,
   sameSignalUnderNpmMs: 300,
-  /** How often a guard that somebody killed is replaced. */
+  /** How many times a killed guard process is replaced. */
   guardsMax: 10,
   /** How long killed processes are waited for before `up` ends. */
   killWaitMaxMs: 1000,
   /** How long a config may take to load before help does without it. */
   helpConfigWaitMaxMs: 2000,
-  /** How long a process may take to say whom it calls and how. */
+  /** Timeout for a process to report its upstreams. */
   explainTimeoutMs: 3000,
   /** How long `holdfast db` waits for a program to reach `runService`, and how much stderr it shows. */
   databaseStartMs: 20_000,

@@ -11,7 +11,7 @@ import type { WorkspaceOptions } from './workspace.ts';
 
 const typed = process.argv.slice(2);
 const word = firstWord(typed);
-// What supervises must not wait for a slow terminal; what answers must not lose a line of its answer.
+// The supervisor must not block on a slow terminal. Other commands must not lose a line of output.
 const outputs = standardOutputs(process.env, { lossy: word.text === 'up' });
 
 const code = await run().catch((error: unknown) => {
@@ -72,7 +72,7 @@ async function run(): Promise<number> {
   return exitCode;
 }
 
-/** Why no system can be put under load; undefined when one can. */
+/** Explains why no system can be load-tested. Returns undefined if one can. */
 async function noLoadText(
   { topology, trouble }: LoadedSystems,
   options: WorkspaceOptions,
@@ -110,8 +110,8 @@ interface FirstWord {
 }
 
 /**
- * The command's name, and the options that tell which config is meant. They stand in front of it; those of a
- * load, which cannot be known without the config, may have them among them.
+ * Parses the command's name and the options that select the config. These precede the name. For `load`, whose
+ * own options depend on the config, they may also be mixed in with those.
  */
 function firstWord(args: readonly string[]): FirstWord {
   const options: { config?: string; data?: string } = {};

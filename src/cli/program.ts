@@ -6,7 +6,7 @@ import type { LoadedSystems } from './systems.ts';
 import type { Output } from './terminal/output.ts';
 import type { WorkspaceOptions } from './workspace.ts';
 
-/** Its options are those of the systems: it cannot be known without the config. */
+/** The options of this command come from the systems, so parsing it needs the config. */
 export const loadCommand = 'load';
 
 export const builtinPrefix = 'holdfast:';
@@ -18,7 +18,7 @@ export function isSystem(name: string, { topology }: LoadedSystems): boolean {
 
 type Surroundings = Pick<Invocation, 'folder' | 'environment' | 'out' | 'err'>;
 
-/** The command line as commander knows it. `finish` gets the exit code of the command that ran. */
+/** Builds the commander program. `finish` receives the exit code of the command that ran. */
 export function buildProgram(
   surroundings: Surroundings,
   systems: LoadedSystems,
@@ -149,7 +149,7 @@ function addLoads(
   }
 }
 
-/** Sub-commands take this over when they are made. */
+/** Subcommands inherit this configuration when they are created. */
 function configure(program: Command, { out, err }: Surroundings): void {
   program.exitOverride().configureOutput({
     writeOut: (text) => out.line(text.replace(/\n$/, '')),
@@ -167,7 +167,7 @@ function configure(program: Command, { out, err }: Surroundings): void {
   });
 }
 
-/** What can be done comes before how it can be varied. */
+/** Lists the commands before the options in the help. */
 function commandsFirst(command: Command, helper: Help): string {
   const sections = Help.prototype.formatHelp.call(helper, command, helper).trimEnd().split('\n\n');
   const options = sections.findIndex((section) => section.includes('Options:'));
@@ -188,7 +188,7 @@ function termOf(command: Command): string {
 
 const contributedUsage = new WeakMap<Command, string>();
 
-/** commander's words, as sentences. */
+/** Rewrites commander's error messages as sentences. */
 function errorText(text: string, command: string): string {
   const [first = '', ...rest] = text
     .trim()

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 
-/** Where a command works: which config it reads and which data folder it speaks to. */
+/** The config that a command reads and the data folder that it uses. */
 export interface Workspace {
   /** Undefined when there is no config here or above. */
   readonly configFile: string | undefined;
@@ -22,7 +22,7 @@ export const configNames = [
   'holdfast.config.mjs',
 ];
 
-/** The config given, or the nearest one from here upwards; its data beside it unless told otherwise. */
+/** Finds the given config, or the nearest one from here upwards. The data folder is beside it by default. */
 export function findWorkspace(options: WorkspaceOptions, from: string): Workspace {
   const configFile = options.config === undefined ? nearestConfig(from) : resolve(from, options.config);
   const home = configFile === undefined ? from : dirname(configFile);
@@ -47,7 +47,7 @@ function nearestConfig(from: string): string | undefined {
   }
 }
 
-/** A path as a user reads it: from here, if it is not elsewhere. */
+/** Formats a path for display: relative, unless it is outside the given folder. */
 export function shown(file: string, from: string): string {
   const short = relative(from, file);
   return short.startsWith('..') ? file : short;

@@ -1,7 +1,7 @@
 import { request } from 'node:http';
 import { type ErrorCode, errorCodes, HoldfastError, keyHeader } from '../std/index.ts';
 
-/** A request to one of our own processes. */
+/** A request to one of Holdfast's own processes. */
 export interface Asking {
   /** This machine by default. */
   readonly host?: string | undefined;
@@ -15,8 +15,8 @@ export interface Asking {
 }
 
 /**
- * Rejects with the HoldfastError that the other side names, or with what node:http says when there is no
- * answer.
+ * Sends a request. Rejects with the server's HoldfastError, or with the node:http error if no response
+ * arrives.
  */
 export function ask<Answer>(asking: Asking): Promise<Answer> {
   const { host = '127.0.0.1', port, key, path, method, body, waitMs } = asking;

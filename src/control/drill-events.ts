@@ -2,20 +2,22 @@ import type { Check } from '../topology/index.ts';
 import type { HealAnswer } from './wire.ts';
 
 /**
- * What a drill says while it runs, one JSON object a line: `holdfast drill --json` prints it, and `up` passes
- * it on to whoever follows.
+ * An event of a running drill, one JSON object per line. `holdfast drill --json` prints it, and `up` forwards
+ * it to subscribers.
  */
 export type DrillEvent = Stamped &
   (
     | { readonly type: 'begun'; readonly drill: string; readonly system: string }
-    /** The last one is told again while it lasts. */
+    /** The last phase is repeated as a heartbeat while it lasts. */
     | { readonly type: 'phase'; readonly phase: Phase }
     /** Something was broken, or healed: one sentence. */
     | { readonly type: 'broken' | 'healed'; readonly text: string }
     /** None come while the clients check. */
     | ({ readonly type: 'figures' } & Figures)
     | { readonly type: 'verdict'; readonly report: DrillReport }
-    /** Said by `up`, once it has healed what it could: whoever ran the drill left without a verdict. */
+    /**
+     * Sent by `up`, after it has removed the faults it could, when the drill's client left without a verdict.
+     */
     | ({ readonly type: 'abandoned' } & HealAnswer)
   );
 
@@ -26,18 +28,18 @@ interface Stamped {
 
 export type Phase = 'warming-up' | 'breaking' | 'healing' | 'calming-down' | 'checking';
 
-/** What clients felt in a part of a second. */
+/** Client statistics for one sampling interval of a drill. */
 export interface Figures {
   /** How long that part was. */
   readonly forMs: number;
   /** Those that ended, errors among them. */
   readonly operations: number;
   readonly errors: number;
-  /** Of those that ended; 0 when none did: then nobody knows yet how long it takes. */
+  /** Maximum latency of the completed operations, or 0 if none completed and the latency is not known yet. */
   readonly slowestMs: number;
 }
 
-/** All that came of a drill: the content of its JSON file. Seconds count from its beginning. */
+/** The result of a drill, as stored in its JSON file. Seconds count from its start. */
 export interface DrillReport {
   readonly drill: string;
   readonly summary: string;
@@ -45,7 +47,7 @@ export interface DrillReport {
   /** ISO 8601, UTC. */
   readonly startedAt: string;
   readonly durationS: number;
-  /** Every promise was kept. */
+  /** All guarantees held. */
   readonly ok: boolean;
   readonly operations: number;
   readonly errors: number;
@@ -58,7 +60,7 @@ export interface DrillReport {
   readonly figures: readonly (Figures & { readonly atS: number })[];
 }
 
-/** What was done to the system: by the drill, or by an operator meanwhile. */
+/** A fault or a recovery caused by the drill, or an operator's action during it. */
 export interface Step {
   readonly atS: number;
   readonly type: 'broken' | 'healed' | 'by-hand';

@@ -2,9 +2,11 @@ import type { Fault } from '../host/index.ts';
 import { authorityOf } from '../std/index.ts';
 import type { ProcessSpec } from '../topology/index.ts';
 
-/** What `up` and the other commands say to each other: JSON over HTTP on loopback, with the cluster key. */
+/** The protocol between `up` and the other commands: JSON over HTTP on loopback, with the cluster key. */
 
-/** What a process says of itself. ejected: it is well, and an operator wants callers to pass it over. */
+/**
+ * The states that a process reports. `ejected`: it is healthy, but an operator took it out of load balancing.
+ */
 export const saidStates = ['starting', 'ready', 'ejected', 'draining'] as const;
 export type SaidState = (typeof saidStates)[number];
 export type ProcessState = SaidState | 'stopped' | 'paused' | 'backing-off';
@@ -53,11 +55,11 @@ export interface ProcessList {
   /** The address of the console, with its token; null without one. */
   readonly console: string | null;
   readonly processes: readonly ProcessRow[];
-  /** The latest, in order. What drills do is told by them. */
+  /** The latest events, in order. Drills report their own actions separately. */
   readonly events: readonly ProcessEvent[];
 }
 
-/** What an operator did, from wherever, or a process that ended by itself. */
+/** An operator's action, from any client, or an unrequested exit of a process. */
 export interface ProcessEvent {
   /** Milliseconds since the Unix epoch. */
   readonly atMs: number;
@@ -93,7 +95,7 @@ export interface DownAnswer {
   readonly tookMs: number;
 }
 
-/** A system that runs, and how it can be drilled. */
+/** A running system and its drills. */
 export interface SystemRow {
   readonly name: string;
   /** One line; null when it says nothing. */
@@ -108,13 +110,13 @@ export interface SystemList {
   readonly refusal: string | null;
 }
 
-/** Who asks for a drill holds it as long as the answer is open: when that ends, everything is healed. */
+/** The client holds the drill as long as the response is open. When it closes, all faults are removed. */
 export interface DrillRequest {
   readonly drill: string;
   readonly system: string;
 }
 
-/** Faults by instance: those are in force from then on, and no others. */
+/** Faults by instance. A plan replaces all active faults. */
 export type FaultPlan = Readonly<Record<string, readonly Fault[]>>;
 
 /** `healed`: all processes are ready again and have no fault. */
@@ -135,7 +137,7 @@ export const paths = {
   down: '/v1/down',
   /** POST: a DrillRequest. */
   drill: '/v1/drill',
-  /** POST: a DrillRequest. `up` runs it as `holdfast drill` does, and answers once it has begun. */
+  /** POST: a DrillRequest. `up` runs it as `holdfast drill` does, and responds once it has begun. */
   drillStart: '/v1/drill/start',
   /** POST: a DrillEvent, by who holds the drill. GET: all of the present or last drill, and what follows. */
   drillEvents: '/v1/drill/events',

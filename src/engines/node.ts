@@ -2,7 +2,9 @@ import type { Account } from './account.ts';
 import type { NodeKind } from './layout.ts';
 import type { Programs } from './programs.ts';
 
-/** What `up` tells the runner of one node. It is on the command line, so it holds no secret. */
+/**
+ * The configuration that `up` passes to a node's runner. It is on the command line, so it holds no secret.
+ */
 export interface NodeOrder {
   readonly engine: NodeKind;
   readonly index: number;
@@ -21,7 +23,7 @@ export interface EngineNode {
   readonly command: readonly string[];
   /** Where the server logs, in the node's folder. The program's standard error is passed on. */
   readonly log: string;
-  /** Whether the server is down, so that a program that is asked to stop has nothing left to save. */
+  /** Whether the server is down, so that a program that is being stopped has nothing left to save. */
   isDown?(): boolean;
   /** A shell script and its arguments. It runs outside the process group, once the runner has ended. */
   readonly cleanUp?: readonly [script: string, ...args: string[]];

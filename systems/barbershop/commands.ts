@@ -1,7 +1,7 @@
 import { keyHeader } from 'holdfast/std';
 import type { SystemCommand } from 'holdfast/topology';
 
-/** `holdfast barbershop admin anna`: whoever may run it on this machine may make the first admin. */
+/** `holdfast barbershop admin anna`: any user who can run this on the machine can create the first admin. */
 export const admin: SystemCommand = {
   name: 'admin',
   summary: 'make a user who has signed up an admin',

@@ -2,7 +2,7 @@
 export const limits = {
   /** Ids are 32-bit whole numbers from 1 on. */
   idMax: 2_147_483_647,
-  /** After changes of users could not be had, or told. */
+  /** Retry delay after user changes could not be fetched or delivered. */
   followRetryMs: 500,
   /** The longest grace period of an account deletion. */
   graceSMax: 90 * 86_400,

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { limits } from './limits.ts';
 
-/** An id as a path or a query has it; undefined for what none can be. */
+/** Parses an id from a path or a query. Returns undefined if it is invalid. */
 export function idIn(text: string): number | undefined {
   const id = Number(text);
   return /^[1-9]\d{0,9}$/.test(text) && id <= limits.idMax ? id : undefined;
@@ -10,7 +10,7 @@ export function idIn(text: string): number | undefined {
 /** Of a parameter that is given twice the first counts. */
 export const firstOf = (given: string | readonly string[] | undefined): string => [given].flat()[0] ?? '';
 
-/** Where this instance is, whatever the caller calls it: a gateway's clients see who answered. */
+/** Returns this instance's own address, so that a gateway's clients see which instance responded. */
 export function placeOf({ localAddress = '', localPort }: Socket): string {
   const host = localAddress.replace(/^::ffff:/, '');
   return `${host.includes(':') ? `[${host}]` : host}:${localPort}`;

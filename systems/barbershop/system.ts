@@ -4,7 +4,7 @@ import { etl, exportWarehouse } from './analytics/commands.ts';
 import { admin } from './commands.ts';
 import { demo } from './demo/demo.ts';
 
-/** What asks for a token; everything else is for all. */
+/** Routes that require a token. All others are public. */
 const forUsers = {
   authen: [
     '/authen/refresh',
@@ -74,8 +74,8 @@ export default defineSystem({
     ...userRoutes('authen'),
     { prefix: '/chat', service: 'chat' },
     ...userRoutes('chat'),
-    // Chat itself says who may come in: a WebSocket is opened first, so that its client hears why not.
-    // That takes no time, so whoever is slow to do it hangs.
+    // Chat authorizes connections itself: it accepts the WebSocket first, so that the client receives the
+    // reason for a rejection. That is immediate, so a slow instance counts as hung.
     {
       prefix: '/chat',
       path: '/chat/:identifier',

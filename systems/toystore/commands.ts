@@ -78,7 +78,7 @@ function misused(context: CommandContext, usage: string): number {
   return 2;
 }
 
-/** What the front end answers; undefined, with a line to say why, when it is not what was asked for. */
+/** Returns the front end's response. On an error it prints the reason and returns undefined. */
 async function ask(context: CommandContext, path: string, body?: unknown): Promise<unknown> {
   const address = context.addressOf('toystore');
   // With the same key it is the same order, however often it is sent.

@@ -7,7 +7,7 @@ import { findRunning } from '../up/driver/control-client.ts';
 import { findWorkspace } from '../workspace.ts';
 import { notRunningText } from './not-running.ts';
 
-/** The command of one action: asks the running `up` to do it. */
+/** Returns the command for one action, which the running `up` carries out. */
 export function actCommand(action: Action): RunCommand {
   return async ({ args, options, folder, out, err }) => {
     const { dataFolder } = findWorkspace(options, folder);

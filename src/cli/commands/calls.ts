@@ -5,7 +5,7 @@ import { upstreamLines } from '../terminal/upstream-table.ts';
 import { findCluster } from './cluster.ts';
 import { explainUpstreams, registeredAt } from './explained.ts';
 
-/** `holdfast calls explain <service>`: asks every running process what it knows of the service. */
+/** `holdfast calls explain <service>`: queries every running process for its view of the service. */
 export const run: RunCommand = async (invocation) => {
   const { args, options, out, err } = invocation;
   const [what, name, ...rest] = args;
@@ -57,13 +57,13 @@ export const run: RunCommand = async (invocation) => {
   return exitCodes.fine;
 };
 
-/** The service that a name means: its own, or the one that the instance belongs to. */
+/** Resolves the name of a service or an instance to its service. */
 function serviceOf(name: string, processes: readonly ProcessRow[]): string {
   if (processes.some(({ service }) => service === name)) return name;
   return processes.find(({ instance }) => instance === name)?.service ?? name;
 }
 
-/** What else the name may have meant. */
+/** Suggests similar names. */
 function othersText(name: string, processes: readonly ProcessRow[]): string {
   const services = [...new Set(processes.map(({ service }) => service))];
   return didYouMean(name, services) || ` There are: ${services.join(', ')}.`;

@@ -5,7 +5,7 @@ import { findWorkspace } from '../workspace.ts';
 import { deployedAt } from './cluster.ts';
 import { notRunningText } from './not-running.ts';
 
-/** `holdfast console`: the address alone, for people and for `xdg-open $(npx holdfast console)`. */
+/** `holdfast console`: prints only the URL, so that `xdg-open $(npx holdfast console)` works. */
 export const run: RunCommand = async ({ options, folder, environment, out, err }) => {
   const { dataFolder } = findWorkspace(options, folder);
   const found = await findRunning(dataFolder);

@@ -7,7 +7,7 @@ import { readClusterKey } from '../up/driver/data-folder.ts';
 import { loopback } from '../up/options.ts';
 import { findWorkspace } from '../workspace.ts';
 
-/** What everything gets that a system contributes, and the running `up` it is about, if there is one. */
+/** Builds the context for a system's commands, with the running `up` if there is one. */
 export async function commandContext(
   topology: Topology,
   { args, options, folder, environment, out, err }: Invocation,

@@ -10,7 +10,7 @@ export const run: RunCommand = async ({ options, folder, out, err }) => {
   const { dataFolder } = findWorkspace(options, folder);
   const found = await findRunning(dataFolder);
   if (found.kind === 'nothing' || found.kind === 'dead') {
-    // What was asked for is so.
+    // The requested state already holds.
     out.line('Nothing runs here.');
     return exitCodes.fine;
   }
@@ -23,7 +23,7 @@ export const run: RunCommand = async ({ options, folder, out, err }) => {
     await ended(found.client.record);
     out.line(`Stopped ${stopped === 1 ? '1 process' : `${stopped} processes`} in ${duration(tookMs)}.`);
   } catch {
-    // It ended before it could answer, or was told to hurry.
+    // `up` exited before it could respond, or was signalled to stop at once.
     await ended(found.client.record);
     out.line('Stopped.');
   }

@@ -96,7 +96,7 @@ async function runAll(
     for (const { drill, system } of planned) {
       let page: string | undefined;
       const end = await runDrill({
-        // Who chooses what is cut off may leave nobody who can do the work.
+        // A custom partition may leave no instance that can serve requests.
         drill: cut.length === 0 ? drill : { ...drill, isSpared: false },
         system,
         client: found.client,
@@ -143,7 +143,7 @@ function unjudgedText(end: Exclude<DrillEnd, { readonly kind: 'judged' }>): stri
   return `${state} There is no verdict.`;
 }
 
-/** They are reported in the order they were planned; after one without a verdict no other begins. */
+/** Reports the drills in planned order. After one without a verdict, no further drill starts. */
 function summarise(
   { out }: Invocation,
   planned: readonly Planned[],

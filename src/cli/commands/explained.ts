@@ -10,7 +10,7 @@ export interface Explained {
   readonly upstreams: readonly UpstreamState[];
 }
 
-/** Undefined, and a line to say so, when the process does not answer. */
+/** Returns undefined, and prints a line that says so, if the process does not respond. */
 export async function explainUpstreams(
   row: ProcessRow,
   service: string,
@@ -32,7 +32,7 @@ export async function explainUpstreams(
   }
 }
 
-/** Where the registry has a service that somebody else may have started; nowhere when it does not answer. */
+/** Lists where the service is registered, also if `up` did not start it. Empty if the registry is silent. */
 export async function registeredAt(
   service: string,
   processes: readonly ProcessRow[],
@@ -51,7 +51,7 @@ export async function registeredAt(
   }
 }
 
-/** Rejects when the answer is none, late or an error. */
+/** Rejects if the response is missing, late or an error. */
 async function ask(row: ProcessRow, path: string, key: string | undefined): Promise<unknown> {
   const response = await fetch(urlOf(row) + path, {
     signal: AbortSignal.timeout(limits.explainTimeoutMs),

@@ -59,7 +59,7 @@ async function explain(url: string, invocation: Invocation): Promise<number> {
   return exitCodes.fine;
 }
 
-/** What the running gateway thinks of the service's instances. */
+/** Prints the running gateway's view of the service's instances. */
 async function showInstances(service: string, invocation: Invocation): Promise<void> {
   const { options, folder, out, err } = invocation;
   const { dataFolder } = findWorkspace(options, folder);
@@ -83,7 +83,7 @@ interface FoundConfig {
   readonly variables: Readonly<Record<string, string>>;
 }
 
-/** Of the file, or of the one that the topology gives its gateway, or of the topology's own routes. */
+/** Loads the config from the given file, else the topology's gateway file, else the topology's routes. */
 async function configOf(file: string | undefined, { options, folder }: Invocation): Promise<FoundConfig> {
   if (file !== undefined)
     return { config: readConfig(resolve(folder, file), file), from: file, variables: {} };

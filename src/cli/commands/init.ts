@@ -63,7 +63,7 @@ function write(target: string, files: Files): void {
   }
 }
 
-/** An existing package.json is left alone, so the user is told what to add to it. */
+/** An existing package.json is left alone, so the next steps list what to add to it. */
 function nextSteps(wanted: Manifest, existing: Partial<Manifest> | undefined): string[] {
   const drill = 'npx holdfast drill kill      # in a second terminal';
   if (existing === undefined) return ['npm install', 'npm start', drill];

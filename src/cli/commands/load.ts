@@ -11,7 +11,7 @@ export interface LoadInvocation extends Invocation {
   readonly given: LoadContext['options'];
 }
 
-/** `holdfast load <system>`: runs what the system contributes for it, until it ends or Ctrl-C. */
+/** `holdfast load <system>`: runs the system's load generator until it finishes or is interrupted. */
 export async function runLoad(
   system: string,
   load: SystemLoad,

@@ -2,7 +2,7 @@ import { describeError } from '../../std/index.ts';
 import type { Found } from '../up/driver/control-client.ts';
 import { runFileOf } from '../up/driver/run-file.ts';
 
-/** Why there is nothing to talk to, and what to do. */
+/** Explains why no `up` can be reached, and the remedy. */
 export function notRunningText(found: Exclude<Found, { kind: 'running' }>, dataFolder: string): string {
   switch (found.kind) {
     case 'nothing':

@@ -2,7 +2,7 @@ import type { Figures } from '../../control/index.ts';
 import type { ClientOperation } from '../../topology/index.ts';
 import { limits } from './limits.ts';
 
-/** What the clients of a drill felt: in all, and since it was last asked. */
+/** Latency and errors of a drill's clients, in total and since the last sample. */
 export class ClientStats {
   operations = 0;
   errors = 0;
@@ -19,7 +19,7 @@ export class ClientStats {
     this.#sinceMs = nowMs;
   }
 
-  /** What clients begin from now on is for the checks: nobody's load, and worth a word only when it fails. */
+  /** Later operations belong to the checks. They do not count as load, and are reported only if they fail. */
   end(nowMs: number): void {
     this.#endMs = nowMs;
   }

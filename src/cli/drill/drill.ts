@@ -1,12 +1,12 @@
 import type { EngineName, ResolvedSystem, Topology } from '../../topology/index.ts';
 import type { DrillTarget } from './target.ts';
 
-/** Something that happens to machines, done on purpose. What it leaves broken is healed after it. */
+/** A scenario of deliberately injected faults. Any fault that it leaves is removed afterwards. */
 export interface Drill {
   readonly name: string;
   /** What it does, for people. */
   readonly summary: string;
-  /** Somebody can do the work all the time: then no client may see an error. */
+  /** Some instance can serve requests at all times, so no client may see an error. */
   readonly isSpared: boolean;
   /** The engine that must be running, under `holdfast up --engines`. */
   readonly engine?: EngineName;

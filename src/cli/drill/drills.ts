@@ -163,7 +163,7 @@ const machines: readonly Drill[] = [
   },
 ];
 
-/** All drills that there are for a system: those of the platform, and a `-down` for each outage it names. */
+/** Returns a system's drills: the platform's, and a `-down` drill for each outage that it declares. */
 export function drillsFor(system: ResolvedSystem, topology: Topology): readonly Drill[] {
   if (system.drill === undefined) return [];
   const outages = Object.entries(system.drill.outages ?? {}).map(
@@ -192,7 +192,7 @@ export function drillsFor(system: ResolvedSystem, topology: Topology): readonly 
   ].filter((each) => each.isFor(system, topology));
 }
 
-/** Some service of it has more than one instance. */
+/** Whether any service of the system has more than one instance. */
 function hasSpares({ services }: ResolvedSystem, topology: Topology): boolean {
   return services.some((name) => countOf(name, topology) > 1);
 }

@@ -1,14 +1,14 @@
-/** Periods and bounds of a drill. */
+/** Timeouts and limits of a drill. */
 export const limits = {
-  /** Clients at work before anything is broken, and after all is healed: what is usual shows beside it. */
+  /** Duration of the warm-up and the cool-down, which show the baseline without faults. */
   calmMs: 2000,
-  /** How long something stays broken that does not mend itself. */
+  /** Duration of a fault that does not recover by itself. */
   brokenMs: 6000,
-  /** Longer than leases last (6 s): what the registry knew is no longer held against its word. */
+  /** Longer than the lease TTL (6 s), so that callers cannot rely on unexpired leases. */
   outageMs: 9000,
-  /** Between two instances that are broken in turn. */
+  /** Pause between the faults of two successive instances. */
   betweenMs: 1000,
-  /** Until a service has a leader to break. */
+  /** Timeout for a service to elect a leader. */
   leaderWaitMaxMs: 10_000,
   pollMs: 100,
   /** Until an engine has failed over, or a node has rejoined. */
@@ -23,29 +23,29 @@ export const limits = {
   metricsTimeoutMs: 2_000,
 
   slowLinkMs: 150,
-  /** A lossy link takes nothing for so long, then everything for so long, again and again. */
+  /** A lossy link alternates between dropping and passing all traffic, for this long each. */
   lossMs: 250,
   soundMs: 500,
   clockJumpMs: 60 * 60_000,
 
-  /** Until the clients have what they need to begin. */
+  /** Timeout for the setup of the clients. */
   clientsStartMaxMs: 30_000,
-  /** Of each step: a drill has more of them the more instances there are. The last healing is up to `up`. */
+  /** Timeout of each step, since their number grows with the instances. `up` bounds the final recovery. */
   stepMaxMs: 60_000,
-  /** Of what the clients do when they have left: waiting for a settled system, and checking. */
+  /** Timeout for the clients to wait for the system to settle, and to run their checks. */
   checksMaxMs: 180_000,
-  /** Until they have taken away what they have brought along. */
+  /** Timeout for the clients to remove their test data. */
   cleanUpMaxMs: 60_000,
-  /** The same when the drill was stopped: somebody may wait for it to end. */
+  /** The same for a drill that was stopped, where a user may be waiting for it to end. */
   leaveMaxMs: 30_000,
 
   figuresPeriodMs: 500,
-  /** While clients check; well below the silence after which `up` takes a drill for one that hangs. */
+  /** Heartbeat period during the checks, well below the silence after which `up` ends a drill as hung. */
   reminderPeriodMs: 5_000,
   /** Errors that are shown; all are counted. */
   errorsShownMax: 5,
   errorCharactersMax: 300,
-  /** Of what a system says of a promise. */
+  /** Lines shown of a counterexample. */
   linesShownMax: 40,
   lineCharactersMax: 1_000,
 } as const;

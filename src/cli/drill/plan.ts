@@ -10,14 +10,14 @@ export interface Planned {
   readonly system: ResolvedSystem;
 }
 
-/** Every drill on every system that it is for. */
+/** Pairs every drill with every system that it applies to. */
 export function planAll(topology: Topology): readonly Planned[] {
   return topology.systems.flatMap((system) =>
     drillsFor(system, topology).map((drill) => ({ drill, system })),
   );
 }
 
-/** What there is to drill, for those who choose it on a page. */
+/** Lists the systems and their drills for the console. */
 export function systemList(
   topology: Topology,
   refusal: string | undefined,
@@ -34,7 +34,7 @@ export function systemList(
   return { systems, refusal: refusal ?? null };
 }
 
-/** Throws `invalid_argument` for what there is not. */
+/** Throws `invalid_argument` for an unknown drill or system. */
 export function choose(
   topology: Topology,
   name: string,
@@ -63,7 +63,7 @@ export function choose(
   );
 }
 
-/** Those whose system and engine run. Throws `unavailable` when there is none. */
+/** Keeps the drills whose system and engine are running. Throws `unavailable` if none remains. */
 export function running(planned: readonly Planned[], rows: readonly ProcessRow[]): readonly Planned[] {
   const there = planned.filter(({ system }) =>
     rows.some(({ service }) => system.services.includes(service)),
@@ -83,7 +83,7 @@ export function running(planned: readonly Planned[], rows: readonly ProcessRow[]
 
 /**
  * The names that `--cut` lists, of services or instances. Throws `invalid_argument` when they are not a part
- * of the one system whose partition is asked for.
+ * of the one system to be partitioned.
  */
 export function readCut(
   text: string | undefined,

@@ -1,10 +1,7 @@
 import type { DrillReport, Step } from '../../control/index.ts';
 import type { Timeline, TimelineSeries } from '../../telemetry/index.ts';
 
-/**
- * What clients felt over time, with a mark where something was broken or healed. It ends where the checks
- * begin.
- */
+/** Plots client latency and throughput up to the start of the checks, with marks for faults and recovery. */
 export function plotsOf(report: DrillReport): readonly Timeline[] {
   const { drill, system, figures, steps } = report;
   const series = (name: string, read: (at: (typeof figures)[number]) => number): TimelineSeries => ({

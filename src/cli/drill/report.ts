@@ -6,8 +6,8 @@ import { plotsOf } from './plots.ts';
 import { figuresText, type Outcome, outcomeOf } from './verdict.ts';
 
 /**
- * Keeps the last report of each drill and system, as a page and as JSON. Resolves to where the page is.
- * Rejects when it cannot be written: then there is none, as an older one would pass for this.
+ * Stores the latest report of a drill and system as HTML and JSON, and resolves to the page's path. If that
+ * fails it rejects and leaves no report, since an older one would be mistaken for this.
  */
 export async function writeReport(dataFolder: string, report: DrillReport): Promise<string> {
   const folder = join(dataFolder, 'drills');
@@ -27,7 +27,7 @@ export async function writeReport(dataFolder: string, report: DrillReport): Prom
   return page;
 }
 
-/** Gives files their new texts, whole; removes them when it cannot. */
+/** Replaces the files atomically, or removes them if that fails. */
 function replaceAll(texts: Readonly<Record<string, string>>): void {
   const files = Object.keys(texts);
   try {

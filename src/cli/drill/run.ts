@@ -19,7 +19,7 @@ export interface DrillOptions {
   /** By Ctrl-C. */
   readonly interrupted: AbortSignal;
   readonly tell: (event: DrillEvent) => void;
-  /** Called before anybody hears the verdict: who does may want to read the report at once. */
+  /** Called before the verdict is published, because a subscriber may read the report at once. */
   readonly keep: (report: DrillReport) => Promise<void>;
   /** `limits.stepMaxMs` by default. */
   readonly stepMaxMs?: number | undefined;
@@ -28,17 +28,17 @@ export interface DrillOptions {
 /** How a drill ended: with a verdict, or without one. */
 export type DrillEnd =
   | { readonly kind: 'judged'; readonly report: DrillReport }
-  /** By whoever runs it. `healed`: all are ready again. */
+  /** The user who runs the drill interrupted it. `healed`: all instances are ready again. */
   | { readonly kind: 'interrupted'; readonly healed: boolean; readonly leftBehind: LeftBehind }
-  /** Somebody else has stopped it, or `up` has ended. */
+  /** Another user stopped the drill, or `up` has exited. */
   | { readonly kind: 'lost'; readonly leftBehind: LeftBehind };
 
-/** Why clients have not taken away all that they had brought along; undefined when they have. */
+/** Why the clients' test data was not fully removed, or undefined if it was. */
 type LeftBehind = string | undefined;
 
 /**
- * Lets clients use a system, breaks it meanwhile, heals it, and judges. Throws `failed_precondition` when no
- * drill can begin now.
+ * Runs clients against a system, injects faults, recovers, and checks the guarantees. Throws
+ * `failed_precondition` if no drill can start now.
  */
 export async function runDrill(options: DrillOptions): Promise<DrillEnd> {
   const { client, drill, system, interrupted } = options;
@@ -104,7 +104,7 @@ class RunningDrill {
     if (clients === undefined) return problems;
     this.#tally.end(performance.now());
     this.#phase('checking');
-    // No figures come now, and `up` ends a drill that says nothing for long.
+    // No samples are sent in this phase, and `up` ends a drill that is silent for too long.
     const reminder = setInterval(() => this.#phase('checking'), limits.reminderPeriodMs);
     try {
       const judged = await this.#judge(clients);
@@ -183,7 +183,7 @@ class RunningDrill {
     return problems.length === 0 ? [] : [{ name: 'recovery', counterExample: problems }];
   }
 
-  /** Where somebody could do the work all the time, a failure is felt as latency and not as an error. */
+  /** If some instance could serve at all times, a fault must show as latency and not as an error. */
   #answered(): readonly Check[] {
     if (!this.#options.drill.isSpared) return [];
     const { errors, firstErrors } = this.#tally;
@@ -237,7 +237,7 @@ class RunningDrill {
       system: system.name,
       startedAt: new Date(this.#startedAtMs).toISOString(),
       durationS: this.#atS,
-      // Who was never answered has nothing to say about promises. What was not judged may be broken.
+      // Without a successful operation the checks prove nothing. An unchecked guarantee may be violated.
       ok: operations > errors && checks.every((check) => outcomeOf(check).outcome === 'kept'),
       operations,
       errors,
@@ -288,12 +288,12 @@ class RunningDrill {
   #tell(event: WithoutTime<DrillEvent>): void {
     const stamped = { atMs: Date.now(), ...event } as DrillEvent;
     this.#options.tell(stamped);
-    // `up` may be gone: then the drill has ended, which is told elsewhere.
+    // If `up` is gone, the drill has ended, which is reported elsewhere.
     this.#told = this.#told.then(() => this.#options.client.drills.tell(stamped)).catch(() => {});
   }
 }
 
-/** For what cannot be given up by itself. Stands first in a race: what is aborted says so less clearly. */
+/** For operations that cannot be cancelled. It goes first in a race, since its error is the clearest. */
 function whenAborted(signal: AbortSignal): Promise<never> {
   return new Promise((_, reject) => {
     if (signal.aborted) reject(signal.reason);

@@ -21,7 +21,7 @@ export interface GroundOptions {
   readonly say: (text: string) => void;
 }
 
-/** A system as a drill sees it: what there is to break, and the ways to do it. */
+/** The system under a drill: its instances, and the faults that can be injected into them. */
 export class DrillTarget {
   readonly #options: GroundOptions;
 
@@ -50,7 +50,7 @@ export class DrillTarget {
     return (await fetch(`http://${loopback}:${port}/metrics`, { headers, signal })).text();
   }
 
-  /** Tells what is broken next. */
+  /** Reports the fault that is injected next. */
   say(text: string): void {
     this.#options.ending.throwIfAborted();
     this.#options.say(text);

@@ -13,7 +13,7 @@ export function figuresText({ operations, errors, longestStallMs }: DrillReport)
 
 export type Outcome = 'kept' | 'broken' | 'not judged';
 
-/** What became of a promise, and the lines that say why; none when it was kept. */
+/** Returns the outcome of a check, with lines that explain it unless it passed. */
 export function outcomeOf({ notJudged, counterExample }: Check): {
   readonly outcome: Outcome;
   readonly why: readonly string[];
@@ -22,7 +22,7 @@ export function outcomeOf({ notJudged, counterExample }: Check): {
   return { outcome: counterExample.length === 0 ? 'kept' : 'broken', why: counterExample };
 }
 
-/** As much of it as anybody reads: a system may have a line for each of a million answers. */
+/** Truncates a check to a readable size: a system may report a line for each of a million responses. */
 export function shortened(check: Check): Check {
   const cut = (line: string): string => line.slice(0, limits.lineCharactersMax);
   if (check.notJudged !== undefined) return { ...check, notJudged: cut(check.notJudged) };
@@ -32,8 +32,8 @@ export function shortened(check: Check): Check {
 }
 
 /**
- * The verdict as it is printed: a word, the figures, what else was done to the system, each promise, and how
- * one was broken.
+ * Formats the verdict: the result, the statistics, operator actions during the drill, and each guarantee with
+ * its counterexample.
  */
 export function verdictLines(out: Output, report: DrillReport): string[] {
   const word = report.ok ? out.paint('32', 'passed') : out.paint('31', 'FAILED');

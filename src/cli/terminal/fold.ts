@@ -6,9 +6,9 @@ const words = /npx holdfast \S+|\S+/g;
 const json = /^[[{"]/;
 
 /**
- * A line as those that fit so many columns, broken between words. What goes on stands below the last column,
- * that is, below what two blanks stand before; where too little room is left there, below the beginning. A
- * longer word stays whole: it may be an address.
+ * Wraps a line at word boundaries. Continuation lines align with the last column, which follows two spaces,
+ * or with the start of the line if that leaves too little width. A longer word is not split, since it may be
+ * a URL.
  */
 export function fold(line: string, columns: number): readonly string[] {
   const plain = stripVTControlCharacters(line);
@@ -32,7 +32,7 @@ export function fold(line: string, columns: number): readonly string[] {
   return [...lines, current];
 }
 
-/** Characters that show: colours take no room. */
+/** Returns the visible width, without colour codes. */
 export function widthOf(text: string): number {
   return stripVTControlCharacters(text).length;
 }

@@ -12,8 +12,8 @@ export interface OutputOptions {
 }
 
 /**
- * Where lines go. A reader that left (EPIPE, a closed terminal) is not an error: whoever supervises processes
- * goes on without an audience.
+ * An output stream. A closed reader (EPIPE, a closed terminal) is not an error: the supervisor keeps running
+ * without one.
  */
 export class Output {
   readonly colour: boolean;
@@ -87,7 +87,7 @@ export class Output {
     this.#stream.write(text);
   }
 
-  /** Resolves when everything written was taken, or nobody is there to take it, or the time is over. */
+  /** Resolves when all output is flushed, the reader is gone, or the timeout expires. */
   flushed(waitMs?: number): Promise<void> {
     return new Promise((resolve) => {
       if (!this.#open) resolve();

@@ -13,8 +13,8 @@ const paints: Readonly<Record<ProcessState, string>> = {
 };
 
 /**
- * What runs where. `detailed` adds restarts and since when, and zones and weights where the topology sets
- * any; troubles are always told.
+ * Formats the process table. `detailed` adds restarts, uptime, and any zones and weights that the topology
+ * sets. Problems are always shown.
  */
 export function processTable(
   output: Output,

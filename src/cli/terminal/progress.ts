@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import type { Output } from './output.ts';
 import { esc } from './safe-line.ts';
 
-/** How far something is: at a terminal a bar below what is printed, elsewhere a line at each tenth. */
+/** Shows progress: a bar below the output on a terminal, and otherwise a line every 10 %. */
 export class Progress {
   readonly #output: Output;
   #line = '';

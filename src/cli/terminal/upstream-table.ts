@@ -11,7 +11,7 @@ const paints: Readonly<Record<EndpointState['use'], string>> = {
   'not-ready': '2',
 };
 
-/** How one process calls one service: a line about all of it, then a row an instance. */
+/** Formats one caller's view of one service: a summary line, then a row per instance. */
 export function upstreamLines(output: Output, caller: string, upstream: UpstreamState): string[] {
   const { service, lookup, why, instances } = upstream;
   const head = `${output.bold(caller)} calls ${output.bold(service)}: ${summaryOf(upstream)}`;

@@ -24,7 +24,7 @@ export interface UpOptions {
   readonly broken?: Breakage | undefined;
 }
 
-/** Why nothing may be broken here on purpose, by drills or `--break`; undefined when it may. */
+/** Explains why drills and `--break` may not inject faults here. Returns undefined if they may. */
 export function faultsRefusal({ topology, environment }: UpOptions): string | undefined {
   if (topology.production) return 'This is a production topology: nothing is broken here on purpose.';
   if (topology.faults ?? environment.HOLDFAST_FAULTS !== 'off') return undefined;

@@ -34,7 +34,7 @@ import { onStopSignals, type StopSignal } from './driver/signals.ts';
 import { hostOf } from './network.ts';
 import { faultsRefusal, loopback, type UpOptions } from './options.ts';
 
-/** One `up` from the first process to the last: it wires the parts and decides when everything ends. */
+/** One run of `up`. It wires the components together and decides when to shut down. */
 export class Run {
   readonly #options: UpOptions;
   readonly #record: RunRecord;
@@ -47,11 +47,11 @@ export class Run {
   #draining = false;
   #killed = false;
   #failed = false;
-  /** The table was shown: from now on every change is told. */
+  /** The table has been printed, so every later change is logged. */
   #shown = false;
   /** Not all were ready then: what to try is still owed. */
   #owesTries = false;
-  /** What the console asks its visitors for. */
+  /** The console's access token. */
   readonly #token: string;
   /** Where the services' telemetry goes, and so what is said here. */
   readonly #telemetry: Readonly<Record<string, string | undefined>>;
@@ -166,7 +166,7 @@ export class Run {
     new Watcher(this.#fleet, this.#options.configFile, say, () => this.#draining).start();
   }
 
-  /** Opens the control server once the first process is on its way: nobody can need it before. */
+  /** Opens the control server after the first process is spawned. No client needs it earlier. */
   async #control(key: string): Promise<() => void> {
     const controlled: Controlled = {
       list: () => this.#list(),
@@ -206,7 +206,7 @@ export class Run {
     }
   }
 
-  /** Tells the other commands where the control server is, again and again: the record may get lost. */
+  /** Publishes the control server's address in the run file, and rewrites the file if it gets lost. */
   #publish(record: RunRecord): () => void {
     const { dataFolder } = this.#options;
     try {
@@ -247,7 +247,7 @@ export class Run {
     return missing.length > 0 && missing.every(({ state, problem }) => state === 'starting' && !problem);
   }
 
-  /** Once: what is missing in it is told as it comes. */
+  /** Prints the table once. Instances that become ready later are logged. */
   #showTable(): void {
     this.#shown = true;
     const { out } = this.#options;

@@ -14,7 +14,7 @@ import { hostOf, joinCluster, networkVariables } from './network.ts';
 import { faultsRefusal, loopback, type UpOptions } from './options.ts';
 import { Run } from './run.ts';
 
-/** Runs a topology here until it is told to stop. Resolves to the exit code. */
+/** Runs a topology on this machine until it is stopped. Resolves to the exit code. */
 export async function up(options: UpOptions): Promise<number> {
   const { topology, err, environment } = options;
   if (topology.production && environment.HOLDFAST_FAULTS === 'on') {

@@ -1,7 +1,7 @@
 import { type ErrorCode, HoldfastError } from '../../std/index.ts';
 import { limits } from './limits.ts';
 
-/** What HTTP has a status of its own for, and the sixteen codes have not. */
+/** An error with an HTTP status that none of the sixteen error codes maps to. */
 export class HttpProblem extends HoldfastError {
   readonly #status: number;
 
@@ -15,12 +15,12 @@ export class HttpProblem extends HoldfastError {
   }
 }
 
-/** For good: it is no use to send it again. */
+/** A permanent error: a retry cannot succeed. */
 export function tooLarge(bound: string): HoldfastError {
   return new HttpProblem(413, 'out_of_range', `The body is too large: ${bound}.`);
 }
 
-/** Too much waits already: clients come again. */
+/** A retryable error: the queue is full. */
 export function busy(what: string): HoldfastError {
   const text = `The collector is busy: ${what}. Retry in a moment.`;
   return new HoldfastError('resource_exhausted', text, { retryAfterMs: limits.retryAfterMs });

@@ -11,7 +11,7 @@ import type { Reason } from './refusals.ts';
 import type { StoreAsk, Stored, StoreNews } from './store/thread.ts';
 import type { Thread } from './thread.ts';
 
-/** What came in of one signal since the start of the process. */
+/** Counters for one signal since the process started. */
 export interface Tally {
   /** Bodies of requests, as they came. */
   bytes: number;
@@ -32,7 +32,7 @@ export interface IntakeOptions {
   readonly waitingBytesMax?: number | undefined;
 }
 
-/** Takes requests in, no more at a time than it can hold, and counts how they end. */
+/** Admits requests up to its capacity, and counts their outcomes. */
 export class Intake {
   readonly tallies = Object.fromEntries(
     signals.map((signal): [Signal, Tally] => [
@@ -44,7 +44,7 @@ export class Intake {
   readonly #clock: Clock;
   readonly #forwarder: Forwarder | undefined;
   readonly #bytesMax: number;
-  /** What came of requests, by a hash of signal, key and body: one whose answer was lost comes again. */
+  /** Results by a hash of signal, key and body. A sender retries a request whose response was lost. */
   readonly #answers = new Map<string, Promise<Stored>>();
   #bytes = 0;
 

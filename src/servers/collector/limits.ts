@@ -1,10 +1,10 @@
 /** Bounds of the collector. */
 export const limits = {
-  /** One request, as it comes and unpacked. */
+  /** Size of a request body, both compressed and decompressed. */
   bodyBytesMax: 16 * 1024 * 1024,
-  /** Messages within one, such as attributes and their values: what it takes to read it. */
+  /** Messages in a request, such as attributes and their values. This bounds the cost of decoding. */
   valuesMax: 500_000,
-  /** Log records, spans and points in one: what it takes to store it. */
+  /** Log records, spans and points in a request. This bounds the cost of storing. */
   recordsMax: 50_000,
   /** Text that one request becomes, in rows and search words: two and a half times the largest body. */
   expandedCharsMax: 40 * 1024 * 1024,
@@ -12,13 +12,13 @@ export const limits = {
   bucketChars: 128,
   /** Heap of the writing thread, far above what it needs. By default V8 lets more garbage pile up. */
   storeHeap: { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 12 },
-  /** Requests that are taken and not stored yet; one more is answered 429 with Retry-After. */
+  /** Bytes of requests that are accepted but not yet stored. Further requests get 429 with Retry-After. */
   waitingBytesMax: 64 * 1024 * 1024,
   waitingMax: 1_024,
-  /** For all of a request to come: what has come of it takes the room of others. Senders wait no longer. */
+  /** Timeout for receiving a whole request, whose partial body takes up capacity. Senders wait no longer. */
   requestTimeoutMs: 10_000,
   retryAfterMs: 1_000,
-  /** Requests whose Idempotency-Key is remembered, some minutes' of a fleet. */
+  /** Remembered Idempotency-Keys, which cover a few minutes of a fleet's requests. */
   keysKnownMax: 10_000,
   /** Requests that are stored in one transaction, as they expand, or `recordsMax`; the last may exceed it. */
   transactionBytesMax: 8 * 1024 * 1024,
@@ -26,13 +26,13 @@ export const limits = {
   /** How far a time may lie ahead of the collector's clock, and how far behind. */
   aheadMs: 10 * 60_000,
   behindMs: 24 * 3_600_000,
-  /** Texts of one log record or span, of what tells one series from others, or of who sent them. */
+  /** Total text of one log record or span, of a series' identifying attributes, or of a resource. */
   recordCharsMax: 256 * 1024,
-  /** Of a service or an instance, which stands beside each record that is found. The rest is cut off. */
+  /** Length of a service or instance name, which every result repeats. Longer names are truncated. */
   nameCharsMax: 1_024,
-  /** Of one histogram: as text, more would be longer than that. */
+  /** Buckets of one histogram. The text of more would exceed the size of a record. */
   bucketsMax: 16_384,
-  /** What of a body, or of all fields, can be found by a search. */
+  /** Characters of a body, or of all attributes, that are indexed for search. */
   searchableCharsMax: 8 * 1024,
   /** Fields of log records that are remembered, so that they are read once. */
   knownFieldsMax: 10_000,
@@ -47,11 +47,11 @@ export const limits = {
   /** Instances, each start of one counted, that a file knows; an id has twelve bits for them. */
   sourcesMax: 4_095,
   seriesMax: 100_000,
-  /** One that has as many is followed by another after this: whoever is new is not refused for longer. */
+  /** A file at that limit is rotated after this time, which bounds how long a new source is rejected. */
   crowdedSliceMs: 5 * 60_000,
   /** Room below the budget for what one transaction may add, its journal included. */
   headroomBytes: 96 * 1024 * 1024,
-  /** For whoever else has a file locked: a thread that recovers it after a crash, for a start. */
+  /** How long to wait for a file lock, which a thread holds while it recovers the file after a crash. */
   busyMs: 5_000,
   /** Logs are counted in steps of this length. */
   countStepMs: 10_000,
@@ -68,11 +68,11 @@ export const limits = {
   countStepsMax: 120,
   seriesStepsMax: 1_500,
   groupsMax: 1_000,
-  /** Points that one question looks at. */
+  /** Points that one query scans. */
   pointsMax: 500_000,
-  /** Queries that wait for their turn; one more is answered 429. */
+  /** Queued queries. Further ones get 429. */
   queriesWaitingMax: 100,
-  /** A metric that is told this seldom still has its rate, and its last value. */
+  /** A metric that is reported this rarely still has a rate and a last value. */
   pointGapMs: 150_000,
 
   /** Live tails at the same time, and records that each gets of one transaction. */

@@ -18,7 +18,7 @@ const about = (name: string, unit: string, description: string) => ({
   description,
 });
 
-/** What the collector tells of itself on its `/metrics`: the counts of `/v1/status`. */
+/** Registers the collector's own metrics, which are the counters of `/v1/status`. */
 export function measureCollector(meter: Meter, { intake, status, forwarder, shippers }: Parts): void {
   meter.total(
     about('records', '{record}', 'Records received, by outcome: stored, or the reason for rejection.'),

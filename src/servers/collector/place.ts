@@ -6,7 +6,7 @@ import type { ServiceContext } from '../../service/index.ts';
 import { HoldfastError } from '../../std/index.ts';
 import { makeFolder } from './store/folder.ts';
 
-/** A folder for telemetry that is this collector's alone. */
+/** A telemetry folder that this collector holds exclusively. */
 export interface Place {
   readonly folder: string;
   /** Once nothing is written there any more. */
@@ -14,13 +14,13 @@ export interface Place {
 }
 
 /**
- * Without a data folder telemetry is forgotten at the end, as somebody who only tries it expects. Throws
- * `failed_precondition` when another collector has the folder.
+ * Without a data folder, telemetry is deleted at shutdown, which suits a trial run. Throws
+ * `failed_precondition` if another collector holds the folder.
  */
 export async function takePlace({ env, host, log }: ServiceContext): Promise<Place> {
   if (env.dataFolder !== undefined) {
     const folder = env.dataFolder;
-    // Before anybody asks how much is in it: the threads take a moment to start.
+    // The folder must exist before its size is queried, and the threads take a moment to start.
     makeFolder(folder);
     const lock = await lockFolder(host.disk, folder);
     return { folder, leave: () => new Promise((resolve) => lock.release(() => resolve())) };
@@ -30,7 +30,9 @@ export async function takePlace({ env, host, log }: ServiceContext): Promise<Pla
   return { folder, leave: async () => rmSync(folder, { recursive: true, force: true }) };
 }
 
-/** Two that write to one folder would each keep the disk budget for itself, and drop what the other needs. */
+/**
+ * Two collectors in one folder would each use the whole disk budget, and delete data that the other needs.
+ */
 async function lockFolder(disk: Disk, folder: string): Promise<DiskLock> {
   const outcome = await new Promise<DiskOutcome<DiskLock>>((resolve) => {
     disk.lock(path.join(folder, 'lock'), resolve);

@@ -2,7 +2,7 @@ import type { Refusals } from './refusals.ts';
 
 /** Telemetry on its way from OTLP into the store: rows, with their times checked. */
 
-/** Who sent it: a resource, in OpenTelemetry's words. One object for all records of a resource. */
+/** The sender, which OpenTelemetry calls a resource. All records of a resource share one object. */
 export interface Source {
   readonly service: string;
   readonly instance: string;
@@ -46,7 +46,7 @@ export interface SpanRecord {
 
 export type SeriesKind = 'counter' | 'gauge' | 'total' | 'histogram';
 
-/** What tells one series from another. */
+/** The identity of a series. */
 export interface Series {
   readonly source: Source;
   readonly name: string;
@@ -72,7 +72,7 @@ export interface PointRecord {
   readonly buckets: string | null;
 }
 
-/** What one request brought. */
+/** The records of one request. */
 export interface Batch {
   /** The same for a request that is sent again, if it has an Idempotency-Key. */
   readonly key?: string | undefined;

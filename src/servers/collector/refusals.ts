@@ -31,7 +31,7 @@ export class Refusals {
     return total;
   }
 
-  /** Whether somebody was refused only for being new. */
+  /** Whether a record was rejected only because its source or series is new. */
   get isCrowded(): boolean {
     return this.counts.has('too-many-sources') || this.counts.has('too-many-series');
   }
@@ -43,7 +43,7 @@ export class Refusals {
   }
 }
 
-/** What is wrong with a time; undefined when nothing is. */
+/** Returns why a timestamp is rejected, or undefined if it is valid. */
 export function untimely(timeMs: number, nowMs: number): Reason | undefined {
   if (timeMs <= 0) return 'no-time';
   if (timeMs > nowMs + limits.aheadMs) return 'future';

@@ -21,7 +21,7 @@ export interface CollectorOptions {
   readonly requestTimeoutMs?: number | undefined;
 }
 
-/** Takes the telemetry of all services in, keeps it for a while, and answers questions about it. */
+/** Ingests the telemetry of all services, retains it for a while, and serves queries on it. */
 export function collectorService({
   waitingBytesMax,
   requestTimeoutMs = limits.requestTimeoutMs,

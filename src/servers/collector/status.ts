@@ -5,7 +5,7 @@ import type { Shipper } from './shipping/shipper.ts';
 import { bytesOf, slicesIn } from './store/folder.ts';
 import type { DropReason, WriterEvent } from './store/writer.ts';
 
-/** What the collector holds, and what it lost and why; counted since the start of the process. */
+/** The collector's contents and losses, with their reasons, counted since the process started. */
 export interface StatusAnswer {
   readonly storage: {
     readonly bytes: number;

@@ -2,7 +2,7 @@ import { type ResourceLimits, Worker } from 'node:worker_threads';
 import { type ErrorCode, HoldfastError } from '../../std/index.ts';
 import { HttpProblem } from './errors.ts';
 
-/** What a thread is asked, and what it answers: plain data. `News` comes without a question. */
+/** A request to a thread. Requests and replies are plain data, and `News` is sent unrequested. */
 export interface Question<Ask> {
   readonly id: number;
   readonly ask: Ask;
@@ -18,7 +18,7 @@ export interface Failure {
   readonly retryAfterMs: number | undefined;
 }
 
-/** What is thrown on the other side of a thread's border. What is no HoldfastError is a bug, and passes. */
+/** Serializes an error for the other thread. Anything but a HoldfastError is a bug, and is rethrown. */
 export function failureOf(error: unknown): Failure {
   if (!(error instanceof HoldfastError)) throw error;
   const { code, message, retryAfterMs } = error;
@@ -31,8 +31,8 @@ interface Waiting {
 }
 
 /**
- * A thread of the collector that answers questions, seen from the main one. If it fails, so does the process:
- * it is started again, and what was acknowledged is on the disk.
+ * The main thread's handle on a worker thread. If the worker fails, so does the process: it is restarted, and
+ * all acknowledged data is on disk.
  */
 export class Thread<Ask, News = never> {
   readonly #worker: Worker;
@@ -57,7 +57,7 @@ export class Thread<Ask, News = never> {
     this.#ended = new Promise((resolve) => this.#worker.on('exit', () => resolve()));
   }
 
-  /** Questions without an answer. */
+  /** The number of requests in flight. */
   get waiting(): number {
     return this.#waiting.size;
   }
@@ -72,7 +72,7 @@ export class Thread<Ask, News = never> {
     });
   }
 
-  /** It answers what it was asked, and ends. */
+  /** Lets the thread finish its pending requests and exit. */
   async close(): Promise<void> {
     this.#worker.postMessage('end');
     await this.#ended;

@@ -6,7 +6,7 @@ export const limits = {
   checkTimeoutMs: 2_000,
   /** Consecutive failed checks that take an instance out of the registry. */
   failuresMax: 3,
-  /** After this time without a passed check, a starting program is told what is expected of it. */
+  /** After this time without a passed check, the log explains what a starting program must serve. */
   hintAfterMs: 10_000,
   /** From the deregistration until callers have heard of it and SIGTERM is sent. */
   drainNoticeMs: 300,

@@ -12,10 +12,9 @@ export interface AccessOptions {
 }
 
 /**
- * Lets in who has the token: once in the address, from then on in a cookie that no script can read. On
- * loopback too, since every page that a browser shows can send requests there. For the same reason it looks
- * at Host, which a name that was pointed here (DNS rebinding) gives away, and at Origin, which tells the
- * pages of other ports: to a cookie these are the same site.
+ * Requires the token: once in the URL, then in an HttpOnly cookie. This applies on loopback too, since any
+ * page in a browser can send requests there. For the same reason it checks Host, against DNS rebinding, and
+ * Origin, because cookies treat pages on other ports as the same site.
  */
 export function guard(app: FastifyInstance, { token, host, port }: AccessOptions): void {
   const cookie = `holdfast-console-${port ?? 0}`;

@@ -7,10 +7,10 @@ export interface AskingOptions {
   readonly clusterKey: string | undefined;
 }
 
-/** By instance: what it answers, or a sentence where it does not. */
+/** The response of each instance, or an error message if there is none. */
 export type Answers<Answer> = Readonly<Record<string, Answer | string>>;
 
-/** Asks the instances of a service one thing, only when somebody wants to see it. */
+/** Queries all instances of a service on demand. */
 export class Asking {
   readonly #options: AskingOptions;
 

@@ -12,7 +12,7 @@ export interface AuditEntry {
   readonly from: string;
 }
 
-/** Who did what from the page: a line each in `actions.log` of the data folder, and in the log. */
+/** Records each action from the page, with its client, in `actions.log` in the data folder and in the log. */
 export class Audit {
   readonly #file: string | undefined;
   readonly #log: Logger;

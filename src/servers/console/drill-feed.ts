@@ -10,7 +10,7 @@ export interface DrillFeedOptions {
   readonly heard: (news: StreamEvents['drill']) => void;
 }
 
-/** What drills say, whoever has started them: the present one, or the last. */
+/** The events of the current or last drill, whichever client started it. */
 export class DrillFeed {
   readonly #options: DrillFeedOptions;
   #events: DrillEvent[] = [];

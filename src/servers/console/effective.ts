@@ -3,7 +3,7 @@ import type { Settings } from '../../service/index.ts';
 import type { GatewayState } from '../gateway/state.ts';
 import type { Answers, Asking } from './asking.ts';
 
-/** What one service was told, as each of its instances says itself. */
+/** The effective settings of a service, as each of its instances reports them. */
 export interface EffectiveConfig {
   readonly instances: Answers<Settings>;
   /** Its routes; null for every service but the gateway. */

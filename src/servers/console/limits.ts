@@ -1,35 +1,35 @@
 /** Periods and bounds of the console. */
 export const limits = {
-  /** Once per this `up` is asked which processes run: what dies shows within half a second. */
+  /** How often `up` is polled for the process list, so that a crash shows within half a second. */
   processesPeriodMs: 250,
-  /** Once per this every instance is asked for its figures, */
+  /** How often the metrics of each instance are scraped. */
   figuresPeriodMs: 1_000,
-  /** unless there are so many that this many a second would be exceeded. */
+  /** Caps the scrape rate: with more instances, the period grows. */
   looksPerSMax: 50,
   looksAtOnceMax: 16,
   lookTimeoutMs: 1_500,
   metricsBytesMax: 8 * 1024 * 1024,
-  /** Figures older than this many periods are no longer shown as those of now. */
+  /** Metrics older than this many periods are no longer shown as current. */
   figuresPeriodsMax: 4,
   controlTimeoutMs: 3_000,
   /** Restarts go one after the other. */
   actTimeoutMs: 120_000,
   drillStopTimeoutMs: 40_000,
-  /** Until somebody follows the drills again after `up` has cut the connection. */
+  /** Delay before the console resubscribes to drills after `up` has closed the connection. */
   followPauseMs: 1_000,
 
-  /** What can be replayed. */
+  /** Retention of the history that can be replayed. */
   historyMs: 15 * 60_000,
-  /** In it, figures of instances and calls are kept once per this, those of services always. */
+  /** Resolution of the history for instances and calls. Service metrics are kept at every poll. */
   historyStepMs: 5_000,
   historyBytesMax: 16 * 1024 * 1024,
-  /** Callers that have something to say against an instance, of which so many are told. */
+  /** How many callers that have ejected or skipped an instance are listed. */
   doubtsMax: 4,
   marksMax: 200,
   drillEventsMax: 4_096,
 
   viewersMax: 64,
-  /** What a viewer has not read yet, before it is cut off and begins anew. */
+  /** Unread bytes at which a viewer is disconnected and has to resubscribe. */
   viewerUnreadBytesMax: 8 * 1024 * 1024,
 
   auditFileBytesMax: 4 * 1024 * 1024,

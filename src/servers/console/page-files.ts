@@ -5,7 +5,7 @@ import { hasPage, serveFile } from '../files/index.ts';
 
 const built = fileURLToPath(new URL('./page/dist', import.meta.url));
 
-/** The page itself, at every path that is nothing else. */
+/** Serves the page at every path that has no other route. */
 export function addPage(app: FastifyInstance): void {
   app.get('/*', async ({ method, url, headers }, reply) => {
     const header = (name: string) => headers[name]?.toString();

@@ -51,8 +51,8 @@ export class UpPlatform {
   }
 
   /**
-   * Tells all events of the present drill, or else the last, and those to come; and when the connection has
-   * broken. Returns how to end it, which is not told.
+   * Subscribes to the events of the current or last drill and all later ones, and reports a lost connection.
+   * Returns a function that unsubscribes without such a report.
    */
   followDrills(heard: (event: DrillEvent) => void, ended: () => void): () => void {
     const { port, key } = this.#control;
@@ -70,7 +70,7 @@ export class UpPlatform {
       lines.on('line', (line) => {
         if (line !== '') heard(JSON.parse(line) as DrillEvent);
       });
-      // It ends with the connection, which `ended` tells of; both say so.
+      // An error also closes the connection, which `ended` reports.
       response.on('error', () => {});
       lines.on('error', () => {});
     });

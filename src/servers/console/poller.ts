@@ -26,9 +26,9 @@ export interface GathererOptions {
 }
 
 /**
- * Asks `up` and every instance, once for all who watch: states four times a second, figures once, or less
- * often when there are very many. It goes on while nobody watches, so that the past is there when somebody
- * comes to see what happened.
+ * Polls `up` and every instance on behalf of all viewers: states four times a second, and metrics once a
+ * second, or less often with many instances. It also polls without viewers, so that the history is there when
+ * a user comes to look.
  */
 export class Poller {
   readonly #options: GathererOptions;
@@ -38,7 +38,7 @@ export class Poller {
   readonly #timers = new Map<string, Timer>();
   #processes: readonly ProcessRow[] = [];
   #tables: Tables = noTables;
-  /** By time and text: some are told more than once. */
+  /** Keyed by time and text, because some events are reported more than once. */
   #marks = new Map<string, Mark>();
   #isThere = true;
   #askedAtMs = 0;
@@ -118,7 +118,7 @@ export class Poller {
     again();
   }
 
-  /** Grows with the number of instances, so that asking them costs the same. */
+  /** Grows with the number of instances, so that the cost of scraping stays constant. */
   get #periodMs(): number {
     return Math.max(limits.figuresPeriodMs, (this.#processes.length * 1_000) / limits.looksPerSMax);
   }
@@ -128,7 +128,7 @@ export class Poller {
     try {
       list = await this.#options.platform.processes();
     } catch {
-      // Told below: whoever watches has to know that all this is old.
+      // Reported below: viewers have to know that the data is stale.
     }
     const isThere = list !== undefined;
     if (isThere !== this.#isThere) {
@@ -148,7 +148,7 @@ export class Poller {
         return earlier?.state !== row.state || processOf(earlier) !== processOf(row);
       });
     this.#processes = list.processes;
-    // As long as nobody was asked everybody would look silent.
+    // Before the first scrape every instance would look unresponsive.
     if (this.#looks.size === 0) await this.#askInstances();
     else if (hasChanged) this.#publish();
   }
@@ -201,7 +201,7 @@ export class Poller {
     }
   }
 
-  /** Undefined where there is no such page: a program that is none of ours tells nothing. */
+  /** Returns undefined if the endpoint does not exist, as in a third-party program. */
   async #get(row: ProcessRow, path: string): Promise<string | undefined> {
     const { clusterKey } = this.#options;
     const response = await fetch(urlOf(row) + path, {
@@ -232,7 +232,7 @@ export class Poller {
   }
 }
 
-/** None in what a program that is none of ours answers to everybody: its page, or JSON of its own. */
+/** Returns none for a third-party program's catch-all response, such as its page or its own JSON. */
 function upstreamsIn(text = ''): readonly UpstreamState[] {
   try {
     const { upstreams } = JSON.parse(text) as { readonly upstreams?: readonly UpstreamState[] };

@@ -19,7 +19,7 @@ export interface RouteParts {
 
 export function addReads(app: FastifyInstance, parts: RouteParts): void {
   const { platform, poller, viewers, drills, reports } = parts;
-  // A HEAD of an endless answer would be endless too.
+  // A HEAD request for a stream would never end.
   app.get('/api/stream', { exposeHeadRoute: false }, (_request, reply) => {
     const atMs = poller.askedAtMs;
     viewers.add(reply.raw, [
@@ -34,7 +34,7 @@ export function addReads(app: FastifyInstance, parts: RouteParts): void {
   app.get('/api/reports', () => ({ reports: listReports(reports) }));
   app.get<{ Params: { name: string } }>('/reports/:name', ({ params: { name } }, reply) => {
     const text = readReport(reports, name);
-    // Nothing in a report runs: what clients were told stands in it.
+    // A report quotes responses that clients received, so nothing in it may execute.
     const policy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'";
     return reply
       .type(name.endsWith('.html') ? 'text/html; charset=utf-8' : 'application/json; charset=utf-8')
@@ -43,7 +43,7 @@ export function addReads(app: FastifyInstance, parts: RouteParts): void {
   });
 }
 
-/** What changes something. Each is in the audit log, also when it was refused. */
+/** Registers the routes that change state. Each request is audited, even if it is rejected. */
 export function addActions(app: FastifyInstance, { platform, audit }: RouteParts): void {
   const act = async <Answer>(
     { ip }: FastifyRequest,

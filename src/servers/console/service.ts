@@ -17,7 +17,7 @@ import { addTransactions } from './transactions.ts';
 import { addKeyVersions } from './versions.ts';
 import { Viewers } from './viewers.ts';
 
-/** Shows a running topology as a page, and lets whoever has its token act on it. */
+/** Serves a web page that shows a running topology, and lets a user with its token act on it. */
 export function consoleService(): ServiceDefinition {
   return defineService({
     name: 'console',

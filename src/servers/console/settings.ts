@@ -15,7 +15,7 @@ export interface ConsoleSettings {
   readonly reports: string | undefined;
 }
 
-/** What `holdfast up` tells its console. Throws `invalid_argument` with everything that is wrong. */
+/** Reads the settings that `holdfast up` passes. Throws `invalid_argument` with a list of all problems. */
 export function consoleSettings(variables: Variables): ConsoleSettings {
   const { CONSOLE_TOKEN: token = '', CONSOLE_CONTROL: control = '', CONSOLE_CONTROL_KEY: key } = variables;
   const problems: string[] = [];

@@ -10,7 +10,7 @@ export interface TelemetryOptions {
   readonly clusterKey: string | undefined;
 }
 
-/** What a page may ask, and nothing else that the cluster key opens. */
+/** The queries that a page may run. The cluster key would allow more. */
 const question = /^(logs|logs\/counts|traces|traces\/[0-9a-f]{32}|metrics|metrics\/[\w.]+)$/;
 
 /** Without the console's own token, which the collector does not know. */
@@ -20,7 +20,10 @@ function queryIn(url: string): string {
   return parts.length === 0 ? '' : `?${parts.join('&')}`;
 }
 
-/** Asks the collector for the page, which does not know the cluster key. Returns what ends its live tails. */
+/**
+ * Proxies the page's queries to the collector, adding the cluster key. Returns a function that ends its live
+ * tails.
+ */
 export function addTelemetry(
   app: FastifyInstance,
   { collector, clusterKey }: TelemetryOptions,
@@ -49,11 +52,11 @@ export function addTelemetry(
       .send(await answer.text());
   });
 
-  // A HEAD of an endless answer would be endless too.
+  // A HEAD request for a stream would never end.
   app.get('/api/tail', { exposeHeadRoute: false }, async ({ url }, reply) => {
     const ending = new AbortController();
     tails.add(ending);
-    // Before anything is waited for: nobody hears of a page that has left already.
+    // Registered before any await, because `close` is not emitted again for a page that has already left.
     reply.raw.on('close', () => {
       tails.delete(ending);
       ending.abort();
@@ -67,7 +70,7 @@ export function addTelemetry(
     const events = Readable.fromWeb(answer.body as import('node:stream/web').ReadableStream);
     events.on('error', () => reply.raw.end());
     reply.hijack();
-    // From here on nothing is missed: a page asks then for what was said before.
+    // No line is missed from here on, so the page now queries the earlier ones.
     startEventStream(reply.raw);
     events.pipe(reply.raw);
   });

@@ -1,8 +1,8 @@
 import type { DrillEvent, ProcessRow } from '../../control/index.ts';
 
 /**
- * What the console tells its page: rows in tables, first all of them, then those that change. Times are
- * milliseconds since the Unix epoch; figures have three digits that count.
+ * The data that the console sends to its page: first all rows, then those that change. Times are milliseconds
+ * since the Unix epoch, and metrics have three significant digits.
  */
 export interface Tables {
   /** By instance. */
@@ -31,22 +31,22 @@ export interface StreamEvents {
   /** All there is, at the beginning. */
   readonly tables: { readonly atMs: number; readonly tables: Tables };
   readonly delta: Delta;
-  /** Those of the present drill, or of the last one; `isAll`: in the place of all that were told before. */
+  /** Events of the current or last drill. With `isAll` they replace all earlier ones. */
   readonly drill: { readonly isAll: boolean; readonly events: readonly DrillEvent[] };
-  /** Whether `up` answers: without it nothing here is true any more. */
+  /** Whether `up` responds. If it does not, all data here is stale. */
   readonly platform: { readonly isThere: boolean };
   /** As many pages as may be are open already: there is nothing else, and the stream ends. */
   readonly full: Readonly<Record<string, never>>;
 }
 
-/** The last 15 minutes: what was, and how it went on. */
+/** The last 15 minutes, as an initial state and its deltas. */
 export interface Past {
   readonly atMs: number;
   readonly tables: Tables;
   readonly deltas: readonly Delta[];
 }
 
-/** What was answered in the last period. */
+/** The requests completed in the last period. */
 export interface Traffic {
   readonly perS: number;
   readonly errorsPerS: number;
@@ -55,16 +55,16 @@ export interface Traffic {
 }
 
 export interface InstanceRow extends ProcessRow {
-  /** It has not answered for seconds, or not yet. */
+  /** The instance has not responded for several seconds, or not yet. */
   readonly isSilent: boolean;
-  /** Null while it has told none. */
+  /** Null until the instance has reported metrics. */
   readonly traffic: Traffic | null;
-  /** Turned away for want of room. */
+  /** Requests shed for lack of capacity. */
   readonly shedPerS: number;
-  /** Calls under way from all that call it, and how many they would let be. */
+  /** Calls in flight from all callers, and the sum of their concurrency limits. */
   readonly inFlight: number;
   readonly inFlightMax: number;
-  /** What its callers expect of its next answer: the worst of them. */
+  /** The highest latency estimate among its callers. */
   readonly latencyMs: number | null;
   /** Callers that do not choose it as they would a healthy one. */
   readonly doubts: readonly Doubt[];
@@ -88,22 +88,22 @@ export interface Doubt {
 
 export interface ServiceRow extends Omit<Traffic, 'perS'> {
   readonly service: string;
-  /** Null where neither it nor anybody who calls it tells. */
+  /** Null if neither the service nor any of its callers reports metrics. */
   readonly perS: number | null;
   readonly shedPerS: number;
 }
 
-/** How the instances of one service call another, all together: attempts, retries among them. */
+/** The traffic from one service to another, counted in attempts, including retries. */
 export interface EdgeRow extends Traffic {
   readonly caller: string;
   readonly service: string;
   readonly queued: number;
-  /** Retries that the budgets allow now: the least of any caller. Null while no caller answers. */
+  /** The smallest remaining retry budget of any caller. Null while no caller responds. */
   readonly retriesLeft: number | null;
   readonly retriesPerS: number;
 }
 
-/** Something that was done, or happened: a line in every chart. */
+/** An action or incident, shown as an annotation on every chart. */
 export interface Mark {
   readonly atMs: number;
   readonly kind: 'broken' | 'healed' | 'action' | 'died';

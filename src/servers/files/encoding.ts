@@ -1,8 +1,8 @@
-/** The ways a file may be there compressed, best first, each with the end of its name. */
+/** The encodings of precompressed files, best first, each with its file suffix. */
 export const encodings = { br: '.br', gzip: '.gz' } as const;
 export type Encoding = keyof typeof encodings;
 
-/** The best of `available` that a client takes (RFC 9110, 12.5.3); undefined: as it is. */
+/** Returns the best of `available` that the client accepts (RFC 9110, 12.5.3), or undefined for none. */
 export function chooseEncoding(
   accepted: string | undefined,
   available: readonly Encoding[],

@@ -9,9 +9,11 @@ import {
 } from '../../registry/index.ts';
 import { HoldfastError } from '../../std/index.ts';
 
-/** The store's answers as a handler wants them. All throw `unavailable` when the store is. */
+/**
+ * Adapts the store's results for the route handlers. Each throws `unavailable` if the store is unavailable.
+ */
 
-/** Throws `resource_exhausted` when there is no room, `already_exists` when the incarnation is over. */
+/** Throws `resource_exhausted` if the registry is full, and `already_exists` if the incarnation has ended. */
 export async function putInto(
   store: RegistryStore,
   request: PutRequest,
@@ -55,7 +57,7 @@ export async function removeFrom(
   return { removed, revision };
 }
 
-/** What is listed, of one service or of all. */
+/** Lists the instances of one service, or of all. */
 export async function listOf(store: RegistryStore, service: string | undefined): Promise<Listing> {
   const { promise, resolve } = Promise.withResolvers<Listing | Unavailable>();
   store.list(service, resolve);

@@ -8,8 +8,8 @@ export interface EncodedFrame {
 }
 
 /**
- * The frames that watchers have not taken yet. Whoever gets the same frame gets the same memory, and it
- * counts once, until the last of them has taken it or is gone.
+ * Accounts for the frames that watchers have not read yet. Watchers share a frame's memory, so it counts
+ * once, until the last of them has read it or disconnected.
  */
 export class FramesInFlight {
   readonly #frames = new Map<string, EncodedFrame>();

@@ -24,8 +24,8 @@ export interface OpenedStore {
 }
 
 /**
- * The store that the environment asks for: Redis where `REDIS_URL` is set, else this process's memory.
- * Throws `invalid_argument` when a variable is wrong.
+ * Opens the configured store: Redis where `REDIS_URL` is set, else this process's memory. Throws
+ * `invalid_argument` when a variable is wrong.
  */
 export async function openStore(context: ServiceContext, settings: StoreSettings): Promise<OpenedStore> {
   const { host, log, env } = context;
@@ -38,7 +38,7 @@ export async function openStore(context: ServiceContext, settings: StoreSettings
   const address = redisAddress(url, prefix === '' ? undefined : prefix);
   log.info('leases and registrations are kept in Redis', { redis: address.shown, prefix: address.prefix });
   const store = new RedisStore({ ...settings, host, address, observe });
-  // Whoever finds the port open finds the list; and Redis may come later.
+  // A client that finds the port open must find the list loaded. Redis may still become available later.
   await store.begun();
   const enrolments = new RedisEnrolments(store, (putBack) => {
     const error = `Redis had lost the classic registrations: ${putBack} were put back.`;

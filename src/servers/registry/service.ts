@@ -22,7 +22,7 @@ export interface RegistryServiceOptions extends StoreSettings {
   readonly watcherTakeMs?: number | undefined;
 }
 
-/** The registry as a service. It finds nobody through a registry and is found by its address. */
+/** The registry as a service. It does not use discovery itself, and clients reach it by its address. */
 export function registryService(options: RegistryServiceOptions = {}): ServiceDefinition {
   return defineService({
     name: 'registry',
@@ -80,7 +80,7 @@ function addReadRoutes(
     return { revision: position.revision, warming, instances: instances.map(({ instance }) => instance) };
   });
 
-  // A HEAD of an endless answer would be endless too.
+  // A HEAD request for a stream would never end.
   app.get('/v1/watch', { exposeHeadRoute: false }, (request, reply) => {
     const { service } = request.query as { readonly service?: unknown };
     const resume = request.headers['last-event-id'];

@@ -9,7 +9,7 @@ interface Unread {
   readonly isBeginning: boolean;
 }
 
-/** One watcher's HTTP answer, and what of it lies unread. */
+/** One watcher's HTTP response, and its unread backlog. */
 export class WatchStream {
   readonly #response: ServerResponse;
   readonly #frames: FramesInFlight;
@@ -33,7 +33,7 @@ export class WatchStream {
     return this.#queuedBytes > limits.watcherQueueBytesMax;
   }
 
-  /** Answers the request; what it is answered with may come later. */
+  /** Starts the response. Its content may follow later. */
   begin(): void {
     if (this.#response.headersSent || this.isCut) return;
     startEventStream(this.#response);
@@ -53,7 +53,7 @@ export class WatchStream {
     this.#response.end();
   }
 
-  /** The whole connection: nothing of it is kept for a second answer that was asked for on it. */
+  /** Destroys the whole connection, so that nothing is retained for a second request pipelined on it. */
   cut(): void {
     this.#response.req.socket.destroy();
   }

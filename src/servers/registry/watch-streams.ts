@@ -21,8 +21,8 @@ interface Watch {
 }
 
 /**
- * The watch streams of a registry: each one HTTP answer that goes on until somebody ends it. Anybody may
- * watch, so what watchers leave unread is bounded: in bytes for each, in bytes for all together, in time.
+ * The watch streams of a registry, each an HTTP response that lasts until either side ends it. Any client may
+ * watch, so unread data is bounded: in bytes per watcher, in total bytes, and in time.
  */
 export class WatchStreams {
   readonly #store: RegistryStore;
@@ -41,8 +41,8 @@ export class WatchStreams {
   }
 
   /**
-   * Throws before anything is answered when there are too many, when the registry is about to stop, or when
-   * its store cannot be watched.
+   * Throws before any response is sent when there are too many streams, when the registry is about to stop,
+   * or when its store cannot be watched.
    */
   open(response: ServerResponse, request: WatchRequest): void {
     this.#admit();

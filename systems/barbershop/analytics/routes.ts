@@ -19,7 +19,7 @@ type Query = Readonly<Record<string, string | readonly string[] | undefined>>;
 const figureNames = Object.keys(noFigures) as (keyof Figures)[];
 const barberColumns: (keyof BarberRow)[] = ['employee_id', 'first_name', 'last_name', 'rating'];
 
-/** What the gateway passes on. */
+/** Registers the routes that the gateway exposes. */
 export function analyticsRoutes(
   app: FastifyInstance,
   { warehouse, etl }: { readonly warehouse: Warehouse; readonly etl: Etl },
@@ -76,7 +76,7 @@ function authorizer(app: FastifyInstance, context: ServiceContext) {
   return async (headers: IncomingHttpHeaders, barberId?: number): Promise<void> => {
     const { user, claims } = await identityOf(credentials, headers);
     const id = idIn(user) ?? 0;
-    // A gateway knows which sessions have ended. For a token that comes directly, authen is asked.
+    // A gateway knows which sessions have ended. For a token that comes directly, authen is queried.
     if (headers[identityHeader] === undefined && (await check(id))?.session !== claims.session)
       throw badCredentials();
     const isOwn = claims.user_type === 'employee' && id === barberId;

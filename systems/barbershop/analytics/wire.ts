@@ -56,7 +56,7 @@ export type RunLine =
   | RunResult
   | { readonly detail: string };
 
-/** The figures of a barber or a day that has no facts. */
+/** The statistics of a barber or a day that has no facts. */
 export const noFigures = {
   chats: 0,
   customers: 0,

@@ -4,7 +4,7 @@ import { HoldfastError } from 'holdfast/std';
 import type { Authen } from './authen.ts';
 import { checkPassword, checkRegistration, fieldsOf } from './core/fields.ts';
 
-/** Signing up and in, and what people do with their own account. */
+/** Registers the routes for sign-up, sign-in and managing one's own account. */
 export function accountRoutes(app: FastifyInstance, authen: Authen, context: ServiceContext): void {
   const { accounts, callers, addressOf } = authen;
 
@@ -70,7 +70,7 @@ export function accountRoutes(app: FastifyInstance, authen: Authen, context: Ser
   );
 }
 
-/** Text that a database can look for: others cannot be anybody's. */
+/** Whether a value is text that a database can search for. No user has any other name. */
 const isText = (given: unknown): given is string =>
   typeof given === 'string' && given.isWellFormed() && !given.includes('\0');
 

@@ -24,7 +24,7 @@ export interface Session {
   readonly token: string;
 }
 
-/** What becomes of an account, from sign-up to its end. */
+/** Manages the lifecycle of accounts, from sign-up to deletion. */
 export class Accounts {
   readonly #parts: AccountParts;
 
@@ -93,7 +93,7 @@ export class Accounts {
     return user;
   }
 
-  /** The account, to whoever knows its password. */
+  /** Returns the account if the password is correct. */
   async #prove(username: string, password: string, address: string): Promise<Account | undefined> {
     const { users, passwords, attempts } = this.#parts;
     await attempts.begin(username, address);
@@ -103,7 +103,7 @@ export class Accounts {
       isWrong = !(await passwords.isRight(normalized(password), account?.password));
       return isWrong ? undefined : account;
     } finally {
-      // Also when nobody could tell: that is not the fault of whoever tried.
+      // The attempt is also refunded if the password could not be checked, which is not the user's fault.
       if (!isWrong) await attempts.takeBack(username, address);
     }
   }

@@ -14,8 +14,8 @@ interface Subject {
 }
 
 /**
- * Failed sign-ins of all instances together. One is counted before its password is tried, so that many at
- * once are no way around, and taken back unless it fails. Accounts that do not exist count like others.
+ * Counts failed sign-ins across all instances. An attempt is counted before its password is checked, so that
+ * concurrent attempts cannot bypass the limit, and refunded unless it fails. Unknown accounts count too.
  */
 export class Attempts {
   readonly #database: Database<Tables>;
@@ -87,7 +87,7 @@ export class Attempts {
   }
 }
 
-/** In one order for all, so that PostgreSQL never has two wait for each other. */
+/** Returns the rows in a fixed order, so that PostgreSQL cannot deadlock on them. */
 function subjectsOf(username: string, address: string): readonly Subject[] {
   // Every spelling of a username reaches the same account, so all share one count.
   const account = usernameKey(username);
@@ -99,7 +99,7 @@ function subjectsOf(username: string, address: string): readonly Subject[] {
   return subjects.sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
-/** People type passwords where their name belongs: it is not kept as it came. */
+/** Users sometimes type a password into the name field, so only a digest is stored. */
 function digest(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('base64url');
 }

@@ -16,7 +16,7 @@ import type { Tables } from './schema.ts';
 import { SigningKeys } from './signing-keys.ts';
 import { Users } from './users.ts';
 
-/** An instance's parts, put together. */
+/** The components of an instance. */
 export interface Authen {
   readonly users: Users;
   readonly accounts: Accounts;
@@ -65,7 +65,7 @@ export async function openAuthen(app: FastifyInstance, context: ServiceContext<T
   };
 }
 
-/** Now and then, one after the other; a time that fails is made up for by the next. */
+/** Runs the maintenance tasks periodically, in sequence. The next run makes up for a failed one. */
 function keepUp({ host: { clock }, log }: ServiceContext, work: () => Promise<void>): () => void {
   let isOver = false;
   const next = () =>

@@ -14,9 +14,9 @@ export interface Caller {
 }
 
 /**
- * Who asks: by the word of a gateway, signed for this service, or by a token of ours that comes directly.
- * The database has the last word, so that a deleted user, or one whose sessions were ended, is nobody at
- * once, whatever a gateway still believes.
+ * Identifies the caller by a gateway's signed identity for this service, or by a token sent directly. The
+ * database is authoritative, so a deleted user or a revoked session is rejected at once, even if a gateway
+ * still accepts it.
  */
 export class Callers {
   readonly isLab: boolean;
@@ -39,7 +39,7 @@ export class Callers {
     this.#isKeySet = env.clusterKey !== undefined;
   }
 
-  /** Rejects with `unauthenticated` where it is nobody. */
+  /** Rejects with `unauthenticated` if the request has no valid identity. */
   async identify(headers: IncomingHttpHeaders): Promise<Caller> {
     const claimed = this.isLab ? await this.#claimed(headers['x-user']) : undefined;
     if (claimed !== undefined) return { user: claimed, claims: {} };
@@ -49,7 +49,7 @@ export class Callers {
     return { user, claims };
   }
 
-  /** A row for users, which in a lab is for everybody. */
+  /** Requires a signed-in user, except in lab mode. */
   async requireUser(headers: IncomingHttpHeaders): Promise<void> {
     if (!this.isLab) await this.identify(headers);
   }
@@ -62,7 +62,10 @@ export class Callers {
     throw new HoldfastError('permission_denied', 'You are not allowed to do that.');
   }
 
-  /** Another service of ours. Without a cluster key over gRPC, which no gateway leads here, everybody is. */
+  /**
+   * Whether the caller is another service. Without a cluster key any gRPC caller is, since no gateway routes
+   * gRPC here.
+   */
   isService(headers: IncomingHttpHeaders, over: 'http' | 'grpc'): boolean {
     return (this.#isKeySet || over === 'grpc') && this.#hasKey(headers);
   }

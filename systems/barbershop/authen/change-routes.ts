@@ -9,7 +9,7 @@ interface ChangesQuery {
   readonly Querystring: { readonly after?: string | readonly string[] };
 }
 
-/** For services of ours that keep something of users. Who asks for changes waits until there are some. */
+/** Registers the long-polling change feed for services that store user data. */
 export function changeRoutes(
   app: FastifyInstance,
   { changes }: Pick<Authen, 'changes'>,
@@ -19,7 +19,7 @@ export function changeRoutes(
   onDrain(() => draining.abort());
 
   async function* answer(after: number): AsyncGenerator<string> {
-    // The head of the answer goes at once: by it callers tell how quick this instance is.
+    // Sends the headers at once, because callers estimate this instance's latency from them.
     yield '\n';
     yield JSON.stringify(await changes.next(after, draining.signal));
   }
@@ -30,7 +30,7 @@ export function changeRoutes(
       const text = 'after must be the time of the last change that is known, or 0.';
       throw new HoldfastError('invalid_argument', text);
     }
-    // Not thrown: nothing has failed that the log should tell of.
+    // This is not thrown, because it is not a failure to log.
     if (draining.signal.aborted)
       return reply.code(503).send({ detail: 'This instance stops: try another.' });
     return reply.type('application/json').send(Readable.from(answer(Number(after)), { objectMode: false }));

@@ -6,8 +6,8 @@ import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';
 
 /**
- * Which users have changed, for whoever keeps something of them elsewhere. Each user has its last change
- * alone: whoever was away for long is told what has become of a user, not what happened on the way.
+ * The feed of changed users, for services that store user data. Only each user's last change is kept, so a
+ * follower that was down for long gets the final state and not the steps in between.
  */
 export class Changes {
   readonly #database: Database<Tables>;
@@ -34,7 +34,7 @@ export class Changes {
       .execute();
   }
 
-  /** That transaction is over: whoever waits here need not look for it. */
+  /** Wakes this instance's waiters after that transaction, so that they need not poll for it. */
   noted(): void {
     this.#noted.abort();
     this.#noted = new AbortController();
@@ -56,7 +56,7 @@ export class Changes {
   async next(after: number, signal: AbortSignal): Promise<readonly ChangedUser[]> {
     const endMs = this.#clock.nowMs() + limits.changesWaitMs;
     for (;;) {
-      // Taken first: what is noted while the database is asked ends the pause before it begins.
+      // Taken before the query, so that a change during the query cancels the wait.
       const end = AbortSignal.any([signal, this.#noted.signal]);
       const changed = await this.#since(after);
       if (changed.length > 0 || signal.aborted || this.#clock.nowMs() >= endMs) return changed;

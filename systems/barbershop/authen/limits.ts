@@ -1,22 +1,22 @@
 /** Bounds and times of authen. */
 export const limits = {
   port: 8200,
-  /** What a request may bring: the longest sign-up with room to spare. */
+  /** The body limit, which fits the longest sign-up with a margin. */
   bodyBytesMax: 16 * 1024,
 
   /** Characters, as people count them. */
   usernameLengthMax: 32,
   passwordLengthMax: 128,
   nameLengthMax: 16,
-  /** Users in one answer; `?after=<id>` has those that follow. */
+  /** Users in one response. `?after=<id>` returns the next page. */
   usersListedMax: 10_000,
   ratingMax: 5,
   /** Rows that get their username key in one statement. */
   keysFilledMax: 200,
 
   /**
-   * What a password costs to try (RFC 9106; OWASP's choice of 2026: 19 MiB, two passes). Changing it is
-   * safe: who signs in gets a hash with the new ones.
+   * The cost of a password hash (RFC 9106; OWASP's choice of 2026: 19 MiB, two passes). Changing it is safe:
+   * a password is rehashed at the next sign-in.
    */
   argon2: { memoryKib: 19_456, passes: 2, parallelism: 1 },
   hashBytes: 32,
@@ -26,27 +26,27 @@ export const limits = {
 
   /** Failed sign-ins within `attemptsWindowMs`: further ones are refused until it is over. */
   attemptsWindowMs: 10 * 60_000,
-  /** By one address at one account: somebody else cannot lock its owner out with these. */
+  /** Attempts per address and account, so that another client cannot use them to lock the owner out. */
   attemptsAtAccountMax: 20,
-  /** By one address at all accounts. */
+  /** Attempts per address, across all accounts. */
   attemptsOfAddressMax: 200,
-  /** At one account by all addresses. */
+  /** Attempts per account, across all addresses. */
   attemptsOnAccountMax: 1_000,
 
-  /** A token is good for so long; a refreshed one goes on from there. */
+  /** The lifetime of a token. A refresh starts a new one. */
   tokenLifetimeMs: 15 * 60_000,
-  /** After that long somebody has to sign in again. */
+  /** After this time a user has to sign in again. */
   sessionMsMax: 30 * 24 * 3_600_000,
 
   /** How long a key signs, and how long before that others can already fetch it. */
   keyRotationMs: 7 * 24 * 3_600_000,
   keyAnnouncedMs: 3_600_000,
-  /** How often instances look for new keys, and take old ones and old attempts away. */
+  /** How often instances load new keys, and delete expired keys and attempts. */
   upkeepMs: 60_000,
 
-  /** Changed users that are told at once. */
+  /** Changed users in one response. */
   changesReadMax: 1_000,
-  /** How long somebody waits for the next one, and how often it is looked for what other instances change. */
+  /** How long a request waits for a change, and how often changes by other instances are polled. */
   changesWaitMs: 2_000,
   changesLookMs: 100,
 

@@ -10,7 +10,7 @@ export interface Argon2Cost {
   readonly parallelism: number;
 }
 
-/** One password was hashed at this cost: the work that whoever measures time could see. */
+/** One password was hashed at this cost, which is the work that a timing attack could observe. */
 export interface HashingEvent {
   readonly type: 'hashed';
   readonly cost: Argon2Cost;

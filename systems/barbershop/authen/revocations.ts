@@ -6,8 +6,8 @@ import type { Changes } from './changes.ts';
 import { limits } from './limits.ts';
 
 /**
- * Tells every gateway whose tokens count no more. One that was away is told once it is back; until then it
- * believes them, and the services behind it do not.
+ * Notifies every gateway of revoked tokens. A gateway that was down is notified when it is back. Until then
+ * it accepts those tokens, but the services behind it do not.
  */
 export class Revocations {
   readonly #changes: Changes;

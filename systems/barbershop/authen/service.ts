@@ -15,7 +15,7 @@ import { migrations } from './schema.ts';
 import { statusRoutes } from './status-routes.ts';
 import { userRoutes } from './user-routes.ts';
 
-/** Who there is, and who somebody is. Several instances share one database. */
+/** The service for accounts and authentication. Several instances share one database. */
 export function authenService(environment: AuthenEnvironment) {
   // Opening needs the HTTP app, which the platform creates after the gRPC services.
   const opened = Promise.withResolvers<Authen>();

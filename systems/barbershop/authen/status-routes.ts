@@ -38,7 +38,7 @@ export function statusRoutes(
   app.get('/.well-known/jwks.json', () => keys.publicKeys);
 }
 
-/** Until the time is over, or nobody waits any more. */
+/** Sleeps until the time is over or the client has disconnected. */
 function sleep(clock: Clock, sleepMs: number, waiting: ServerResponse): Promise<void> {
   return new Promise((resolve) => {
     const timer = clock.setTimer(sleepMs, resolve);

@@ -16,7 +16,7 @@ interface RatingQuery {
   };
 }
 
-/** Who there is, what they are worth, and their end. */
+/** Registers the routes that list, rate and delete users. */
 export function userRoutes(app: FastifyInstance, { users, accounts, callers }: Authen): void {
   for (const path of ['/users/list/employee', '/list/employee']) {
     app.get<ListQuery>(path, async ({ query }) => {

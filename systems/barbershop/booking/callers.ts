@@ -35,7 +35,7 @@ export function identifier(
     const id = idIn(user) ?? 0;
     await guard.wait([userKey(id)]);
     if (await isErased(database, id)) throw badCredentials();
-    // A gateway knows which sessions have ended. For a token that comes directly, authen is asked.
+    // A gateway knows which sessions have ended. For a token that comes directly, authen is queried.
     if (headers[identityHeader] === undefined && (await check(id))?.session !== claims.session)
       throw badCredentials();
     return { id, userType: String(claims.user_type) };

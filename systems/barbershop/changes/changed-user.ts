@@ -1,4 +1,4 @@
-/** A user who is not what it was, as authen tells it to whoever keeps something of users. */
+/** A changed user, as authen reports it to services that store user data. */
 export interface ChangedUser {
   readonly id: number;
   /** Higher than before, whatever has changed; null for a user who is gone. */

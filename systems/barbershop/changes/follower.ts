@@ -4,7 +4,7 @@ import type { ChangedUser } from './changed-user.ts';
 import { pause } from './pause.ts';
 
 export interface Following {
-  /** Who or what hears of the changes, for the log. */
+  /** The name of the consumer, for the log. */
   readonly follower: string;
   /** The last change that is known there. */
   readonly after: number;
@@ -15,8 +15,8 @@ export interface Following {
 }
 
 /**
- * Lets somebody hear of every user who changes. Whatever is away in between, the one who tells or the one who
- * hears, nothing is left out: it goes on after the last change that was taken.
+ * Delivers every user change to a consumer. It resumes after the last accepted change, so none is lost if
+ * either side is down for a while.
  */
 export class Follower {
   readonly #following: Following;

@@ -1,6 +1,6 @@
 import type { Clock } from 'holdfast/host';
 
-/** For so long, or until the signal is aborted. */
+/** Sleeps for the given time, or until the signal is aborted. */
 export function pause(clock: Clock, pauseMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {

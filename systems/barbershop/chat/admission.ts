@@ -12,7 +12,7 @@ export interface Admitted {
   readonly person: Person;
   /** Messages up to this one are known to the client. */
   readonly seq: number;
-  /** It wants to know who is there, who types and what was read: clients from before that do not. */
+  /** The client wants presence, typing and read events, which older clients do not. */
   readonly isLive: boolean;
 }
 
@@ -23,7 +23,7 @@ export interface AdmissionParts {
   readonly callers: Callers;
 }
 
-/** Who may take part in a chat: its members, by their token or by a ticket. */
+/** Admits the members of a chat, by token or by ticket. */
 export class Admission {
   readonly #parts: AdmissionParts;
 
@@ -31,7 +31,7 @@ export class Admission {
     this.#parts = parts;
   }
 
-  /** Rejects with what the client is told. */
+  /** Rejects with the error to send to the client. */
   async admit(identifier: string, query: URLSearchParams, headers: IncomingHttpHeaders): Promise<Admitted> {
     const ticket = query.get('ticket');
     const chat = await this.#parts.chats.named(identifier);

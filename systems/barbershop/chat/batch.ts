@@ -2,11 +2,11 @@ import { limits } from './limits.ts';
 import type { Message } from './messages.ts';
 import { messageFrame, textFrame } from './wire.ts';
 
-/** Messages that follow each other, encoded once for all who get them. */
+/** Consecutive messages, encoded once for all recipients. */
 export class Batch {
   readonly lastSeq: number;
   readonly #frames: readonly Buffer[];
-  /** What was asked for last: members are mostly equally far. */
+  /** Caches the last request, because most members are at the same position. */
   #skipped = -1;
   #bytes: Buffer = Buffer.alloc(0);
 
@@ -28,7 +28,7 @@ export class Batch {
   }
 }
 
-/** In pieces that a member can take one after the other. `messages` follow each other. */
+/** Splits consecutive `messages` into batches that a member can receive one at a time. */
 export function* batchesOf(messages: readonly Message[]): Generator<Batch> {
   let frames: Buffer[] = [];
   let bytes = 0;

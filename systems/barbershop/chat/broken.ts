@@ -1,10 +1,10 @@
 import type { Action } from 'holdfast/transactions';
 import type { Connection } from './member.ts';
 
-/** Every so many times: few enough that the chat seems to work. */
+/** The bug triggers once in this many times, rarely enough that the chat seems to work. */
 const wrongEvery = 20;
 
-/** `holdfast up --break double-message`: now and then whoever is connected gets its latest messages twice. */
+/** `holdfast up --break double-message`: now and then a connected client gets its latest messages twice. */
 export function doubling({ socket, stream }: Connection): Connection {
   let count = 0;
   return {

@@ -13,7 +13,7 @@ import { badCredentials, identityOf, issuerName, tokenAudience } from '../tokens
 import type { People } from './people.ts';
 import type { Person } from './person.ts';
 
-/** Who asks, and what they may do. */
+/** Identifies and authorizes callers. */
 export class Callers {
   readonly isLab: boolean;
   readonly #people: People;
@@ -28,7 +28,7 @@ export class Callers {
     this.#credentials = new Credentials({ service: 'chat', gateways, tokens: tokensOf(calls), clock });
   }
 
-  /** Rejects with `unauthenticated` where it is nobody. */
+  /** Rejects with `unauthenticated` if the request has no valid identity. */
   async identify(headers: IncomingHttpHeaders): Promise<Person> {
     const claimed = this.isLab ? await this.#claimed(headers['x-user']) : undefined;
     if (claimed !== undefined) return claimed;

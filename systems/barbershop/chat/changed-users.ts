@@ -5,8 +5,8 @@ import type { Person } from './person.ts';
 import type { Tables } from './schema.ts';
 
 /**
- * What has been heard of users who have changed. It is in the database: what one instance hears all know, and
- * instances that start go on from there.
+ * The known user changes. They are in the database, so all instances share them, and a new instance resumes
+ * from there.
  */
 export class ChangedUsers {
   readonly #database: Database<Tables>;

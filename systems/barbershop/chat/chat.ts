@@ -30,7 +30,7 @@ import { openUserCache } from './user-cache/user-cache.ts';
 import { followUsers } from './user-changes.ts';
 import { readFrame } from './wire.ts';
 
-/** An instance's parts, put together. */
+/** The components of an instance. */
 export interface ChatParts {
   readonly chats: Chats;
   readonly messages: Messages;

@@ -25,7 +25,7 @@ export interface ConversationParts {
   readonly sessions: Sessions;
 }
 
-/** One connection of a member, and who speaks there. */
+/** A member's connection and its user. */
 interface Speaker extends Pick<Admitted, 'chat'> {
   readonly member: Member;
   /** `John D.` */
@@ -33,7 +33,7 @@ interface Speaker extends Pick<Admitted, 'chat'> {
   typedAtMs: number;
 }
 
-/** What members do: come, speak, leave. */
+/** Handles members that join, send messages and leave. */
 export class Conversations {
   readonly #parts: ConversationParts;
   readonly #context: Pick<ServiceContext, 'host' | 'log' | 'handleMessage'>;
@@ -87,7 +87,7 @@ export class Conversations {
     const { clock } = this.#context.host;
     const allowance = new Allowance(clock.nowMs());
     socket.on('message', (data, isBinary) => {
-      // Whoever is told to go has to send it again elsewhere.
+      // A client that is being disconnected has to resend the message to another instance.
       if (!member.isOpen) return;
       const verdict = allowance.take(clock.nowMs());
       // One buffer, as `binaryType` has it by default.
@@ -120,7 +120,7 @@ export class Conversations {
       member.say(errorFrame('This chat was deleted.', id));
       member.close(closeCode.chatDeleted, 'This chat was deleted.');
     }
-    // What came after the member's beginning it gets, or has got, like everybody.
+    // A message after the member's starting point reaches it through normal delivery.
     if (verdict.kind === 'known' && verdict.message.seq <= member.firstSeq) {
       member.say(messageFrame(verdict.message));
     }
@@ -144,7 +144,7 @@ export class Conversations {
   }
 }
 
-/** How far everybody had read before it came; what is read from now on it hears like all. */
+/** Sends the read marks from before the member joined. Later ones arrive as live events. */
 function tellReadMarks({ chat, member }: Speaker): void {
   if (chat.customerRead > 0) member.say(readFrame(chat.customerId, chat.customerRead));
   if (chat.employeeRead > 0) member.say(readFrame(chat.employeeId, chat.employeeRead));

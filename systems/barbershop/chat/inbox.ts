@@ -15,12 +15,12 @@ interface Waiting {
 export type OnStored = (chatId: number, messages: readonly Message[]) => void;
 
 /**
- * Messages on their way to the database. Those that come while it writes, or soon after, share the next
- * transaction; so the first one after a pause does not wait, and many cost little.
+ * Batches messages into the database (group commit). Those that arrive during or soon after a write share the
+ * next transaction, so the first after a pause does not wait, and high volume is cheap.
  */
 export class Inbox {
   readonly #messages: Messages;
-  /** Told of each chat that has something new, once for all that was stored together. */
+  /** Called for each chat with new messages, once per stored batch. */
   readonly #onStored: OnStored;
   readonly #clock: Clock;
   readonly #waiting: Waiting[] = [];
@@ -83,7 +83,7 @@ export class Inbox {
       for (const { fail } of batch) fail(unknown ?? error);
       return;
     }
-    // Whoever waits for a verdict goes on first: receipts come in the order in which messages were sent.
+    // Lets the waiters for a verdict run first, so that receipts keep the order of the messages.
     await Promise.resolve();
     for (const [chatId, messages] of stored) this.#onStored(chatId, messages);
   }
@@ -115,7 +115,10 @@ export class Inbox {
     });
   }
 
-  /** A post with an id can safely be stored again. The sender of one without is told that it is unknown. */
+  /**
+   * A post with an id can safely be stored again. For one without, the sender learns that the outcome is
+   * unknown.
+   */
   async #resolve(batch: readonly Waiting[], unknown: unknown): Promise<void> {
     for (const { post, fail } of batch) if (post.clientId === undefined) fail(unknown);
     await this.#store(

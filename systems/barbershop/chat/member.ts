@@ -24,8 +24,8 @@ export interface MemberOptions extends Connection {
 }
 
 /**
- * One connection of somebody in a chat. It gets every message after the one it began with, each once and in
- * order; while it takes too little it gets none, and none is kept for it here: they are in the database.
+ * One user's connection to a chat. It receives every message after its starting point, once and in order.
+ * Under backpressure it receives none, and none is buffered for it, since they are in the database.
  */
 export class Member {
   /** The message that it began after. */
@@ -80,7 +80,7 @@ export class Member {
     this.#watch();
   }
 
-  /** Says who is there, unless it knows. */
+  /** Sends the presence frame, unless the client already has it. */
   showPresence(frame: Buffer): void {
     if (!this.isLive || !this.isReady || this.#presence?.equals(frame)) return;
     this.#presence = frame;

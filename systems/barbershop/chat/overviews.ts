@@ -18,7 +18,7 @@ export interface Overview {
   readonly unread: number;
 }
 
-/** What somebody wants to see of all chats at once. */
+/** Summarizes all chats of a user. */
 export class Overviews {
   readonly #database: Database<Tables>;
   readonly #people: Pick<People, 'find'>;
@@ -69,7 +69,7 @@ export class Overviews {
       chat,
       other: await this.#people.find(otherId).catch(() => undefined),
       last,
-      // After what somebody has read there is nothing of their own.
+      // No message after a user's read mark is their own.
       unread: chat.lastSeq - (isCustomer ? chat.customerRead : chat.employeeRead),
     };
   }

@@ -28,8 +28,8 @@ type Context = Pick<
 >;
 
 /**
- * The other instances. They tell each other which chat has something new, never what: that is in the
- * database. Whenever something may have gone unheard, all chats are looked at.
+ * The links to the other instances. They exchange which chat has new messages, never the content, which is in
+ * the database. Whenever a notification may have been lost, all chats are checked.
  */
 export class Peers {
   /** The parts of the cache of users that instances have, by their addresses. */
@@ -43,7 +43,7 @@ export class Peers {
   /** True while the registry does not list this instance, so that new instances may not know of it. */
   #isUnlisted = false;
   #unwatch: (() => void) | undefined;
-  /** Those that were not told something, as they had too much to take. */
+  /** Links that missed a notification because of backpressure. */
   readonly #behind = new Set<Link>();
   #timer: Timer | undefined;
 
@@ -59,7 +59,7 @@ export class Peers {
     if (address === undefined) return;
     const { host, env, meter } = context;
     const count = countEvents(meter);
-    // Without a cluster key anybody on this machine could say who is an admin.
+    // Without a cluster key, any local process could claim that a user is an admin.
     const isShared = env.clusterKey !== undefined;
     const links = new Links({
       host,
@@ -116,7 +116,7 @@ export class Peers {
     this.#lookNowAndThen();
   }
 
-  /** These were stored just now, for everybody at any instance. */
+  /** Notifies the members on all instances of newly stored messages. */
   announce(chatId: number, stored: readonly Message[]): void {
     this.#rooms.take(chatId, stored);
     this.#tell(peerKind.news, peerNews({ chat: chatId, trace: currentTraceparent() }));
@@ -127,7 +127,7 @@ export class Peers {
     this.#tell(peerKind.notice, peerNews({ chat: chatId, text }));
   }
 
-  /** For live members, but for the user who has caused it. */
+  /** Sends a frame to live members, except the user who caused it. */
   tellLive(chatId: number, frame: Buffer, causeId?: number): void {
     this.#rooms.tellLive(chatId, frame, causeId);
     this.#tell(peerKind.live, peerNews({ chat: chatId, text: String(frame), user: causeId }));
@@ -151,7 +151,7 @@ export class Peers {
     for (const link of this.#links?.links() ?? []) this.#send(link, kind, payload);
   }
 
-  /** Whoever is down looks at everything when it is up again. */
+  /** A peer that is down checks all chats when it reconnects. */
   #send(link: Link, kind: number, payload: Uint8Array): void {
     if (!link.send(kind, payload) && link.peer !== undefined) this.#behind.add(link);
   }
@@ -171,7 +171,7 @@ export class Peers {
     if (kind === peerKind.missed) void this.#rooms.catchUp();
   }
 
-  /** An instance that is not reached may yet be at work, and tell nobody here. */
+  /** Polls, because an unreachable instance may still store messages without notifying this one. */
   #lookNowAndThen(): void {
     this.#timer = this.#context.host.clock.setTimer(limits.catchUpMs, () => {
       const down = [...(this.#links?.links() ?? [])].filter(({ peer }) => peer === undefined);

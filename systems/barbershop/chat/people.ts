@@ -6,10 +6,10 @@ import { limits } from './limits.ts';
 import type { Person } from './person.ts';
 import type { UserCache } from './user-cache/user-cache.ts';
 
-/** Undefined for a user that does not exist. Rejects with `unavailable` when nobody can say. */
+/** Undefined for a user that does not exist. Rejects with `unavailable` if the lookup fails. */
 export type Check = (id: number) => Promise<Person | undefined>;
 
-/** Asks authen, over gRPC. */
+/** Looks users up at authen, over gRPC. */
 export function checkAt({ calls, env }: Pick<ServiceContext, 'calls' | 'env'>): Check {
   const client = createClient(Authen, calls.transport('authen'));
   const headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
@@ -26,7 +26,7 @@ export function checkAt({ calls, env }: Pick<ServiceContext, 'calls' | 'env'>): 
   };
 }
 
-/** Who users are, as authen says, or has said since they changed last. */
+/** Looks users up at authen, and caches each until it changes. */
 export class People {
   readonly #check: Check;
   readonly #cache: UserCache;
@@ -47,12 +47,12 @@ export class People {
     return person;
   }
 
-  /** As authen says now or, while it cannot, as it has said last: who is signed in can go on. */
+  /** Queries authen, and falls back to the cache while it is down, so that signed-in users can continue. */
   askOrFind(id: number): Promise<Person | undefined> {
     return this.ask(id).catch(() => this.find(id));
   }
 
-  /** Who it is whose session this is; undefined when that has ended. */
+  /** Returns the user of a session, or undefined if the session has ended. */
   async inSession(id: number, session: unknown): Promise<Person | undefined> {
     const known = await this.find(id);
     const person = known?.session === session ? known : await this.ask(id);

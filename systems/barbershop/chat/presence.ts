@@ -4,12 +4,12 @@ import type { Rooms } from './rooms.ts';
 import { peerKind, peerNews, presenceFrame } from './wire.ts';
 
 /**
- * Who is in a chat, at any instance. Instances tell each other who is there, not who came or went: so of
- * several changes the last one is enough, and what an instance has told counts as long as it is reached.
+ * Tracks who is in a chat, across instances. Instances exchange the full set, not joins and leaves, so only
+ * the latest update matters. An instance's set counts as long as that instance is reachable.
  */
 export class Presence {
   readonly #rooms: Rooms;
-  /** By the instances that are reached: who is there, by chat. */
+  /** The users present at each reachable instance, by chat. */
   readonly #elsewhere = new Map<Link, Map<number, readonly number[]>>();
   /** The chats of which they have to hear. */
   readonly #untold = new Map<Link, Set<number>>();
@@ -18,7 +18,7 @@ export class Presence {
     this.#rooms = rooms;
   }
 
-  /** Somebody has come or gone here. */
+  /** A user has joined or left on this instance. */
   changed(chatId: number): void {
     for (const [link, untold] of this.#untold) {
       untold.add(chatId);
@@ -27,7 +27,7 @@ export class Presence {
     this.show(chatId);
   }
 
-  /** Tells the members who are here. */
+  /** Sends the presence to the members on this instance. */
   show(chatId: number): void {
     const there = [...this.#elsewhere.values()].flatMap((chats) => chats.get(chatId) ?? []);
     const userIds = new Set([...this.#rooms.usersIn(chatId), ...there]);

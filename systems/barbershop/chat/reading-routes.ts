@@ -14,7 +14,7 @@ interface ReadingQuery {
   readonly Querystring: Readonly<Partial<Record<'id' | 'before' | 'limit' | 'seq' | 'offset', Given>>>;
 }
 
-/** What was said, and how much of it somebody has read. */
+/** Registers the routes for message history and read marks. */
 export function readingRoutes(app: FastifyInstance, parts: ChatParts): void {
   const { chats, messages, overviews, readMarks, callers } = parts;
 

@@ -4,9 +4,8 @@ import type { Member } from './member.ts';
 import type { Message, Messages } from './messages.ts';
 
 /**
- * The members of one chat that are connected to this instance. What they get is in the database before, in
- * its order, from after what each has got: so it does not matter how, or how often, one hears that there is
- * something new.
+ * The members of one chat that are connected to this instance. Each receives stored messages in database
+ * order, after the last one it has, so duplicate or reordered notifications are harmless.
  */
 export class Room {
   readonly members = new Set<Member>();
@@ -25,7 +24,7 @@ export class Room {
     return stored.length > 0 && !this.#isReading && this.#give(stored);
   }
 
-  /** Somebody may have not got everything. One reading at a time serves all who say so. */
+  /** Catches up members that may have missed messages. Concurrent calls share one read at a time. */
   async deliver(): Promise<void> {
     this.#hasNews = true;
     if (this.#isReading) return;
@@ -54,7 +53,7 @@ export class Room {
     return messages.length === limits.messagesReadMax;
   }
 
-  /** Whether nobody who is ready misses anything. */
+  /** Returns whether all ready members are up to date. */
   #give(messages: readonly Message[]): boolean {
     let isComplete = true;
     for (const batch of batchesOf(messages)) {

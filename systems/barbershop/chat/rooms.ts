@@ -5,7 +5,7 @@ import type { Message, Messages } from './messages.ts';
 import { Room } from './room.ts';
 import { closeCode, errorFrame } from './wire.ts';
 
-/** The chats that somebody at this instance is in. */
+/** The chats that have a member on this instance. */
 export class Rooms {
   readonly #messages: Messages;
   readonly #context: Pick<ServiceContext, 'host' | 'log'>;
@@ -46,7 +46,7 @@ export class Rooms {
     this.#rooms.get(chatId)?.tell(frame);
   }
 
-  /** To those alone who want to know such things, but for the user who has caused it. */
+  /** Sends a frame to live members only, except the user who caused it. */
   tellLive(chatId: number, frame: Buffer, causeId?: number): void {
     for (const member of this.#rooms.get(chatId)?.members ?? []) {
       if (member.isLive && member.userId !== causeId) member.say(frame);
@@ -92,7 +92,7 @@ export class Rooms {
     this.#isClosed = true;
   }
 
-  /** `mayBeGone`: the chat may have been deleted, and nobody here have heard of it. */
+  /** `mayBeGone`: the chat may have been deleted without this instance being notified. */
   async #deliver(chatId: number, mayBeGone = false): Promise<void> {
     const { host, log } = this.#context;
     if (this.#isClosed) return;

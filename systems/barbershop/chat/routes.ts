@@ -15,7 +15,7 @@ interface ListQuery {
   readonly Querystring: { readonly after?: string | readonly string[] };
 }
 
-/** Chats begin, are found again, and end. What is said in them goes over WebSockets. */
+/** Registers the routes that start, list and delete chats. Messages go over WebSockets. */
 export function chatRoutes(app: FastifyInstance, parts: ChatParts): void {
   const { chats, callers, people, tickets, peers } = parts;
 
@@ -27,7 +27,7 @@ export function chatRoutes(app: FastifyInstance, parts: ChatParts): void {
       const given = firstOf(query.employee_id);
       if (given === '') throw invalid('employee_id is required in query parameters.');
       if (!/^[+-]?\d+$/.test(given)) throw invalid('employee_id must be an integer.');
-      // Asked anew: nobody begins a chat with somebody who is gone.
+      // Bypasses the cache, so that no chat is started with a deleted user.
       const employee = await people.ask(idIn(given) ?? 0);
       if (employee === undefined) throw notFound('User not found.');
       if (employee.userType !== 'employee') throw notFound('This is invalid transaction.');
@@ -65,7 +65,7 @@ export function chatRoutes(app: FastifyInstance, parts: ChatParts): void {
   app.delete<{ Params: { id: string } }>('/chats/delete/:id', async ({ headers, params }, reply) => {
     const caller = await callers.requireUserOutsideLab(headers);
     const chat = await chats.find(idIn(params.id) ?? 0);
-    // Whoever has nothing to do with it is not told that it exists.
+    // The existence of a chat is not revealed to a non-member.
     const isTheirs = chat !== undefined && (isAdmin(caller) || isMember(chat, caller?.id ?? 0));
     if (!isTheirs || !(await chats.remove(chat.id))) throw notFound('Chat not found.');
     peers.chatDeleted(chat.id);
@@ -89,7 +89,7 @@ const shownAs = ({ id, customerId, employeeId, identifier }: Chat) => ({
   identifier,
 });
 
-/** At the gateway that was asked, or here where nobody stands in between. */
+/** Returns the URL at the gateway that received the request, or at this instance if there was none. */
 function connectUrl({ headers, socket }: IncomingMessage, identifier: string): string {
   const outside = headers['x-forwarded-host'];
   if (outside === undefined) return `ws://${headers.host ?? placeOf(socket)}/chat/${identifier}`;

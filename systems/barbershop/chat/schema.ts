@@ -49,7 +49,7 @@ export const migrations: Migrations<Tables> = [
       PRIMARY KEY (chat_id, seq),
       UNIQUE (chat_id, user_id, client_id)
     )`,
-    // `digest`: whoever reads the table cannot use what is in it.
+    // Only a digest is stored, so that reading the table yields no usable ticket.
     `CREATE TABLE tickets (
       digest TEXT PRIMARY KEY,
       chat_id INTEGER NOT NULL,
@@ -60,7 +60,7 @@ export const migrations: Migrations<Tables> = [
     'CREATE INDEX tickets_by_end ON tickets (ends_at_ms)',
   ],
   [
-    // The last message that each member has read. Whoever writes has read: what follows is all by the other.
+    // The last message that each member has read. Writing implies reading, so all later ones are the other's.
     'ALTER TABLE chats ADD COLUMN customer_read INTEGER NOT NULL DEFAULT 0',
     'ALTER TABLE chats ADD COLUMN employee_read INTEGER NOT NULL DEFAULT 0',
     // That of the newest message: chats are listed by it.
@@ -74,7 +74,7 @@ export const migrations: Migrations<Tables> = [
         WHERE chat_id = chats.id AND seq = last_seq)`,
   ],
   [
-    // What authen has told of users who have changed, of each the last. Without a `session` the user is gone.
+    // The last change that authen reported for each user. Without a `session` the user is deleted.
     `CREATE TABLE changed_users (
       user_id INTEGER PRIMARY KEY,
       session INTEGER,

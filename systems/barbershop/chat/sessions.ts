@@ -6,7 +6,7 @@ interface Connected {
   readonly end: () => void;
 }
 
-/** Who is connected stays so for long after the token was shown, but no longer than the session lasts. */
+/** A connection outlasts the token that opened it, but not the session. */
 export class Sessions {
   readonly #changedUsers: Pick<ChangedUsers, 'isCurrent'>;
   readonly #connected = new Map<number, Set<Connected>>();
@@ -35,7 +35,7 @@ export class Sessions {
 
   /** It may have ended after it was found to be good, and before `changed` could find it here. */
   async #lookAgain(person: Pick<Person, 'id' | 'session'>, end: () => void): Promise<void> {
-    // While the database is away, everybody stays.
+    // While the database is unavailable, all connections stay open.
     if (!(await this.#changedUsers.isCurrent(person).catch(() => true))) end();
   }
 }

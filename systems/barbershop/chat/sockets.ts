@@ -28,7 +28,7 @@ export class Sockets {
   readonly #options: SocketsOptions;
   readonly #context: Pick<ServiceContext, 'host' | 'log' | 'meter'>;
   readonly #server = new WebSocketServer(serverOptions);
-  /** Those that have not answered the last ping. */
+  /** Sockets that have not responded to the last ping. */
   readonly #silent = new Set<WebSocket>();
   #timer: Timer | undefined;
   #isDraining = false;
@@ -61,7 +61,7 @@ export class Sockets {
     });
   };
 
-  /** Clients are told to come back, which they do at another instance. */
+  /** Closes the sockets with a request to reconnect, which takes clients to another instance. */
   drain(): void {
     this.#isDraining = true;
     for (const socket of this.#server.clients) socket.close(closeCode.restarting, 'Come back in a moment.');

@@ -15,8 +15,8 @@ export interface Concerned {
 }
 
 /**
- * Hears from authen which users change: connections end with their sessions, and chats with their users.
- * Every instance hears all of it, so it matters to none whether the others are there.
+ * Follows authen's user changes: connections close with their sessions, and chats are deleted with their
+ * users. Every instance follows all changes, so none depends on another.
  */
 export async function followUsers(
   { changedUsers, peers, sessions }: Concerned,
@@ -42,7 +42,7 @@ export async function followUsers(
       },
       async take(changed) {
         for (const chatId of await changedUsers.take(changed)) peers.chatDeleted(chatId);
-        // Who is gone was in these chats alone.
+        // A deleted user was a member of these chats only.
         for (const { id, session } of changed) if (session !== null) sessions.changed(id, session);
       },
     },

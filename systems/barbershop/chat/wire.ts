@@ -1,7 +1,7 @@
 import { limits } from './limits.ts';
 import type { Message } from './messages.ts';
 
-/** What members get, and why a connection ends (RFC 6455, 7.4; from 4000 on our own). */
+/** The frames sent to members, and the close codes (RFC 6455, 7.4; those from 4000 are the chat's own). */
 export const closeCode = {
   refused: 1008,
   restarting: 1012,
@@ -25,10 +25,10 @@ export function messageFrame({ author, text, seq, userId, atMs, clientId }: Mess
   });
 }
 
-/** Joining and leaving: nothing that is kept. */
+/** A join or leave notice, which is not stored. */
 export const noticeFrame = (message: string): Buffer => frame({ type: 'chat_message', message });
 
-/** From here on for live clients alone: who is there, who types, and how far somebody has read. */
+/** The frames below are for live clients only: presence, typing and read marks. */
 export const presenceFrame = (userIds: readonly number[]): Buffer =>
   frame({ type: 'presence', user_ids: userIds });
 
@@ -59,7 +59,7 @@ export const peerKind = {
   news: 1,
   notice: 2,
   deleted: 3,
-  /** Something was not told: look everywhere. */
+  /** A notification was dropped: check all chats. */
   missed: 4,
   /** `text`: a frame for live members; not for `user`, who has caused it. */
   live: 5,
@@ -78,7 +78,7 @@ export interface PeerNews {
 
 export const peerNews = (news: PeerNews): Uint8Array => frame(news);
 
-/** Undefined for what no instance sends: without a cluster key anybody on this machine may. */
+/** Returns undefined for an invalid payload, which any local process can send if there is no cluster key. */
 export function peerNewsIn(payload: Uint8Array): PeerNews | undefined {
   try {
     const { chat, text, user, users, trace } = JSON.parse(Buffer.from(payload).toString());

@@ -3,7 +3,7 @@ import { z } from 'zod';
 /** What every participant in a deletion receives. */
 export const Deletion = z.object({
   userId: z.int(),
-  /** Who asked, and with a token of which session. There is no such caller in lab mode. */
+  /** The requesting user and session. There is no such caller in lab mode. */
   by: z.object({ id: z.int(), session: z.int() }).optional(),
   graceS: z.number().optional(),
 });

@@ -2,8 +2,9 @@ import { type ErrorCode, HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 
 /**
- * Asks a gateway, as nobody where there is no token. Resolves with the body of the answer. Rejects with a
- * `HoldfastError` when that is an error: `invalid_argument` for status 400, `unavailable` when it may pass.
+ * Sends a request to a gateway, anonymously if there is no token, and resolves with the response body. An
+ * error response rejects with a `HoldfastError`: `invalid_argument` for status 400, and `unavailable` if it
+ * may be transient.
  */
 export function ask(
   gateway: string,

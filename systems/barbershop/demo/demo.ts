@@ -13,7 +13,7 @@ const person = (username: string, name: string, user_type: Person['user_type']):
   return { username, password, first_name, last_name, user_type };
 };
 
-/** Barbers, customers and what they talk about, for whoever looks at the barbershop for the first time. */
+/** Creates sample barbers, customers and chats for a first visit to the barbershop. */
 export async function demo(context: DemoContext): Promise<void> {
   const { addressOf, print } = context;
   const gateway = addressOf('gateway');
@@ -37,7 +37,7 @@ async function fill(gateway: string): Promise<number[]> {
   const jun = await come('jun', 'Jun Watanabe', 'employee');
   const barbers = await barbersAt(gateway);
   for (const [{ id }, rating] of [[rosa, 4.8] as const, [theo, 4.5] as const, [amara, 4.2] as const]) {
-    // Somebody else may have rated them since this was begun.
+    // Another user may have rated them since the demo data was started.
     if (barbers.some((barber) => barber.id === id && Number(barber.rating) === 0))
       await anna.ask('PATCH', `/authen/users/patch/rating?user_id=${id}&new_rating=${rating}`);
   }
@@ -77,7 +77,7 @@ function nextSaturday(): string {
   return new Date(Date.UTC(day.getFullYear(), day.getMonth(), day.getDate())).toISOString().slice(0, 10);
 }
 
-/** Whoever comes first tells later starts that all of this was begun, whoever else has come since. */
+/** The first demo user marks the demo as started for later runs, even if other users have signed up since. */
 async function firstToCome(gateway: string, anna: Person): Promise<Guest> {
   const known = await Guest.signIn(gateway, anna);
   if (known !== undefined) return known;
@@ -91,6 +91,6 @@ async function barbersAt(gateway: string): Promise<readonly Barber[]> {
 
 interface Barber {
   readonly id: number;
-  /** `0.0` until somebody has rated them. */
+  /** `0.0` until the first rating. */
   readonly rating: string;
 }

@@ -12,8 +12,8 @@ export interface Person {
 }
 
 /**
- * Somebody who uses the barbershop through its gateway, as its page does. What fails in a way that may pass
- * is tried again, and what was done before is not done twice.
+ * A client that uses the barbershop through its gateway, as the page does. It retries transient failures, and
+ * does not repeat what was already done.
  */
 export class Guest {
   readonly id: number;
@@ -21,8 +21,8 @@ export class Guest {
   readonly #token: string;
 
   /**
-   * Signs up, or in who has signed up before. Rejects with `already_exists` when the name is that of somebody
-   * with another password. `gateway` is its base address, `http://127.0.0.1:8000`.
+   * Signs up, or signs in if the account exists. Rejects with `already_exists` if the name is taken with
+   * another password. `gateway` is the base URL, such as `http://127.0.0.1:8000`.
    */
   static async signUp(gateway: string, person: Person): Promise<Guest> {
     await unlessRefused(() => ask(gateway, 'POST', '/authen/authen/signup', person));
@@ -31,7 +31,7 @@ export class Guest {
     throw new HoldfastError('already_exists', `There is another ${person.username} already.`);
   }
 
-  /** Undefined when nobody has this name and password. */
+  /** Returns undefined if no user has this name and password. */
   static async signIn(gateway: string, { username, password }: Person): Promise<Guest | undefined> {
     const known = { username, password };
     const answer = await unlessRefused(() => ask(gateway, 'POST', '/authen/authen/signin', known));
@@ -46,7 +46,7 @@ export class Guest {
     this.#token = token;
   }
 
-  /** Resolves with the body of the answer. Rejects with a `HoldfastError` when that is an error. */
+  /** Resolves with the response body. An error response rejects with a `HoldfastError`. */
   ask(method: string, path: string, body?: object): Promise<unknown> {
     return persist(() => this.#askOnce(method, path, body));
   }
@@ -135,7 +135,7 @@ interface Chat {
   readonly employee_id: number;
 }
 
-/** Undefined where the answer has status 400. */
+/** Returns undefined if the response has status 400. */
 async function unlessRefused(request: () => Promise<unknown>): Promise<unknown> {
   try {
     return await persist(request);

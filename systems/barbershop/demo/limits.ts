@@ -1,10 +1,10 @@
 export const limits = {
-  /** For an answer, or for messages to be kept. */
+  /** Timeout for a response, or for messages to be stored. */
   requestMs: 10_000,
-  /** Between the tries of what may work soon: the first pause, which doubles, and the last. */
+  /** The retry delay: its initial value, which doubles, and its maximum. */
   pauseFirstMs: 125,
   pauseLastMs: 8_000,
-  /** Of the beginning of a message, which tells it from the others: as long as chat takes ids. */
+  /** Length of the message prefix that serves as its id, which is the longest id that chat accepts. */
   messageIdLength: 64,
   /** How far back the dashboard's invented history goes. */
   historyDays: 42,

@@ -11,7 +11,7 @@ export interface Heard {
   readonly id?: string;
 }
 
-/** Somebody at a WebSocket, who writes down what comes. */
+/** A WebSocket client that records what it receives. */
 export class Chatter {
   readonly heard: Heard[] = [];
   readonly socket: WebSocket;

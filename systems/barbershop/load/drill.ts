@@ -7,13 +7,13 @@ import { type Said, Talk } from './talk.ts';
 const chats = 3;
 const restMs = 60;
 const receiptMs = 1_500;
-/** Whoever waits longer has been let down. */
+/** A longer wait counts as an error. */
 const patienceMs = 10_000;
 /** All were ready before: a chat that needs longer has not come back. */
 const finishMaxMs = 20_000;
 const flawsShownMax = 5;
 
-/** Customers and employees who talk to each other, and come back when they are cut off. */
+/** Starts customers and employees who chat with each other, and reconnect when they are disconnected. */
 export async function startClients(context: DrillContext): Promise<Clients> {
   const guests = new Guests(behind(context.addressOf('gateway')));
   const run = Date.now().toString(36);
@@ -59,7 +59,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
   };
 }
 
-/** The first ones say what is wrong; the rest is counted. */
+/** Keeps the first violations and counts the rest. */
 function fewOf(flaws: readonly string[]): readonly string[] {
   const more = flaws.length - flawsShownMax;
   return more <= 0 ? flaws : [...flaws.slice(0, flawsShownMax), `and ${more} more`];

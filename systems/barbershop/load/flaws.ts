@@ -1,4 +1,4 @@
-/** What must not be there: a sentence for each case. */
+/** The violations found, with a message for each. */
 export interface Flaws {
   /** Messages that were acknowledged, and not heard once and at their place. */
   readonly lostOrDoubled: readonly string[];

@@ -1,6 +1,6 @@
 import { HoldfastError } from 'holdfast/std';
 
-/** Somebody who is signed in, and asks through the gateway. */
+/** A signed-in user who sends requests through the gateway. */
 export interface Guest {
   readonly id: number;
   readonly name: string;
@@ -13,7 +13,7 @@ export interface Places {
   readonly chat: string;
 }
 
-/** As a gateway has them whose address this is. */
+/** Returns the services' URLs behind a gateway. */
 export const behind = (gateway: string): Places => ({
   authen: `${gateway}/authen`,
   chat: `${gateway}/chat`,
@@ -21,7 +21,7 @@ export const behind = (gateway: string): Places => ({
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Accounts and chats that are there for a while. */
+/** Temporary accounts and chats. */
 export class Guests {
   readonly #places: Places;
 

@@ -1,11 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Chatter } from './chatter.ts';
 
-/** Before it comes back it waits up to so long, and up to twice as long after each time in vain. */
+/** The maximum delay before a reconnect, which doubles after each failure. */
 const comeBackMs = 50;
 const comeBackMsMax = 2_000;
 
-/** Says so many things, each until it is acknowledged, over as many connections as it takes. */
+/** Sends a number of messages, retrying each across reconnects until it is acknowledged. */
 export class Persistent {
   readonly #next: (seq: number) => Chatter;
   readonly heard: Chatter[] = [];
@@ -58,7 +58,7 @@ export class Persistent {
     this.heard.at(-1)?.socket.terminate();
   }
 
-  /** Many who are cut off at once must not keep whoever has to let them in from starting. */
+  /** Many clients that reconnect at once must not keep a restarting server from becoming ready. */
   async #comeBack(): Promise<void> {
     const wasIn = this.heard.at(-1)?.heard.some(({ type }) => type === 'chat_message');
     this.#inVain = wasIn === true ? 0 : this.#inVain + 1;

@@ -33,7 +33,7 @@ interface Speaker {
   readonly persistent: Persistent;
 }
 
-/** People in one chat, who all talk until it is over, and come back when they are cut off. */
+/** The clients of one chat. They send messages until it ends, and reconnect when they are disconnected. */
 export class Talk {
   readonly guests: readonly Guest[];
   readonly #options: TalkOptions;
@@ -58,7 +58,7 @@ export class Talk {
     this.#running = Promise.all(this.#speakers.map((speaker) => this.#talk(speaker)));
   }
 
-  /** Resolves when everybody has heard everything, and left. Rejects when they have not in time. */
+  /** Resolves when every client has received every message and left. Rejects at the timeout. */
   async finish(withinMs = finishMaxMs): Promise<Flaws> {
     const giveUp = (): void => {
       const why = new Error(`The chat did not respond within ${withinMs / 1_000} s of the end.`);

@@ -1,6 +1,6 @@
 import { Store } from './store.ts';
 
-/** Where in the page somebody is: `/chats/0a1b2c3d` for `/barbershop/chats/0a1b2c3d`. */
+/** The current route: `/chats/0a1b2c3d` for `/barbershop/chats/0a1b2c3d`. */
 
 const base = import.meta.env.BASE_URL.replace(/\/$/, '');
 const read = (): string => location.pathname.slice(base.length).replace(/\/+$/, '') || '/';

@@ -86,7 +86,7 @@ function Unread() {
   );
 }
 
-/** Keeps the list of chats and the token young, as long as the page is open. */
+/** Refreshes the chat list and the token while the page is open. */
 function useUpkeep(): void {
   useEffect(() => {
     const look = (): void => {

@@ -22,7 +22,7 @@ interface FormProps {
   readonly children: ReactNode;
 }
 
-/** What is refused stays filled in, with why; what is not is empty again. */
+/** A rejected form keeps its input and shows the errors. An accepted one is cleared. */
 export function Form({ send, children }: FormProps) {
   const [state, setState] = useState<FormState>({ isBusy: false });
   const submit = async (event: FormEvent<HTMLFormElement>): Promise<void> => {
@@ -75,7 +75,7 @@ export function Field({ label, ...input }: FieldProps) {
   );
 }
 
-/** The button of a form, and above it what is wrong with the whole. */
+/** The submit button, with the form-level error above it. */
 export function Submit({ children }: { readonly children: string }) {
   const { isBusy, error } = use(State);
   return (

@@ -2,30 +2,30 @@
 export const limits = {
   /** A token with less than this left is replaced before it is used. */
   tokenLeftMs: 5 * 60_000,
-  /** How often that is looked at while nothing is asked. */
+  /** How often the token's age is checked while no request is sent. */
   tokenCheckMs: 60_000,
   requestMs: 10_000,
 
-  /** How often the list of chats is asked for while somebody looks at the page. */
+  /** How often the chat list is reloaded while the page is visible. */
   chatsRefreshMs: 10_000,
   appointmentsRefreshMs: 10_000,
   /** Until a deletion that is not immediate erases the account. */
   graceDays: 30,
   /** How often the page checks whether a deletion, or its cancellation, has taken effect. */
   deletionPollMs: 500,
-  /** Messages that are asked for at once. */
+  /** Messages per history request. */
   historyCount: 50,
   /** Characters; with every one of them escaped it still fits into a frame. */
   messageLengthMax: 2_500,
-  /** A message that has not come, or come back, after this is had, or sent again, by another connection. */
+  /** A message that is not delivered or acknowledged by then is fetched or resent on a new connection. */
   receiptMs: 8_000,
   /** Between two attempts to connect. */
   reconnectMs: 500,
   reconnectMsMax: 8_000,
-  /** Without a connection for so long it is said. */
+  /** A disconnect is shown after this time. */
   lostMs: 1_500,
 
-  /** How often others are told that somebody types, and how long they believe it. */
+  /** How often a typing notification is sent, and how long it is shown. */
   typingEveryMs: 2_500,
   typingMs: 5_000,
   /** So far from the end, or the beginning, of the messages counts as being there. */

@@ -6,7 +6,7 @@ interface LinkProps extends Omit<AnchorHTMLAttributes<HTMLAnchorElement>, 'href'
   readonly children: ReactNode;
 }
 
-/** A link within the page: it does not load it again, unless somebody wants it in another tab. */
+/** A link within the page. It does not reload the page, unless the user opens it in another tab. */
 export function Link({ to, children, ...others }: LinkProps) {
   const follow = (event: MouseEvent): void => {
     if (event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;

@@ -7,7 +7,7 @@ interface NoticeProps {
   readonly children: ReactNode;
 }
 
-/** Stands where there is nothing else: why, and what can be done. */
+/** An empty state, which says why there is no content and what to do. */
 export function Notice({ waits = false, children }: NoticeProps) {
   return (
     <div className="notice" data-waits={waits || undefined} role="status">

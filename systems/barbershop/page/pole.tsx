@@ -1,4 +1,4 @@
-/** The barber's pole: it turns while something is on its way. */
+/** The barber's pole, which turns as a loading indicator. */
 export function Pole({ turns = false }: { readonly turns?: boolean }) {
   return <span className="pole" data-turns={turns || undefined} aria-hidden="true" />;
 }

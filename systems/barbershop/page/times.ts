@@ -1,4 +1,4 @@
-/** Times as somebody reads them, in the language and the zone of the browser. */
+/** Formats times in the browser's locale and time zone. */
 
 const time = new Intl.DateTimeFormat(undefined, { hour: 'numeric', minute: '2-digit' });
 const day = new Intl.DateTimeFormat(undefined, { weekday: 'long', day: 'numeric', month: 'long' });

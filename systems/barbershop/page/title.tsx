@@ -1,9 +1,9 @@
 import { useEffect, useRef } from 'react';
 
-/** Nobody has gone anywhere yet. */
+/** True until the first navigation. */
 let isArrival = true;
 
-/** The heading of a place: whoever goes there by keyboard, or hears the page, begins at it. */
+/** A page's heading. It takes the focus after navigation, for keyboard and screen reader users. */
 export function Title({ children }: { readonly children: string }) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {

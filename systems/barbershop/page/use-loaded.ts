@@ -7,7 +7,7 @@ export interface Loaded<Value> {
   readonly reload: () => void;
 }
 
-/** What `load`, the same function each time, brings. What was there stays until there is more. */
+/** Returns the result of `load`, which must be a stable function. The old value stays during a reload. */
 export function useLoaded<Value>(load: () => Promise<Value>): Loaded<Value> {
   const [state, setState] = useState<Omit<Loaded<Value>, 'reload'>>({ value: undefined, hasFailed: false });
   // A slow response to an earlier `load` must not replace that of the current one.

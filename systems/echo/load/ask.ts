@@ -1,6 +1,6 @@
 import { type Agent, get } from 'node:http';
 
-/** Asks B to pass a message on to A. What went wrong; undefined when it came back as it was sent. */
+/** Has B pass a message to A. Returns the error, or undefined if the message came back unchanged. */
 export function ask(url: string, agent: Agent, msg: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     const sent = get(`${url}?msg=${msg}`, { agent }, (answer) => {

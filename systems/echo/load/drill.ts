@@ -4,10 +4,10 @@ import type { Clients, DrillContext } from 'holdfast/topology';
 import { ask } from './ask.ts';
 
 const clientCount = 8;
-/** Between an answer and the next question. */
+/** Pause between a response and the next request. */
 const restMs = 50;
 
-/** Clients who ask B over the gateway, and compare what comes back with what they have sent. */
+/** Starts clients that call B through the gateway, and compare each response with what they sent. */
 export async function startClients(context: DrillContext): Promise<Clients> {
   const [gateway] = context.instancesOf('gateway');
   const url =

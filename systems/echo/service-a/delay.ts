@@ -3,7 +3,7 @@ import { HoldfastError } from 'holdfast/std';
 /** How long every echo waits, to see what a slow service does to its callers. Seconds, 0 to 5. */
 export const delaySecondsMax = 5;
 
-/** The delay asked for, kept within bounds. Throws `invalid_argument` when it is no number. */
+/** Clamps the requested delay to its limits. Throws `invalid_argument` if it is not a number. */
 export function clampDelay(seconds: unknown): number {
   const value = typeof seconds === 'string' && seconds.trim() !== '' ? Number(seconds) : seconds;
   if (typeof value !== 'number' || Number.isNaN(value)) {

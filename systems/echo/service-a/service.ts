@@ -9,7 +9,7 @@ interface EchoQuery {
   readonly Querystring: { readonly msg?: string | readonly string[] };
 }
 
-/** Says back what it is told, over HTTP and gRPC, after a delay that can be changed while it runs. */
+/** Echoes a message over HTTP and gRPC, after a delay that can be changed at run time. */
 export function serviceA(options: { readonly delaySeconds: number }) {
   let delaySeconds = clampDelay(options.delaySeconds);
 

@@ -13,7 +13,7 @@ export interface Echoed {
   readonly echo: string;
 }
 
-/** A called over HTTP or gRPC: both give the same answers and the same errors. */
+/** Calls A over HTTP or gRPC, with the same responses and errors for both. */
 export function callA(calls: Calls, via: Via): CallA {
   return via === 'http' ? overHttp(calls) : overGrpc(calls);
 }
@@ -61,7 +61,7 @@ function excerpt(text: string): string {
   return JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}...` : text);
 }
 
-/** What B tells its client of a call of A that failed. */
+/** Returns the message that B sends to its client when a call to A fails. */
 export function errorOf(failure: unknown): string {
   if (!(failure instanceof HoldfastError)) throw failure;
   if (failure.code === 'deadline_exceeded') return 'Request timed out';
@@ -71,7 +71,7 @@ export function errorOf(failure: unknown): string {
     : `Provider responded with an error: ${failure.message}`;
 }
 
-/** What B logs of it: with the cause that its client is not told. */
+/** Returns the message that B logs, which includes the cause that is hidden from the client. */
 export function loggedErrorOf(failure: unknown): string {
   const told = errorOf(failure);
   const cause = describeError(failure);

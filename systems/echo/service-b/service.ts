@@ -6,7 +6,7 @@ interface CallQuery {
   readonly Querystring: { readonly msg?: string | readonly string[] };
 }
 
-/** Passes a message on to A and says what came of it. Healthy whether or not A is. */
+/** Forwards a message to A and returns the result. B stays healthy even if A is not. */
 export function serviceB(options: { readonly via: Via }) {
   return defineService({
     name: 'echo-b',

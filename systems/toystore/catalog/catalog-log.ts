@@ -2,7 +2,7 @@ import type { SourceEvent } from 'holdfast/cache';
 import type { JournalEvent } from 'holdfast/journal';
 import type { Logger } from 'holdfast/telemetry';
 
-/** What befalls the journal and those who follow what changes, as log lines. */
+/** Logs the events of the journal and the cache subscribers. */
 export function catalogLog(log: Logger): (event: JournalEvent | SourceEvent) => void {
   /** A cache that is refused tries again and again. */
   let refused = '';

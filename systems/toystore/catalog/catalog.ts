@@ -7,7 +7,7 @@ import { Stock } from './core/stock.ts';
 import { limits } from './limits.ts';
 import { encodeEntry } from './wire.ts';
 
-/** What whoever asked is told. */
+/** The result that the caller receives. */
 export type StockResult =
   | Decision['verdict']
   /** full, busy: nothing has happened. late: it is on its way to the disk, and may still happen. */
@@ -20,13 +20,13 @@ export interface CatalogParts {
   readonly journal: Journal | undefined;
   readonly restockMs: number;
   /**
-   * Tells every cache which products have changed. `done` is called once none of them shows what was before,
-   * nor what was before anything published earlier.
+   * Sends every cache an invalidation of the changed products. `done` is called once no cache can serve a
+   * value from before this or any earlier invalidation.
    */
   readonly publish: (names: readonly string[], done: () => void) => void;
 }
 
-/** Somebody who is told once so many entries are shown. */
+/** A caller that is notified once this many entries are visible. */
 interface Waiting {
   readonly after: number;
   readonly sinceMs: number;
@@ -35,11 +35,11 @@ interface Waiting {
 }
 
 /**
- * The catalog, running: its ledger, with its journal, its clock and the caches that know of it. An entry is
- * first durable, then shown to readers and published, in one step, and only then is anybody told of it. What
- * a cache has loaded before that step, or still loads, it drops when it hears of it; what it loads later is
- * new. And whoever has seen something new, in an answer or a read, finds nothing older anywhere: all of them
- * wait for what was published before.
+ * Drives the ledger with its journal, its clock and its cache subscribers. An entry first becomes durable,
+ * then visible and published in one step, and only then is it acknowledged. A cache drops what it loaded, or
+ * was loading, before that step when it gets the invalidation; later loads are fresh. A client that has seen
+ * a new value, in a response or a read, never sees an older one, because both wait for all earlier
+ * invalidations.
  */
 export class Catalog {
   readonly #parts: CatalogParts;
@@ -80,7 +80,7 @@ export class Catalog {
     this.#parts.publish([], () => done(found));
   }
 
-  /** Writes what is on its way, then ends. Whoever waits for an answer gets none. */
+  /** Flushes pending writes, then closes. Waiting callers get no response. */
   close(done: () => void): void {
     this.#isClosed = true;
     for (const timer of [this.#restocking, this.#showing, this.#patience]) timer?.cancel();
@@ -141,7 +141,7 @@ export class Catalog {
     this.#compactor?.whenDue();
   }
 
-  /** Nobody waits for ever for a disk that hangs, or that has no room for what it took. */
+  /** Times out callers if the disk hangs, or has no space for an accepted write. */
   #beImpatient(): void {
     const [first] = this.#waiting;
     if (this.#patience !== undefined || first === undefined) return;

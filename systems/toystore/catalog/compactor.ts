@@ -5,8 +5,8 @@ import { limits } from './limits.ts';
 import { snapshotOf } from './wire.ts';
 
 /**
- * Puts a snapshot in the place of a journal that has grown, so that a start does not have to read all of it;
- * and of one that has no room to grow, as that may make some.
+ * Replaces a large journal with a snapshot, which shortens recovery. It also compacts on a full disk, which
+ * may free space.
  */
 export class Compactor {
   readonly #clock: Clock;

@@ -2,7 +2,7 @@
 export const limits = {
   /** Where it listens. */
   port: 8101,
-  /** A toy of which so many are left, or fewer, is stocked up to `fullStock`, this often. */
+  /** At this interval, a toy with this many or fewer left is restocked to `fullStock`. */
   fewLeft: 10,
   fullStock: 100,
   restockMs: 10_000,
@@ -12,9 +12,9 @@ export const limits = {
   /** Of a request's id, when it is a text. */
   requestIdCharactersMax: 100,
   /**
-   * Verdicts kept of requests with a number, and as many of those with a text: far more than the order
-   * service can have under way before it settles them. Of a request that is forgotten for want of room the
-   * catalog knows nothing: asked for again, it takes stock again.
+   * Verdicts kept for numbered requests, and as many for text ids. This is far more than the order service
+   * can have in flight before it settles them. A request whose verdict was evicted takes stock again if it is
+   * retried.
    */
   verdictsMax: 200_000,
 
@@ -24,12 +24,12 @@ export const limits = {
   /** Lines that may stand above the header. */
   titleLinesMax: 20,
 
-  /** A request whose entry is not on the disk by then is told so; it may still take effect. */
+  /** A request whose entry is not durable by then times out. It may still take effect. */
   diskWaitMs: 2_000,
-  /** What Retry-After says when the disk does not take what it should. */
+  /** Retry-After when a disk write fails. */
   retryAfterS: 1,
   segmentBytes: 4 * 1024 * 1024,
-  /** So much is in the journal at least before a snapshot takes its place, or twice the last snapshot. */
+  /** The journal is compacted once it reaches this size and twice that of the last snapshot. */
   journalBytesMin: 4 * 1024 * 1024,
   /** After a snapshot that failed. */
   snapshotRetryMs: 30_000,

@@ -18,7 +18,7 @@ export interface CatalogOptions extends Pick<CatalogParts, 'restockMs' | 'publis
   readonly host: Pick<Host, 'clock' | 'disk'>;
   /** Where its journal is kept; undefined keeps nothing beyond the process. */
   readonly folder: string | undefined;
-  /** The products that there are at first: asked for at the very first start only. */
+  /** Returns the initial products. It is called only at the very first start. */
   readonly products: () => readonly Product[];
   /** To go on with what is left of a journal that has lost what was acknowledged. */
   readonly acceptsLoss?: boolean | undefined;
@@ -38,12 +38,11 @@ export type OpenedCatalog =
   | { readonly ok: false; readonly message: string };
 
 /**
- * Opens the catalog: reads its journal, or begins one. `done` is called once, later.
- *
- * This disk is the only one that knows what is sold. Where its journal is damaged in the middle, purchases
- * are missing that were acknowledged, and their toys would be sold again: it is not opened unless somebody
- * says so. Damage at the very end is what a power cut leaves of the last write, of which nobody was told:
- * that is left out. A last write that has rotted looks the same, so it is reported too.
+ * Opens the catalog from its journal, or starts a new one. `done` is called once, asynchronously. This disk
+ * holds the only record of sales. Corruption in the middle of the journal loses acknowledged purchases, whose
+ * toys would be sold again, so it is opened only if an operator allows that. Corruption at the very end is an
+ * unacknowledged write torn by a power cut, and is dropped. Bit rot in the last write looks the same, so it
+ * is reported too.
  */
 export function openCatalog(options: CatalogOptions, done: (opened: OpenedCatalog) => void): void {
   if (options.folder === undefined) {
@@ -116,7 +115,7 @@ function openWith(
   });
 }
 
-/** The first entry of all. `done` gets what is in its way, if anything is. */
+/** Writes the first entry. `done` receives the error, if any. */
 function begin(
   read: () => readonly Product[],
   ledger: Ledger,
@@ -137,7 +136,7 @@ function begin(
   if (!isTaken) done('The disk has no space for the journal. Make some, and start again.');
 }
 
-/** Makes the ledger of what the journal has. Its bytes are whole; whether they make sense shows here. */
+/** Rebuilds the ledger from the journal. The bytes are intact, and their content is validated here. */
 class Replaying implements Replay {
   ledger = new Ledger();
   /** What was wrong with the first bytes that made no sense; nothing behind them is looked at. */

@@ -3,9 +3,9 @@ import type { RequestId } from './core/entries.ts';
 import type { Order } from './core/ledger.ts';
 import { limits } from './limits.ts';
 
-/** What requests ask for, as they write it. */
+/** Parses and validates requests. */
 
-/** Of the body of POST /orders. Throws `invalid_argument` with a sentence for what is wrong. */
+/** Parses the body of POST /orders. Throws `invalid_argument` with the reason. */
 export function orderIn(body: unknown): Order {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
     throw wrong('the body must be a JSON object such as {"request_id":7,"name":"Tux","quantity":1}');
@@ -21,7 +21,7 @@ export function orderIn(body: unknown): Order {
 
 /**
  * A whole number, or a text. A text that is written like such a number is that number: in a path the two
- * cannot be told apart.
+ * cannot be distinguished.
  */
 export function requestIdOf(value: unknown): RequestId {
   if (isNumber(value)) return value;

@@ -13,7 +13,7 @@ const refusals: Readonly<Record<Refusal, readonly [status: number, message: stri
   'not-enough-stock': [400, 'not enough stock'],
 };
 
-/** Nothing was changed, except perhaps by one that is late: its id tells, whenever it is sent again. */
+/** Nothing was changed, except perhaps after a timeout: a retry with the same id returns the outcome. */
 const unwritten = {
   full: 'the disk is full: nothing was changed; free disk space, or try again later',
   busy: 'too many writes are pending: nothing was changed; try again later',
@@ -23,7 +23,7 @@ const unwritten = {
 /** A path with one slash at its end is the same path. */
 const ends = ['', '/'];
 
-/** Looking products up: open to everybody. */
+/** Registers the public routes for product lookups. */
 export function addProductRoutes(app: FastifyInstance, catalog: Catalog): void {
   for (const end of ends) {
     app.get(`/products${end}`, async () => {
@@ -40,7 +40,7 @@ export function addProductRoutes(app: FastifyInstance, catalog: Catalog): void {
   }
 }
 
-/** For the order service, and for whoever looks after the books. */
+/** Registers the ledger routes, for the order service and for operators. */
 export function addLedgerRoutes(
   app: FastifyInstance,
   catalog: Catalog,

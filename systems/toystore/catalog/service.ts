@@ -24,7 +24,7 @@ export interface CatalogServiceOptions {
   readonly end: () => void;
 }
 
-/** What toys there are and how many are left, and who has taken some. */
+/** The catalog service: the toys, their stock, and the requests that took some. */
 export function catalogService(options: CatalogServiceOptions): ServiceDefinition {
   return defineService({
     name: 'toystore-catalog',
@@ -32,7 +32,7 @@ export function catalogService(options: CatalogServiceOptions): ServiceDefinitio
     errorBody: ({ status, message }) => ({ error: { code: status, message } }),
     async http(app, context) {
       let source: InvalidationSource | undefined;
-      // Others know this process by its port. Until it has one nobody is told anything.
+      // Peers identify this process by its port, so nothing is published until it has one.
       app.server.once('listening', () => {
         source = sourceAt(app, context);
       });

@@ -10,8 +10,8 @@ export interface CatalogOptions {
 }
 
 /**
- * The catalog service. Its answers are passed on as the text they came in: the front end's own have the same
- * form. There is one of it, so while it is started again its readers wait, for a few seconds at most.
+ * The client of the catalog service. Responses are passed on as text, since the front end uses the same
+ * format. The catalog has one instance, so reads wait up to a few seconds while it restarts.
  */
 export class Catalog {
   readonly #options: CatalogOptions;

@@ -1,7 +1,7 @@
 import type { FeedEvent } from 'holdfast/cache';
 import type { Logger } from 'holdfast/telemetry';
 
-/** What befalls the news of changes, as log lines. */
+/** Logs the events of the invalidation feed. */
 export function feedLog(log: Logger): (event: FeedEvent) => void {
   return (event) => {
     switch (event.type) {

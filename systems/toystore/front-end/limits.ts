@@ -7,28 +7,28 @@ export const limits = {
   cacheEntries: 10,
   cacheEntriesMax: 1_000_000,
 
-  /** A purchase, and a look at an order, may wait so long for a leader that serves it. */
+  /** How long a purchase or an order query waits for a leader. */
   purchaseMs: 10_000,
   orderQueryMs: 5_000,
 
-  /** How often the replicas are asked who leads: by default, and what `LEADER_CHECK_MS` may be. */
+  /** How often the replicas are polled for the leader: the default and the range of `LEADER_CHECK_MS`. */
   leaderCheckMs: 250,
   leaderCheckMsMin: 10,
   leaderCheckMsMax: 60_000,
 
-  /** A catalog that is away is asked again for so long, after the shorter time first, then more rarely. */
+  /** How long an unavailable catalog is retried, with a delay that grows from the shorter one. */
   catalogPatienceMs: 3_000,
   catalogRestMs: 50,
   catalogRestMsMax: 500,
 
-  /** Pages that are shown the catalog as it changes; one more is told to come again later. */
+  /** Pages subscribed to the live catalog. Further ones have to retry later. */
   pagesMax: 256,
   pageRetryAfterMs: 5_000,
-  /** However much is bought, they hear of it so often at most. */
+  /** Minimum interval between updates to pages. */
   pageRestMs: 150,
-  /** A page that has left so many bytes unread is let go. */
+  /** A page with this many unread bytes is disconnected. */
   pageQueueBytesMax: 256 * 1024,
-  /** The catalog is looked at so often although no change was heard of; a page hears something so often. */
+  /** How often the catalog is read without a notification, and how often a page gets a heartbeat. */
   pageLookMs: 2_000,
   pageSilenceMs: 15_000,
 } as const;

@@ -9,17 +9,17 @@ export interface LiveCatalogOptions {
   readonly read: () => Promise<string>;
 }
 
-/** What a page is told when the catalog cannot be read: what it shows may be old. */
+/** The event sent when the catalog cannot be read, so that the page's data may be stale. */
 const away = 'event: away\ndata:\n\n';
 
 /**
- * Pages that are shown the catalog as it changes, over server-sent events. It is read once for all of them:
- * when something has changed, though no more often than people can see, and now and then in case nobody told.
+ * Streams the catalog to pages as server-sent events. One read serves all pages. It happens after a change,
+ * throttled to a rate that people can follow, and periodically in case a notification was lost.
  */
 export class LiveCatalog {
   readonly #options: LiveCatalogOptions;
   readonly #pages = new EventStreams(limits.pageQueueBytesMax);
-  /** The last event; empty while nobody looks. */
+  /** The last event. It is empty while no page is subscribed. */
   #shown = '';
   #writtenAtMs = 0;
   #timer: Timer | undefined;
@@ -35,7 +35,7 @@ export class LiveCatalog {
     return this.#isClosed || this.#pages.size >= limits.pagesMax;
   }
 
-  /** Answers a request with the catalog as it is now, and whenever it is another one. */
+  /** Responds with the current catalog, and then with each change. */
   show(page: ServerResponse): void {
     this.#pages.add(page, this.#shown);
     page.once('close', () => this.#leave());
@@ -61,7 +61,7 @@ export class LiveCatalog {
     this.#shown = '';
   }
 
-  /** A change that comes while the catalog is read is looked at afterwards: the answer may be without it. */
+  /** A change during a read triggers another one, because the response may not include it. */
   #lookIn(delayMs: number): void {
     const dueMs = this.#options.clock.nowMs() + delayMs;
     if (dueMs >= this.#dueMs) return;
@@ -94,7 +94,7 @@ export class LiveCatalog {
   #tell(event: string): void {
     const nowMs = this.#options.clock.nowMs();
     const isNews = event !== this.#shown;
-    // A page that hears nothing for long cannot tell this from a connection that is dead.
+    // Without a heartbeat a page cannot distinguish an idle stream from a dead connection.
     if (!isNews && nowMs - this.#writtenAtMs < limits.pageSilenceMs) return;
     this.#shown = event;
     this.#writtenAtMs = nowMs;

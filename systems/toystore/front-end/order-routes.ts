@@ -20,7 +20,7 @@ interface InPath {
   readonly Params: { readonly name: string; readonly quantity: string };
 }
 
-/** Buying by what the path says, and looking an order up: bodies are nothing to these. */
+/** Registers the routes that buy by path and look up an order. They ignore the body. */
 export function addOrderRoutes(app: FastifyInstance, orders: LeaderClient, random: Random): void {
   const answer = async (text: string, reply: FastifyReply): Promise<FastifyReply> => {
     // What remains of /orders// and of /order alone.
@@ -40,7 +40,7 @@ export function addOrderRoutes(app: FastifyInstance, orders: LeaderClient, rando
   }
 }
 
-/** Buying by what the body says. */
+/** Registers the route that buys by request body. */
 export function addPurchaseRoute(app: FastifyInstance, orders: LeaderClient, random: Random): void {
   for (const end of ['', '/']) {
     app.post(`/orders${end}`, (request, reply) =>
@@ -57,7 +57,7 @@ export function addPurchaseRoute(app: FastifyInstance, orders: LeaderClient, ran
   }
 }
 
-/** Sent with a key always: a purchase that has to be repeated elsewhere must not be a second one. */
+/** Always sends an idempotency key, so that a retry at another replica does not buy twice. */
 async function buy(
   purchase: Purchase,
   { headers }: Pick<FastifyRequest, 'headers'>,

@@ -14,7 +14,7 @@ const files = {
 } as const;
 
 const headers = {
-  // Asked for each time, and sent only when it is another one.
+  // The browser revalidates each time, and the body is sent only if it has changed.
   'cache-control': 'no-cache',
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
@@ -34,7 +34,7 @@ export function addPage(app: FastifyInstance, liveCatalog: LiveCatalog): void {
       return reply.header('content-type', type).send(bytes);
     });
   }
-  // A HEAD of an endless answer would be endless too.
+  // A HEAD request for a stream would never end.
   app.get('/page/catalog', { exposeHeadRoute: false }, (_request, reply) => {
     if (liveCatalog.isFull) {
       const text = 'As many pages are open as can be kept up to date. Try again in a moment.';

@@ -6,7 +6,7 @@ import type { FrontEndEnvironment } from './environment.ts';
 export const catalogService = 'toystore-catalog';
 export const orderService = 'toystore-order';
 
-/** Where the instances of the other services are, one by one: calls by name tell only that there are some. */
+/** The addresses of the other services' individual instances, which calls by name do not expose. */
 export interface Places {
   /** Calls `listener` with the instances whenever they change; not before they are known. */
   watch(service: string, listener: (instances: readonly Instance[]) => void): void;

@@ -27,7 +27,7 @@ export function addProductRoutes(app: FastifyInstance, products: Products): void
   }
 }
 
-/** For the catalog, and for whoever looks after the service. */
+/** Registers the cache routes, for the catalog and for operators. */
 export function addCacheRoutes(
   app: FastifyInstance,
   products: Products,

@@ -8,7 +8,7 @@ import { feedLog } from './feed-log.ts';
 export interface ProductsOptions {
   readonly host: Host;
   readonly catalog: Catalog;
-  /** How many products are kept; undefined: none, and the catalog is asked each time. */
+  /** Cache capacity in products. Undefined disables the cache, so every read goes to the catalog. */
   readonly cacheEntries: number | undefined;
   /** These products have changed; `all`: any may have. */
   readonly onChanged: (names: readonly string[] | 'all') => void;
@@ -16,7 +16,7 @@ export interface ProductsOptions {
   readonly meter: Meter;
 }
 
-/** Who this process is for the catalog, and what they both know. */
+/** This process's identity as a subscriber of the catalog, and their shared key. */
 export interface Subscriber {
   /** `host:port`, where it listens. */
   readonly address: string;
@@ -32,8 +32,8 @@ export interface Held extends Pick<CacheStatistics, 'hits' | 'misses'> {
 const whole = '';
 
 /**
- * Products and the whole catalog as JSON texts, from the cache where that may be. It holds fewer products
- * than there are, so the answer with all of them is kept by itself, and dropped whenever one of them changes.
+ * Serves products and the whole catalog as JSON text, from the cache where that is safe. The cache cannot
+ * hold all products, so the full list is a separate entry, invalidated when any product changes.
  */
 export class Products {
   readonly #options: ProductsOptions;
@@ -49,7 +49,7 @@ export class Products {
     this.#whole = new Cache({ clock: host.clock, entriesMax: 1 });
     watchCache(meter, 'product', this.#each);
     watchCache(meter, 'catalog', this.#whole);
-    // Until the catalog tells of changes.
+    // The cache is not trusted until the catalog sends invalidations.
     this.#trustUntil(Number.NEGATIVE_INFINITY);
   }
 

@@ -1,6 +1,6 @@
 import { HoldfastError } from 'holdfast/std';
 
-/** What requests ask for, as they write it. */
+/** Parses and validates requests. */
 
 /** One slash at the end is ignored everywhere, in a query too; one that belongs to a name comes as %2F. */
 function queryOf(url: string): string | undefined {

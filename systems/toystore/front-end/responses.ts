@@ -13,10 +13,10 @@ export function sendError(reply: FastifyReply, status: number, message: string):
   return sendJson(reply, status, JSON.stringify({ error: { code: status, message } }));
 }
 
-/** What the order service may say to clients; anything else is between it and the front end. */
+/** The order service's statuses that are passed on to clients. All others are internal. */
 const passedOn = new Set([200, 400, 404, 431, 503]);
 
-/** An answer of the order service: it has the form of the front end's own. */
+/** Forwards a response of the order service, which uses the front end's format. */
 export function passOn(reply: FastifyReply, answer: CallResponse): FastifyReply {
   if (!passedOn.has(answer.status)) {
     throw new HoldfastError('internal', `The order service responded with status ${answer.status}.`);

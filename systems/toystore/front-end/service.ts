@@ -24,7 +24,7 @@ import { sendError } from './responses.ts';
 // An import would also load Node's own WebSocket and fetch client.
 const { METHODS } = process.getBuiltinModule('node:http');
 
-/** What clients of the toy store talk to: it looks products up, and passes purchases on to who takes them. */
+/** The toy store's public API. It looks products up, and forwards purchases to the order leader. */
 export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
   const { catalog, cacheEntries, leaderCheckMs } = environment;
   return defineService({
@@ -77,7 +77,7 @@ export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
   });
 }
 
-/** Hears of changes from the catalog, wherever it is. Others know it by its port: once it has one. */
+/** Subscribes to the catalog's invalidations, once this process has the port that identifies it. */
 function followCatalog(
   app: FastifyInstance,
   { host, env }: ServiceContext,
@@ -112,7 +112,7 @@ function ignoreBodies(app: FastifyInstance): void {
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, _bytes, done) => done(null));
 }
 
-/** What the contract does not name is not there, whatever the method. */
+/** Any path outside the contract is not found, whatever the method. */
 function answerAnythingElse(app: FastifyInstance): void {
   for (const method of METHODS) {
     // Tunnels end at the port itself.

@@ -8,11 +8,11 @@ import { figuresOf, isFine, type Results } from './results.ts';
 import { readSettings } from './settings.ts';
 import { table, verdict } from './summary.ts';
 
-/** `holdfast load toystore`: resolves to 0 when every customer got what was promised, else to 1. */
+/** `holdfast load toystore`: resolves to 0 if all guarantees held, and otherwise to 1. */
 export async function loadToystore(context: LoadContext): Promise<number> {
   const settings = readSettings(context.options);
   const folder = path.resolve(settings.folder ?? path.join(context.dataFolder, 'load/toystore'));
-  // Before anybody waits for figures that could not be kept.
+  // Fails early, before a run whose results could not be saved.
   mkdirSync(folder, { recursive: true });
   const results = await load(context, settings);
   for (const line of table(results.parts)) context.print(line);

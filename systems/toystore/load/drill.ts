@@ -36,7 +36,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
       interrupted: leaving.signal,
     }),
     clientHistory,
-    // Who leaves still reads back what was bought.
+    // A client that stops still reads back its orders.
     interrupted: new AbortController().signal,
   });
   return {
@@ -52,7 +52,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
   };
 }
 
-/** What the log says holds also when the catalog says nothing. */
+/** The log's checks remain valid even if the catalog does not respond. */
 async function stockCheck(context: DrillContext, replicas: readonly RunningInstance[]): Promise<Check> {
   const name = 'stock-adds-up';
   try {
@@ -62,14 +62,14 @@ async function stockCheck(context: DrillContext, replicas: readonly RunningInsta
   }
 }
 
-/** Somebody who visits the shop meanwhile has bought that. */
+/** Whether a visitor of the shop placed this order during the drill. */
 const isForeign = (content: string): boolean => !content.startsWith(`${limits.drillQuantity} `);
 
 const mayBeForeign =
   `If another client bought ${limits.drillQuantity} pieces at once meanwhile, as the drill does, ` +
   'it may be that order: run the drill again.';
 
-/** The log is checked up to its first flaw, which says which promise was broken; the rest is not judged. */
+/** The log is checked up to its first violation, which names the guarantee. The others are not judged. */
 export function logChecks(
   { appends, reads }: Pick<ClientHistory, 'appends' | 'reads'>,
   finals: readonly FinalLog[],

@@ -6,8 +6,8 @@ export interface StoreResponse {
 }
 
 /**
- * One request and all of its answer. Without the streams of `request`, it costs a third less: the load shares
- * its machine with what it measures.
+ * Sends one request and reads the whole response. It costs a third less than `request` with its streams,
+ * which matters because the load generator shares a machine with the system.
  */
 export function exchange(
   dispatcher: Dispatcher,

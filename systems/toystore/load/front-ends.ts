@@ -11,8 +11,8 @@ export interface FrontEnd {
 }
 
 /**
- * The running one, and one beside it without a cache. What somebody else started, with `--host` or by hand,
- * is taken as it is.
+ * Returns the running front end, and a second one without a cache. A front end given with `--host` or started
+ * manually is used as it is.
  */
 export async function frontEndsFor(context: LoadContext, settings: Settings): Promise<readonly FrontEnd[]> {
   const existing = (cache: Cache, address: string): FrontEnd => ({ cache, address, stop: async () => {} });

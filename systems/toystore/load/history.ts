@@ -7,7 +7,7 @@ export function contentOf({ name, quantity }: Omit<Order, 'number'>): string {
   return `${quantity} ${name}`;
 }
 
-/** Something a client should not have seen. */
+/** An error or a wrong result that a client saw. */
 export interface Complaint {
   readonly atMs: number;
   readonly text: string;
@@ -19,15 +19,15 @@ interface Asked {
   readonly returnMs: number;
 }
 
-/** Told of everything that a client has asked; `error` says why it did not get it. */
+/** Called for every request of a client. `error` says why it failed. */
 export type OnAsked = (asked: { client: string; startMs: number; error?: string | undefined }) => void;
 
-/** What all clients asked and were told, for the checker of the log; and what they have to complain of. */
+/** Records the clients' requests and responses for the log checker, and their errors. */
 export class ClientHistory {
   readonly #onAsked: OnAsked;
   readonly appends: Append[] = [];
   readonly reads: NumberRead[] = [];
-  /** Answers that are no answers: errors, and connections that broke. */
+  /** Error responses and broken connections. */
   readonly errors = new Violations();
   /** Orders that read back as something else, or not at all. */
   readonly mismatches = new Violations();
@@ -99,7 +99,7 @@ export class Violations {
   }
 }
 
-/** To hundredths, and never shorter than it was: who overlapped still does. */
+/** Rounds outwards to hundredths, so that overlapping operations still overlap. */
 function rounded({ client, callMs, returnMs }: Asked): Asked {
   return { client, callMs: Math.floor(callMs * 100) / 100, returnMs: Math.ceil(returnMs * 100) / 100 };
 }

@@ -18,7 +18,7 @@ export interface KillerOptions {
   readonly stopped: AbortSignal;
 }
 
-/** The leader's share of the kills: its loss is what everybody has to wait for. */
+/** The leader's share of the kills. Losing it stalls all clients. */
 const leaderShare = 0.6;
 
 /**

@@ -1,4 +1,4 @@
-/** Bounds of the load on the toy store, and what it does unless it is told otherwise. */
+/** Limits and defaults of the toy store's load generator. */
 export const limits = {
   clients: 5,
   clientsMax: 1_000,
@@ -14,7 +14,7 @@ export const limits = {
   killEveryMaxS: 600,
   /** Lookups a second while a drill runs; the shop shares its machine with the drill. */
   drillRate: 60,
-  /** Pieces that it buys at once. Whoever buys less meanwhile is not taken for it. */
+  /** The quantity of a drill's order, which distinguishes it from a visitor's smaller one. */
   drillQuantity: 3,
   partsMax: 20,
 

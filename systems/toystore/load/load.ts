@@ -13,8 +13,8 @@ import type { Settings } from './settings.ts';
 import { StoreClient } from './store-client.ts';
 
 /**
- * Lets customers into the toy store, part by part, and holds what they saw against each other and against
- * what the replicas hold in the end. Throws `unavailable` when there is nothing to begin with.
+ * Runs the load part by part, and checks the clients' observations against each other and against the
+ * replicas' final logs. Throws `unavailable` if it cannot start.
  */
 export async function load(context: LoadContext, settings: Settings): Promise<Results> {
   const replicas = settings.frontEnd === undefined ? context.instancesOf('toystore-order') : [];
@@ -134,7 +134,9 @@ async function startKilling(
   }
 }
 
-/** What was measured is told also when the replicas cannot be asked in the end: that is an error then. */
+/**
+ * If the replicas cannot be queried at the end, that counts as an error, and the results are still reported.
+ */
 async function violationIn(
   { appends, reads, errors }: ClientHistory,
   replicas: readonly RunningInstance[],

@@ -10,7 +10,7 @@ export interface PaceOptions {
   readonly interrupted: AbortSignal;
 }
 
-/** Says when visits begin. All clients take theirs from one pace. */
+/** Schedules the start of visits. All clients share one rate. */
 export class Pacer {
   readonly #options: PaceOptions;
   #begun = 0;

@@ -7,7 +7,7 @@ import { contentOf } from './history.ts';
 import { limits } from './limits.ts';
 import { fieldsOf, isOrder } from './store-client.ts';
 
-/** What an order replica answers to those who may only look. Throws `unavailable`. */
+/** Queries a replica's read-only API. Throws `unavailable`. */
 async function ask({ name, address }: RunningInstance, path: string): Promise<unknown> {
   const timeoutMs = limits.replicaAnswerMaxMs;
   try {
@@ -44,7 +44,7 @@ export async function takesPart(replica: RunningInstance): Promise<boolean> {
   );
 }
 
-/** How many orders there are, by whoever knows of most. */
+/** Returns the highest order count among the replicas. */
 export async function countOrders(replicas: readonly RunningInstance[]): Promise<number> {
   const last = await Promise.all(
     replicas.map(async (each) => Number(fieldsOf(await ask(each, '/get_last_order_number')).order_number)),
@@ -53,8 +53,8 @@ export async function countOrders(replicas: readonly RunningInstance[]): Promise
 }
 
 /**
- * The orders that there are now, as each replica holds them. One that was killed may still be catching up: it
- * is waited for, within a bound, and then told as it is. Others may go on ordering meanwhile.
+ * Returns each replica's current orders. A killed replica may still be catching up: it is awaited up to a
+ * timeout, and then reported as it is. Other clients may keep ordering meanwhile.
  */
 export async function finalLogs(
   replicas: readonly RunningInstance[],
@@ -81,7 +81,7 @@ const upTo = (count: number, { replica, entries }: FinalLog): FinalLog => ({
   entries: entries.filter(({ number }) => number < count),
 });
 
-/** Asked for in pieces, as many as the replica gives at once. */
+/** Fetches the log page by page, at the replica's page size. */
 async function logOf(replica: RunningInstance): Promise<FinalLog> {
   const entries: LogEntry[] = [];
   for (;;) {

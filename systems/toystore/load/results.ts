@@ -12,17 +12,17 @@ export interface Part extends Measured {
   readonly endMs: number;
 }
 
-/** `as it is`: a front end that somebody else runs. */
+/** `as it is`: an external front end. */
 export type Cache = 'on' | 'off' | 'as it is';
 
-/** All that came of a load. Times are those of the clock of this process. */
+/** The results of a load run. Times are on this process's clock. */
 export interface Results {
   readonly startMs: number;
   readonly parts: readonly Part[];
   readonly kills: readonly Kill[];
   readonly errors: Violations;
   readonly mismatches: Violations;
-  /** What the log of the orders has done wrong, by what everybody saw and the replicas hold. */
+  /** The violation found in the order log, from the clients' history and the replicas' contents. */
   readonly violation: LogViolation | undefined;
   /** Replicas whose orders were compared. */
   readonly replicas: number;
@@ -32,7 +32,7 @@ export function isFine({ errors, mismatches, violation }: Results): boolean {
   return errors.count === 0 && mismatches.count === 0 && violation === undefined;
 }
 
-/** What others can read: times in seconds from the start, latencies in milliseconds. */
+/** Returns the results for export: times in seconds from the start, latencies in milliseconds. */
 export function figuresOf(results: Results, at: Date): unknown {
   const { startMs, parts, kills, errors, mismatches, violation, replicas } = results;
   const sinceStartS = (ms: number): number => Math.round(ms - startMs) / 1_000;

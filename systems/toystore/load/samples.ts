@@ -1,4 +1,4 @@
-/** What requests of one kind took, each with when it began. */
+/** The latencies of one kind of request, each with its start time. */
 export class Samples {
   #startsMs = new Float64Array(1_024);
   #latenciesMs = new Float64Array(1_024);

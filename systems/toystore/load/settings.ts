@@ -2,7 +2,7 @@ import { HoldfastError } from 'holdfast/std';
 import type { LoadContext } from 'holdfast/topology';
 import { limits } from './limits.ts';
 
-/** What `holdfast load toystore` was told. */
+/** The options of `holdfast load toystore`. */
 export interface Settings {
   /** The chances of an order after a lookup; each is a part of its own. */
   readonly chances: readonly number[];

@@ -8,9 +8,8 @@ import { countOrders, finalLogs } from './replicas.ts';
 import { fieldsOf } from './store-client.ts';
 
 /**
- * Whether the catalog's stock adds up with the orders that there are: what is gone was sold, and what was
- * sold is gone. What an abandoned order has taken may be on its way back: that is waited for, within a bound.
- * Throws `unavailable` when the books cannot be compared.
+ * Checks that the stock taken from the catalog equals the orders. An abandoned order's stock may still be
+ * awaiting release, so this waits up to a timeout. Throws `unavailable` if they cannot be compared.
  */
 export async function stockProblems(
   context: CommandContext,

@@ -13,7 +13,7 @@ export interface Order {
   readonly quantity: number;
 }
 
-/** What came back. Without a status nobody knows whether the request was carried out. */
+/** A response. Without a status it is unknown whether the request was executed. */
 export interface Reply<Data> {
   readonly status: number | undefined;
   /** Undefined unless the status is 200 and the body what the contract says. */
@@ -22,7 +22,7 @@ export interface Reply<Data> {
   readonly problem: string;
 }
 
-/** The toy store as its customers see it: over connections that stay open, one request on each at a time. */
+/** An HTTP client of the toy store, with keep-alive connections and one request at a time on each. */
 export class StoreClient {
   readonly #pool: Pool;
 

@@ -34,7 +34,7 @@ function latencyText(ms: number | null): string {
   return ms < 10 ? ms.toFixed(2) : ms < 100 ? ms.toFixed(1) : ms.toFixed(0);
 }
 
-/** What it means, a sentence a line. */
+/** Returns the conclusions, one sentence per line. */
 export function verdict(results: Results): readonly string[] {
   const { parts, kills, errors, mismatches, violation, replicas } = results;
   const numbered = parts.reduce((sum, { queries }) => sum + queries.count, 0);

@@ -11,8 +11,8 @@ export interface StartedFrontEnd {
 }
 
 /**
- * A front end beside the running one that has no cache: what it costs to do without. No registry lists it, so
- * nobody else finds it, and it ends with this process, whichever way that ends.
+ * Starts a second front end without a cache, for comparison. It is not registered, so no other client finds
+ * it, and it exits with this process, however that ends.
  */
 export async function startUncached(context: LoadContext): Promise<StartedFrontEnd> {
   const catalog = new URL(context.addressOf('toystore-catalog'));
@@ -41,7 +41,7 @@ export async function startUncached(context: LoadContext): Promise<StartedFrontE
   };
 }
 
-/** It tells its parent when it is ready, as it does below `holdfast up`. */
+/** The child reports readiness to its parent, as it does under `holdfast up`. */
 function readyPort(child: ChildProcess): Promise<number> {
   return new Promise((resolve, reject) => {
     let said = '';

@@ -43,7 +43,7 @@ export class CatalogCalls implements Catalog {
         idempotent: true,
         timeoutMs: limits.catalogTimeoutMs,
         attemptTimeoutMs: limits.catalogTimeoutMs,
-        // Not the order's own context: it may go on when whoever ordered has left.
+        // The call has its own context, since it may continue after the client has left.
         context: new CallContext({ random, traceparent }),
       })
       .catch((error: unknown) => describeError(error));
@@ -61,7 +61,7 @@ export class CatalogCalls implements Catalog {
   }
 }
 
-/** Undefined for what is none: it has to be asked again. */
+/** Returns undefined if the response is not a verdict, so that the call has to be retried. */
 function verdictOf({ status }: CallResponse, isRelease: boolean): CatalogAnswer | undefined {
   if (isRelease) return status === 200 ? { kind: 'released' } : undefined;
   switch (status) {

@@ -2,30 +2,30 @@
 export const limits = {
   replicasMax: 9,
 
-  /** A request that says no deadline of its own has so long. */
+  /** The timeout of a request without a deadline of its own. */
   patienceMs: 10_000,
   /**
-   * An order is given up so long before its caller's deadline, at most this share of the time there is: the
-   * caller has to hear of it in time.
+   * An order is abandoned this long before its caller's deadline, but by at most this share of the timeout,
+   * so that the caller receives the failure in time.
    */
   tellingMs: 2_000,
   tellingShare: 0.5,
   /**
-   * A request in the log that nobody asks for any more is given up after this: longer than a caller waits.
+   * A logged request that no client waits for is abandoned after this time, which exceeds a caller's timeout.
    */
   orphanMs: 12_000,
-  /** How often the desk looks at its clock while there is something to do. */
+  /** The purchase coordinator's tick period while it has work. */
   tickMs: 50,
 
-  /** Purchases under way, those among them whose stock the catalog has still to take back. */
+  /** Purchases in flight, including those whose stock the catalog still has to release. */
   purchasesMax: 10_000,
   /** Requests to the catalog at the same time; after a failure one, then one more with each success. */
   catalogAskedMax: 256,
-  /** So many requests for stock may overtake one to take some back. */
+  /** How many reservations may overtake a release. */
   takesBeforeRelease: 32,
-  /** After a failure the catalog is left alone for so long. */
+  /** The pause before the catalog is called again after a failure. */
   catalogRestMs: 100,
-  /** It may wait for a front end's cache lease to run out before it answers. */
+  /** The catalog may wait for a front end's cache lease to expire before it responds. */
   catalogTimeoutMs: 5_000,
 
   /** Characters of a product's name; there is no product with a longer one. */
@@ -42,7 +42,7 @@ export const limits = {
 
   /** Orders of one part of a list that is sent. */
   partOrders: 1_000,
-  /** What Retry-After says when there is too much to do, and when a disk is full. */
+  /** Retry-After for overload, and for a full disk. */
   retryAfterS: 1,
   fullRetryAfterS: 5,
 } as const;

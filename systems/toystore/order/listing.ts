@@ -2,9 +2,7 @@ import { csvField } from '../csv.ts';
 import type { OrderList } from './core/orders.ts';
 import { limits } from './limits.ts';
 
-/**
- * Lists of orders as text, a part at a time: there may be millions. What is ordered meanwhile is not in them.
- */
+/** Streams order lists as text, in parts, since there may be millions. Later orders are not included. */
 
 /**
  * `number,name,quantity` and a line an order, as RFC 4180 has it with line feeds; the same on every replica.

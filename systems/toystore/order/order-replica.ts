@@ -9,7 +9,7 @@ import { PurchaseCoordinator } from './core/purchase-coordinator.ts';
 import { digestOf } from './digest.ts';
 import { limits } from './limits.ts';
 
-/** Where the stock is. Asked twice for the same request it does no more than once. */
+/** The service that holds the stock. Its requests are idempotent. */
 export interface Catalog {
   /** `traceparent`: the trace that it belongs to. */
   take(
@@ -45,7 +45,7 @@ export interface Wish {
   readonly traceparent?: string | undefined;
 }
 
-/** Somebody who has ordered. */
+/** A client that waits for its order. */
 interface Customer {
   readonly done: (answer: OrderAnswer) => void;
   readonly traceparent: string | undefined;
@@ -55,10 +55,10 @@ export type FindAnswer =
   | { readonly kind: 'found'; readonly order: Order }
   | { readonly kind: 'unknown' }
   | { readonly kind: 'busy' }
-  /** Ask the leader. */
+  /** Retry at the leader. */
   | { readonly kind: 'elsewhere' };
 
-/** An order replica without its HTTP: joins the desk, the log and the catalog. */
+/** An order replica without its HTTP layer. It connects the purchase coordinator, the log and the catalog. */
 export class OrderReplica {
   readonly #options: OrderReplicaOptions;
   readonly #coordinator: PurchaseCoordinator;
@@ -113,9 +113,9 @@ export class OrderReplica {
   }
 
   /**
-   * What lay in the buffers of a process that stood still is read with the end of its connection right
-   * behind it. Its caller has long been answered by another replica, perhaps that the order failed: nothing
-   * may come of it any more. In the second turn from now that end is known.
+   * After a process pause, a buffered request is read with the close of its connection right behind it.
+   * Another replica has long since responded to its caller, perhaps that the order failed, so the request
+   * must have no effect. The close is known two event loop turns from now.
    */
   #onceStillThere(ticket: number, act: () => void): void {
     this.#clock.setTimer(0, () => {
@@ -125,7 +125,7 @@ export class OrderReplica {
     });
   }
 
-  /** An order as everybody sees it who asks the leader: whatever was acknowledged before is there. */
+  /** Reads an order at the leader, linearizably: every order acknowledged earlier is found. */
   find(number: number, done: (answer: FindAnswer) => void): void {
     const { log, book } = this.#options;
     log.read((outcome) => {
@@ -138,7 +138,7 @@ export class OrderReplica {
     });
   }
 
-  /** Everybody who waits is told to ask elsewhere. The log is its owner's to close. */
+  /** Redirects all waiting clients. The log's owner closes the log. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -26,7 +26,7 @@ export function sendAnswer(reply: FastifyReply, answer: OrderAnswer, log: OrderL
       sendError(reply, ...refusals[answer.why]);
       return;
     case 'failed': {
-      // Insufficient storage (RFC 4918, 11.5): whoever asks waits for another replica to lead.
+      // Insufficient Storage (RFC 4918, 11.5): the caller waits for another replica to lead.
       const [status, retryAfterS] =
         answer.why === 'full' ? [507, limits.fullRetryAfterS] : [503, limits.retryAfterS];
       sendError(reply.header('retry-after', String(retryAfterS)), status, failures[answer.why]);
@@ -68,7 +68,7 @@ function sendElsewhere(reply: FastifyReply, log: OrderLog, mayHaveExecuted = fal
   const { leader } = log.status();
   const message = leader === undefined ? 'there is no leader yet' : `replica ${leader.id} leads`;
   const told = leader === undefined ? null : { id: leader.id, address: leader.address };
-  // Only said of a purchase that may be made although nobody asks again.
+  // Set only for a purchase that may complete without a retry.
   const doubt = mayHaveExecuted ? { may_have_executed: true } : {};
   sendJson(reply, 421, JSON.stringify({ error: { code: 421, message }, leader: told, ...doubt }));
 }

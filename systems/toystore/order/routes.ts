@@ -24,7 +24,7 @@ interface Numbered {
 /** A path with one slash at its end is the same path. */
 const ends = ['', '/'];
 
-/** What every replica tells everybody: its own view, which may be a moment behind the leader's. */
+/** Registers the public routes. They return this replica's view, which may lag behind the leader's. */
 export function addOpenRoutes(app: FastifyInstance, { book, log }: RoutesOptions): void {
   for (const end of ends) {
     app.get(`/ping${end}`, () => ({ message: 'Order service is responsive' }));
@@ -43,7 +43,7 @@ export function addOpenRoutes(app: FastifyInstance, { book, log }: RoutesOptions
   }
 }
 
-/** What only the leader does, for the front ends. */
+/** Registers the routes that only the leader serves, for the front ends. */
 export function addOrderRoutes(
   app: FastifyInstance,
   options: RoutesOptions,
@@ -90,7 +90,7 @@ function keyIn(header: string | readonly string[] | undefined): string | undefin
 
 const newKey = (random: Random): string => Buffer.from(random.bytes(16)).toString('hex');
 
-/** The length is not known before the end: sent as it is made, as fast as it is taken. */
+/** Streams the body with backpressure, since its length is not known in advance. */
 function send(reply: FastifyReply, type: string, parts: Iterable<string>): FastifyReply {
   return reply.type(`${type}; charset=utf-8`).send(Readable.from(parts, { objectMode: false }));
 }

@@ -2,14 +2,14 @@ import type { Action, ActResult, ProcessRow } from '../../../control/index.ts';
 import { limits } from '../../limits.ts';
 import type { Exit, SupervisorReport, SupervisorView } from './supervisor.ts';
 
-/** The sentences about processes, in one place so that they read alike. */
+/** The messages about processes, kept together so that they are consistent. */
 
 export function exitText({ code, signal }: Exit): string {
   if (signal !== null) return `killed by ${signal}`;
   return code === null ? 'could not be started' : `exited with code ${code}`;
 }
 
-/** Why it does not run, or has trouble running; undefined when all is well. */
+/** Explains why a process is down or unhealthy. Returns undefined if it is healthy. */
 export function problemText(view: SupervisorView, reason: string | undefined): string | undefined {
   const { state, failures, lastExit } = view;
   if (lastExit === undefined || failures === 0) return undefined;
@@ -23,7 +23,7 @@ export function withUndo({ text, undo }: Pick<ActResult, 'text' | 'undo'>): stri
   return undo === undefined ? text : `${text} Undo it with: ${undo}`;
 }
 
-/** What makes an action pointless right now; undefined when it can be done. */
+/** Explains why an action does not apply now. Returns undefined if it does. */
 export function refusal(instance: string, action: Action, view: SupervisorView): ActResult | undefined {
   const { state, pid } = view;
   const alive = pid !== undefined;
@@ -62,7 +62,7 @@ export function refusal(instance: string, action: Action, view: SupervisorView):
   }
 }
 
-/** What `up` says about a change in the life of a process. */
+/** Returns the log line of `up` for a change in a process's state. */
 export function reportText(instance: string, report: SupervisorReport, reason: string | undefined): string {
   switch (report.kind) {
     case 'ready': {
@@ -93,7 +93,7 @@ export function readyText(rows: readonly Pick<ProcessRow, 'state'>[], tookMs: nu
   return `${ready} of ${rows.length} are ready after ${duration(tookMs)}`;
 }
 
-/** What a start still waits for. */
+/** Names the processes that startup still waits for. */
 export function slowStartText(
   rows: readonly Pick<ProcessRow, 'instance' | 'state'>[],
   tookMs: number,

@@ -1,7 +1,7 @@
 import type { Action, ActResult, ProcessRow, ProcessState } from '../../../control/index.ts';
 import { withUndo } from './describe.ts';
 
-/** What callers will feel of an action that was asked for, said before it is done. */
+/** Returns warnings about an action's effect on callers, to be printed before it runs. */
 export function forewarnings(
   action: Action,
   rows: readonly ProcessRow[],
@@ -17,7 +17,10 @@ export function forewarnings(
   return [...lonely, ...unlistedText(rows, meant)];
 }
 
-/** Those who call go to another instance meanwhile, if there is one; not so of the other servers. */
+/**
+ * Callers of a service fail over to another instance, if there is one. That does not hold for the other
+ * servers.
+ */
 function lonelyText(row: ProcessRow, rows: readonly ProcessRow[], meant: readonly ProcessRow[]): string[] {
   const { role, service, instance } = row;
   if (role !== 'service' && role !== 'gateway') return [];
@@ -41,7 +44,7 @@ function unlistedText(rows: readonly ProcessRow[], meant: readonly ProcessRow[])
     : [`What starts now is not listed and finds no instance yet: ${withUndo(absence)}`];
 }
 
-/** Why the registry lists nobody, and what to do; undefined when it should. */
+/** Explains why the registry is unavailable, and the remedy. Returns undefined if it should be available. */
 export function absenceOf(registry: ProcessState): Pick<ActResult, 'text' | 'undo'> | undefined {
   if (registry === 'paused')
     return { text: 'the registry is paused.', undo: 'npx holdfast resume registry' };

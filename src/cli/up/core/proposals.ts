@@ -1,8 +1,8 @@
 import type { ProcessSpec } from '../../../topology/index.ts';
 
 /**
- * The lines a system proposes to try, with `{echo-b}` or `{gateway}` replaced by where that service's first
- * instance listens. Other braces stay. A line about a server that the topology does without is left out.
+ * Returns a system's suggested commands, with `{echo-b}` or `{gateway}` replaced by the address of that
+ * service's first instance. Other braces stay. A line about a server that the topology omits is dropped.
  */
 export function proposals(
   lines: readonly string[],

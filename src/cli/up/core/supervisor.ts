@@ -3,12 +3,13 @@ import { type Core, must, unreachable } from '../../../std/index.ts';
 import { limits } from '../../limits.ts';
 
 /**
- * The life of one supervised process. It runs until it is asked to stop; when it ends by itself it is started
- * again after a pause that doubles from 50 ms to 1 s, and starts from 50 ms again once it has lived for 5 s.
- * After such a crash the next process is on probation: it counts as ready only once it has outlived the last.
+ * Supervises one process. It runs until it is stopped. After an unrequested exit it is restarted with a
+ * backoff that doubles from 50 ms to 1 s, and is reset once it has run for 5 s. After a crash the next
+ * process is on probation: it counts as ready only once it has outlived the previous one.
  *
- * Invariants: at most one life at a time, a new one only after `exited` of the last; at most one timer: the
- * backoff's while there is no life and one is wanted, the drain's while a life drains, else the probation's.
+ * Invariants: there is at most one incarnation at a time, and a new one only after `exited` of the last.
+ * There is at most one timer: for the backoff while no incarnation runs and one is wanted, for the drain
+ * while one drains, and otherwise for the probation.
  */
 export type SupervisorEvent = { readonly atMs: number } & (
   | { readonly kind: Command }
@@ -59,11 +60,13 @@ export interface SupervisorView {
   /** When the state was entered. */
   readonly sinceMs: number;
   readonly pid: number | undefined;
-  /** It is ready, and callers can find it: the registry has told them, if it is announced to one. */
+  /** The process is ready and discoverable: if it registers, the registry has notified its callers. */
   readonly known: boolean;
   /** How often it was started again. */
   readonly restarts: number;
-  /** Ends in a row, none of them asked for and none after a steady life. 0: it is not crashing. */
+  /**
+   * Consecutive unrequested exits, none after a steady run. 0 means that the process is not crash-looping.
+   */
   readonly failures: number;
   readonly lastExit: Exit | undefined;
 }
@@ -75,9 +78,9 @@ interface Life {
   incarnation: string | undefined;
   listed: boolean | undefined;
   paused: boolean;
-  /** Asked to stop, or stopping by itself. */
+  /** The process is stopping, on request or by itself. */
   draining: boolean;
-  /** Its end was asked for. */
+  /** The exit was requested. */
   asked: boolean;
   /** When it first said that it is ready. */
   readyMs: number | undefined;
@@ -192,7 +195,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     const life = this.#life;
     if (life === undefined) return [{ kind: 'cancel-timer' }];
     life.asked = true;
-    // A second SIGTERM would make it give up what it still answers.
+    // A second SIGTERM would abort its requests in flight.
     if (life.draining) return [];
     life.draining = true;
     const effects: SupervisorEffect[] = [
@@ -219,7 +222,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     life.incarnation = incarnation ?? life.incarnation;
     life.listed = listed;
     if (state === 'draining' && !life.draining) {
-      // Somebody else sent it a signal. It gets as long as if we had.
+      // Another process signalled it. It gets the same drain timeout as if the supervisor had.
       life.draining = true;
       return [{ kind: 'set-timer', delayMs: limits.drainMaxMs }];
     }

@@ -7,8 +7,8 @@ import type { Ejection } from './ejector.ts';
 import type { Member } from './member.ts';
 
 /**
- * All at once, but restarts one after the other: a service of several instances goes on meanwhile. The next
- * one is stopped only when the last is ready and callers know that.
+ * Acts on all members concurrently, except for restarts, which are rolling so that a service with several
+ * instances stays available. The next one stops only when the previous is ready and callers know it.
  */
 export async function actOnAll(
   members: readonly Member[],
@@ -35,7 +35,7 @@ export async function actOnAll(
   return results;
 }
 
-/** Does one action to one process and resolves once it took effect, with a sentence about it. */
+/** Applies one action to one process, and resolves to a message once it has taken effect. */
 async function act(
   member: Member,
   action: Exclude<Action, Ejection>,
@@ -85,7 +85,7 @@ async function started(
   registry: Member | undefined,
 ): Promise<ActResult> {
   const { instance } = member.spec;
-  // The life before may still be draining; its end is not what is asked about.
+  // The previous incarnation may still be draining. Its exit is not the result of this action.
   await member.until(({ pid }) => pid !== pidBefore && pid !== undefined, stopMaxMs);
   await member.until(({ state }) => state !== 'starting', limits.readyWaitMaxMs);
   // It may end meanwhile, which settles it as well.
@@ -102,7 +102,7 @@ async function started(
   return { instance, ok: false, text: `${unlisted}: ${why}` };
 }
 
-/** Something else happened than what was asked for. */
+/** The result for a process that reached another state than the requested one. */
 function interrupted(member: Member): ActResult {
   const { view, reason } = member;
   const { instance } = member.spec;

@@ -15,7 +15,7 @@ import { clusterKeyFile, readClusterKey } from './data-folder.ts';
 import { type DrillClient, drillClient } from './drill-client.ts';
 import { isAlive, type RunRecord, readRunFile } from './run-file.ts';
 
-/** A running `up`, from outside. */
+/** The client of a running `up`. */
 export interface ControlClient {
   readonly record: RunRecord;
   list(): Promise<ProcessList>;
@@ -29,11 +29,11 @@ export type Found =
   | { readonly kind: 'nothing' }
   /** It was killed; what it ran has ended with it. */
   | { readonly kind: 'dead'; readonly record: RunRecord }
-  /** Its process lives and does not answer. */
+  /** The process of `up` is alive but does not respond. */
   | { readonly kind: 'silent'; readonly record: RunRecord }
   /** Its key is not known here. `why` is one sentence. */
   | { readonly kind: 'locked'; readonly record: RunRecord; readonly why: string }
-  /** What runs cannot be told: the record is broken, and nobody mends it. */
+  /** The state is unknown: the run file is corrupt, and no `up` repairs it. */
   | { readonly kind: 'unreadable'; readonly error: unknown };
 
 /** Finds the `up` that a data folder belongs to. */

@@ -17,7 +17,7 @@ import { HoldfastError, keyHeader } from '../../../std/index.ts';
 import { limits } from '../../limits.ts';
 import type { Drills } from './drills.ts';
 
-/** What a running `up` does for commands from other terminals. */
+/** The operations that a running `up` offers to other commands. */
 export interface Controlled {
   list(): ProcessList;
   act(request: ActRequest, who: 'operator' | 'drill'): Promise<ActAnswer>;
@@ -35,7 +35,7 @@ export function startControlServer(
   key: string,
   controlled: Controlled,
 ): Promise<{ server: Server; port: number }> {
-  /** Who has not shown the key yet, the oldest first: they never keep those out who have it. */
+  /** Unauthenticated connections, oldest first. They can never lock out a client that has the key. */
   const strangers = new Set<Socket>();
   const server = createServer(
     { connectionsCheckingInterval: limits.controlCheckMs },
@@ -71,7 +71,7 @@ export function startControlServer(
   });
 }
 
-/** What to answer; nothing where the answer has begun and goes on, or where there is nothing to say. */
+/** Returns the response body, or nothing for a streamed or empty response. */
 async function answer(
   request: IncomingMessage,
   response: ServerResponse,
@@ -157,7 +157,7 @@ const wrong = (what: string): HoldfastError =>
 
 function send(response: ServerResponse, status: number, body: unknown): void {
   const text = `${JSON.stringify(body ?? {})}\n`;
-  // One answer a connection: `up` is not held open by a client that keeps its own.
+  // One response per connection, so that a keep-alive client cannot keep `up` from exiting.
   response.writeHead(status, { 'content-type': 'application/json', connection: 'close' });
   response.end(text);
 }

@@ -12,7 +12,7 @@ import {
 import { dirname, join } from 'node:path';
 import { HoldfastError, must } from '../../../std/index.ts';
 
-/** The folder a topology keeps everything in: logs, the cluster key, what runs, the services' own data. */
+/** The folder that holds a topology's logs, cluster key, run file and service data. */
 export interface DataFolder {
   readonly path: string;
   readonly logs: string;
@@ -28,7 +28,7 @@ export function makeDataFolder(path: string): void {
   }
 }
 
-/** For the one that has claimed it: makes the key when there is none. Throws one sentence as well. */
+/** Opens a claimed folder, and creates the key if it is missing. Throws with a one-sentence message. */
 export function openDataFolder(path: string): DataFolder {
   try {
     return { path, logs: logsOf(path), clusterKey: clusterKeyOf(path) };
@@ -72,14 +72,17 @@ export function readClusterKey(path: string): string | undefined {
   throw new HoldfastError('failed_precondition', `${file} holds no key (${keyRule}): ${mend}.`);
 }
 
-/** What the services take: anything else would only fail in each of them. */
+/** Whether services accept this key. Any other would make each of them fail. */
 export const isClusterKey = (key: string): boolean => /^[\x21-\x7e]{1,512}$/.test(key);
 export const keyRule = 'one line of 1 to 512 printable ASCII characters without spaces';
 const mend = 'remove it, and the next holdfast up makes a new one';
 
 export const clusterKeyFile = (path: string): string => join(path, 'cluster.key');
 
-/** Made once: written beside and linked into place, so that nobody reads half of it or makes a second. */
+/**
+ * Creates the key once. It is written to a temporary file and linked into place, so that no process reads a
+ * partial key or creates a second one.
+ */
 function clusterKeyOf(path: string): string {
   const known = readClusterKey(path);
   if (known !== undefined) {

@@ -10,8 +10,8 @@ export interface DemoSurroundings extends DemoContext {
 }
 
 /**
- * Gives each system something to look at. Where that fails, or this process ends on the way, the next start
- * goes on with it, until it was complete once: what people do with it afterwards is theirs.
+ * Loads each system's demo data. If that fails or is interrupted, the next start resumes it. Once it has
+ * completed it never runs again, so that users' changes are kept.
  */
 export async function runDemos(
   systems: Topology['systems'],
@@ -33,6 +33,9 @@ export async function runDemos(
   }
 }
 
-/** Beside the data that it tells of, to be removed with it. No service is called so: names have no dots. */
+/**
+ * The marker is stored beside the demo data, to be removed with it. Service names have no dots, so it cannot
+ * clash with one.
+ */
 const markOf = (dataFolder: string, system: string): string =>
   join(dataFolder, 'data', `${system}.demo-complete`);

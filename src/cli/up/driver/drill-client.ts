@@ -16,7 +16,7 @@ import { keyHeader } from '../../../std/index.ts';
 import { limits } from '../../limits.ts';
 import { actWaitMs } from './act-wait.ts';
 
-/** What a running `up` does for drills. */
+/** The drill operations of a running `up`. */
 export interface DrillClient {
   /**
    * Begins one, which is this process's own until it is stopped or the process ends. The signal is aborted
@@ -30,7 +30,7 @@ export interface DrillClient {
   impose(plan: FaultPlan): Promise<unknown>;
   /** Undoes everything that a drill may have broken. */
   heal(): Promise<HealAnswer>;
-  /** Ends the one that runs, whoever runs it. Resolves when all is healed. */
+  /** Stops the running drill, whichever client started it. Resolves when all faults are removed. */
   stop(): Promise<StopAnswer>;
 }
 

@@ -6,7 +6,7 @@ import { Lines } from './lines.ts';
 
 // By way of the package root: the compiled package has this file in dist, and the executable in src.
 const bin = fileURLToPath(new URL('../../../../src/cli/bin.mjs', import.meta.url));
-/** Nothing that the command line would take for an option, or could not carry. */
+/** Excludes names that the command line would parse as an option, or could not pass. */
 const namePattern = /^[a-z][a-z0-9-]*$/;
 
 export interface DrillSurroundings {
@@ -16,15 +16,15 @@ export interface DrillSurroundings {
 }
 
 /**
- * Runs a drill as `holdfast drill` does in a terminal: a process of its own, whose clients take nothing from
- * `up`. Resolves once it has begun. Rejects with `failed_precondition` and its own words when it does not,
- * and with `invalid_argument` for what cannot name a drill or a system.
+ * Runs `holdfast drill` as a child process, so that its clients do not load `up`. Resolves once the drill has
+ * started. Rejects with `failed_precondition` and the child's message if it does not, and with
+ * `invalid_argument` for a malformed drill or system name.
  */
 export async function startDrill(
   { drill, system }: DrillRequest,
   { configFile, dataFolder, environment }: DrillSurroundings,
 ): Promise<object> {
-  // `holdfast drill stop` answers too, but begins nothing.
+  // `holdfast drill stop` is a valid command too, but starts no drill.
   if (!namePattern.test(drill) || drill === 'stop') throw noSuch('drill', drill);
   if (!namePattern.test(system)) throw noSuch('system', system);
   const options = ['--config', configFile, '--data', dataFolder];

@@ -24,21 +24,21 @@ export interface DrillsOptions {
 
 interface Held {
   readonly request: DrillRequest;
-  /** Open for as long as somebody runs the drill. */
+  /** Stays open as long as a client runs the drill. */
   readonly response: ServerResponse;
   /** Settles when nothing more is done for it, with whether all is healed. */
   readonly over: PromiseWithResolvers<boolean>;
   hasVerdict: boolean;
-  /** Nobody holds it any more; what it has broken is being healed. */
+  /** The client has released the drill, and its faults are being removed. */
   isOver: boolean;
   /** Ends the drill of a process that hangs. */
   silence: NodeJS.Timeout | undefined;
 }
 
 /**
- * The one drill that may run at a time. Whoever runs it keeps a connection open; when that ends, whichever
- * way, everything is healed that a drill may have broken. A drill begins when all are ready, so what it has
- * to go back to is known.
+ * Allows one drill at a time. The client that runs it keeps a connection open. When that closes, for any
+ * reason, every fault that a drill can inject is removed. A drill starts only when all instances are ready,
+ * so the state to restore is known.
  */
 export class Drills {
   readonly #options: DrillsOptions;
@@ -122,8 +122,8 @@ export class Drills {
   }
 
   /**
-   * The drill that runs. Throws `failed_precondition` when it is over: what it has asked for just before must
-   * not break anything that is being healed.
+   * Returns the running drill. Throws `failed_precondition` if it is over, so that a late request cannot
+   * inject a fault during recovery.
    */
   requireOne(): Held {
     if (this.#held !== undefined && !this.#held.isOver) return this.#held;
@@ -182,7 +182,7 @@ export class Drills {
 
 const nameOf = ({ drill, system }: DrillRequest): string => `${drill} of ${system}`;
 
-/** One JSON object a line, until somebody has had enough. */
+/** Streams one JSON object per line until either side closes. */
 function openLines(response: ServerResponse): void {
   response.writeHead(200, { 'content-type': 'application/x-ndjson', connection: 'close' });
   response.flushHeaders();

@@ -10,8 +10,8 @@ export type Ejection = Extract<Action, 'eject' | 'restore'>;
 const path = '/_holdfast/ejection';
 
 /**
- * Has services tell their callers to pass them over, and to choose them again. One after the other, whoever
- * asks: the last one that takes calls is never ejected.
+ * Ejects instances from load balancing and restores them. Requests from all clients are serialized, so that
+ * the last instance that takes calls is never ejected.
  */
 export class Ejector {
   readonly #clusterKey: string;

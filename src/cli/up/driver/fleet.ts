@@ -9,8 +9,9 @@ import type { SupervisorView } from '../core/supervisor.ts';
 import { Member, type MemberSurroundings } from './member.ts';
 
 /**
- * Who stops after whom: the gateway first, so that nothing new comes in; the registry after those that say
- * good-bye to it; the collector when nobody has anything left to tell. The console shows it to the end.
+ * The gateway stops first, so that no new request comes in. The registry stops after the services that
+ * deregister from it, and the collector after those that send telemetry. The console shows the shutdown to
+ * the end.
  */
 export const stopOrder = ['gateway', 'service', 'engine', 'registry', 'collector', 'console'] as const;
 
@@ -56,9 +57,8 @@ export class Fleet {
   }
 
   /**
-   * The engines first, then the registry, the others together as soon as it is ready, and those that only
-   * watch when they hold nobody up.
-   * Resolves when all are ready, or were not within the time.
+   * Starts the engines, then the registry, then all services at once. The collector and the console start
+   * once they no longer slow the others. Resolves when all are ready, or at the timeout.
    */
   async start(): Promise<void> {
     const engines = this.#of('engine');
@@ -133,7 +133,7 @@ export class Fleet {
   }
 }
 
-/** Ready, or taken out of the start by somebody: stopped or paused by hand. */
+/** Waits until each member is ready, or an operator has stopped or paused it. */
 async function settled(members: readonly Member[], waitMs: number): Promise<boolean> {
   const isCalm = ({ state }: SupervisorView): boolean => ['ready', 'paused', 'stopped'].includes(state);
   const calm = await Promise.all(members.map((member) => member.until(isCalm, Math.max(0, waitMs))));

@@ -2,13 +2,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { limits } from '../../limits.ts';
 
 /**
- * What outlives a killed `up` for a second: a small shell that learns over a pipe which processes there are.
- * The pipe's end is the death of `up`, whichever way. Processes that listen to their own channel have begun
- * to drain by then; the paused ones are woken so that they can, and what is left after a second is killed.
- * Each leads a process group and what it started lives on in there: a group is left while it has members.
- * A pid is touched only while its start time is the one it had when it was told: pids are used again. Without
- * a process of that pid the group is the one that was told: a group keeps its id to itself. (`kill -s`: some
- * shells take no group after `kill -KILL`.)
+ * A small shell script that outlives a killed `up` by a second. It receives the pids of the children over a
+ * pipe, and EOF on the pipe means that `up` has died. Children that watch their IPC channel are draining by
+ * then. Paused ones are resumed so that they can, and any that remain after a second are killed. Each child
+ * leads a process group that holds its descendants, and a group exists while it has members. Pids are reused,
+ * so a pid is signalled only if its start time is the recorded one. If no process has that pid, the group is
+ * still the recorded one, because a group's id is not reused while it exists. (`kill -s`: some shells accept
+ * no group after `kill -KILL`.)
  */
 const script = `
 started() {
@@ -66,7 +66,7 @@ export class Guard {
     this.#shell = shell;
     for (const pid of this.#pids) this.#tell(`+${pid}`);
     shell.once('exit', () => {
-      // Somebody killed it: another takes its place while there is something to guard.
+      // The guard was killed. It is replaced as long as there are processes to guard.
       if (this.#shell === shell && this.#pids.size > 0) this.start();
     });
   }

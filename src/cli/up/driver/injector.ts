@@ -6,7 +6,7 @@ import type { Member } from './member.ts';
 
 const path = '/_holdfast/faults';
 
-/** Puts faults into the services of a topology, and takes them out again. */
+/** Injects faults into the services of a topology, and removes them. */
 export class Injector {
   readonly #clusterKey: string;
   /** Those that may have faults. One that was started anew has none. */

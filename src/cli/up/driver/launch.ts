@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { Breakage } from '../../../host/index.ts';
 import type { GatewayConfig, ProcessSpec } from '../../../topology/index.ts';
 
-/** How the console reaches this `up`, and what its visitors need. */
+/** How the console reaches this `up`, and how its users authenticate. */
 export interface ConsoleSettings {
   readonly controlPort: number;
   readonly controlKey: string;
@@ -18,7 +18,9 @@ export interface LaunchSettings {
   readonly registries: readonly string[];
   /** Base address of the collector, when there is one. */
   readonly collector: string | undefined;
-  /** What the console has to know, asked for when it starts: the control server listens by then. */
+  /**
+   * Returns the console's settings. It is called when the console starts, once the control server listens.
+   */
   readonly console: () => ConsoleSettings | undefined;
   readonly clusterKey: string;
   readonly faults: boolean;
@@ -50,7 +52,7 @@ export function environmentOf(
     ...(!['127.0.0.1', '0.0.0.0', '::'].includes(settings.host) && { HOLDFAST_ALSO_LOOPBACK: 'true' }),
     HOLDFAST_INSTANCE: spec.instance,
     ...programVariables(spec),
-    // Undefined takes away what `up` itself was started with: `ps` tells the truth.
+    // Undefined removes a value inherited from `up`, so that `ps` shows the effective one.
     HOLDFAST_WEIGHT: spec.weight?.toString(),
     HOLDFAST_ZONE: spec.zone,
     HOLDFAST_REGISTRY: registries.length === 0 ? 'none' : registries.join(','),
@@ -73,7 +75,7 @@ export function programVariables({ service, program }: ProcessSpec): Record<stri
   return { HOLDFAST_SERVICE: service, HOLDFAST_COMMAND: program.command, HOLDFAST_HEALTH: program.health };
 }
 
-/** Telemetry goes to the collector, unless somebody has said where to. */
+/** Telemetry goes to the collector, unless another endpoint is configured. */
 export function telemetryVariables({
   environment,
   collector,
@@ -95,7 +97,7 @@ function consoleVariables({ console, dataFolder }: LaunchSettings): Record<strin
   };
 }
 
-/** The short form, a list of routes, where nothing else is said. */
+/** Uses the short form, a list of routes, if the config has nothing else. */
 export function gatewayText(gateway: GatewayConfig): string {
   const { routes, ...settings } = gateway;
   const isShort = Object.values(settings).every((setting) => setting === undefined);
@@ -103,8 +105,8 @@ export function gatewayText(gateway: GatewayConfig): string {
 }
 
 /**
- * A process of its own session: the terminal's Ctrl-C and hang-up reach `up` alone, which stops the others in
- * order. Its IPC channel tells it when `up` is gone.
+ * Spawns a process in its own session, so that Ctrl-C and SIGHUP reach only `up`, which stops the others in
+ * order. The process detects the death of `up` through its IPC channel.
  */
 export function launch(spec: ProcessSpec, settings: LaunchSettings): ChildProcess {
   return spawn(process.execPath, [fileURLToPath(spec.main), ...spec.args], {

@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import { limits } from '../../limits.ts';
 
-/** Cuts a byte stream into lines. A line over its bound is given up to there, the rest of it skipped. */
+/** Splits a byte stream into lines. A line over the limit is truncated. */
 export class Lines {
   readonly #decoder = new StringDecoder('utf8');
   readonly #give: (line: string) => void;

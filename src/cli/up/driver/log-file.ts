@@ -11,10 +11,10 @@ import {
 import { limits } from '../../limits.ts';
 
 /**
- * The log of one process: each line with its time in front, so that `holdfast logs` can put several in order.
- * At its bound it becomes `<file>.1`, which replaces the last one: never more than two such files.
- * Written at once, so that a kill of `up` loses no line. While it cannot be written (a full disk) lines are
- * lost; it is tried again once a second, and tells how many are missing. No line is ever written in part.
+ * The log file of one process. Each line starts with its time, so that `holdfast logs` can merge files. At
+ * the size limit the file is rotated to `<file>.1`, so there are at most two. Writes are synchronous, so that
+ * killing `up` loses no line. While writes fail (a full disk), lines are dropped; the file is retried once a
+ * second and then records how many are missing. No line is ever written in part.
  */
 export class LogFile {
   readonly #file: string;
@@ -80,7 +80,9 @@ export class LogFile {
     return fd;
   }
 
-  /** Somebody may have removed, replaced or emptied the file: an open one would be written unseen. */
+  /**
+   * Detects that the file was removed, replaced or truncated. Writes to the open descriptor would be lost.
+   */
   #look(): void {
     if (this.#fd === undefined) return;
     const there: Stats | undefined = statSync(this.#file, { throwIfNoEntry: false });

@@ -7,7 +7,7 @@ import { type About, OwnLogs, ownName } from './own-logs.ts';
 /** Colours of the instances' names, in the order they are given out. Red is left to errors. */
 const paints = ['36', '33', '35', '32', '34', '96', '93', '95', '92', '94'];
 
-/** Everybody's output: on the terminal with the name in front, and each in its own file. */
+/** Writes the output of all processes to the terminal, prefixed by name, and to one file per process. */
 export class Log {
   readonly #output: Output;
   readonly #files = new Map<string, LogFile>();
@@ -33,7 +33,7 @@ export class Log {
     this.#ownLogs.tell(level, text, about);
   }
 
-  /** From now on its own lines go where the services' do. `variables`: what services are told of that. */
+  /** Starts exporting the log of `up` to the services' log endpoint, which `variables` configure. */
   export(variables: Readonly<Record<string, string | undefined>>): void {
     void this.#ownLogs.open(variables);
   }

@@ -28,7 +28,7 @@ export interface MemberSurroundings {
   deregister(member: Member, incarnation: string): void;
 }
 
-/** One supervised process: runs the effects of its core. */
+/** Drives one supervised process by executing the effects of its core. */
 export class Member {
   readonly spec: ProcessSpec;
   readonly #surroundings: MemberSurroundings;
@@ -75,7 +75,7 @@ export class Member {
     this.#happened({ kind: command, atMs: performance.now() });
   }
 
-  /** Whether `holds` became true within the time. It is asked after everything that happens. */
+  /** Resolves to whether `holds` became true before the timeout. It is evaluated after every event. */
   until(holds: (view: SupervisorView) => boolean, waitMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const settle = (outcome: boolean): void => {

@@ -13,9 +13,9 @@ export interface About {
 const itself: About = { service: ownName, instance: ownName };
 
 /**
- * Sends what `up` itself says to where its services send their logs. What is about an instance stands among
- * the lines of that: there somebody looks for why it was gone, and it cannot tell itself. Lines wait until it
- * is opened, when all services have started: what sends them takes time to load.
+ * Exports the log lines of `up` to the services' log endpoint. A line about an instance is attributed to that
+ * instance, because a user looks there for the cause of a crash, which the instance cannot log itself. Lines
+ * are buffered until `open`, after all services have started, since the exporter is slow to load.
  */
 export class OwnLogs {
   readonly #opened = Promise.withResolvers<((resource: Attributes) => Exporter) | undefined>();
@@ -37,7 +37,7 @@ export class OwnLogs {
     });
   }
 
-  /** `variables`: those that tell a service where its telemetry goes. */
+  /** `variables` are those that configure a service's telemetry endpoint. */
   async open(variables: Readonly<Record<string, string | undefined>>): Promise<void> {
     if (this.#isOpen) return;
     this.#isOpen = true;
@@ -58,7 +58,7 @@ export class OwnLogs {
     );
   }
 
-  /** Sends what is left, if somebody still takes it. */
+  /** Flushes the remaining lines, if the endpoint still accepts them. */
   async close(): Promise<void> {
     if (!this.#isOpen) return;
     await this.#opened.promise;

@@ -2,9 +2,9 @@ import { limits } from '../../limits.ts';
 import { ancestors, factsOf, runs } from './processes.ts';
 
 /**
- * `npm start` runs `up` below npm and a shell. A kill of npm leaves both behind, and whoever killed npm meant
- * everything. Calls `lost` once when one of those above ends. A plain shell above is not watched: `up` put
- * into the background outlives it on purpose.
+ * Calls `lost` once when npm or its shell exits. `npm start` runs `up` below both; killing npm leaves the
+ * shell and `up` behind, although the user meant to stop everything. A plain parent shell is not watched,
+ * because an `up` in the background outlives it on purpose.
  */
 export function watchParents(env: NodeJS.ProcessEnv, lost: () => void): () => void {
   const watched = watchedParents(env).map((pid) => ({ pid, startTicks: factsOf(pid)?.startTicks }));

@@ -18,8 +18,8 @@ export type PortsOutcome =
   | { readonly ok: false; readonly lines: readonly string[] };
 
 /**
- * Whether every port is free, tried by listening on it, and a free one where any will do. With `waitMs` ports
- * in use are waited for that long: those who hold them are about to end.
+ * Checks that every port is free by listening on it, and picks a free one where any will do. Ports in use are
+ * awaited for `waitMs`, since their owners are about to exit.
  */
 export async function checkPorts(
   host: string,
@@ -46,7 +46,9 @@ interface Tried {
   readonly failure: string | undefined;
 }
 
-/** Holds them all until the last is tried: nobody is given a free port that another of them wants. */
+/**
+ * Holds every port until the last is tried, so that no process is assigned a free port that another needs.
+ */
 async function tryAll(host: string, wanted: readonly WantedPort[]): Promise<(WantedPort & Tried)[]> {
   const servers: Server[] = [];
   const tried: (WantedPort & Tried)[] = [];

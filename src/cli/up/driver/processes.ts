@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { promisify } from 'node:util';
 
-/** What the operating system tells about other processes: from /proc on Linux, elsewhere what tools know. */
+/** Information about another process: from /proc on Linux, and from system tools elsewhere. */
 export interface ProcessFacts {
   readonly parentPid: number;
   /** Clock ticks from boot to the start: with the pid it names one process for ever (until a reboot). */
@@ -56,7 +56,9 @@ export interface PortOwner {
   readonly commandLine: string | undefined;
 }
 
-/** Who listens on a TCP port; undefined when that cannot be told (another user's process, no tool). */
+/**
+ * Finds the listener on a TCP port. Returns undefined if that is unknown (another user's process, no tool).
+ */
 export async function portOwner(port: number): Promise<PortOwner | undefined> {
   if (process.platform === 'linux') return linuxPortOwner(port);
   return process.platform === 'win32' ? undefined : lsofPortOwner(port);

@@ -2,8 +2,8 @@ import { request } from 'node:http';
 import { limits } from '../../limits.ts';
 
 /**
- * Tells the registry that an instance is gone: callers learn of a crash within milliseconds instead of when
- * its lease ends. Best effort: without an answer the lease does it.
+ * Deregisters an instance, so that callers learn of a crash within milliseconds instead of when its lease
+ * expires. This is best effort: if the registry does not respond, the lease still expires.
  */
 export function deregister(
   registry: string,

@@ -4,16 +4,15 @@ import { limits } from '../../limits.ts';
 import { runs } from './processes.ts';
 
 /**
- * `up.json`: which `up` a data folder belongs to, and how to reach it. It is created exclusively, so that of
- * two that start together one gets the folder. One that was killed leaves it behind: its process is gone, and
- * the next may take its place. A living `up` writes it anew when somebody removed or broke it: who cannot
- * read it waits for that.
+ * `up.json` records which `up` owns a data folder, and how to reach it. It is created exclusively, so only
+ * one of two concurrent starts gets the folder. A killed `up` leaves it behind, and the next may replace it.
+ * A running `up` rewrites it if it is removed or corrupted, and a reader that cannot parse it waits for that.
  */
 export interface RunRecord {
   /** Random, new at every `up`. */
   readonly id: string;
   readonly pid: number;
-  /** Tells the process from a later one with the same pid; undefined where that cannot be known. */
+  /** Distinguishes the process from a later one with the same pid. Undefined where it is not available. */
   readonly startTicks?: string | undefined;
   /** Port of the control server; undefined for the moment until it listens. */
   readonly port?: number | undefined;
@@ -44,8 +43,8 @@ export function isAlive({ pid, startTicks }: RunRecord): boolean {
 }
 
 /**
- * Throws what the file system says when the record cannot be written, or the one there cannot be replaced.
- * `answers` tells whether the control server of a record whose process lives is really there.
+ * Throws the file system's error if the record cannot be written or replaced. `answers` checks whether the
+ * control server of a record whose process is alive responds.
  */
 export async function claimFolder(
   folder: string,
@@ -72,8 +71,8 @@ export async function claimFolder(
 }
 
 /**
- * Writes the record of the one that has the folder, unless it stands there already. False when the folder is
- * another's by now; that one's record is left alone.
+ * Writes the owner's record unless it is already there. Returns false, and leaves the file alone, if another
+ * `up` now owns the folder.
  */
 export function writeRunRecord(folder: string, record: RunRecord): boolean {
   const found = readRunFile(folder);
@@ -86,20 +85,20 @@ export function writeRunRecord(folder: string, record: RunRecord): boolean {
   return true;
 }
 
-/** Looks after the record until the function it gives is called. */
+/** Keeps the record intact until the returned function is called. */
 export function keepRunRecord(folder: string, record: RunRecord): () => void {
   const timer = setInterval(() => {
     try {
       writeRunRecord(folder, record);
     } catch {
-      // It is tried again; until then the others say that nothing answers.
+      // The write is retried. Until then, other commands report that `up` does not respond.
     }
   }, limits.recordLookMs);
   timer.unref();
   return () => clearInterval(timer);
 }
 
-/** Gives the folder up, if it is still this one's. */
+/** Releases the folder, if this `up` still owns it. */
 export function releaseFolder(folder: string, id: string): void {
   const found = readRunFile(folder);
   if (found.kind !== 'record' || found.record.id !== id) return;
@@ -132,7 +131,7 @@ function create(folder: string, record: RunRecord): boolean {
   return place(folder, record, tryLink);
 }
 
-/** Writes beside and moves or links into place, so that nobody reads half of it. */
+/** Writes a temporary file and renames or links it into place, so that no reader sees a partial record. */
 function place<T>(folder: string, record: RunRecord, move: (draft: string, file: string) => T): T {
   const draft = `${runFileOf(folder)}.${record.id}`;
   try {

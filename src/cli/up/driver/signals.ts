@@ -4,9 +4,9 @@ import { underLauncher } from './parents.ts';
 export type StopSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
 /**
- * Calls `first` for the first signal to stop and `second` for the next one that means it again. A hang-up
- * comes with no one left to insist, so it never counts as the second. npm and bin.mjs pass on a Ctrl-C that
- * the terminal has sent to everybody: what comes that close is the same one.
+ * Calls `first` on the first stop signal and `second` on a deliberate repeat. SIGHUP never counts as a
+ * repeat, since the user is gone. npm and bin.mjs forward a Ctrl-C that the terminal has already sent to the
+ * whole group, so signals that arrive close together count as one.
  */
 export function onStopSignals(
   env: NodeJS.ProcessEnv,

@@ -5,7 +5,7 @@ export interface Bucket {
   readonly count: number;
 }
 
-/** A histogram: what is kept of many measurements. Buckets are in order and do not overlap. */
+/** A histogram. Its buckets are sorted and do not overlap. */
 export interface Distribution {
   readonly count: number;
   readonly sum: number;
@@ -13,9 +13,9 @@ export interface Distribution {
 }
 
 /**
- * What was measured between two states of one histogram; undefined when it began again in between. Its
- * buckets may have become wider meanwhile, as those of an exponential histogram do: what was in a narrow one
- * is taken off the one that holds its middle.
+ * Returns the difference between two states of a histogram, or undefined if it was reset in between. The
+ * buckets of an exponential histogram may have widened, so a narrow bucket is subtracted from the one that
+ * contains its midpoint.
  */
 export function subtract(later: Distribution, earlier: Distribution): Distribution | undefined {
   if (later.count < earlier.count) return undefined;
@@ -62,9 +62,9 @@ export class Mixture {
   }
 
   /**
-   * The value that a share of the measurements does not exceed, taken as even within a bucket, as Prometheus'
-   * `histogram_quantile` does: a bucket without a lower bound begins at 0, and of one without an upper bound
-   * the lower one is told. Undefined without measurements, or without buckets.
+   * Estimates a quantile by linear interpolation within a bucket, as Prometheus' `histogram_quantile` does. A
+   * bucket without a lower bound starts at 0, and one without an upper bound yields its lower bound. Returns
+   * undefined without measurements or without buckets.
    */
   quantile(share: number): number | undefined {
     const buckets = [...this.#buckets].toSorted(([a], [b]) => a - b);

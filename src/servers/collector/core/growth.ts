@@ -1,7 +1,7 @@
 /**
- * What was added between the points of a series that counts up: OpenTelemetry's metrics data model,
- * "Resets and gaps" and "Cumulative streams: inserting true reset points". A series that begins again, as
- * with every restart of its process, loses nothing of what it counted since.
+ * Computes the increase between the points of a cumulative series, following OpenTelemetry's metrics data
+ * model, "Resets and gaps" and "Cumulative streams: inserting true reset points". A series that is reset, as
+ * at every process restart, loses nothing that it has counted since.
  */
 export interface Reading<Value> {
   readonly timeMs: number;
@@ -10,7 +10,7 @@ export interface Reading<Value> {
   readonly value: Value;
 }
 
-/** What was added in a time. */
+/** The increase over an interval. */
 export interface Growth<Value> {
   readonly fromMs: number;
   readonly toMs: number;

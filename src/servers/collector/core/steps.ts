@@ -1,10 +1,10 @@
-/** Steps of equal length: what a chart has a value for each of. */
+/** Time steps of equal length. A chart has one value per step. */
 export class Steps {
   readonly startMs: number;
   readonly stepMs: number;
   readonly count: number;
 
-  /** Whole steps that hold the time from `fromMs` to `toMs`, the same ones whenever they are asked for. */
+  /** Covers `fromMs` to `toMs` with whole steps, aligned so that every query gets the same boundaries. */
   constructor(fromMs: number, toMs: number, stepMs: number) {
     this.stepMs = stepMs;
     this.startMs = Math.floor(fromMs / stepMs) * stepMs;
@@ -20,8 +20,8 @@ export class Steps {
   }
 
   /**
-   * Tells each step that a time touches the share of that time that lies in it: as if what happened had been
-   * even. A moment without length lies in one step.
+   * Spreads an interval evenly over the steps that it overlaps, and passes each its share. An interval of
+   * zero length falls into one step.
    */
   spread(fromMs: number, toMs: number, add: (step: number, share: number) => void): void {
     const first = Math.floor((fromMs - this.startMs) / this.stepMs);

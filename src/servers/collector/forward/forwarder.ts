@@ -21,8 +21,8 @@ export interface ForwardTally {
 }
 
 /**
- * Passes requests on to another OTLP backend, as they came. It never holds up what comes in: what the backend
- * does not take waits, within a bound, and is sent again as OTLP asks for.
+ * Forwards requests unchanged to another OTLP backend. It never blocks ingestion: requests that the backend
+ * does not accept wait in a bounded queue, and are retried as OTLP specifies.
  */
 export class Forwarder {
   readonly tally: ForwardTally = { sent: 0, dropped: 0, refused: 0 };

@@ -4,8 +4,8 @@ import { finished } from 'node:stream';
 const roomBytesMin = 64 * 1024;
 
 /**
- * Reads a body. `hold` hears of each piece before it is kept, and refuses the rest by throwing. All go into
- * one buffer: a client may send byte by byte, and a buffer for each would take a hundred times the room.
+ * Reads a body. `hold` is called before each chunk is kept, and rejects the rest by throwing. All chunks
+ * share one buffer: a client may send byte by byte, and a buffer each would take a hundred times the memory.
  */
 export function readBody(request: IncomingMessage, hold: (bytes: number) => void): Promise<Buffer> {
   return new Promise((resolve, reject) => {
@@ -30,7 +30,7 @@ export function readBody(request: IncomingMessage, hold: (bytes: number) => void
     request.on('data', onData);
     finished(request, { writable: false }, (error) => {
       if (error) reject(error);
-      // A copy of its own size: whoever keeps it keeps no more.
+      // Copies to an exact-size buffer, so that retaining the body retains no spare capacity.
       else resolve(Buffer.from(room.subarray(0, length)));
     });
   });

@@ -7,7 +7,7 @@ import type {
 /** `[lower, upper, count]`: measurements above `lower` and up to `upper`. Null is no bound, as in JSON. */
 export type StoredBucket = readonly [lower: number | null, upper: number | null, count: number];
 
-/** Both kinds of histograms as one: buckets that say their bounds, without those that are empty. */
+/** Converts both kinds of histogram to one form: non-empty buckets with explicit bounds. */
 
 /** Undefined when bounds and counts do not belong together. */
 export function explicitBuckets({

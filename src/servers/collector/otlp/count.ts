@@ -4,9 +4,8 @@ import type { Budget } from './budget.ts';
 import type { Reader } from './reader.ts';
 
 /**
- * How many values a body holds, told from its bytes alone. What is read becomes objects, which take up to
- * sixty times the room of their bytes: a body with too many is refused before the first of them is made.
- * Counting ends soon after `max`.
+ * Counts the values in a body without decoding it. Decoded objects take up to sixty times the memory of their
+ * bytes, so a body with too many is rejected before any is allocated. Counting stops soon after `max`.
  */
 
 /** The lists whose items are records, by their names in protobuf and in JSON. */

@@ -28,7 +28,7 @@ import { readSpans } from './traces.ts';
 export const signals = ['logs', 'traces', 'metrics'] as const;
 export type Signal = (typeof signals)[number];
 
-/** A request as it came. */
+/** An undecoded request. */
 export interface Parcel {
   readonly signal: Signal;
   readonly isJson: boolean;
@@ -36,7 +36,10 @@ export interface Parcel {
   readonly body: Uint8Array;
 }
 
-/** Throws `out_of_range` when it is too large unpacked, `invalid_argument` when it is no gzip. */
+/**
+ * Decompresses a body. Throws `out_of_range` if the result is too large, and `invalid_argument` if it is not
+ * gzip.
+ */
 export function unpack({ isGzipped, body }: Parcel): Uint8Array {
   if (!isGzipped) return body;
   try {
@@ -50,8 +53,8 @@ export function unpack({ isGzipped, body }: Parcel): Uint8Array {
 type Encoding = Pick<Parcel, 'signal' | 'isJson'>;
 
 /**
- * What an unpacked body brings. Throws `invalid_argument` when it cannot be read, and `out_of_range` when it
- * brings too much: all or nothing. `budget` tells afterwards how much it expanded to.
+ * Decodes a decompressed body, all or nothing. Throws `invalid_argument` if it is malformed, and
+ * `out_of_range` if it holds too much. Afterwards `budget` has its expanded size.
  */
 export function decode(encoding: Encoding, body: Uint8Array, nowMs: number, budget = new Budget()): Batch {
   checkValues(encoding, body);
@@ -137,7 +140,7 @@ function fromHex(name: string, length: number, value: JsonValue): JsonValue {
   return Buffer.from(value, 'hex').toString('base64');
 }
 
-/** The same memory. */
+/** Returns a Buffer view without copying. */
 function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength);
 }

@@ -22,7 +22,7 @@ export function fieldOf(name: string, value: Plain): Field {
   };
 }
 
-/** Most fields were there before, in other records: they are known by their bytes. */
+/** Most attributes recur across records, so they are cached by their bytes. */
 const known = new Map<string, Field>();
 
 /** A KeyValue. */

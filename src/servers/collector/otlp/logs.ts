@@ -9,8 +9,8 @@ import { InstrumentationScopeSchema, ResourceSchema } from './schema.ts';
 import { sourceOf, textOf, validId } from './values.ts';
 
 /**
- * Log records are by far the most that comes in. They become rows straight from protobuf: to have messages
- * made by the generated codec first takes three times the work. The numbers are those of the fields in
+ * Log records are by far the largest volume, so they are converted to rows straight from protobuf. Going
+ * through the generated codec takes three times the work. The numbers are the field numbers in
  * opentelemetry/proto/logs/v1/logs.proto.
  */
 
@@ -48,7 +48,7 @@ export function readLogs(
   return records;
 }
 
-/** The first field of what holds records: whose they are. Nothing says that it stands in front of them. */
+/** Reads the first field, the resource or scope of the records. It need not precede them on the wire. */
 function headOf<Schema extends DescMessage>(
   reader: Reader,
   end: number,
@@ -105,7 +105,7 @@ function readLog(
   return { source, timeMs, level, traceId, spanId, body, fields: json, words };
 }
 
-/** What a search finds a record by besides its body: its trace, its values, and each field as a whole. */
+/** Returns a record's search terms besides its body: its trace, its values, and each attribute as a whole. */
 function wordsOf(fields: readonly Field[], traceId: Buffer | null): string {
   let words = traceId === null ? '' : traceId.toString('hex');
   for (const field of fields) {

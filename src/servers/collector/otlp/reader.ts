@@ -1,8 +1,8 @@
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 
 /**
- * Reads protobuf in its place: a part is known by where it ends, and nothing is made that is not kept. Throws
- * an error that says what is wrong with the bytes.
+ * Reads protobuf in place: a part is identified by its end offset, and nothing is allocated unless it is
+ * kept. Throws an error that describes the malformed bytes.
  */
 export class Reader extends BinaryReader {
   readonly #bytes: Buffer;
@@ -25,7 +25,7 @@ export class Reader extends BinaryReader {
     this.pos = end;
   }
 
-  /** Goes to each message in the field `number` of the one that ends at `end`, and tells where it ends. */
+  /** Seeks to each message in field `number` of the message that ends at `end`, and yields where it ends. */
   *messages(number: number, end: number): Generator<number> {
     while (this.pos < end) {
       const [field, wireType] = this.tag();

@@ -10,7 +10,7 @@ import {
 
 export const contentTypes = { json: 'application/json', protobuf: 'application/x-protobuf' } as const;
 
-/** The body that answers a request, in the encoding that it came in. */
+/** Returns the body of a success response, in the encoding of the request. */
 export function successOf(signal: Signal, isJson: boolean, { refused, message }: Stored): string | Buffer {
   const rejected = BigInt(refused.reduce((total, [, count]) => total + count, 0));
   // Unset when all was taken: clients take anything else for a partial success.

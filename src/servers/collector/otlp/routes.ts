@@ -9,7 +9,7 @@ import { contentTypes, failureOf, successOf } from './responses.ts';
 export function addOtlp(app: FastifyInstance, intake: Intake, requireKey: onRequestHookHandler): void {
   app.register(async (scope) => {
     scope.removeAllContentTypeParsers();
-    // Read below, by whoever knows how much waits already.
+    // The handler reads the body itself, because it knows how much is already queued.
     scope.addContentTypeParser('*', (_request, _body, done) => done(null));
     scope.addHook('onSend', async (request, reply, payload) => {
       return reply.statusCode < 400 ? payload : statusInstead(request, reply, String(payload));
@@ -31,7 +31,7 @@ export function addOtlp(app: FastifyInstance, intake: Intake, requireKey: onRequ
   });
 }
 
-/** What runs on this machine may send without the key: any program that speaks OTLP, as it is. */
+/** Local clients need no key, so that any OTLP program works unchanged. */
 export function unlessLocal(requireKey: onRequestHookHandler): onRequestHookHandler {
   return function (request, reply, done) {
     if (isLoopback(request.ip.replace(/^::ffff:/, ''))) done();

@@ -82,7 +82,7 @@ export function msOf(nanoseconds: bigint): number {
   return Number(nanoseconds / 1_000_000n);
 }
 
-/** Undefined for an id that is none: of another length, or all zeroes. */
+/** Returns undefined for an invalid id: one of the wrong length, or all zeroes. */
 export function validId<Id extends Uint8Array>(id: Id, length: number): Id | undefined {
   return id.length === length && id.some((byte) => byte !== 0) ? id : undefined;
 }

@@ -86,7 +86,7 @@ export class ReadableSlice {
     return this.#prepared(sql).all(...values.map(exact)) as Row[];
   }
 
-  /** Row by row: whoever asks may stop when there is enough. */
+  /** Iterates row by row, so that the caller can stop early. */
   each(sql: string, ...values: readonly SQLInputValue[]): Iterable<Row> {
     return this.#prepared(sql).iterate(...values.map(exact)) as Iterable<Row>;
   }

@@ -5,9 +5,9 @@ import { limits } from '../limits.ts';
 import type { SeriesKind } from '../records.ts';
 import type { Combine, SeriesQuery } from './series.ts';
 
-/** One line of a chart for each measure; null in steps that nothing is known of. */
+/** One series for each measure. Steps without data are null. */
 export interface Answered {
-  /** What is asked for in `by`, with this group's values. */
+  /** The attributes of the query's `by`, with this group's values. */
   readonly by: Readonly<Record<string, string>>;
   /** A counter has `rate`, a histogram `rate`, `mean` and `p99` and so on, the others have `value`. */
   readonly measures: Readonly<Record<string, readonly (number | null)[]>>;
@@ -90,8 +90,8 @@ export class Group {
   }
 
   /**
-   * Until when all that still go on have told. Later steps would show a fall where only points are missing.
-   * A series that is overdue by a half has ended: it holds nobody up.
+   * The time up to which all live series have reported. Later steps would show a drop where points are only
+   * missing. A series that is overdue by half its period counts as ended, and does not hold the others back.
    */
   #toldUntil(): number {
     let newestMs = 0;

@@ -1,7 +1,7 @@
 import type { SeriesKind } from '../records.ts';
 import type { Archive } from './archive.ts';
 
-/** Somebody who has sent telemetry. */
+/** An instance that has sent telemetry. */
 export interface KnownInstance {
   readonly service: string;
   readonly instance: string;
@@ -41,7 +41,7 @@ export interface KnownMetric {
   readonly kind: SeriesKind;
 }
 
-/** What has been measured, by name. */
+/** Lists the known metrics by name. */
 export function findMetrics(archive: Archive): KnownMetric[] {
   const found = new Map<string, KnownMetric>();
   for (const rows of archive.ask((slice) => slice.all('SELECT DISTINCT name, unit, kind FROM series'))) {

@@ -73,8 +73,8 @@ export function countLogs(archive: Archive, query: LogCountQuery): LogCounts {
 }
 
 /**
- * From ids alone, or without words from what was counted as they came. Step and origin are one number: to
- * group by two takes half as long again.
+ * Counts from ids alone or, without search terms, from the counts made at ingestion. Step and origin are
+ * packed into one number, because grouping by two takes half as long again.
  */
 function countSlice(
   slice: ReadableSlice,
@@ -102,7 +102,7 @@ function countSlice(
 
 const seconds = [10, 20, 30, 60, 120, 300, 600, 1_200, 1_800, 3_600, 7_200, 14_400, 21_600, 43_200, 86_400];
 
-/** A round one; counts are kept in steps of ten seconds. */
+/** Picks a round step. Counts are stored in steps of ten seconds. */
 function stepFor(lengthMs: number): number {
   const step = seconds.find((each) => lengthMs / (each * 1_000) <= limits.countStepsMax - 1);
   return (step ?? Math.ceil(lengthMs / limits.countStepsMax / 86_400_000) * 86_400) * 1_000;

@@ -2,7 +2,7 @@ import { fieldWord } from '../otlp/fields.ts';
 import { type Level, type LogRecord, levels } from '../records.ts';
 import { matches, type Term, termsOf } from './words.ts';
 
-/** Which log records are meant. An empty list or text means all. */
+/** Selects log records. An empty list or text matches all. */
 export interface LogFilter {
   /** See words.ts. */
   readonly text: string;
@@ -14,12 +14,12 @@ export interface LogFilter {
   readonly instances: readonly string[];
 }
 
-/** Whether a value is among those that are meant; an empty list means all. */
+/** Whether a list contains the value. An empty list matches all. */
 export function isMeant<T>(list: readonly T[], value: T): boolean {
   return list.length === 0 || list.includes(value);
 }
 
-/** What of a filter the text index answers. */
+/** Returns the terms of a filter that the full-text index can match. */
 export function indexedTerms({ text, trace, fields }: LogFilter): Term[] {
   const whole = [
     ...fields.map(([name, value]) => fieldWord(name, value)),
@@ -28,7 +28,7 @@ export function indexedTerms({ text, trace, fields }: LogFilter): Term[] {
   return [...termsOf(text), ...whole.map((word) => ({ text: word, isPrefix: false, isExcluded: false }))];
 }
 
-/** The same for records that are just coming in. */
+/** Returns the filter as a predicate for incoming records. */
 export function logTest(filter: LogFilter): (record: LogRecord) => boolean {
   const terms = indexedTerms(filter);
   return ({ source, level, body, words }) =>

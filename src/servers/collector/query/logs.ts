@@ -15,13 +15,13 @@ export interface LogQuery extends LogFilter {
   readonly after?: LogPlace | undefined;
 }
 
-/** The place of a record in the order: the latest first, and of the same time those that came in last. */
+/** A record's position in the result order: latest first, with ties broken by latest arrival. */
 export interface LogPlace {
   readonly sliceMs: number;
   readonly id: number;
 }
 
-/** A log record as it is answered. */
+/** A log record in a query result. */
 export interface FoundLog {
   readonly timeMs: number;
   readonly level: Level;
@@ -47,10 +47,10 @@ interface Found {
   readonly record: FoundLog;
 }
 
-/** The latest records that a filter means. */
+/** Returns the latest records that match a filter. */
 export function findLogs(archive: Archive, query: LogQuery): LogPage {
   let found: Found[] = [];
-  // One more than asked for says whether there is a next page.
+  // One record beyond the limit shows whether there is a next page.
   const enough = query.limit + 1;
   for (const some of archive.ask((slice) => searchSlice(slice, query, enough, found[enough - 1]))) {
     found = [...found, ...some].toSorted(latestFirst).slice(0, enough);
@@ -66,7 +66,7 @@ function latestFirst(a: Found, b: Found): number {
   return b.timeMs - a.timeMs || b.place.sliceMs - a.place.sliceMs || b.place.id - a.place.id;
 }
 
-/** `last`: the earliest that would be answered as it stands; what is earlier is of no use. */
+/** `last` is the earliest record of the page so far. Earlier ones cannot be part of it. */
 function searchSlice(
   slice: ReadableSlice,
   query: LogQuery,
@@ -111,7 +111,7 @@ function endBefore(after: LogPlace | undefined, { startMs, epochMs }: ReadableSl
   return lowestId(startMs > after.sliceMs ? timeMs : timeMs + 1, epochMs);
 }
 
-/** Without words to look for. Only steps that have some of those who are meant are read. */
+/** Scans without search terms. It reads only the steps that have a matching source. */
 function* scan(
   slice: ReadableSlice,
   condition: OriginCondition,
@@ -165,7 +165,7 @@ function charsOf({ body, fields }: Row): number {
   return String(body).length + String(fields).length;
 }
 
-/** As much of a page as an answer may hold, one record at least. */
+/** Truncates a page to the response size limit, keeping at least one record. */
 function withinChars(found: readonly Found[]): readonly Found[] {
   let chars = 0;
   const end = found.findIndex((each, index) => {

@@ -4,7 +4,7 @@ import { failureOf, type Question, type ThreadReply } from '../thread.ts';
 import { Archive } from './archive.ts';
 import { type QueryAsk, type QueryNews, queries } from './thread.ts';
 
-/** The thread that reads: a long search holds up neither what comes in nor who watches. */
+/** The reader thread, which keeps a long search from blocking ingestion and live tails. */
 const channel = must(parentPort, 'a channel to the main thread');
 const { folder } = workerData as { readonly folder: string };
 const archive = new Archive(folder, (startMs, error) => {

@@ -8,10 +8,10 @@ interface OriginFilter {
   readonly instances: readonly string[];
 }
 
-/** The end of a WHERE, for a column that holds ids or origins; empty when everybody is meant. */
+/** A WHERE suffix for a column of ids or origins. It is empty if all sources match. */
 export type OriginCondition = (column: string) => string;
 
-/** Who sent it, and its level, asked of ids alone. Undefined when the slice has nobody who is meant. */
+/** Filters by source and level, using ids alone. Returns undefined if no source in the slice matches. */
 export function originCondition(slice: ReadableSlice, filter: OriginFilter): OriginCondition | undefined {
   const sources = slice.sourcesOf(filter.services, filter.instances);
   if (sources?.length === 0) return undefined;

@@ -3,8 +3,8 @@ import { didYouMean } from '../../../topology/index.ts';
 import { limits } from '../limits.ts';
 
 /**
- * The parameters of a query, as they stand in its address. Whatever cannot be meant is refused with
- * `invalid_argument`: a mistyped name would otherwise find too much.
+ * Parses the URL parameters of a query. Anything unknown or malformed is rejected with `invalid_argument`,
+ * because a mistyped name would otherwise match too much.
  */
 export class QueryString {
   readonly #given: Readonly<Record<string, unknown>>;

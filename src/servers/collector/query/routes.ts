@@ -23,7 +23,7 @@ const range = ['from', 'to'];
 const who = ['service', 'instance'];
 const logFilter = [...who, 'text', 'trace', 'field', 'level'];
 
-/** What the console asks; docs/reference/collector.md describes it. */
+/** Registers the query API that the console uses. docs/reference/collector.md describes it. */
 export function addQueries(app: FastifyInstance, options: QueryOptions): void {
   const { reader, clock, requireKey } = options;
   const asking: Asking = {
@@ -67,7 +67,7 @@ function addLogQueries(app: FastifyInstance, { internal, read, ask }: Asking, ta
     return ask('logCounts', { ...filterOf(query), ...query.range });
   });
 
-  // A HEAD of an endless answer would be endless too.
+  // A HEAD request for a stream would never end.
   app.get('/v1/logs/tail', { ...internal, exposeHeadRoute: false }, (request, reply) => {
     tails.open(reply.raw, filterOf(read(request, logFilter)));
     reply.hijack();
@@ -140,7 +140,7 @@ function addMetricQueries(app: FastifyInstance, { internal, read, ask }: Asking)
   });
 }
 
-/** Checked here, so that whoever asks hears of it. */
+/** Validates the filter here, so that the client receives the error. */
 function filterOf(query: QueryString): LogFilter {
   const trace = query.text('trace');
   const filter: LogFilter = {

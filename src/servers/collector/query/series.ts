@@ -37,7 +37,7 @@ export interface SeriesAnswer {
   /** Start of each step. */
   readonly timesMs: readonly number[];
   readonly groups: readonly Answered[];
-  /** There are more groups than are answered. */
+  /** There are more groups than the result holds. */
   readonly isCut: boolean;
 }
 
@@ -103,7 +103,7 @@ function growthIn({ isDelta, readings }: Line, steps: Steps): Iterable<Growth<Di
   return readings.map(({ startMs, timeMs, value }) => ({ fromMs: startMs || timeMs, toMs: timeMs, value }));
 }
 
-/** The series of a slice that are meant, by all that tells them apart in any slice. */
+/** Returns the matching series of a slice, keyed by an identity that is stable across slices. */
 function linesIn(
   slice: ReadableSlice,
   query: SeriesQuery,
@@ -135,7 +135,7 @@ function linesIn(
   return found;
 }
 
-/** Looks a name up in what a series says of itself, then in what its source does. Empty when nobody does. */
+/** Looks a name up in the series' attributes, then in its resource's. A missing value is empty. */
 function valuesOf({ service, instance, resource }: Source, fields: Fields): (name: string) => string {
   let more: Fields | undefined;
   return (name) => {
@@ -148,8 +148,8 @@ function valuesOf({ service, instance, resource }: Source, fields: Fields): (nam
 }
 
 /**
- * With the one before, from which the first step is counted, and the one after. Of points that stand for all
- * since a start, the last of each quarter of a step says enough, as long as each start has its own.
+ * Reads the points of the range, plus the one before, which the first step needs, and the one after. For
+ * cumulative points the last of each quarter step suffices, provided that each start time keeps its own.
  */
 function readingsOf(
   slice: ReadableSlice,

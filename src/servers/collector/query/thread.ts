@@ -6,7 +6,7 @@ import { findSeries, type SeriesQuery } from './series.ts';
 import { findTrace, findTraces, type TraceQuery } from './traces.ts';
 import { findUnshipped, type ShippingCursor } from './unshipped.ts';
 
-/** What the reading thread can be asked. */
+/** The queries that the reader thread runs. */
 export const queries = {
   logs: (archive: Archive, query: LogQuery) => findLogs(archive, query),
   logCounts: (archive: Archive, query: LogCountQuery) => countLogs(archive, query),

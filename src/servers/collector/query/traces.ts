@@ -21,9 +21,9 @@ export interface TraceQuery {
   readonly durationMaxMs: number;
   /** Only spans that failed. */
   readonly onlyErrors: boolean;
-  /** Only traces in which somebody was served: none of calls that a service makes of its own accord. */
+  /** Only traces in which a request was served, not background calls that a service starts itself. */
   readonly onlyServed: boolean;
-  /** Only traces that failed as a whole: whoever asked got no good answer, however often it was tried. */
+  /** Only traces that failed as a whole: the client got no successful response, even after retries. */
   readonly onlyFailed: boolean;
 }
 
@@ -76,7 +76,9 @@ const served = having(`kind IN (${servedKinds.join()})`);
 const isError = `id % ${idParts.marks} = 1`;
 const failedAsAWhole = having(`parent IS NULL AND ${isError}`);
 
-/** The latest traces with a span that fits in every respect. One with several may be on several pages. */
+/**
+ * Returns the latest traces with a span that matches every filter. One with several may be on several pages.
+ */
 export function findTraces(archive: Archive, query: TraceQuery): TracePage {
   const found = new Set<string>();
   let next: SpanPlace | undefined;
@@ -94,7 +96,7 @@ export function findTraces(archive: Archive, query: TraceQuery): TracePage {
   return { traces, next };
 }
 
-/** The spans of a trace by their start, whatever was sent twice once. `traceId`: 32 hex digits. */
+/** Returns a trace's spans by start time, without duplicates. `traceId` has 32 hex digits. */
 export function findTrace(archive: Archive, traceId: string): FoundSpan[] {
   return spansOf(archive, Buffer.from(traceId, 'hex'), '*');
 }
@@ -107,7 +109,7 @@ function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, pl
   if (condition === undefined) return [];
   const failed = query.onlyErrors || query.onlyFailed ? ` AND ${isError}` : '';
   const asked = [...(query.onlyServed ? [served] : []), ...(query.onlyFailed ? [failedAsAWhole] : [])];
-  // They may be large, and are read only for whoever asks for some.
+  // Attributes may be large, so they are read only if the query filters on them.
   const fields = query.fields.length === 0 ? `'{}' AS fields` : 'fields';
   const rows = slice.each(
     `SELECT id, trace, ${fields} FROM spans WHERE id >= ? AND id < ? ${condition('id')} ${failed}
@@ -128,7 +130,7 @@ function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, pl
       continue;
     }
     found.set(name, { sliceMs: slice.startMs, id: Number(rowId) });
-    // One more than asked for says whether there is a next page.
+    // One trace beyond the limit shows whether there is a next page.
     if (found.size >= query.limit + 1) break;
   }
   return [...found];
@@ -142,7 +144,7 @@ function hasFields(json: string, wanted: TraceQuery['fields']): boolean {
   );
 }
 
-/** All of a span but what may be large. */
+/** The columns of a span, except those that may be large. */
 const outline = `id, span, parent, name, kind, start_us, duration_us,
   '' AS status, '{}' AS fields, '{}' AS events`;
 

@@ -2,9 +2,9 @@ import { HoldfastError } from '../../../std/index.ts';
 import { limits } from '../limits.ts';
 
 /**
- * What somebody types to find log records: `timeout "connection refused" pay* -retry`. All words have to be
- * there, in any order; words in quotes one after the other; `*` at the end stands for any rest; `-` in front
- * says what must not be there. Case and accents do not count.
+ * A term of a log search such as `timeout "connection refused" pay* -retry`. All words must occur, in any
+ * order. Quotes make a phrase, a trailing `*` matches any suffix, and a leading `-` excludes. Case and
+ * accents are ignored.
  */
 export interface Term {
   readonly text: string;
@@ -12,7 +12,7 @@ export interface Term {
   readonly isExcluded: boolean;
 }
 
-/** Throws `invalid_argument` when it says only what must not be there, or too much. */
+/** Throws `invalid_argument` if the search has only exclusions, or too many terms. */
 export function termsOf(text: string): Term[] {
   // SQLite would read no further than a NUL.
   const terms = [...text.replaceAll('\0', ' ').matchAll(/(-?)(?:"([^"]*)"?|([^\s"]+))(\*?)/g)].map(

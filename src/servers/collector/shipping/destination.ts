@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 import type { LogDocument } from './document.ts';
 import type { ShippingSettings } from './settings.ts';
 
-/** What became of one document. One that is `delayed` is sent again. */
+/** The outcome for one document. A `delayed` one is retried. */
 export type Outcome =
   | { readonly kind: 'stored' }
   | { readonly kind: 'delayed' | 'rejected'; readonly why: string };

@@ -40,8 +40,8 @@ export function freeBytesBeside(folder: string): number {
 }
 
 /**
- * Gives its room back at once, also while somebody reads it. What is not removed is found at the next start:
- * Windows keeps files that are open.
+ * Frees a slice's disk space at once, even while it is being read. Windows cannot remove open files, so any
+ * that remain are found at the next start.
  */
 export function removeSlice(folder: string, startMs: number): void {
   const file = fileOf(folder, startMs);

@@ -11,8 +11,8 @@ import type { StoreAsk, Stored, StoreNews, StoreOptions } from './thread.ts';
 import { Writer } from './writer.ts';
 
 /**
- * The thread that writes: it reads requests and stores what they bring. What has come meanwhile goes into one
- * transaction, so that it keeps up the better the more there is; each is answered once it is in the file.
+ * The writer thread decodes requests and stores their records. Requests that queue up share one transaction,
+ * so throughput rises with load. Each is acknowledged once it is in the file.
  */
 const channel = must(parentPort, 'a channel to the main thread');
 const { nowMs: startMs, ...options } = workerData as StoreOptions;
@@ -86,7 +86,7 @@ function store(taken: readonly Taken[], nowMs: number): void {
   tails.offer(taken.flatMap(({ batch }) => batch.logs));
 }
 
-/** `beyond`: what the store had no room for. */
+/** `beyond` counts the records that exceeded the store's limits. */
 function outcomeOf(batch: Batch, beyond: Refusals): Stored {
   const { refused } = batch;
   const stored = recordsIn(batch) - beyond.total;

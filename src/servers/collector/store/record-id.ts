@@ -41,8 +41,8 @@ export function originOf(origin: number): Origin {
 }
 
 /**
- * Gives places in the order to records that come sorted by time. When a millisecond is full, as with clocks
- * that tell whole seconds, they go on in the next one.
+ * Assigns sequence positions to records sorted by time. When a millisecond is full, as with clocks that have
+ * a resolution of seconds, the positions continue in the next one.
  */
 export class Places {
   readonly #latestBetween: (low: number, high: number) => number | null;

@@ -1,6 +1,6 @@
 /**
- * A slice: the telemetry that came in for a while, as a SQLite file of its own. Old telemetry is let go of by
- * removing files, which costs nothing and gives the room back at once.
+ * A slice is a SQLite file with the telemetry of one period. Retention deletes whole files, which is cheap
+ * and frees the space at once.
  */
 
 /** Kept in `user_version`. Files of another version are left alone until they are too old. */

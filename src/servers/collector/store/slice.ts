@@ -20,7 +20,7 @@ export class Slice {
   /** Ids that were given, by what they stand for. */
   readonly #sources = new Map<string, number>();
   readonly #series = new Map<string, number>();
-  /** The one that was asked for last: a request has many records of few. */
+  /** The most recently used source: a request has many records from few sources. */
   #recent: { readonly source: Source; readonly id: number | Reason } | undefined;
 
   /** Whom the present transaction has something of. */
@@ -177,7 +177,7 @@ export class Slice {
   }
 }
 
-/** Or why it has none. `tooMany`: there is no room for another one. */
+/** Returns the id, or why there is none. `tooMany`: the slice is at its limit. */
 function idOf(
   known: Map<string, number>,
   { add, find }: { readonly add: StatementSync; readonly find: StatementSync },

@@ -5,7 +5,7 @@ import { type LogRecord, levels } from '../records.ts';
 
 export type TellTail = (tail: number, records: readonly FoundLog[], left: number) => void;
 
-/** Who wants to hear of records as they come in. */
+/** The subscribers to incoming log records. */
 export class Tails {
   readonly #tests = new Map<number, (record: LogRecord) => boolean>();
   readonly #tell: TellTail;

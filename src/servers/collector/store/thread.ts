@@ -4,12 +4,12 @@ import type { FoundLog } from '../query/logs.ts';
 import type { Reason } from '../refusals.ts';
 import type { WriterEvent, WriterOptions } from './writer.ts';
 
-/** What the writing thread begins with. */
+/** The options of the writer thread. */
 export interface StoreOptions extends WriterOptions {
   readonly nowMs: number;
 }
 
-/** What the writing thread is asked and tells. It has no clock: it is told the time. */
+/** Requests to the writer thread. It has no clock, so the requests carry the time. */
 export type StoreAsk =
   | {
       readonly kind: 'store';
@@ -17,10 +17,10 @@ export type StoreAsk =
       readonly key?: string | undefined;
       readonly nowMs: number;
     }
-  /** Tells of records that a filter means from now on, until it is asked without one. */
+  /** Subscribes to new records that match a filter. A request without a filter unsubscribes. */
   | { readonly kind: 'tail'; readonly tail: number; readonly filter: LogFilter | undefined };
 
-/** How a request ended, once what it brought is in the file. */
+/** The outcome of a request, once its records are in the file. */
 export interface Stored {
   readonly stored: number;
   readonly refused: readonly (readonly [Reason, number])[];

@@ -23,7 +23,7 @@ export type WriterEvent =
 
 export type DropReason = 'age' | 'budget' | 'full-disk';
 
-/** Writes into the latest slice, begins new ones, and lets go of the oldest. */
+/** Writes to the latest slice, rotates slices, and deletes the oldest. */
 export class Writer {
   readonly #options: WriterOptions;
   readonly #observe: (event: WriterEvent) => void;
@@ -45,8 +45,8 @@ export class Writer {
   }
 
   /**
-   * Stores all of it, or nothing. Returns what each batch has beyond what a slice can tell apart. Throws
-   * `unavailable` when the disk does not take it.
+   * Stores all batches atomically. Returns, for each, what exceeded the slice's cardinality limits. Throws
+   * `unavailable` if the disk write fails.
    */
   write(batches: readonly Batch[], nowMs: number): Refusals[] {
     const slice = this.#slice;
@@ -69,7 +69,7 @@ export class Writer {
     }
   }
 
-  /** Whoever writes again opens a new slice. */
+  /** The next write opens a new slice. */
   close(): void {
     const slice = this.#slice;
     if (slice === undefined) return;

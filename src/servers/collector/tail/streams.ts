@@ -11,8 +11,8 @@ import type { Thread } from '../thread.ts';
 type TailNews = Extract<StoreNews, { readonly type: 'tail' }>;
 
 /**
- * Live tails: log records as they come in, as server-sent events. Whoever does not read what it is sent is
- * told so and ended; nobody else waits for it.
+ * Streams incoming log records as server-sent events. A client that does not keep up is notified and
+ * disconnected, so that it delays no other.
  */
 export class TailStreams {
   readonly #store: Thread<StoreAsk, StoreNews>;
@@ -28,7 +28,7 @@ export class TailStreams {
     this.#log = log;
   }
 
-  /** Throws `resource_exhausted` before anything is answered when there are too many. */
+  /** Throws `resource_exhausted`, before any response is sent, if there are too many tails. */
   open(response: ServerResponse, filter: LogFilter): void {
     if (this.#open.size >= limits.tailsMax) throw busy(`${limits.tailsMax} tails are open`);
     this.#count += 1;
@@ -67,7 +67,7 @@ export class TailStreams {
       return;
     }
     response.end(formatEvent('end', { why }));
-    // Who still does not read holds its memory no longer.
+    // Frees the memory of a client that still does not read.
     this.#clock.setTimer(limits.keepAliveMs, () => response.destroy());
   }
 

@@ -3,7 +3,7 @@ import type { Delta, Table, TableName, Tables } from '../wire.ts';
 export const noTables: Tables = { instances: {}, services: {}, edges: {}, marks: {} };
 const names = Object.keys(noTables) as readonly TableName[];
 
-/** What turns one state of the tables into another. */
+/** Computes the delta between two states of the tables. */
 export function differenceOf(earlier: Tables, later: Tables, atMs: number): Delta {
   const set: Partial<Record<TableName, Table<unknown>>> = {};
   const gone: Partial<Record<TableName, string[]>> = {};
@@ -17,7 +17,7 @@ export function differenceOf(earlier: Tables, later: Tables, atMs: number): Delt
   return { atMs, set, gone } as Delta;
 }
 
-/** The tables after a difference; rows that stay are the same objects. */
+/** Applies a delta. Unchanged rows keep their identity. */
 export function applied(tables: Tables, { set, gone }: Delta): Tables {
   const next: Record<string, Table<unknown>> = { ...tables };
   for (const name of new Set([...Object.keys(set), ...Object.keys(gone)]) as Set<TableName>) {

@@ -7,12 +7,12 @@ import type { Doubt, EdgeRow, InstanceRow, ServiceRow, Tables, Traffic } from '.
 import { isServant } from './servants.ts';
 import type { Done, Told } from './told.ts';
 
-/** The key of the row for everything together, without the servers that serve none but the platform. */
+/** The key of the row that totals all services, except the platform's own servers. */
 const all = '*';
 
-/** What one instance has answered last, and what it did since it was asked before. */
+/** The last scrape of an instance, and its activity since the previous one. */
 export interface Look {
-  /** Of the process that answered: the figures of a dead one are not those of the next. */
+  /** Identifies the scraped process: the metrics of a dead process do not apply to its successor. */
   readonly pid: number | string | null;
   readonly atMs: number;
   /** Undefined where there are no metrics. */
@@ -22,12 +22,12 @@ export interface Look {
   readonly upstreams: readonly UpstreamState[];
 }
 
-/** Tells one process of an instance from the next. */
+/** Distinguishes the successive processes of an instance. */
 export const processOf = ({ pid, incarnation }: ProcessRow): Look['pid'] => incarnation ?? pid;
 
 /**
- * All that is known now, put together: what `up` says of its processes, what they say of themselves, and what
- * each says of those it calls. Looks that are too old count for nothing.
+ * Builds the tables from the process list of `up`, each instance's metrics, and each caller's view of its
+ * upstreams. Stale scrapes are ignored.
  */
 export function pictureOf(
   processes: readonly ProcessRow[],
@@ -72,7 +72,7 @@ interface Opinion {
   readonly endpoint: EndpointState;
 }
 
-/** What callers think of each instance. */
+/** Collects the callers' views of each instance. */
 function opinionsIn(looks: ReadonlyMap<string, Look>): ReadonlyMap<string, readonly Opinion[]> {
   const opinions = new Map<string, Opinion[]>();
   for (const [caller, { atMs, upstreams }] of looks) {
@@ -114,7 +114,7 @@ function instanceRow(
 function doubtIn({ caller, atMs, endpoint }: Opinion): Doubt | undefined {
   const { use, breaker, why, nextProbeInMs } = endpoint;
   if (use === 'preferred' || use === 'reserve') return undefined;
-  // Half a second is as exact as anybody reads it, and the row stays as it is meanwhile.
+  // Half a second is precise enough, and keeps the row unchanged in between.
   const probeAtMs = nextProbeInMs === undefined ? null : Math.round((atMs + nextProbeInMs) / 500) * 500;
   return {
     caller,
@@ -134,7 +134,7 @@ interface Calling {
   readonly isFresh: boolean;
 }
 
-/** Who has called somebody still does so once it is back: what it would do meanwhile is nothing. */
+/** Keeps the edges of a caller that is down, with no traffic, since it calls again once it is back. */
 function edgesOf(
   processes: readonly ProcessRow[],
   looks: ReadonlyMap<string, Look>,
@@ -173,7 +173,7 @@ function edgeOf(all: readonly Calling[]): EdgeRow {
   };
 }
 
-/** All of them together. */
+/** Sums the traffic of several instances. */
 function trafficOf(done: readonly Pick<Done, 'durations' | 'errors' | 'forMs'>[]): Traffic {
   const durations = new Mixture();
   for (const each of done) durations.add(each.durations, 1_000 / each.forMs);
@@ -185,7 +185,7 @@ function trafficOf(done: readonly Pick<Done, 'durations' | 'errors' | 'forMs'>[]
   };
 }
 
-/** Of a service that tells nothing itself: what its callers saw. */
+/** Estimates the traffic of a service without metrics from what its callers observed. */
 function trafficSeenBy(edges: readonly EdgeRow[]): Omit<ServiceRow, 'service' | 'shedPerS'> {
   const slowest = edges.flatMap(({ p99Ms }) => p99Ms ?? []);
   return {

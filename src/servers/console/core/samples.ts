@@ -1,4 +1,4 @@
-/** One line of what `/metrics` answers. */
+/** One line of a `/metrics` response. */
 export interface Sample {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -10,8 +10,8 @@ const label = /(\w+)="((?:[^"\\]|\\.)*)"/g;
 const escapes: Readonly<Record<string, string>> = { n: '\n' };
 
 /**
- * The samples of the metrics that are asked for, by the beginning of their names. Source: Prometheus' text
- * format, version 0.0.4. A line that is none is passed over.
+ * Parses the samples whose names have one of the given prefixes, from Prometheus' text format, version 0.0.4.
+ * Other lines are skipped.
  */
 export function* samplesIn(text: string, beginnings: readonly string[]): Generator<Sample> {
   for (let from = 0; from < text.length; ) {

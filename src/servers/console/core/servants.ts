@@ -1,5 +1,5 @@
 import type { ProcessRow } from '../../../control/index.ts';
 
-/** Whether it serves none but the platform: what it is asked for is nobody's request. */
+/** Whether a process only serves the platform, so that its requests are not user traffic. */
 export const isServant = ({ role }: Pick<ProcessRow, 'role'>): boolean =>
   role !== 'service' && role !== 'gateway';

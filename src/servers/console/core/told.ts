@@ -1,19 +1,19 @@
 import { type Bucket, type Distribution, subtract } from '../../collector/core/distribution.ts';
 import { type Sample, samplesIn } from './samples.ts';
 
-/** Requests that were answered, or not: how long they took, in seconds. */
+/** Request counts and their latency distribution, in seconds. */
 export interface Answers {
   readonly durations: Distribution;
   readonly errors: number;
 }
 
 /**
- * What an instance has told of itself at one moment: counters since it began, and the gauges of now. Its own
- * answers are those over HTTP, gRPC and by messages.
+ * A snapshot of an instance's metrics: cumulative counters and current gauges. Its served requests include
+ * HTTP, gRPC and messages.
  */
 export interface Told extends Answers {
   readonly atMs: number;
-  /** What it asked others, attempt by attempt, by their names. */
+  /** Its outgoing attempts, by upstream name. */
   readonly calls: ReadonlyMap<string, Answers>;
   readonly shed: number;
   readonly cpuS: number;
@@ -24,7 +24,7 @@ export interface Told extends Answers {
   readonly protocol: Readonly<Record<string, number>>;
 }
 
-/** What it did between two of them. */
+/** An instance's activity between two snapshots. */
 export interface Done extends Answers {
   readonly forMs: number;
   readonly calls: ReadonlyMap<string, Answers>;
@@ -49,7 +49,7 @@ const beginnings = [
   'holdfast_transactions_stuck',
 ];
 
-/** Undefined where none of our metrics is: a program of somebody else has its own, or shows its page. */
+/** Returns undefined without Holdfast's metrics: a third-party program has its own, or returns its page. */
 export function toldIn(text: string, atMs: number): Told | undefined {
   let isKnown = false;
   const answers = new Counting();
@@ -104,7 +104,7 @@ class Counting {
       const upper = le === '+Inf' ? Number.POSITIVE_INFINITY : Number(le);
       this.#cumulative.set(upper, (this.#cumulative.get(upper) ?? 0) + value);
     } else if (name.endsWith('_count')) {
-      // Who left has not been failed, nor has an attempt that was not needed any more.
+      // A cancelled request or an attempt that was no longer needed is not an error.
       if (error !== undefined && error !== 'cancelled' && error !== 'abandoned') this.#errors += value;
     }
   }
@@ -120,7 +120,7 @@ function answersBetween(earlier: Answers | undefined, later: Answers): Answers |
   return durations && { durations, errors: later.errors - earlier.errors };
 }
 
-/** Undefined when it has begun anew in between: then nothing is known of the time. */
+/** Returns undefined if the counters were reset in between, since the interval is then unknown. */
 export function doneBetween(earlier: Told, later: Told): Done | undefined {
   const answers = answersBetween(earlier, later);
   if (answers === undefined || later.cpuS < earlier.cpuS || later.atMs <= earlier.atMs) return undefined;

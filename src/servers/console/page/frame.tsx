@@ -15,7 +15,7 @@ interface FrameProps {
   readonly children: ReactNode;
 }
 
-/** What stands around every screen: where to go, how it is all together, and the last minutes. */
+/** The layout around every screen: navigation, overall health and the timeline. */
 export function Frame({ screens, children }: FrameProps) {
   const path = useCell(place).split('?', 1)[0] ?? '/';
   const isOld = isTrouble(useCell(connection));
@@ -52,7 +52,7 @@ export function Frame({ screens, children }: FrameProps) {
   );
 }
 
-/** A mark that moves nothing in the menu when a drill begins. */
+/** Marks a running drill without shifting the menu. */
 function RunningDrill() {
   const events = useCell(drillEvents);
   const begun = events.find(({ type }) => type === 'begun');
@@ -66,11 +66,11 @@ function RunningDrill() {
   );
 }
 
-/** Whether a screen is the place or leads there: `/requests` and `/requests/7a`. */
+/** Whether a path is a screen's own or below it: `/requests` and `/requests/7a`. */
 export const isWithin = (path: string, to: string): boolean =>
   to === '/' ? path === '/' : path === to || path.startsWith(`${to}/`);
 
-/** The one sentence that matters most. */
+/** Summarizes the health of all instances. */
 function Standing() {
   const shown = useShown();
   if (shown === undefined) return <p className="standing" />;
@@ -80,7 +80,7 @@ function Standing() {
   if (rows.length === 0) return <p className="standing" />;
   if (first === undefined) return <p className="standing">All {rows.length} are ready</p>;
   const others = troubled.length - 1;
-  // Who was ejected by hand is as somebody wants it: that is said, and is no alarm.
+  // A manual ejection is intended, so it is shown without an alarm.
   const isWanted = troubled.every(({ state }) => state === 'ejected');
   return (
     <p className="standing" data-troubled={!isWanted || undefined}>
@@ -112,7 +112,7 @@ function Trouble() {
   );
 }
 
-/** Has its own room beside the last minutes, where what was done appears at the same time. */
+/** Shows the outcome of an action beside the timeline, where its event appears at the same time. */
 function Outcome() {
   const told = useCell(notice);
   useEffect(() => {

@@ -1,7 +1,9 @@
 /** Periods and bounds of the page. */
 export const limits = {
   pastMs: 15 * 60_000,
-  /** Whole moments are kept once per this, and whenever a state changes; figures of services always. */
+  /**
+   * Interval of full snapshots, which are also kept at each state change. Service metrics are always kept.
+   */
   momentStepMs: 5_000,
   /** What charts show at most, and at least. */
   chartMs: 5 * 60_000,
@@ -10,7 +12,7 @@ export const limits = {
   courseMinMs: 15_000,
   /** The map is made no smaller than this to fit its room. */
   legibleZoomMin: 0.7,
-  /** Data older than this is told to be old. */
+  /** Data older than this is marked as stale. */
   oldMs: 5_000,
   noticeMs: 8_000,
   /** Lines of a live tail that stay on the page. */
@@ -19,9 +21,9 @@ export const limits = {
   facetValues: 14,
   logLines: 200,
   traces: 50,
-  /** A trace is asked for again once per this, */
+  /** How often an open trace is reloaded. */
   traceAgainMs: 1_000,
-  /** until its last step ended so long ago: whatever else belongs to it has been told by then. */
+  /** Reloading stops this long after the trace's last span ended, when all its spans have been exported. */
   traceGrowsMs: 5_000,
   searchPauseMs: 250,
   /** The period over which the reads of a database are counted. */

@@ -3,12 +3,12 @@ import { cell } from './live/cell.ts';
 // The token has done its work: the cookie has it now, and no link or screenshot shows it.
 if (new URLSearchParams(location.search).has('token')) history.replaceState(null, '', location.pathname);
 
-/** Where in the page somebody is, with what narrows it: `/logs?service=toystore`. */
+/** The current path and query: `/logs?service=toystore`. */
 export const place = cell(location.pathname + location.search);
 
 addEventListener('popstate', () => place.set(location.pathname + location.search));
 
-/** `replace`: for what is typed and need not be gone back to letter by letter. */
+/** Navigates to a path. `replace` keeps typed input from adding a history entry per letter. */
 export function goTo(path: string, replace = false): void {
   if (path === place.get()) return;
   history[replace ? 'replaceState' : 'pushState'](null, '', path);
@@ -19,7 +19,7 @@ export function queryOf(path: string): URLSearchParams {
   return new URLSearchParams(path.split('?')[1] ?? '');
 }
 
-/** The present place with a parameter changed, or without it. */
+/** Returns the current URL with a parameter changed or removed. */
 export function withParameter(name: string, value: string | undefined): string {
   const [path = '/'] = place.get().split('?', 1);
   const query = queryOf(place.get());

@@ -11,8 +11,8 @@ const height = 36;
 const stepMs = 1_000;
 
 /**
- * The last 15 minutes of everything, on every screen: what was answered, what failed, what was done. Drag it,
- * and the whole page shows that moment.
+ * The timeline on every screen: 15 minutes of requests, errors and events. Dragging it selects the time that
+ * the whole page shows.
  */
 export function TideLine({ children }: { readonly children: ReactNode }) {
   const live = useCell(now);
@@ -64,7 +64,7 @@ export function TideLine({ children }: { readonly children: ReactNode }) {
           disabled={!live}
           onChange={({ target }) => {
             const wanted = Number(target.value);
-            // Now goes on while somebody drags.
+            // The current time advances during a drag.
             shownMs.set(wanted > toMs - stepMs ? undefined : wanted);
           }}
         />
@@ -81,7 +81,7 @@ export function TideLine({ children }: { readonly children: ReactNode }) {
   );
 }
 
-/** How old the newest word is: a page that stands still must not look like a calm system. */
+/** Shows the age of stale data, so that a stalled page does not look like an idle system. */
 function Age({
   atMs,
   perS,

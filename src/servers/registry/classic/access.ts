@@ -15,7 +15,7 @@ export interface AccessOptions {
 /**
  * Which hosts may be registered without the cluster key: none, or, in lab mode, those of this machine and
  * those on a list. A registration decides where passwords are sent. Names are compared as they are written:
- * what they resolve to is not asked, as it may be something else in the next moment.
+ * they are not resolved, because DNS may change at any moment.
  */
 export class KeylessAccess {
   readonly isLab: boolean;

@@ -5,7 +5,7 @@ const loopback = new BlockList();
 loopback.addSubnet('127.0.0.0', 8, 'ipv4');
 loopback.addAddress('::1', 'ipv6');
 
-/** Of a host in its canonical spelling. Only the one name is believed, no resolver is asked. */
+/** Takes a canonical host. `localhost` is the only name accepted, and no resolver is queried. */
 export function isLoopbackHost(host: string): boolean {
   return host === 'localhost' || contains(loopback, host);
 }
@@ -20,8 +20,8 @@ const label = '[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9_])?';
 const hostName = new RegExp(`^(?=.{1,253}$)${label}(?:\\.${label})*\\.?$`);
 
 /**
- * The one spelling of a host that everybody connects to alike: `127.1`, `0x7f000001` and `127.0.0.1` are one
- * address, names are lower-case. Undefined for what is no host: with a scheme, a path, a user, a zone id.
+ * Returns the canonical spelling of a host: `127.1`, `0x7f000001` and `127.0.0.1` are one address, and names
+ * are lower-case. Returns undefined if the text has a scheme, a path, a user or a zone id.
  */
 export function canonicalHost(text: string): string | undefined {
   const isV6 = text.includes(':');
@@ -33,7 +33,7 @@ export function canonicalHost(text: string): string | undefined {
   return hostName.test(hostname) ? hostname : undefined;
 }
 
-/** Whether it stands for every address of a machine, so that nobody can be reached by it. */
+/** Whether the host is a wildcard address, which cannot be used to reach an instance. */
 export function isUnspecified(host: string): boolean {
   return host === '0.0.0.0' || host === '::' || host === '::ffff:0:0';
 }

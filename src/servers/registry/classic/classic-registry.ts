@@ -44,12 +44,10 @@ interface Enrolled {
 }
 
 /**
- * Instances that were registered in the classic form. Each is listed with a lease that its successful probes
- * renew, in the same store as everybody, so registries that share the store and the enrolments need not know
- * of each other: whoever reaches the instance keeps it listed.
- *
- * Each listing after a removal needs a new incarnation, because a removed one never returns. One that another
- * registry has listed it by in the meantime is taken over.
+ * Manages the instances registered in the classic form. Each is listed in the common store, with a lease that
+ * its successful probes renew. Registries that share the store and the enrolments thus need not know each
+ * other: any that reaches the instance keeps it listed. A removed incarnation never returns, so each listing
+ * after a removal needs a new one. If another registry has listed one meanwhile, it is adopted.
  */
 export class ClassicRegistry {
   readonly #host: Host;
@@ -106,7 +104,7 @@ export class ClassicRegistry {
 
   /**
    * Ends the probing of an instance that is about to be removed, so that it does not come back by itself.
-   * While it is listed only by the incarnation it is listed by, otherwise by any. Answers whether it did.
+   * While it is listed only by the incarnation it is listed by, otherwise by any. Returns whether it did.
    */
   async end(service: string, id: string, incarnation: string): Promise<boolean | StorageFailure> {
     // Another registry may have taken it a moment ago.
@@ -115,7 +113,7 @@ export class ClassicRegistry {
     return (await ended) ?? { result: 'failed', noRoom: false, why: 'too many changes wait' };
   }
 
-  /** Nothing is probed any more. Resolves when the changes under way are stored, or have failed. */
+  /** Stops all probes. Resolves when the changes in flight are stored, or have failed. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#refreshTimer?.cancel();
@@ -288,7 +286,9 @@ export class ClassicRegistry {
     });
   }
 
-  /** Probes exactly what is enrolled, also through other registries. What it answers is why it cannot. */
+  /**
+   * Probes exactly the enrolled instances, including those of other registries. Returns the failure, if any.
+   */
   async #refresh(): Promise<StorageFailure | undefined> {
     await this.#takeBacks.removeAll();
     const outcome = await this.#enrolments.list();

@@ -10,8 +10,8 @@ import {
 import type { Enrolment } from './enrolments.ts';
 
 /**
- * What the file of enrolments holds: JSON with a version and a checksum, in exactly one spelling. It says
- * where passwords are sent, so a single changed byte makes it void.
+ * The enrolments file is JSON with a version and a checksum, in one canonical form. It determines where
+ * passwords are sent, so a single changed byte invalidates it.
  */
 const version = 1;
 

@@ -13,8 +13,8 @@ export interface Enrolment {
 }
 
 /**
- * Where enrolments are kept over restarts: a port. Several registries may share one behind it. No method
- * rejects or throws; changes asked for at the same time take effect one after the other.
+ * The port that persists enrolments across restarts. Several registries may share one implementation. No
+ * method rejects or throws, and concurrent changes take effect one after another.
  */
 export interface Enrolments {
   /** All of them, in any order. */
@@ -47,7 +47,7 @@ export interface StorageFailure {
   readonly result: 'failed';
   /** No room to store it; else a failure that may pass by itself. */
   readonly noRoom: boolean;
-  /** Nobody knows whether it was done: it was asked for, and not answered. */
+  /** The outcome is unknown: the request was sent, and no response arrived. */
   readonly isUnsure?: true;
   /** One sentence for people, without the full stop: what failed, where. */
   readonly why: string;

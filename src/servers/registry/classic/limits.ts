@@ -7,14 +7,14 @@ export const limits = {
   /** Hosts, addresses and CIDRs of REGISTER_ALLOW. */
   allowedMax: 256,
 
-  /** Read of a probe's answer; the rest is not waited for. */
+  /** Bytes read of a probe's response. The rest is not awaited. */
   probeAnswerBytesMax: 16 * 1024,
-  /** Headers of a probe's answer. */
+  /** Bytes of the headers of a probe's response. */
   probeHeadBytesMax: 16 * 1024,
 
   /** Registrations that wait until those before them are stored. */
   changesWaitingMax: 256,
-  /** When to come back then, and when enrolments cannot be stored. */
+  /** Retry-After for a full queue, and for enrolments that cannot be stored. */
   retryAfterMs: 1_000,
   /**
    * How often enrolments are read again: where several registries share them, each learns of the others'.

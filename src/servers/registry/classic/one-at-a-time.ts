@@ -1,6 +1,6 @@
 /**
- * Runs asynchronous work in the order it was handed in, each when the one before has ended. What waits is
- * bounded: `run` answers undefined, and does nothing, when too much waits already.
+ * Runs asynchronous tasks one at a time, in order. The queue is bounded: when it is full, `run` does nothing
+ * and returns undefined.
  */
 export class OneAtATime {
   readonly #waitingMax: number;
@@ -18,7 +18,7 @@ export class OneAtATime {
       this.#waiting -= 1;
       return work();
     });
-    // The next one runs however this one ends; whoever asked for this one hears of it.
+    // The next task runs even if this one fails. This task's caller receives the error.
     this.#last = mine.catch(() => {});
     return mine;
   }

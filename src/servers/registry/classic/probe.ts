@@ -8,10 +8,9 @@ import { limits } from './limits.ts';
 export const probePath = '/utilities/status';
 
 /**
- * Asks an instance whether it lives: any 2xx, with the whole of its body or as much as is read of one, is a
- * yes. On a connection of its own, so that a process that accepts none any more is noticed, and none is left
- * behind. A redirect is not followed. The result gives it up: `done` is not called then. Who calls it sets
- * the time limit.
+ * Sends a health probe. Any 2xx passes once its body is read, in full or up to the limit. Each probe uses a
+ * new connection, which detects a process that no longer accepts any, and leaves none open. Redirects are not
+ * followed. The returned function cancels the probe without calling `done`. The caller sets the timeout.
  */
 export function probe(
   { host, port }: { readonly host: string; readonly port: number },

@@ -8,7 +8,7 @@ import {
 import type { Enrolment } from './enrolments.ts';
 import { probePath } from './probe.ts';
 
-/** How instances that are probed stand in the list. What the metadata of one say: where it is probed. */
+/** The metadata key of a probed instance. Its value says where the instance is probed. */
 const probedKey = 'probed';
 
 /** Lists it, or renews its lease. */
@@ -27,7 +27,7 @@ export function putProbed(
 /** The list cannot be read for now. */
 export const unknown = Symbol('unknown');
 
-/** What is listed by its id, whoever listed it. */
+/** Returns the listing with this id, whichever registry created it. */
 export async function listedBy(
   store: RegistryStore,
   { service, id }: Enrolment,
@@ -44,7 +44,7 @@ export function isProbed(instance: Instance, { host, port }: Enrolment): boolean
   return instance.metadata?.[probedKey] === probePath && instance.host === host && instance.port === port;
 }
 
-/** Why it is not listed, in half a sentence. */
+/** Returns a clause that says why the instance is not listed. */
 export function refusal(outcome: Extract<PutOutcome, { result: 'full' | 'fenced' }>): string {
   if (outcome.result === 'full') return 'the registry is full';
   if (outcome.by === undefined) return 'it was removed';

@@ -9,7 +9,7 @@ import {
 import { drive, unreachable } from '../../../std/index.ts';
 import { probe } from './probe.ts';
 
-/** What the probing of an instance leads to. */
+/** Receives the results of probing an instance. */
 export interface ProbingListener {
   onAlive(id: string): void;
   /** It fails and stays listed for now. */
@@ -24,7 +24,7 @@ interface Target {
   readonly port: number;
 }
 
-/** Runs the core of probing: its requests and its one timer. */
+/** Drives the probing core: its requests and its single timer. */
 export class Probing {
   readonly #host: Host;
   readonly #listener: ProbingListener;

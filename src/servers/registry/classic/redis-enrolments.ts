@@ -20,7 +20,7 @@ import { enrolmentShape } from './enrolments-text.ts';
 /** A hash: ids to enrolments as JSON, and one field without a name, so that it is there even when empty. */
 const key = 'enrolments';
 
-/** Every script but `begin` answers this, and does nothing, where there is no hash. */
+/** Every script but `begin` returns this, and does nothing, where there is no hash. */
 const absent = "if redis.call('EXISTS', KEYS[1]) == 0 then return 'lost' end";
 
 /** ARGV: id, the enrolment, how many there may be. */
@@ -46,8 +46,8 @@ redis.call('HSET', KEYS[1], '', '', unpack(ARGV))
 return 'begun'`);
 
 /**
- * Enrolments in Redis, for all registries of one store, on the connection of its leases. They last as long
- * as Redis keeps its data. When it lost them, the first registry that asks puts back what it has seen.
+ * Enrolments in Redis, for all registries of one store, on the connection of its leases. They last as long as
+ * Redis keeps its data. When it lost them, the first registry to notice restores what it has seen.
  */
 export class RedisEnrolments implements Enrolments {
   readonly #store: Pick<RedisStore, 'run'>;
@@ -97,7 +97,7 @@ export class RedisEnrolments implements Enrolments {
     const seen = [...this.#seen.values()];
     const fields = seen.flatMap((enrolment) => [enrolment.id, encode(enrolment)]);
     const begun = await this.#store.run(begin, key, fields);
-    // What was asked for has not been done, whatever became of this.
+    // The requested change was not made, whatever the outcome of this step.
     if (begun.result === 'failed') return { ...begun, mayHaveRun: false };
     if (seen.length > 0) this.#onLost(seen.length);
     return this.#store.run(script, key, args);

@@ -4,9 +4,9 @@ import { HoldfastError } from '../../../std/index.ts';
 import { canonicalHost, isUnspecified } from './addresses.ts';
 import { limits } from './limits.ts';
 
-/** What a classic registration asks for. */
+/** The content of a classic registration request. */
 export interface Registration {
-  /** As they were sent: the answer repeats them. */
+  /** The values as they were sent, which the response repeats. */
   readonly sentHost: string;
   readonly sentType: string;
   readonly service: string;
@@ -16,7 +16,7 @@ export interface Registration {
   readonly port: number;
 }
 
-/** Throws `invalid_argument` for what is no registration. */
+/** Throws `invalid_argument` for an invalid registration. */
 export function parseRegistration(body: unknown): Registration {
   const { host: sentHost, type: sentType } = fieldsOf(body);
   if (!isText(sentHost) || !isText(sentType)) throw invalid('Host and service type are required.');
@@ -69,7 +69,7 @@ function idOf(service: string, address: string): string {
   return `${service}@${createHash('sha256').update(address).digest('hex').slice(0, 32)}`;
 }
 
-/** Whether this can be the id of an instance registered so; anybody may choose one that looks like it. */
+/** Whether this can be the id of a classic registration. Any instance may choose a similar id. */
 export function mayBeClassic(service: string, id: string): boolean {
   return id.startsWith(`${service}@`);
 }

@@ -53,9 +53,9 @@ export interface ClassicForm {
 }
 
 /**
- * To be asked before an instance is removed from the list, or its next probe would put it back: ends its
- * probing, if it is the incarnation listed, or none is. Whether it did. Throws `unavailable` when that could
- * not be stored: then nothing has changed, or the error says that it may have.
+ * Must be called before an instance is removed, or its next probe would list it again. Ends the probing if
+ * the given incarnation is the listed one, or none is listed, and returns whether it did. Throws
+ * `unavailable` if that could not be stored: then nothing has changed, or the error says that it may have.
  */
 export type EndProbing = (service: string, id: string, incarnation: string) => Promise<boolean>;
 
@@ -121,7 +121,7 @@ function hasKey(
   });
 }
 
-/** The classic form of every error of its row: `{"detail"}` with the sentence that the others carry. */
+/** Gives errors the classic form, `{"detail"}`, with the same message as on the other routes. */
 const errorsAsDetail: onSendHookHandler = (_request, reply, payload, done) => {
   if (reply.statusCode < 400 || typeof payload !== 'string') {
     done(null, payload);

@@ -1,7 +1,7 @@
 import type { Enrolment, Enrolments } from './enrolments.ts';
 import { limits } from './limits.ts';
 
-/** Enrolments that were refused and may be kept all the same: removed once that is possible again. */
+/** Tracks rejected enrolments that may have been stored anyway, and removes them once that is possible. */
 export class TakeBacks {
   readonly #enrolments: Enrolments;
   /** By incarnation, oldest first. */

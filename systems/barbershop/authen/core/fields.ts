@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 
-/** What somebody fills in to sign up, checked: pure, so that a page can check the same. */
+/** Validates the sign-up form. It is pure, so that a page can run the same checks. */
 
 export type UserType = 'customer' | 'employee' | 'admin';
 
@@ -12,14 +12,14 @@ export interface Registration {
   readonly userType: UserType;
 }
 
-/** What is wrong, by field. */
+/** Validation errors by field. */
 export type FieldProblems = Readonly<Record<string, readonly [string]>>;
 
 export type Checked<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly problems: FieldProblems };
 
-/** What people may sign up as; an admin is made by an admin of the machine. */
+/** The user types open to sign-up. Only an operator on the machine can create an admin. */
 const openTypes: readonly unknown[] = ['customer', 'employee'];
 
 export function checkRegistration(body: unknown): Checked<Registration> {

@@ -5,8 +5,8 @@ export interface KeyAge {
 }
 
 /**
- * Keys that are shown, the one that signs first: the newest that others have had the time to fetch, or else
- * the oldest there is.
+ * Orders the published keys with the signing key first. That is the newest one that verifiers have had time
+ * to fetch, or else the oldest.
  */
 export function keysInOrder<Key extends KeyAge>(keys: readonly Key[], nowMs: number): readonly Key[] {
   const newestFirst = [...keys].sort((a, b) => b.createdAtMs - a.createdAtMs);
@@ -16,7 +16,9 @@ export function keysInOrder<Key extends KeyAge>(keys: readonly Key[], nowMs: num
   return [signing, ...newestFirst.filter((key) => key !== signing)];
 }
 
-/** Whether the next key is due: it is made before it signs. One by a clock that was ahead is none yet. */
+/**
+ * Whether the next key is due. It is created before it signs. A key dated in the future does not count yet.
+ */
 export function isKeyDue(keys: readonly KeyAge[], nowMs: number): boolean {
   const times = keys.map(({ createdAtMs }) => createdAtMs);
   const newestMs = Math.max(-Infinity, ...times.filter((atMs) => atMs <= nowMs + limits.keyAnnouncedMs));
@@ -24,8 +26,8 @@ export function isKeyDue(keys: readonly KeyAge[], nowMs: number): boolean {
 }
 
 /**
- * Keys made before this sign no more, nor is any token of theirs still good. The one that signs stays: this
- * clock may be ahead.
+ * Keys created before this no longer sign, and their tokens have expired. The signing key is always kept,
+ * since this clock may be ahead.
  */
 export function keysKeptFromMs(keys: readonly KeyAge[], nowMs: number): number {
   const keptMs = nowMs - limits.keyRotationMs - limits.keyAnnouncedMs - 2 * limits.tokenLifetimeMs;

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 
-/** A rating in tenths, which is how it is kept; or what is wrong with it. */
+/** Parses a rating into tenths, as it is stored, or returns the validation error. */
 export function ratingTenths(text: string): number | string {
   const rating = /^[+-]?(\d+\.?\d*|\.\d+)$/.test(text.trim()) ? Number(text) : Number.NaN;
   if (!Number.isFinite(rating)) return 'Rating must be a valid number.';

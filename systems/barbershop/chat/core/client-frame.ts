@@ -58,7 +58,7 @@ function readIn({ seq }: Fields): ClientFrame {
   return isSeq ? { type: 'read', seq: Number(seq) } : wrong('The seq must be that of a message.');
 }
 
-/** A lone half of a character, or NUL, is text to no database. */
+/** Databases cannot store a lone surrogate or NUL as text. */
 const isStorable = (text: string): boolean => text.isWellFormed() && !text.includes('\0');
 
 const wrong = (why: string, id?: string): ClientFrame => ({ type: 'wrong', why, id });

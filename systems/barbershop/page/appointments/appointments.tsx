@@ -107,7 +107,7 @@ function Row({ appointment, isBarber, changed }: RowProps) {
 const names = new Map<number, Promise<string>>();
 let last: Promise<unknown> = Promise.resolve();
 
-/** Asks for one name at a time: a long list would exceed the gateway's limit on concurrent requests. */
+/** Fetches one name at a time: a long list would exceed the gateway's limit on concurrent requests. */
 function cachedNameOf(userId: number): Promise<string> {
   const name = names.get(userId) ?? last.then(() => nameOf(userId));
   if (!names.has(userId)) last = name.catch(() => names.delete(userId));

@@ -4,7 +4,7 @@ export interface Barber {
   readonly id: number;
   readonly first_name: string;
   readonly last_name: string;
-  /** `"4.5"`; `"0.0"` as long as nobody has said. */
+  /** `"4.5"`, or `"0.0"` until the first rating. */
   readonly rating: string;
 }
 

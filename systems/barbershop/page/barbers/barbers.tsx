@@ -8,7 +8,7 @@ import { useLoaded } from '../use-loaded.ts';
 import { type Barber, listBarbers } from './barber.ts';
 import { BarberList } from './board.tsx';
 
-/** Who works here, to be talked to and rated. */
+/** Lists the barbers, to chat with or to rate. */
 export function Barbers({ session }: { readonly session: Session }) {
   const barbers = useLoaded(listBarbers);
   const isCustomer = session.userType === 'customer';

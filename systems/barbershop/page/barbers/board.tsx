@@ -4,7 +4,7 @@ import { type Loaded, useLoaded } from '../use-loaded.ts';
 import { type Barber, listBarbers } from './barber.ts';
 import { Stars } from './stars.tsx';
 
-/** The board on the wall: who works here, and what people think of them. */
+/** Lists the barbers with their ratings. */
 export function Board() {
   return (
     <section className="board">

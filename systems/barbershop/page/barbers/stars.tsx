@@ -1,6 +1,6 @@
 import type { CSSProperties } from 'react';
 
-/** A rating for eyes and for ears. */
+/** Shows a rating as stars, with a text for screen readers. */
 export function Stars({ rating }: { readonly rating: string }) {
   const value = Number(rating);
   if (value === 0) return <span className="stars none">Not rated yet</span>;

@@ -5,10 +5,10 @@ import { Conversation } from './conversation.ts';
 import { outbox, unsentIn } from './outbox.ts';
 import type { Chat, Message } from './wire.ts';
 
-/** The chats of whoever has signed in, that with the newest message first; undefined until they are known. */
+/** The signed-in user's chats, most recent first. Undefined until they are loaded. */
 export const chats: Store<readonly Chat[] | undefined> = new Store<readonly Chat[] | undefined>(undefined);
 
-/** Whether they could not be had when they were asked for last. */
+/** Whether the last attempt to load them failed. */
 export const areChatsAway: Store<boolean> = new Store(false);
 
 export async function refreshChats(): Promise<void> {
@@ -25,7 +25,7 @@ export async function refreshChats(): Promise<void> {
   }
 }
 
-/** Somebody has seen a chat up to its last message: the list need not ask for that. */
+/** Marks a chat as read up to its last message, without reloading the list. */
 export function hasSeen(chatId: number, last: Message): void {
   const known = chats.value?.map((chat) => (chat.id === chatId ? { ...chat, last, unread: 0 } : chat));
   const timeOf = (chat: Chat): string => chat.last?.at ?? '';
@@ -43,7 +43,7 @@ export async function chatWith(employeeId: number): Promise<string> {
   return `/chats/${url.slice(url.lastIndexOf('/') + 1)}`;
 }
 
-/** Conversations that somebody looks at, or that have something left to send. */
+/** Conversations that are open, or that have unsent messages. */
 const entered = new Map<number, { readonly conversation: Conversation; viewers: number }>();
 
 export function enter(chat: Chat): Conversation {

@@ -56,7 +56,7 @@ function Open({
   );
 }
 
-/** What is not as it should be, said calmly: nothing that was written is lost. */
+/** Shows connection problems without alarm, since no message is lost. */
 function Condition({ talk: { state } }: { readonly talk: Talk }) {
   return (
     <div className="condition" role="status">

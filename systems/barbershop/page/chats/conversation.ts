@@ -27,7 +27,7 @@ const beginning: Talk = {
   readSeq: 0,
 };
 
-/** One chat: what was said, what is said now, and what is still to be sent. */
+/** The state of one chat: its history, live messages and unsent messages. */
 export class Conversation {
   readonly talk: Store<Talk> = new Store(beginning);
   readonly #chat: Chat;
@@ -85,7 +85,7 @@ export class Conversation {
       const messages = [...older, ...this.talk.value.messages];
       this.#change({ messages, hasOlder: older.length === limits.historyCount });
     } catch {
-      // It is asked for again by whoever goes on looking.
+      // It is requested again if the user keeps looking.
     } finally {
       this.#isLoadingOlder = false;
     }
@@ -100,7 +100,7 @@ export class Conversation {
     this.#sendWaiting();
   }
 
-  /** Somebody types here. */
+  /** Called when the local user types. */
   types(): void {
     const nowMs = Date.now();
     if (nowMs - this.#typedAtMs < limits.typingEveryMs) return;
@@ -150,7 +150,7 @@ export class Conversation {
     this.#sendWaiting();
   }
 
-  /** Said only when it lasts: most connections are back before anybody could read that they were away. */
+  /** A disconnect is shown only if it lasts: most connections are back before a notice could be read. */
   #lost(): void {
     clearTimeout(this.#timers.receipt);
     this.#timers.lost ??= setTimeout(() => {
@@ -193,7 +193,7 @@ export class Conversation {
     const isOther = message.user_id !== this.#userId;
     this.#change({
       messages: [...this.talk.value.messages, message],
-      // Whoever answers has read what was there.
+      // A reply implies that the earlier messages were read.
       ...(isOther ? { isTyping: false, readSeq: message.seq } : {}),
     });
     if (!isOther) removeWaiting(message.id);

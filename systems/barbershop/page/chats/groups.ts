@@ -6,7 +6,7 @@ export interface Group {
   readonly userId: number;
   readonly author: string;
   readonly at: Date;
-  /** Nobody has written earlier on this day. */
+  /** This is the first message of its day. */
   readonly beginsDay: boolean;
   readonly messages: readonly Message[];
 }

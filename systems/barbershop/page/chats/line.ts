@@ -14,7 +14,7 @@ export interface LineOptions {
   readonly ended: () => void;
 }
 
-/** A connection to a chat that comes back by itself, until it is closed. */
+/** A connection to a chat that reconnects until it is closed. */
 export class Line {
   readonly #options: LineOptions;
   #socket: WebSocket | undefined;
@@ -96,7 +96,7 @@ export class Line {
     socket.onmessage = ({ data }) => {
       if (!isPresent()) return;
       const frame: Frame = JSON.parse(data);
-      // Whoever is turned away comes back less and less often.
+      // A rejected client keeps backing off.
       if (frame.type !== 'error') this.#delayMs = limits.reconnectMs;
       this.#options.heard(frame);
     };

@@ -103,7 +103,7 @@ function WaitingView({
   );
 }
 
-/** Tells whoever hears the page what others write from now on, and nothing of what was there before. */
+/** Announces new messages from others to screen readers, but not the history. */
 function News({ talk: { messages, state }, userId }: { readonly talk: Talk; readonly userId: number }) {
   const [from, setFrom] = useState<number>();
   const last = messages.at(-1);
@@ -123,7 +123,7 @@ function News({ talk: { messages, state }, userId }: { readonly talk: Talk; read
   );
 }
 
-/** Stays at the end while somebody is there, and in place when older messages come above. */
+/** Follows new messages while scrolled to the end, and keeps the position when older ones load above. */
 function useScroll(talk: Talk, waitingCount: number, loadOlder: () => void) {
   const box = useRef<HTMLElement>(null);
   const fromEndPx = useRef(0);
@@ -160,7 +160,7 @@ function useScroll(talk: Talk, waitingCount: number, loadOlder: () => void) {
   return { box, isAtEnd, onScroll };
 }
 
-/** Says that messages were read, when somebody can have done so. */
+/** Marks messages as read once the user can have seen them. */
 function useReading(
   chatId: number,
   conversation: Conversation,

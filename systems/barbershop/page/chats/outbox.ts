@@ -2,8 +2,8 @@ import { session } from '../session/session.ts';
 import { Store } from '../store.ts';
 
 /**
- * Messages that have not come back as received. They are kept where a reload, and other tabs, find them: each
- * has an id, so it does not matter how often, or by which tab, it is sent.
+ * An unacknowledged message. It is stored where a reload and other tabs find it. Its id makes it safe to send
+ * repeatedly, from any tab.
  */
 export interface Waiting {
   readonly id: string;
@@ -51,11 +51,11 @@ export function markRefused(id: string, problem: string | undefined): void {
   change((all) => all.map((each) => (each.id === id ? { ...each, problem } : each)));
 }
 
-/** What is still to be sent; what was refused waits for whoever wrote it. */
+/** Returns the messages still to be sent. Rejected ones wait for their author's decision. */
 export const unsentIn = (chatId: number): readonly Waiting[] =>
   outbox.value.filter((each) => each.chatId === chatId && each.problem === undefined);
 
-/** Whoever signs out leaves nothing here. */
+/** Clears the stored messages at sign-out. */
 export function forgetMessages(): void {
   localStorage.removeItem(keyOf(session.value?.userId));
   outbox.set([]);

@@ -3,7 +3,7 @@
 export interface Chat {
   readonly id: number;
   readonly identifier: string;
-  /** Null while nobody can say who that is. */
+  /** Null while the user cannot be looked up. */
   readonly with: { readonly id: number; readonly first_name: string; readonly last_name: string } | null;
   readonly last: Omit<Message, 'author'> | null;
   readonly unread: number;
@@ -44,7 +44,7 @@ export function messageIn(
   return { seq, user_id, author, text: message.slice(author.length + 3), at, id };
 }
 
-/** As others see somebody: `Anna D.` */
+/** Formats a name as other users see it: `Anna D.` */
 export const shortName = (firstName: string, lastName: string): string =>
   `${firstName} ${[...lastName][0] ?? ''}.`;
 

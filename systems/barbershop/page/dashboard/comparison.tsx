@@ -24,7 +24,7 @@ export function Comparison({ barbers, charted, toggle }: ComparisonProps) {
   const sorted = barbers.toSorted((one, other) => {
     const sign = isDescending ? -1 : 1;
     if (by === 'name') return sign * nameOf(one).localeCompare(nameOf(other));
-    // A missing figure comes last in both directions.
+    // A missing value comes last in both directions.
     if (one[by] === null || other[by] === null)
       return Number(one[by] === null) - Number(other[by] === null);
     return sign * (Number(one[by]) - Number(other[by]));

@@ -22,7 +22,7 @@ const daysAgo = (days: number): string =>
   new Date(Date.now() - days * 86_400_000).toISOString().slice(0, 10);
 const queryOf = ({ from, to }: Range): string => `from=${from}&to=${to}`;
 
-/** An admin compares all barbers, and a barber sees their own figures. */
+/** An admin compares all barbers, and a barber sees their own statistics. */
 export function Dashboard({ session }: { readonly session: Session }) {
   const [range, setRange] = useState<Range>({ from: daysAgo(limits.dashboardDays - 1), to: daysAgo(0) });
   const [problem, attempt] = useAttempt();

@@ -8,7 +8,7 @@ import { farewell } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { Title } from '../title.tsx';
 
-/** What somebody sees who has not signed in: the door, and who works here. */
+/** The signed-out page: the sign-in form and the list of barbers. */
 export function Entrance() {
   const isNew = useStore(address) === '/signup';
   return (

@@ -37,7 +37,7 @@ export async function signUp(registration: Registration): Promise<void> {
   await signIn(registration.username, registration.password);
 }
 
-/** Here and everywhere else. */
+/** Signs out on all devices. */
 export async function signOut(): Promise<void> {
   forgetMessages();
   try {

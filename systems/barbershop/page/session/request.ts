@@ -1,9 +1,9 @@
 import { limits } from '../limits.ts';
 import { dropSession, keepSession, type Session, session } from './session.ts';
 
-/** What went wrong with a request, in words for whoever looks at the page. */
+/** A failed request, with a message for the user. */
 export class RequestError extends Error {
-  /** 0: nobody answered. */
+  /** 0 if no response arrived. */
   readonly status: number;
   /** What is wrong with each field of a form. */
   readonly fields: Readonly<Record<string, string>>;
@@ -18,7 +18,7 @@ export class RequestError extends Error {
 const away = 'The barbershop cannot be reached right now. Try again in a moment.';
 const ended = 'Your session has ended. Sign in to go on where you were.';
 
-/** Asks the gateway, as whoever has signed in. Rejects with a `RequestError`. */
+/** Sends a request to the gateway as the signed-in user. Rejects with a `RequestError`. */
 export async function request<Answer>(method: string, path: string, body?: unknown): Promise<Answer> {
   const current = await freshSession();
   try {
@@ -62,7 +62,7 @@ async function refresh(current: Session): Promise<void> {
   }
 }
 
-/** With the given token, or as nobody. */
+/** Sends a request with the given token, or anonymously. */
 export async function send<Answer>(
   method: string,
   path: string,

@@ -1,8 +1,8 @@
 import { Store } from '../store.ts';
 
 /**
- * Who has signed in here. It is kept where all tabs of the browser see it and a reload finds it: a token is
- * good for minutes, no script but our own runs in the page, and what ends in one tab ends in all.
+ * The signed-in user. The session is stored where all tabs and a reload find it: a token lasts only minutes,
+ * no third-party script runs in the page, and signing out in one tab applies to all.
  */
 export interface Session {
   readonly userId: number;
@@ -27,14 +27,14 @@ function read(): Session | undefined {
 
 export const session: Store<Session | undefined> = new Store(read());
 
-/** Why somebody has to sign in again, where they have not signed out themselves. */
+/** Why the user has to sign in again, unless they signed out themselves. */
 export const farewell: Store<string | undefined> = new Store<string | undefined>(undefined);
 
 addEventListener('storage', ({ key: changed }) => {
   if (changed === key || changed === null) session.set(read());
 });
 
-// Whoever comes back to the page by the browser's button finds it as it was, whatever has ended since.
+// The back/forward cache restores the page as it was, even if the session has ended since.
 addEventListener('pageshow', ({ persisted }) => {
   if (persisted) session.set(read());
 });
@@ -46,7 +46,7 @@ export function keepSession(begun: Omit<Session, 'endsAtMs'>): void {
   session.set(next);
 }
 
-/** Ends it in all tabs. `why` is for whoever did not want that. */
+/** Ends the session in all tabs. `why` is shown to a user who did not sign out. */
 export function dropSession(why?: string): void {
   localStorage.removeItem(key);
   farewell.set(why);

@@ -1,4 +1,4 @@
-/** Names one purchase for ever, whoever asks for it and however often. Numbers may be settled, texts not. */
+/** Identifies one purchase permanently, across callers and retries. Numbers can be settled, texts cannot. */
 export type RequestId = number | string;
 
 export interface Product {
@@ -8,7 +8,7 @@ export interface Product {
   readonly quantity: number;
 }
 
-/** Pieces of one product. */
+/** A quantity of one product. */
 export interface Pieces {
   readonly name: string;
   readonly quantity: number;
@@ -16,14 +16,14 @@ export interface Pieces {
 
 export type Refusal = 'unknown-product' | 'not-enough-stock';
 
-/** What a request has come to. */
+/** The outcome of a request. */
 export type Verdict =
   | { readonly kind: 'taken'; readonly pieces: Pieces }
   | { readonly kind: 'refused'; readonly why: Refusal }
   /** It has no stock and gets none. `isBack`: it had some, which was put back. */
   | { readonly kind: 'released'; readonly isBack: boolean };
 
-/** What happens to the ledger, in the order of the journal. The same entries make the same ledger. */
+/** A change to the ledger, in journal order. The same entries always produce the same ledger. */
 export type Entry =
   /** The first, and the only one of its kind. */
   | { readonly kind: 'opened'; readonly products: readonly Product[] }

@@ -7,15 +7,15 @@ export interface Order {
   readonly name: string;
   /** A whole number, 1 or more. */
   readonly quantity: number;
-  /** No request with a number below it will be asked for again by who gives them out. */
+  /** The issuer of request numbers never retries one below this. */
   readonly settledBelow: number;
 }
 
-/** What a request comes to. */
+/** The decision on a request. */
 export interface Decision {
   /** `settled`: it was over long ago, and nothing is known of it any more. */
   readonly verdict: Verdict | { readonly kind: 'settled' };
-  /** To be entered before anybody hears of the verdict; undefined when nothing new happens. */
+  /** Must be committed before the verdict is returned. Undefined if nothing changes. */
   readonly entry?: Entry;
 }
 

@@ -1,7 +1,7 @@
 import { assert, must } from 'holdfast/std';
 import type { Entry, Pieces, Product } from './entries.ts';
 
-/** A product, and what has become of its pieces. */
+/** A product with its stock counters. */
 export interface Holding extends Product {
   readonly restocked: number;
   readonly taken: number;

@@ -11,10 +11,10 @@ const away = 'The catalog cannot be reached right now. Prices and stock may be o
 const byId = (id) => document.getElementById(id);
 const money = new Intl.NumberFormat('en', { style: 'currency', currency: 'USD' });
 
-/** The card of each toy, by name: changed in place, so that nobody loses what they are typing. */
+/** The card of each toy, by name. Cards are updated in place, so that typed input is kept. */
 const cards = new Map();
 
-/** Whether the stream brings news right now. */
+/** Whether the event stream is connected. */
 let isFollowed = false;
 
 follow();
@@ -32,12 +32,12 @@ function follow() {
   stream.addEventListener('away', () => say(away));
   stream.onerror = () => {
     isFollowed = false;
-    // The browser tries again by itself, unless it was turned away.
+    // The browser reconnects by itself, unless the request was rejected.
     if (stream.readyState === EventSource.CLOSED) setTimeout(follow, reconnectMs);
   };
 }
 
-/** Asks now and then where no stream gets through, such as behind a proxy that waits for whole answers. */
+/** Polls where no stream gets through, such as behind a proxy that buffers responses. */
 async function refresh() {
   if (!isFollowed) {
     const { status, data } = await ask('products');
@@ -47,7 +47,7 @@ async function refresh() {
   setTimeout(refresh, refreshMs);
 }
 
-/** Above everything; an empty text takes it away. */
+/** Shows a banner. An empty text hides it. */
 function say(text) {
   const notice = byId('notice');
   notice.hidden = text === '';
@@ -101,7 +101,7 @@ function showToy(card, { price, quantity }) {
   showButton(card);
 }
 
-/** Not disabled: that would take the focus from whoever has just pressed it. */
+/** The button is not disabled, because that would take the focus away from it. */
 function showButton(card) {
   const button = card.querySelector('button');
   const isBusy = card.dataset.busy === 'true';
@@ -124,7 +124,7 @@ async function buy(name, card) {
   card.dataset.busy = 'true';
   showButton(card);
   tell(card, 'Buying…');
-  // The same purchase, asked for again because nobody knows what became of it, is made once.
+  // A purchase that is retried after an unknown outcome is made only once.
   if (card.dataset.unknown !== text) card.dataset.key = newKey();
   card.dataset.unknown = text;
   const told = await ask('orders', {
@@ -180,7 +180,7 @@ async function lookUp(event) {
   else show(status === 404 ? `There is no order ${number}.` : why, true);
 }
 
-/** What the shop answers: `data`, or `why` there is none, for people. `isDefinite`: so it is, and stays. */
+/** Returns the shop's `data`, or `why` it failed, for the user. `isDefinite`: the outcome is final. */
 async function ask(path, options) {
   try {
     const answer = await fetch(path, { ...options, signal: AbortSignal.timeout(requestMs) });

@@ -11,7 +11,7 @@ export class CatalogQueue {
   readonly #releases = new Set<Purchase>();
   #size: number = limits.catalogAskedMax;
   #underWay = 0;
-  /** Asked for while there was something to take back. */
+  /** Counts the purchases served while a release was waiting. */
   #preferred = 0;
   #restUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -24,7 +24,7 @@ export class CatalogQueue {
     this.#releases.delete(purchase);
   }
 
-  /** The one to ask about now, if the catalog is to be asked at all. */
+  /** Returns the purchase to send to the catalog next, if a call is due. */
   next(nowMs: number): Purchase | undefined {
     if (this.#underWay >= this.#size || nowMs < this.#restUntilMs) return undefined;
     const isOvertaken = this.#takes.size > 0 && this.#preferred < limits.takesBeforeRelease;

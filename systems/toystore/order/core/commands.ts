@@ -1,8 +1,8 @@
 import { ByteReader, ByteWriter, MalformedBytes } from 'holdfast/std';
 
 /**
- * What the replicated log carries for the book, and what the book says to it. Once written, a form is read
- * for ever: what changes gets a number of its own.
+ * The book's commands in the replicated log, and their results. A format stays readable forever once it is
+ * written, so a change gets a new number.
  */
 
 /** 32 hexadecimal digits: a digest of the client's Idempotency-Key. */
@@ -12,7 +12,7 @@ export type Key = string;
 export type Refusal = 'unknown-product' | 'not-enough-stock';
 
 export type Command =
-  /** Somebody wants to buy. `offset`: see `Book`; in an early intent it counts in the first of a log only. */
+  /** An intent to buy. `offset`: see `Book`; in an early intent it counts in the first of a log only. */
   | {
       readonly kind: 'intent' | 'early-intent';
       readonly key: Key;
@@ -27,7 +27,7 @@ export type Command =
   /** The catalog has confirmed that it keeps no stock for an abandoned request. */
   | { readonly kind: 'released'; readonly request: number };
 
-/** What became of the request that a command is about. */
+/** The state of the request that a command refers to. */
 export type Standing =
   | { readonly kind: 'pending'; readonly request: number }
   | { readonly kind: 'accepted'; readonly number: number }

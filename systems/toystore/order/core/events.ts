@@ -1,6 +1,6 @@
 import type { Command, Key, Refusal, Standing } from './commands.ts';
 
-/** What the desk is told. Times are monotonic milliseconds of its host. */
+/** The inputs of the purchase coordinator. Times are monotonic milliseconds of its host. */
 export type DeskEvent =
   /** This replica leads, and its book has everything that was ever committed. */
   | { readonly type: 'leading'; readonly nowMs: number }
@@ -9,7 +9,7 @@ export type DeskEvent =
   | {
       readonly type: 'asked';
       readonly nowMs: number;
-      /** Names whoever waits: unique. */
+      /** Uniquely identifies the waiting client. */
       readonly ticket: number;
       readonly key: Key;
       readonly name: string;
@@ -19,9 +19,9 @@ export type DeskEvent =
       /** After this the order is to be given up. */
       readonly untilMs: number;
     }
-  /** Whoever had this ticket waits no more. */
+  /** The client with this ticket has stopped waiting. */
   | { readonly type: 'left'; readonly nowMs: number; readonly ticket: number }
-  /** What came of a `propose` or `ask` effect. */
+  /** The result of a `propose` or `ask` effect. */
   | { readonly type: 'proposed'; readonly nowMs: number; readonly id: number; readonly outcome: Proposal }
   | {
       readonly type: 'answered';
@@ -35,19 +35,19 @@ export type Proposal =
   | { readonly kind: 'applied'; readonly standing: Standing }
   /** Nothing has happened. */
   | { readonly kind: 'refused'; readonly why: 'busy' | 'full' }
-  /** Somebody else leads by now; it may take effect or not. */
+  /** Leadership was lost. The command may or may not take effect. */
   | { readonly kind: 'lost' };
 
-/** What the catalog says, to a request for stock or for taking it back. */
+/** The catalog's response to a reservation or a release. */
 export type CatalogAnswer =
   | { readonly kind: 'taken' }
   | { readonly kind: 'refused'; readonly why: Refusal }
   /** It keeps no stock for the request, and will never give it any. */
   | { readonly kind: 'released' }
-  /** Nothing is known: it may have done what it was asked for. */
+  /** The outcome is unknown: the catalog may have executed the request. */
   | { readonly kind: 'unanswered' };
 
-/** `ticket`: for whom it is done; of several the one who asked first, undefined when nobody waits for it. */
+/** `ticket` is the earliest client that waits for the effect, or undefined if none does. */
 export type DeskEffect =
   | {
       readonly type: 'propose';
@@ -63,26 +63,26 @@ export type DeskEffect =
     }
   | { readonly type: 'tell'; readonly ticket: number; readonly answer: OrderAnswer };
 
-/** What the catalog is asked for; the same twice does no more than once. */
+/** An idempotent request to the catalog. */
 export type Errand =
   | {
       readonly kind: 'take';
       readonly request: number;
       readonly name: string;
       readonly quantity: number;
-      /** No request below it will be asked for again by who leads. */
+      /** No leader retries a request below this number. */
       readonly settledBelow: number;
     }
   | { readonly kind: 'release'; readonly request: number };
 
-/** What whoever ordered is told. All but `elsewhere` is final. */
+/** The result that the client receives. All but `elsewhere` are final. */
 export type OrderAnswer =
   | { readonly kind: 'accepted'; readonly number: number }
   | { readonly kind: 'refused'; readonly why: Refusal }
   /** There is no order and never will be. */
   | { readonly kind: 'failed'; readonly why: 'late' | 'busy' | 'full' }
   /**
-   * Nothing is known here: ask the leader, with the same key. `mayHaveExecuted`: it may be an order already,
-   * or become one though nobody asks again.
+   * The outcome is unknown here: retry at the leader, with the same key. `mayHaveExecuted`: the order may
+   * already exist, or be placed even without a retry.
    */
   | { readonly kind: 'elsewhere'; readonly mayHaveExecuted?: boolean | undefined };

@@ -96,7 +96,7 @@ export class OrderKeys {
     return this.#homeOf(this.#pageOf(number), (number % pageOrders) * keyBytes);
   }
 
-  /** By the first three bytes: there are no more places than these can tell apart. */
+  /** Uses the first three bytes, which can address every slot of the table. */
   #homeOf(bytes: Uint8Array, start: number): number {
     const [a, b, c] = [bytes[start], bytes[start + 1], bytes[start + 2]] as [number, number, number];
     return (a | (b << 8) | (c << 16)) & (this.#places.length - 1);

@@ -15,7 +15,7 @@ interface Page {
   readonly quantities: Float64Array;
 }
 
-/** All orders up to a moment. Orders are only ever added, so it stays as it is for nothing. */
+/** The orders up to a point in time. Orders are append-only, so this view is immutable without a copy. */
 export class OrderList {
   readonly length: number;
   readonly names: readonly string[];

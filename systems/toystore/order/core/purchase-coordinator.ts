@@ -33,7 +33,7 @@ export class PurchaseCoordinator implements Core<DeskEvent, DeskEffect> {
     this.#book = book;
   }
 
-  /** Nothing is to be done until somebody asks. */
+  /** There is no work until the next request. */
   get isIdle(): boolean {
     return this.#purchases.size === 0;
   }
@@ -72,7 +72,7 @@ export class PurchaseCoordinator implements Core<DeskEvent, DeskEffect> {
     }
   }
 
-  /** Everybody is sent to the next leader, which finds in the log what was begun. */
+  /** Redirects all clients to the next leader, which finds the started purchases in the log. */
   #leave(): void {
     for (const [ticket, { mayBeAccepted }] of this.#byTicket) {
       this.#tell(ticket, { kind: 'elsewhere', mayHaveExecuted: mayBeAccepted });
@@ -151,7 +151,7 @@ export class PurchaseCoordinator implements Core<DeskEvent, DeskEffect> {
       const isLost = outcome.kind === 'lost';
       this.#end(purchase, isLost ? { kind: 'elsewhere' } : { kind: 'failed', why: outcome.why });
     } else {
-      // The catalog remembers what it said: asked again, it leads here again.
+      // The catalog remembers its verdict, so a retry leads here again.
       purchase.stage = purchase.stage === 'closing' ? 'releasing' : 'wanted';
       if (purchase.stage === 'releasing') this.#queue.add(purchase);
     }
@@ -171,7 +171,7 @@ export class PurchaseCoordinator implements Core<DeskEvent, DeskEffect> {
         this.#queue.add(purchase);
         return;
       case 'closed':
-        // Whoever still waits asks once more, and is told by the book.
+        // Clients that still wait retry, and get the outcome from the book.
         this.#end(purchase, { kind: 'elsewhere', mayHaveExecuted: true });
         return;
       default:
@@ -246,7 +246,7 @@ export class PurchaseCoordinator implements Core<DeskEvent, DeskEffect> {
   }
 }
 
-/** Somebody's time has run out; or nobody has asked for it for long. */
+/** Whether a client's deadline has passed, or no client has waited for the purchase for too long. */
 function isHopeless({ waiting, aloneSinceMs }: Purchase, nowMs: number): boolean {
   if (waiting.size === 0) return nowMs - aloneSinceMs >= limits.orphanMs;
   for (const untilMs of waiting.values()) if (nowMs >= untilMs) return true;

@@ -3,16 +3,16 @@ import type { Key } from './commands.ts';
 /**
  * Where a purchase stands:
  * noting: its intent is on its way into the log.
- * wanted: it has to be asked for at the catalog, once somebody waits for it.
- * asking: the catalog is asked.
- * taken: the stock is there, but nobody waits any more.
+ * wanted: the stock is to be requested from the catalog, once a client waits for it.
+ * asking: the request to the catalog is in flight.
+ * taken: the stock is there, but no client waits any more.
  * deciding: its outcome is on its way into the log.
- * releasing: it was abandoned; the catalog is asked to take the stock back, until it confirms.
+ * releasing: it was abandoned; the release of the stock is retried until the catalog confirms it.
  * closing: that the stock is back is on its way into the log.
  */
 export type Stage = 'noting' | 'wanted' | 'asking' | 'taken' | 'deciding' | 'releasing' | 'closing';
 
-/** What the leader knows of a request beside the book. */
+/** The leader's volatile state of a request, in addition to the book. */
 export class Purchase {
   readonly key: Key;
   readonly name: string;
@@ -22,9 +22,9 @@ export class Purchase {
   request: number;
   /** The proposal or errand it waits for; what comes of earlier ones means nothing to it. */
   awaited = 0;
-  /** Who waits for it, by ticket, and until when. */
+  /** The deadline of each waiting client, by ticket. */
   readonly waiting = new Map<number, number>();
-  /** Since when nobody does. */
+  /** Since when no client has been waiting. */
   aloneSinceMs: number;
   /** That it is accepted was proposed: that may take effect whatever is known of it here. */
   mayBeAccepted = false;

@@ -12,7 +12,7 @@ export interface OpenRequest {
   readonly isAbandoned: boolean;
 }
 
-/** What there is to a book at one moment. */
+/** The contents of a book at one point in time. */
 export interface Contents {
   /** See `Book`; 0 when there was no request yet. */
   readonly offset: number;
@@ -24,7 +24,7 @@ export interface Contents {
   readonly keys: readonly (Uint8Array | undefined)[];
 }
 
-/** Told what a snapshot holds, in this order. */
+/** Receives the contents of a snapshot, in this order. */
 export interface SnapshotReader {
   began(offset: number, lastRequest: number): void;
   opened(request: OpenRequest): void;
@@ -35,8 +35,8 @@ const version = 1;
 const { pageOrders, partRecords } = limits;
 
 /**
- * The parts of a snapshot, each made when it is asked for: the head, the names, the requests, and a part for
- * each page of orders. Nothing of it changes meanwhile: requests are replaced, orders only added.
+ * The parts of a snapshot, each built on demand: the head, the names, the requests, and a part for each page
+ * of orders. Nothing of it changes meanwhile: requests are replaced, orders only added.
  */
 export function snapshotParts(contents: Contents): () => Uint8Array | undefined {
   const parts = partsOf(contents);

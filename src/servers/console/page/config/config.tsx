@@ -9,7 +9,7 @@ import { place, queryOf, withParameter } from '../place.ts';
 import { GatewayRoutes } from './gateway-routes.tsx';
 import { SettingTables } from './setting-tables.tsx';
 
-/** What holds for a service now, where that is not the default, and what was not taken over. */
+/** Shows a service's effective settings, which of them differ from the defaults, and rejected changes. */
 export function Config() {
   const services = [
     ...new Set(Object.values(useShown()?.tables.instances ?? {}).map(({ service }) => service)),

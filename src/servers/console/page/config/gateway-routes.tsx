@@ -2,7 +2,7 @@ import type { GatewayState, RouteState } from '../../../gateway/state.ts';
 import { clock, duration } from '../parts/figures.ts';
 import { type DiffLine, lineDiff } from './line-diff.ts';
 
-/** Which requests lead where, and what the gateway has made of its file. */
+/** Shows the gateway's routes and the result of loading its config file. */
 export function GatewayRoutes({ state: { routes, file } }: { readonly state: GatewayState }) {
   return (
     <>
@@ -59,7 +59,7 @@ function rateText(rate: RouteState['rateLimit']): string {
 
 type File = NonNullable<GatewayState['file']>;
 
-/** What the file says and does not hold, beside what does, with each mistake at its line. */
+/** Shows the diff between the rejected file and the active config, with each error at its line. */
 function Refused({
   file,
   refused,
@@ -98,7 +98,7 @@ function Refused({
   );
 }
 
-/** Lines beside a difference or a mistake that are shown with it. */
+/** Lines of context around a difference or an error. */
 const besides = 2;
 
 function around(lines: readonly DiffLine[], mistakes: readonly { readonly line: number | undefined }[]) {

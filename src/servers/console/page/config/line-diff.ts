@@ -7,7 +7,7 @@ export interface DiffLine {
   readonly number: number | undefined;
 }
 
-/** Beyond so many different lines in each, all of them count as replaced: nobody reads that any more. */
+/** With more differing lines than this in each text, all count as replaced: such a diff is unreadable. */
 const comparedMax = 1_000;
 
 /** What turns one text into another: the fewest lines taken out and put in (longest common subsequence). */

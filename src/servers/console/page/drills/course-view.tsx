@@ -18,7 +18,7 @@ interface CourseProps {
   readonly others: readonly Mark[];
 }
 
-/** A drill from its first client to its verdict. */
+/** Shows a drill's progress and its verdict. */
 export function CourseView({ course, others }: CourseProps) {
   const { drill, system, startedMs, lastMs, chartedToMs, report, timesMs, isOver, isLeftBroken } = course;
   const marks = [

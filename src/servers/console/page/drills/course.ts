@@ -2,13 +2,13 @@ import type { DrillEvent, DrillReport, Phase } from '../../../../control/index.t
 import type { Mark } from '../../wire.ts';
 import { limits } from '../limits.ts';
 
-/** One drill as its events tell it: the present one, or the last. */
+/** The current or last drill, derived from its events. */
 export interface Course {
   readonly drill: string;
   readonly system: string;
   readonly startedMs: number;
   readonly lastMs: number;
-  /** Where its charts end: with the figures, as checks are no load. A short one has room to grow. */
+  /** The charts end with the last sample, as checks are not load. A short drill's axis has space to grow. */
   readonly chartedToMs: number;
   readonly phase: Phase;
   readonly isOver: boolean;
@@ -17,7 +17,7 @@ export interface Course {
   readonly isLeftBroken: boolean;
   readonly marks: readonly Mark[];
   readonly timesMs: readonly number[];
-  /** Null where nobody got an answer: how long they wait shows when they have one. */
+  /** Null where no operation completed: its latency is known only when it does. */
   readonly slowestMs: readonly (number | null)[];
   readonly answersPerS: readonly number[];
   readonly errorsPerS: readonly number[];
@@ -50,7 +50,7 @@ export function courseOf(events: readonly DrillEvent[]): Course | undefined {
   };
 }
 
-/** Whether the last word of a drill has come. */
+/** Whether a drill's final event has arrived. */
 export function hasEnded(events: readonly DrillEvent[]): boolean {
   const last = events.at(-1)?.type;
   return last === 'verdict' || last === 'abandoned';

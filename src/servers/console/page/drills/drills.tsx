@@ -11,7 +11,7 @@ import { CourseView } from './course-view.tsx';
 import { mostDrilled } from './most-drilled.ts';
 import { Reports } from './reports.tsx';
 
-/** Break it on purpose, watch what clients feel, and read what was lost. */
+/** The screen that runs drills and shows their client metrics and verdicts. */
 export function Drills() {
   const course = courseOf(useCell(drillEvents));
   const marks = Object.values(useCell(now)?.tables.marks ?? {});
@@ -57,7 +57,7 @@ function StopButton() {
   );
 }
 
-/** The system whose drills are shown; it stays so while somebody looks at other screens. */
+/** The system whose drills are shown. The selection persists across screens. */
 const chosenSystem = cell<string | undefined>(undefined);
 
 function Catalogue({ running }: { readonly running: Course | undefined }) {

@@ -2,7 +2,7 @@ import type { ReportSummary } from '../../reports.ts';
 import { useAnswer } from '../live/use-answer.ts';
 import { count, duration } from '../parts/figures.ts';
 
-/** The last verdict of each drill. `newestMs`: when the latest came, so that it is asked for again. */
+/** The last verdict of each drill. A change of `newestMs`, the time of the latest, reloads the list. */
 export function Reports({ newestMs }: { readonly newestMs: number }) {
   const { answer } = useAnswer<{ readonly reports: readonly ReportSummary[] }>('/api/reports', newestMs);
   if (answer === undefined || answer.reports.length === 0) return null;

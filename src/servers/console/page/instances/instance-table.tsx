@@ -7,7 +7,7 @@ import { shownMs } from '../live/past.ts';
 import { age, bytes, duration, percent, rate } from '../parts/figures.ts';
 import { Dot, healthOf, wordOf } from '../parts/health.tsx';
 
-/** What each instance does, what its callers think of it, and what can be done to it. */
+/** Shows each instance's metrics, its callers' view of it, and its actions. */
 export function InstanceTable({
   rows,
   atMs,
@@ -43,7 +43,7 @@ export function InstanceTable({
   );
 }
 
-/** The time as far as a row shows it: only those that count seconds are drawn anew each second. */
+/** Rounds the time to the row's resolution, so that only rows that show seconds render every second. */
 function secondsOf(row: InstanceRow, atMs: number): number {
   const sinceMs = Date.parse(row.since) || 0;
   const isCalm = healthOf(row, atMs) === 'ready' && row.doubts.length === 0;
@@ -102,7 +102,7 @@ const Row = memo(function Row({ row, isLive, seconds: atMs }: RowProps) {
   );
 });
 
-/** What it says of itself stands before it already; an operator's word is among that. */
+/** Filters out what the instance's own state already shows, such as an operator's ejection. */
 const isNewsOf =
   ({ state }: InstanceRow) =>
   ({ use }: Doubt): boolean =>
@@ -142,7 +142,7 @@ function actionsFor({ role, state, host }: InstanceRow): readonly Action[] {
   if (state === 'stopped') return stopped;
   if (state === 'paused') return paused;
   if (state === 'ejected') return ['restore', ...running];
-  // Nobody finds the other servers through the registry: there is no choice to take them out of.
+  // The other servers are not discovered through the registry, so they cannot be ejected.
   return state === 'ready' && role === 'service' ? ['eject', ...running] : running;
 }
 

@@ -6,7 +6,7 @@ import { Way } from '../parts/way.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { InstanceTable } from './instance-table.tsx';
 
-/** Every process, or those of a service, or those with trouble. */
+/** Lists all processes, those of one service, or the unhealthy ones. */
 export function Instances() {
   const shown = useShown();
   const query = queryOf(useCell(place));

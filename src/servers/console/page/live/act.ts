@@ -7,7 +7,7 @@ export interface Notice {
   readonly isBad: boolean;
 }
 
-/** What came of the last thing that was asked for. */
+/** The outcome of the last action. */
 export const notice = cell<Notice | undefined>(undefined);
 
 export async function act(action: Action, name: string): Promise<void> {

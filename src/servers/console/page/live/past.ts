@@ -10,9 +10,9 @@ interface ServicesAt {
   readonly services: Table<ServiceRow>;
 }
 
-/** Whole moments, some seconds apart; rows that did not change are the same objects in all of them. */
+/** Full snapshots, some seconds apart. They share the rows that did not change. */
 let moments: Now[] = [];
-/** Figures for charts, from each time something was told. */
+/** Service metrics for charts, one entry per update. */
 let figures: ServicesAt[] = [];
 
 /** The moment that is shown; undefined: now. */
@@ -32,18 +32,18 @@ export function remember({ atMs, tables }: Now): void {
   while ((moments[1]?.atMs ?? atMs) < oldestMs) moments.shift();
 }
 
-/** Stays at the newest moment, which is kept whole for that: the last one that was may be seconds older. */
+/** Selects the live snapshot and stores it, because the last stored one may be seconds older. */
 export function freeze(live: Now): void {
   moments.push(live);
   shownMs.set(live.atMs);
 }
 
-/** What happened before the page was opened, and while nobody saw it. */
+/** Loads the history from before the page was opened, or from while it was hidden. */
 export async function loadPast(): Promise<void> {
   fillIn(await request<Partial<Past>>('/api/past').catch(() => ({})));
 }
 
-/** Puts what the console remembers in the place of what the page knows of the same time. */
+/** Replaces the page's history with the console's, for the period that this covers. */
 export function fillIn({ atMs: firstMs, tables, deltas }: Partial<Past>): void {
   if (firstMs === undefined || tables === undefined || deltas === undefined) return;
   const [since, sinceFigures] = [moments, figures];
@@ -61,7 +61,7 @@ export function fillIn({ atMs: firstMs, tables, deltas }: Partial<Past>): void {
   figures = [...figures, ...sinceFigures.filter(({ atMs }) => atMs > lastMs)];
 }
 
-/** What the page shows: now, or the moment somebody went back to. Undefined until anything is known. */
+/** Returns the snapshot to show: the live one, or that of the selected time. Undefined until data arrives. */
 export function useShown(): Now | undefined {
   const live = useCell(now);
   const atMs = useCell(shownMs);
@@ -69,18 +69,18 @@ export function useShown(): Now | undefined {
   return moments.findLast((each) => each.atMs <= atMs) ?? moments[0] ?? live;
 }
 
-/** Where a chart begins: `longestMs` ago, or where anything is known: a young system has a picture too. */
+/** Returns the start of a chart: `longestMs` ago, or the first data point if the system is younger. */
 export function beginningOf(toMs: number, longestMs: number): number {
   const knownMs = figures[0]?.atMs ?? toMs;
   return Math.max(toMs - longestMs, Math.min(knownMs, toMs - limits.chartMinMs));
 }
 
-/** Whole moments of a time, some seconds apart. Read when `useShown` has news. */
+/** Returns the full snapshots of a time range. Call it when `useShown` changes. */
 export function momentsBetween(fromMs: number, toMs: number): readonly Now[] {
   return moments.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
 }
 
-/** A service's figures over a time. Read when `useShown` has news. */
+/** Returns a service's metrics over a time range. Call it when `useShown` changes. */
 export function figuresOf(
   service: string,
   fromMs: number,

@@ -1,4 +1,4 @@
-/** Asks the console. Throws an Error with the sentence that it answers. */
+/** Sends a request to the console server. Throws an Error with the message of an error response. */
 export async function request<Answer>(path: string, body?: unknown): Promise<Answer> {
   let response: Response;
   try {

@@ -1,8 +1,8 @@
 import { cell } from './cell.ts';
 
 /**
- * Whether anybody can see the page. A browser has six connections for all tabs of a console together
- * (HTTP/1.1): whoever keeps one open in the background would soon have taken the last.
+ * Whether the page is visible. A browser has six HTTP/1.1 connections for all tabs of a console, which
+ * background tabs would soon exhaust if they kept theirs open.
  */
 export const isSeen = cell(!document.hidden);
 

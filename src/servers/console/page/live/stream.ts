@@ -5,8 +5,8 @@ import { type Cell, cell } from './cell.ts';
 import { loadPast, remember } from './past.ts';
 
 /**
- * `refused`: the token is another one by now. `full`: too many pages are open. `alone`: the console answers,
- * and `holdfast up` does not.
+ * `refused`: the token has changed. `full`: too many pages are open. `alone`: the console responds, but
+ * `holdfast up` does not.
  */
 export type Connection = 'connecting' | 'live' | 'lost' | 'refused' | 'full' | 'alone';
 
@@ -16,11 +16,11 @@ export interface Now {
 }
 
 export const connection = cell<Connection>('connecting');
-/** Undefined until the first word has come. */
+/** The live snapshot. Undefined until the first event arrives. */
 export const now = cell<Now | undefined>(undefined);
 export const drillEvents = cell<readonly DrillEvent[]>([]);
 
-/** Takes what the console tells, for as long as the page is seen. */
+/** Subscribes to the console's event stream while the page is visible. */
 export function connect(isSeen: Cell<boolean>): void {
   let source: EventSource | undefined;
   const look = (): void => {

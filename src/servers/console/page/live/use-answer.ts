@@ -8,7 +8,7 @@ export interface Asked<Answer> {
   readonly isAsking: boolean;
 }
 
-/** What the console answers to a path, asked for again when that or `again` changes. */
+/** Fetches a path from the console server, and again whenever the path or `again` changes. */
 export function useAnswer<Answer>(path: string, again: unknown = undefined): Asked<Answer> {
   const [asked, setAsked] = useState<Asked<Answer>>({
     answer: undefined,

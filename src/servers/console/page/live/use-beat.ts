@@ -2,7 +2,7 @@ import { useEffect, useState } from 'react';
 import { limits } from '../limits.ts';
 import { isSeen } from './seen.ts';
 
-/** Changes every few seconds while it runs: to ask again for what nobody tells by itself. */
+/** Returns a value that changes every few seconds while running, to poll data that is not pushed. */
 export function useBeat(isRunning: boolean): number {
   const [beat, setBeat] = useState(0);
   useEffect(() => {

@@ -1,10 +1,10 @@
 import { limits } from '../limits.ts';
 import { queryOf } from '../place.ts';
 
-/** What narrows logs, as it stands in the address of the page. */
+/** The log filters in the page's URL. */
 export const filterNames = ['text', 'level', 'service', 'instance', 'trace'] as const;
 
-/** The same as the collector reads it. */
+/** Returns the filters as parameters of a collector query. */
 export function filterIn(path: string): URLSearchParams {
   const given = queryOf(path);
   return new URLSearchParams(
@@ -15,7 +15,7 @@ export function filterIn(path: string): URLSearchParams {
   );
 }
 
-/** With the time that the page shows: up to now, or to the moment somebody went back to. */
+/** Adds the time range that the page shows, which ends now or at the selected time. */
 export function within(filter: URLSearchParams, shownMs: number | undefined): string {
   const query = new URLSearchParams(filter);
   if (shownMs === undefined) query.set('from', '15m');

@@ -4,7 +4,7 @@ import type { Level } from '../../../collector/records.ts';
 import { count } from '../parts/figures.ts';
 import { colour, Plot } from '../parts/plot.tsx';
 
-/** Each is drawn over the one before: what is worst stands lowest, where little of it is seen too. */
+/** Each layer is drawn over the previous one. The most severe is lowest, where a small count is visible. */
 const layers: readonly (readonly [colour: string, levels: readonly Level[]])[] = [
   ['shoal', ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'unset']],
   ['poor', ['fatal', 'error', 'warn']],
@@ -22,7 +22,7 @@ const look = {
   topMin: 4,
 };
 
-/** How many lines there were over the time, by how bad they are. */
+/** Shows the log volume over time, by level. */
 export function Histogram({ counts }: { readonly counts: LogCounts }) {
   const { timesMs, stepMs, histogram, total } = counts;
   const values = layers.map(([, levels]) =>

@@ -6,7 +6,7 @@ import type { Line } from './use-lines.ts';
 
 interface LogListProps {
   readonly lines: readonly Line[];
-  /** Somebody looks into a line: it should stay where it is. */
+  /** Called when the user expands a line, which should then stay in place. */
   readonly onRead?: () => void;
 }
 

@@ -15,7 +15,7 @@ import { Histogram } from './histogram.tsx';
 import { LogList } from './log-list.tsx';
 import { useLines } from './use-lines.ts';
 
-/** What all of them said, by word, level and origin, and as they say it. */
+/** The log search screen: filters by text, level and source, and a live tail. */
 export function Logs() {
   const path = useCell(place);
   const atMs = useCell(shownMs);
@@ -73,7 +73,7 @@ export function Logs() {
   );
 }
 
-/** The values there are, with how often; one can be chosen, and let go of. */
+/** Lists the values of a filter with their counts. Each can be selected and cleared. */
 function Facet({ name, counted }: { readonly name: string; readonly counted: Counted | undefined }) {
   const chosen = queryOf(useCell(place)).get(name);
   if (counted === undefined || counted.length === 0) return null;

@@ -6,7 +6,7 @@ import { isSeen } from '../live/seen.ts';
 import { useAnswer } from '../live/use-answer.ts';
 
 export interface Line extends FoundLog {
-  /** Tells lines apart that say the same. */
+  /** Distinguishes lines with the same content. */
   readonly key: string;
 }
 
@@ -18,19 +18,19 @@ export interface Lines {
   readonly lines: readonly Line[];
   readonly trouble: string | undefined;
   readonly isAsking: boolean;
-  /** How many came faster than anybody reads, and were left out. */
+  /** How many lines were skipped because they arrived too fast. */
   readonly left: number;
 }
 
 let count = 0;
 const keyed = (record: FoundLog): Line => ({ ...record, key: String(++count) });
-/** Each of those who speak is heard once a second, and so never in turn. */
+/** Each source exports once a second, so lines arrive out of order. */
 const latestFirst = (lines: readonly Line[]): Line[] => lines.toSorted((a, b) => b.timeMs - a.timeMs);
 const wordsOf = ({ timeMs, instance, body }: FoundLog): string => `${timeMs} ${instance} ${body}`;
 
 /** The latest lines of a filter, and those that come while it is followed; the latest first. */
 export function useLines(filter: string, range: string, isFollowed: boolean): Lines {
-  /** Tails that were opened: what was said before each of them has to be asked for. */
+  /** Counts opened tails. The lines from before each one have to be queried. */
   const [tails, setTails] = useState(0);
   const { answer, trouble, isAsking } = useAnswer<Page>(
     `/api/telemetry/logs?${range}&limit=${limits.logLines}`,
@@ -38,7 +38,7 @@ export function useLines(filter: string, range: string, isFollowed: boolean): Li
   );
   const [lines, setLines] = useState<readonly Line[]>([]);
   const [left, setLeft] = useState(0);
-  /** From the present tail: the answer may have been on its way already. */
+  /** Lines from the current tail, which a query already in flight may miss. */
   const heard = useRef<readonly Line[]>([]);
   const isTailed = useCell(isSeen) && isFollowed;
   useEffect(() => {

@@ -2,7 +2,7 @@ import type { Mark } from '../../wire.ts';
 import { clock } from '../parts/figures.ts';
 import { Way } from '../parts/way.tsx';
 
-/** What was done to the system and what befell it, the latest first. */
+/** Lists actions, injected faults and crashes, latest first. */
 export function Events({ marks, atMs }: { readonly marks: readonly Mark[]; readonly atMs: number }) {
   const past = marks.filter((mark) => mark.atMs <= atMs).toSorted((a, b) => b.atMs - a.atMs);
   return (

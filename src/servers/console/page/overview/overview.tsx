@@ -9,7 +9,7 @@ import { place, queryOf, withParameter } from '../place.ts';
 import { Events } from './events.tsx';
 import { ServiceTable } from './service-table.tsx';
 
-/** How it goes, all together or for one service. */
+/** Shows rate, errors and latency, for all services or for one. */
 export function Overview() {
   const shown = useShown();
   const chosen = queryOf(useCell(place)).get('service') ?? '*';

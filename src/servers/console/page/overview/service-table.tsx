@@ -8,7 +8,7 @@ import { lineOf } from '../parts/sparkline.ts';
 import { Way } from '../parts/way.tsx';
 import { withParameter } from '../place.ts';
 
-/** A row a service, without what serves the platform alone; choosing one shows its charts. */
+/** Lists the services, except the platform's own. Selecting one shows its charts. */
 export function ServiceTable({ shown, chosen }: { readonly shown: Now; readonly chosen: string }) {
   const { tables, atMs } = shown;
   const instances = Object.values(tables.instances);

@@ -22,7 +22,7 @@ interface ChartProps {
   /** The scale never ends below it. */
   readonly topMin: number;
   readonly height?: number;
-  /** Its highest figure is what it is about. Who hears the page is always told. */
+  /** Shows the maximum in the legend. Screen readers always get it. */
   readonly showsPeak?: boolean;
 }
 
@@ -33,7 +33,7 @@ const lines = {
   bad: { ...line, stroke: colour('bad') },
 } satisfies Record<string, uPlot.Series>;
 
-/** Lines over time, with a mark where something was done. All charts tell of the moment under the pointer. */
+/** A time series chart with event annotations. All charts share the cursor and show its values. */
 export function Chart(props: ChartProps) {
   const { title, timesMs, series, marks, fromMs, toMs, show, topMin, height = 150, showsPeak } = props;
   const [pointed, onPoint] = useState<number>();
@@ -61,11 +61,11 @@ export function Chart(props: ChartProps) {
   );
 }
 
-/** No errors are no line: it would lie on the ground of the chart. */
+/** Omits an error series that is all zero, which would only cover the axis. */
 const drawnOf = ({ tone, values }: Series): Series['values'] =>
   tone !== 'bad' || values.some(Boolean) ? values : values.map(() => null);
 
-/** Each has the room until the next one for its words. */
+/** Draws the annotations. Each label may extend up to the next one. */
 function Marks({ marks, fromMs, toMs }: Pick<ChartProps, 'marks' | 'fromMs' | 'toMs'>) {
   const within = marks.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
   const share = (ms: number): string => `${(100 * ms) / (toMs - fromMs)}%`;

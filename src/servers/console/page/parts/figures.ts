@@ -1,4 +1,4 @@
-/** Figures as people read them: short, and always with a unit. */
+/** Formats numbers for display: short, and always with a unit. */
 
 const counts = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 

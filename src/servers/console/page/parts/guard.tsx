@@ -5,7 +5,7 @@ interface State {
   readonly error?: unknown;
 }
 
-/** Without one, React takes the whole page away when a screen throws, and the way to the others with it. */
+/** An error boundary. Without it, React unmounts the whole page, menu included, when a screen throws. */
 export class Guard extends Component<{ readonly children: ReactNode }, State> {
   override state: State = {};
 

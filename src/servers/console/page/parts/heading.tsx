@@ -2,7 +2,7 @@ import { type ReactNode, useEffect, useRef } from 'react';
 
 let hasArrived = false;
 
-/** Of a screen. Who comes from another one by keyboard, or hears the page, goes on from here. */
+/** A screen's heading. It takes the focus after navigation, for keyboard and screen reader users. */
 export function Heading({ title, children }: { readonly title: string; readonly children?: ReactNode }) {
   const element = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
@@ -20,7 +20,7 @@ export function Heading({ title, children }: { readonly title: string; readonly 
   );
 }
 
-/** What stands where there is nothing to show: why, and what to do. */
+/** An empty state, which says why there is no data and what to do. */
 export function Nothing({ title, children }: { readonly title: string; readonly children?: ReactNode }) {
   return (
     <div className="nothing">

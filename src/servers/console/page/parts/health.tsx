@@ -1,7 +1,7 @@
 import type { InstanceRow } from '../../wire.ts';
 import { limits } from '../limits.ts';
 
-/** How an instance is, in the eyes of those who run it and of those who call it. */
+/** An instance's health, as its supervisor and its callers see it. */
 export type Health =
   | 'ready'
   | 'starting'
@@ -19,7 +19,7 @@ export function healthOf({ state, doubts, isSilent, since }: InstanceRow, atMs: 
   if (state !== 'ready') return state;
   if (doubts.some(({ breaker }) => breaker === 'half-open')) return 'half-open';
   if (doubts.some(({ use }) => use === 'ejected')) return 'avoided';
-  // One that has just begun has not been asked yet.
+  // An instance that has just started has not been scraped yet.
   return isSilent && atMs - Date.parse(since) > limits.oldMs ? 'stale' : 'ready';
 }
 
@@ -40,7 +40,7 @@ export const healths = Object.keys(words) as readonly Health[];
 
 export const wordOf = (health: Health): string => words[health];
 
-/** Told apart by shape as well as by colour. */
+/** States differ in shape as well as in colour. */
 const shapes: Readonly<Record<Health, string>> = {
   ready: 'M6 1.5a4.5 4.5 0 1 0 0 9a4.5 4.5 0 1 0 0-9z',
   starting: 'M6 1.5a4.5 4.5 0 0 1 0 9z',

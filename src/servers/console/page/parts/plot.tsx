@@ -11,7 +11,7 @@ interface Look {
   readonly show: (value: number) => string;
   /** The scale never ends below it: what is small looks small. */
   readonly topMin: number;
-  /** Told at which of the times the pointer is, on this plot or another. Without it there is no pointer. */
+  /** Called with the index of the time under the cursor, on any plot. Without it there is no cursor. */
   readonly onPoint?: (index: number | undefined) => void;
 }
 

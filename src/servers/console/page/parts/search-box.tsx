@@ -10,7 +10,7 @@ interface SearchBoxProps {
   readonly placeholder: string;
 }
 
-/** What is typed is looked for a moment later. */
+/** A search box with debounced input. */
 export function SearchBox({ parameter, label, placeholder }: SearchBoxProps) {
   const given = queryOf(useCell(place)).get(parameter) ?? '';
   const [text, setText] = useState(given);

@@ -1,6 +1,6 @@
-/** Paths of SVG for lines as small as a word: no axes, no pointer, and hundreds on a page. */
+/** SVG paths for sparklines: no axes, no cursor, and hundreds on a page. */
 
-/** Nothing is drawn where nothing is known. */
+/** Returns the path of a line, with gaps for missing values. */
 export function lineOf(
   timesMs: readonly number[],
   values: readonly (number | null)[],
@@ -17,7 +17,7 @@ export function lineOf(
   return path;
 }
 
-/** What lies below a line, each stretch of it closed by itself. */
+/** Returns the area below a line, closed separately for each segment. */
 export function areaOf(
   timesMs: readonly number[],
   values: readonly (number | null)[],

@@ -12,7 +12,7 @@ import { Way } from '../parts/way.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { Trace } from './trace.tsx';
 
-/** Requests with all that they led to: the latest, the failed, the slow, or one. */
+/** Lists the latest, failed or slow traces, or shows one. */
 export function Requests() {
   const path = useCell(place);
   const traceId = /^\/requests\/([0-9a-f]{32})/.exec(path)?.[1];
@@ -27,7 +27,7 @@ export function Requests() {
   );
 }
 
-/** Those whose requests are somebody's, not the platform's: renewals of leases alone would fill the list. */
+/** Returns the services with user traffic. The platform's lease renewals alone would fill the list. */
 function useServices(): readonly string[] {
   const instances = Object.values(useShown()?.tables.instances ?? {});
   return [...new Set(instances.filter((row) => !isServant(row)).map(({ service }) => service))];

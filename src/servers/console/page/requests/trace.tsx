@@ -9,7 +9,7 @@ import { Way } from '../parts/way.tsx';
 import { useTrace } from './use-trace.ts';
 import { choiceText, curlOf, type Fall, waterfallOf } from './waterfall.ts';
 
-/** One request: every step and attempt of it, and what was said meanwhile. */
+/** Shows one trace with all its spans, attempts and log lines. */
 export function Trace({ traceId }: { readonly traceId: string }) {
   const { spans, trouble, isGrowing } = useTrace(traceId);
   const instances = useShown()?.tables.instances ?? {};
@@ -44,7 +44,7 @@ export function Trace({ traceId }: { readonly traceId: string }) {
   );
 }
 
-/** In rem. Steps that are deeper stand no further in: their names would have no room. */
+/** The maximum indent in rem, which leaves space for the names of deep spans. */
 const indentMax = 16;
 
 function Step({

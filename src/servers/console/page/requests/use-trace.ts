@@ -12,8 +12,8 @@ export interface AskedTrace {
 }
 
 /**
- * The steps of a trace. Each service tells of its own about a second after they have ended: until then the
- * trace is asked for again.
+ * Loads the spans of a trace. Each service exports its spans about a second after they end, so the trace is
+ * reloaded until then.
  */
 export function useTrace(traceId: string): AskedTrace {
   const [openedMs] = useState(Date.now);

@@ -1,6 +1,6 @@
 import type { FoundSpan } from '../../../collector/query/traces.ts';
 
-/** A span in its place: below the one it belongs to, by the time it began. */
+/** A row of the waterfall: a span below its parent, ordered by start time. */
 export interface Fall {
   readonly span: FoundSpan;
   readonly depth: number;
@@ -39,7 +39,7 @@ export function waterfallOf(spans: readonly FoundSpan[]): Waterfall {
 type Fields = Readonly<Record<string, unknown>>;
 export const fieldsOf = (span: FoundSpan): Fields => (span.fields ?? {}) as Fields;
 
-/** What an attempt says of how its instance was found: `2nd attempt, to echo-a-1 by p2c, not to ...`. */
+/** Describes how an attempt's instance was chosen: `attempt 2, to echo-a-1, chosen by p2c, skipped ...`. */
 export function choiceText(span: FoundSpan): string | undefined {
   const fields = fieldsOf(span);
   const instance = fields['holdfast.instance'];
@@ -55,8 +55,8 @@ export function choiceText(span: FoundSpan): string | undefined {
 }
 
 /**
- * The request again, as far as is known: nobody keeps bodies and queries. It ends up in a shell, and anybody
- * who may send traces has chosen its parts.
+ * Builds a curl command that repeats the request, without body and query, which traces do not record. It is
+ * pasted into a shell, and any sender of traces controls its parts.
  */
 export function curlOf(
   spans: readonly FoundSpan[],

@@ -69,6 +69,6 @@ function Value({ version }: { readonly version: KeyVersion | null }) {
   return version.value === null ? <>deleted</> : <code>{version.value}</code>;
 }
 
-/** The life that wrote it, and its place among all that wrote. */
+/** Names a version by the incarnation that wrote it and its position in the order of writes. */
 const nameOf = (version: KeyVersion | null): string =>
   version === null ? '' : `${version.life.slice(0, 6)}:${version.sequence}`;

@@ -1,6 +1,6 @@
 import type { InstanceRow } from '../../wire.ts';
 
-/** Instances of a service that keep the same state, by what their protocol tells. */
+/** Instances of a service that replicate the same state, according to their protocol metrics. */
 export interface Group {
   readonly service: string;
   readonly replicas: readonly InstanceRow[];
@@ -10,7 +10,7 @@ export interface Group {
 export const protocols = ['store', 'log', 'db'] as const;
 export type Protocol = (typeof protocols)[number];
 
-/** One that says nothing now is there all the same, when others of its service tell. */
+/** An instance without metrics is included if others of its service report them. */
 export function groupsOf(instances: readonly InstanceRow[], protocol: Protocol): Group[] {
   const tells = (each: InstanceRow): boolean =>
     Object.keys(each.protocol).some((name) => name.startsWith(`${protocol}.`));
@@ -19,7 +19,7 @@ export function groupsOf(instances: readonly InstanceRow[], protocol: Protocol):
   );
 }
 
-/** Ports tell replicas of one machine apart; where one is known, its name does. */
+/** Names a peer by its instance if known, and otherwise by the port that distinguishes it on a machine. */
 export function nameOf(peer: string, all: readonly InstanceRow[]): string {
   const meant = all.find(
     ({ instance, port }) => peer.endsWith(`:${port}`) || instance.endsWith(`-${peer}`),
@@ -27,7 +27,7 @@ export function nameOf(peer: string, all: readonly InstanceRow[]): string {
   return meant?.instance ?? peer;
 }
 
-/** What a replica tells of each peer: `log.lag 2`. */
+/** Returns a replica's metric for each peer: `log.lag 2`. */
 export function byPeer(
   { protocol }: InstanceRow,
   name: string,
@@ -37,7 +37,7 @@ export function byPeer(
   );
 }
 
-/** By who wrote it, in which life: how many records of it a replica has. Empty while it not responding. */
+/** The number of records that a replica has, by writer and incarnation. Empty while it does not respond. */
 export type Vector = ReadonlyMap<string, number>;
 
 export const vectorOf = (replica: InstanceRow | undefined): Vector =>
@@ -49,11 +49,11 @@ export function lackOf(vector: Vector, earlier: readonly Vector[], life: string)
   return Math.max(0, ...earlier.map((each) => (each.get(life) ?? 0) - (vector.get(life) ?? 0)));
 }
 
-/** The replica that wrote in a life: `127.0.0.1:8090 4f1c`. */
+/** Names the replica of an incarnation such as `127.0.0.1:8090 4f1c`. */
 export const writerOf = (life: string, all: readonly InstanceRow[]): string =>
   nameOf(life.split(' ')[0] ?? '', all);
 
-/** All lives that anybody knows of, in the order of the replicas that wrote in them. */
+/** Returns all incarnations that any replica knows, ordered by the replica that wrote in them. */
 export function livesIn(vectors: readonly Vector[], all: readonly InstanceRow[]): string[] {
   const placeOf = (life: string): number =>
     all.findIndex(({ instance }) => instance === writerOf(life, all));

@@ -14,7 +14,7 @@ import { Vectors } from './vectors.tsx';
 
 type Column = readonly [title: string, read: (replica: InstanceRow) => string];
 
-/** `none`: what one that tells anything means by saying nothing of it. */
+/** `none` is the value of a metric that is absent while the instance reports others. */
 const figure =
   (name: string, none?: number) =>
   ({ protocol, isSilent }: InstanceRow): string => {
@@ -35,7 +35,7 @@ const lags =
     return behind.map(([peer, by]) => `${nameOf(peer, all)} by ${count(by)}`).join(', ');
   };
 
-/** What replicas keep together, and how far each of them is. */
+/** Shows the replicated state of services, and each replica's progress. */
 export function State() {
   const shown = useShown();
   const isLive = useCell(shownMs) === undefined;

@@ -4,7 +4,7 @@ import type { Now } from '../live/stream.ts';
 import { count } from '../parts/figures.ts';
 import { lackOf, livesIn, type Vector, vectorOf, writerOf } from './replicas.ts';
 
-/** What somebody had so long ago and another still lacks is no longer on its way. */
+/** A write that one replica had this long ago, and another still lacks, is no longer in flight. */
 const onItsWayMs = 2_000;
 /** How far back the latest whole moment before that may lie. */
 const lookBackMs = 20_000;
@@ -15,8 +15,8 @@ interface VectorsProps {
 }
 
 /**
- * The version vectors of a causal store: how much each replica has of what each has written since its start.
- * Instances are asked one after the other, so what was written a moment ago counts as missing for nobody.
+ * The version vectors of a causal store: how many writes of each incarnation each replica has. Instances are
+ * scraped one after another, so very recent writes do not count as missing.
  */
 export function Vectors({ replicas, shown }: VectorsProps) {
   const before = momentsBetween(shown.atMs - lookBackMs, shown.atMs - onItsWayMs).at(-1);

@@ -10,7 +10,7 @@ const bend = 56;
 const bendBy = (down: number, width = bend): string =>
   `c${width * 0.7} 0 ${width * 0.3} ${down} ${width} ${down}`;
 
-/** The calls of one service to another: the more, the wider; coloured by how many fail. */
+/** An edge of the map. Its width shows the call rate, and its colour the error rate. */
 export function CallLine(props: EdgeProps<CallEdge>) {
   const { sourceX: fromX, sourceY: fromY, targetX: toX, targetY, data } = props;
   const { edge, lowerBy, below } = data.placed;

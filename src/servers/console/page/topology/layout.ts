@@ -93,7 +93,7 @@ function placeEdge(
   return [{ edge, lowerBy: port * portStep, below }];
 }
 
-/** The length of the longest way from anybody whom nobody calls; circles end where they began. */
+/** A service's column is the longest path from a service without callers. Cycles are cut where they close. */
 function columnsOf(services: readonly string[], edges: readonly EdgeRow[]): Map<string, number> {
   const columns = new Map<string, number>();
   const visit = (service: string, path: readonly string[]): number => {

@@ -35,7 +35,7 @@ interface ServiceMapProps {
   readonly chosen: string | undefined;
 }
 
-/** Services and their calls. Until somebody moves it, it fits its room as far as it stays legible. */
+/** The service map. It fits its container, as far as it stays legible, until the user moves it. */
 export function ServiceMap({ shown, chosen }: ServiceMapProps) {
   const [box, room] = useSize<HTMLDivElement>();
   const [moved, setMoved] = useState<Viewport>();
@@ -49,7 +49,7 @@ export function ServiceMap({ shown, chosen }: ServiceMapProps) {
     setMoved(moved && showing(nodeOf(chosen), moved, within)),
   );
   useEffect(() => keepChosen(room), [room]);
-  // Who goes from box to box by keyboard has to see where they are.
+  // Keeps the focused node in view during keyboard navigation.
   const reveal = ({ target }: FocusEvent): void => {
     const next = showing(nodeOf(target.parentElement?.dataset.id), viewport, room);
     if (next !== viewport && target.matches(':focus-visible')) setMoved(next);

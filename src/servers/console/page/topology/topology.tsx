@@ -8,7 +8,7 @@ import { Way } from '../parts/way.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { ServiceMap } from './service-map.tsx';
 
-/** Service map, and how it goes. */
+/** The screen with the service map. */
 export function Topology() {
   const shown = useShown();
   const chosen = queryOf(useCell(place)).get('service') ?? undefined;
