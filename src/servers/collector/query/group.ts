@@ -3,7 +3,7 @@ import type { Growth, Reading } from '../core/growth.ts';
 import type { Steps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
 import type { SeriesKind } from '../records.ts';
-import type { Combine, SeriesQuery } from './series.ts';
+import type { Combine, SeriesQuery } from './series-query.ts';
 
 /** One series for each measure. Steps without data are null. */
 export interface Answered {

@@ -9,7 +9,7 @@ import type { Thread } from '../thread.ts';
 import { type LogFilter, logTest } from './log-filter.ts';
 import type { LogPlace } from './logs.ts';
 import { invalid, QueryString, stepOf } from './query-string.ts';
-import { combines } from './series.ts';
+import { combines } from './series-query.ts';
 import type { Queries, QueryAsk, QueryName, QueryNews } from './thread.ts';
 
 export interface QueryOptions {

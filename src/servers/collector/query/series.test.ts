@@ -3,7 +3,8 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { AggregationTemporality, type MetricSchema } from '../otlp/schema.ts';
 import { attributes, metrics, nanoseconds, shop, type Values } from '../testing/messages.ts';
 import { StoreUnderTest } from '../testing/store.ts';
-import { findSeries, type SeriesAnswer, type SeriesQuery } from './series.ts';
+import { findSeries, type SeriesAnswer } from './series.ts';
+import type { SeriesQuery } from './series-query.ts';
 
 type Metric = MessageInitShape<typeof MetricSchema>;
 

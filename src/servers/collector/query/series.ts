@@ -8,25 +8,7 @@ import { type Fields, textOf } from '../otlp/values.ts';
 import type { SeriesKind, Source } from '../records.ts';
 import type { Archive, ReadableSlice } from './archive.ts';
 import { type Answered, Group } from './group.ts';
-
-export interface SeriesQuery {
-  readonly name: string;
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly stepMs: number;
-  readonly services: readonly string[];
-  readonly instances: readonly string[];
-  readonly fields: readonly (readonly [name: string, value: string])[];
-  /** `service`, `instance`, or an attribute of the points or of who sent them. */
-  readonly by: readonly string[];
-  /** From 0 to 1, for histograms. */
-  readonly quantiles: readonly number[];
-  /** How the last values of several series become one; for gauges and totals. */
-  readonly combine: Combine;
-}
-
-export const combines = ['sum', 'mean', 'max', 'min'] as const;
-export type Combine = (typeof combines)[number];
+import type { SeriesQuery } from './series-query.ts';
 
 export interface SeriesAnswer {
   readonly name: string;

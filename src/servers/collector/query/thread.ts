@@ -2,7 +2,8 @@ import type { Archive } from './archive.ts';
 import { findInstances, findMetrics } from './known.ts';
 import { countLogs, type LogCountQuery } from './log-counts.ts';
 import { findLogs, type LogQuery } from './logs.ts';
-import { findSeries, type SeriesQuery } from './series.ts';
+import { findSeries } from './series.ts';
+import type { SeriesQuery } from './series-query.ts';
 import { findTrace, findTraces, type TraceQuery } from './traces.ts';
 import { findUnshipped, type ShippingCursor } from './unshipped.ts';
 

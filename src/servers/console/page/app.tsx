@@ -4,7 +4,7 @@ import { Drills } from './drills/drills.tsx';
 import { Frame, isWithin } from './frame.tsx';
 import { Instances } from './instances/instances.tsx';
 import { useCell } from './live/cell.ts';
-import { now } from './live/stream.ts';
+import { now } from './live/now.ts';
 import { Logs } from './logs/logs.tsx';
 import { Overview } from './overview/overview.tsx';
 import { Guard } from './parts/guard.tsx';

@@ -1,8 +1,9 @@
 import { type ReactNode, useEffect, useState } from 'react';
 import { limits } from './limits.ts';
 import { useCell } from './live/cell.ts';
+import { now } from './live/now.ts';
 import { beginningOf, figuresOf, freeze, shownMs } from './live/past.ts';
-import { connection, now } from './live/stream.ts';
+import { connection } from './live/stream.ts';
 import { age, clock, rate } from './parts/figures.ts';
 import { useSize } from './parts/size.ts';
 import { areaOf } from './parts/sparkline.ts';

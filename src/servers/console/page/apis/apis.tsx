@@ -1,7 +1,7 @@
 import type { ServiceContract } from '../../contracts.ts';
 import type { InstanceRow } from '../../wire.ts';
 import { useCell } from '../live/cell.ts';
-import { now } from '../live/stream.ts';
+import { now } from '../live/now.ts';
 import { useAnswer } from '../live/use-answer.ts';
 import { useBeat } from '../live/use-beat.ts';
 import { count, duration } from '../parts/figures.ts';

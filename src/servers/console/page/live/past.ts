@@ -2,8 +2,8 @@ import { applied } from '../../core/difference.ts';
 import type { InstanceRow, Past, ServiceRow, Table } from '../../wire.ts';
 import { limits } from '../limits.ts';
 import { cell, useCell } from './cell.ts';
+import { type Now, now } from './now.ts';
 import { request } from './request.ts';
-import { type Now, now } from './stream.ts';
 
 interface ServicesAt {
   readonly atMs: number;

@@ -1,7 +1,8 @@
 import type { DrillEvent } from '../../../../control/index.ts';
 import { applied } from '../../core/difference.ts';
-import type { StreamEvents, Tables } from '../../wire.ts';
+import type { StreamEvents } from '../../wire.ts';
 import { type Cell, cell } from './cell.ts';
+import { type Now, now } from './now.ts';
 import { loadPast, remember } from './past.ts';
 
 /**
@@ -10,14 +11,7 @@ import { loadPast, remember } from './past.ts';
  */
 export type Connection = 'connecting' | 'live' | 'lost' | 'refused' | 'full' | 'alone';
 
-export interface Now {
-  readonly atMs: number;
-  readonly tables: Tables;
-}
-
 export const connection = cell<Connection>('connecting');
-/** The live snapshot. Undefined until the first event arrives. */
-export const now = cell<Now | undefined>(undefined);
 export const drillEvents = cell<readonly DrillEvent[]>([]);
 
 /** Subscribes to the console's event stream while the page is visible. */

@@ -1,7 +1,7 @@
 import { isServant } from '../../core/servants.ts';
 import { limits } from '../limits.ts';
+import type { Now } from '../live/now.ts';
 import { beginningOf, figuresOf } from '../live/past.ts';
-import type { Now } from '../live/stream.ts';
 import { duration, percent, rate } from '../parts/figures.ts';
 import { Dot, healthOf, wordOf } from '../parts/health.tsx';
 import { lineOf } from '../parts/sparkline.ts';

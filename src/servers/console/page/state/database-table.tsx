@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
+import type { Now } from '../live/now.ts';
 import { momentsBetween } from '../live/past.ts';
-import type { Now } from '../live/stream.ts';
 import { count, duration, percent, rate } from '../parts/figures.ts';
 import { serversOf } from './databases.ts';
 import type { Group } from './replicas.ts';

@@ -1,8 +1,8 @@
 import type { InstanceRow } from '../../wire.ts';
 import { limits } from '../limits.ts';
 import { useCell } from '../live/cell.ts';
+import type { Now } from '../live/now.ts';
 import { beginningOf, momentsBetween, shownMs, useShown } from '../live/past.ts';
-import type { Now } from '../live/stream.ts';
 import { Chart } from '../parts/chart.tsx';
 import { count } from '../parts/figures.ts';
 import { Heading, Nothing } from '../parts/heading.tsx';

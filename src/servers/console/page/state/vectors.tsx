@@ -1,6 +1,6 @@
 import type { InstanceRow } from '../../wire.ts';
+import type { Now } from '../live/now.ts';
 import { momentsBetween } from '../live/past.ts';
-import type { Now } from '../live/stream.ts';
 import { count } from '../parts/figures.ts';
 import { lackOf, livesIn, type Vector, vectorOf, writerOf } from './replicas.ts';
 

@@ -2,7 +2,7 @@ import { Controls, MiniMap, ReactFlow, type Viewport } from '@xyflow/react';
 import { type FocusEvent, useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { isServant } from '../../core/servants.ts';
 import { limits } from '../limits.ts';
-import type { Now } from '../live/stream.ts';
+import type { Now } from '../live/now.ts';
 import { healthOf } from '../parts/health.tsx';
 import { type Size, useSize } from '../parts/size.ts';
 import { type CallEdge, CallLine } from './call-edge.tsx';
