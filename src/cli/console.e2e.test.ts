@@ -10,14 +10,14 @@ let folder: TestFolder;
 let address: URL;
 let cookie: string;
 
-interface Answer {
+interface HttpReply {
   readonly status: number | undefined;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
 }
 
 /** As `fetch`, which lets nobody choose Host. */
-function ask(path: string, headers: Record<string, string> = {}, body?: unknown): Promise<Answer> {
+function ask(path: string, headers: Record<string, string> = {}, body?: unknown): Promise<HttpReply> {
   return new Promise((resolve, reject) => {
     const sent = request({
       ...{ host: '127.0.0.1', port: address.port, path, agent: false },

@@ -2,7 +2,7 @@ import { request } from 'node:http';
 import { type ErrorCode, errorCodes, HoldfastError, keyHeader } from '../std/index.ts';
 
 /** A request to one of Holdfast's own processes. */
-export interface Asking {
+export interface ControlRequest {
   /** This machine by default. */
   readonly host?: string | undefined;
   readonly port: number;
@@ -18,7 +18,7 @@ export interface Asking {
  * Sends a request. Rejects with the server's HoldfastError, or with the node:http error if no response
  * arrives.
  */
-export function ask<Answer>(asking: Asking): Promise<Answer> {
+export function ask<Body>(asking: ControlRequest): Promise<Body> {
   const { host = '127.0.0.1', port, key, path, method, body, waitMs } = asking;
   return new Promise((resolve, reject) => {
     const sent = request({
@@ -37,7 +37,7 @@ export function ask<Answer>(asking: Asking): Promise<Answer> {
       response.on('error', reject);
       response.on('end', () => {
         try {
-          const value = JSON.parse(Buffer.concat(chunks).toString('utf8')) as Answer & WireError;
+          const value = JSON.parse(Buffer.concat(chunks).toString('utf8')) as Body & WireError;
           if ((response.statusCode ?? 0) < 300) resolve(value);
           else reject(failureOf(value));
         } catch (error) {

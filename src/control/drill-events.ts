@@ -1,5 +1,5 @@
 import type { Check } from '../topology/index.ts';
-import type { HealAnswer } from './wire.ts';
+import type { HealResponse } from './wire.ts';
 
 /**
  * An event of a running drill, one JSON object per line. `holdfast drill --json` prints it, and `up` forwards
@@ -13,12 +13,12 @@ export type DrillEvent = Stamped &
     /** Something was broken, or healed: one sentence. */
     | { readonly type: 'broken' | 'healed'; readonly text: string }
     /** None come while the clients check. */
-    | ({ readonly type: 'figures' } & Figures)
+    | ({ readonly type: 'figures' } & ClientSample)
     | { readonly type: 'verdict'; readonly report: DrillReport }
     /**
      * Sent by `up`, after it has removed the faults it could, when the drill's client left without a verdict.
      */
-    | ({ readonly type: 'abandoned' } & HealAnswer)
+    | ({ readonly type: 'abandoned' } & HealResponse)
   );
 
 interface Stamped {
@@ -29,7 +29,7 @@ interface Stamped {
 export type Phase = 'warming-up' | 'breaking' | 'healing' | 'calming-down' | 'checking';
 
 /** Client statistics for one sampling interval of a drill. */
-export interface Figures {
+export interface ClientSample {
   /** How long that part was. */
   readonly forMs: number;
   /** Those that ended, errors among them. */
@@ -57,7 +57,7 @@ export interface DrillReport {
   readonly longestStallMs: number;
   readonly checks: readonly Check[];
   readonly steps: readonly Step[];
-  readonly figures: readonly (Figures & { readonly atS: number })[];
+  readonly figures: readonly (ClientSample & { readonly atS: number })[];
 }
 
 /** A fault or a recovery caused by the drill, or an operator's action during it. */

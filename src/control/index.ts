@@ -1,26 +1,26 @@
 export { ask, failureOf, isRefused, type WireError } from './ask.ts';
-export type { DrillEvent, DrillReport, Figures, Phase, Step } from './drill-events.ts';
+export type { ClientSample, DrillEvent, DrillReport, Phase, Step } from './drill-events.ts';
 export { type ClusterPlace, consoleTokenOf, registeredProcesses } from './registered.ts';
 export {
-  type ActAnswer,
   type Action,
   type ActRequest,
+  type ActResponse,
   type ActResult,
   actions,
-  type DownAnswer,
+  type DownResponse,
   type DrillRequest,
   type FaultPlan,
-  type HealAnswer,
+  type HealResponse,
   isRunning,
   type ProcessEvent,
   type ProcessList,
   type ProcessRow,
   type ProcessState,
   paths,
-  type SaidState,
-  type StopAnswer,
+  type ReportedState,
+  reportedStates,
+  type StopResponse,
   type SystemList,
   type SystemRow,
-  saidStates,
   urlOf,
 } from './wire.ts';

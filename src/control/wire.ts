@@ -7,9 +7,9 @@ import type { ProcessSpec } from '../topology/index.ts';
 /**
  * The states that a process reports. `ejected`: it is healthy, but an operator took it out of load balancing.
  */
-export const saidStates = ['starting', 'ready', 'ejected', 'draining'] as const;
-export type SaidState = (typeof saidStates)[number];
-export type ProcessState = SaidState | 'stopped' | 'paused' | 'backing-off';
+export const reportedStates = ['starting', 'ready', 'ejected', 'draining'] as const;
+export type ReportedState = (typeof reportedStates)[number];
+export type ProcessState = ReportedState | 'stopped' | 'paused' | 'backing-off';
 
 /** One row of `holdfast ps`, and of `ps --json`. */
 export interface ProcessRow {
@@ -86,11 +86,11 @@ export interface ActResult {
   readonly undo?: string | undefined;
 }
 
-export interface ActAnswer {
+export interface ActResponse {
   readonly results: readonly ActResult[];
 }
 
-export interface DownAnswer {
+export interface DownResponse {
   readonly stopped: number;
   readonly tookMs: number;
 }
@@ -120,11 +120,11 @@ export interface DrillRequest {
 export type FaultPlan = Readonly<Record<string, readonly Fault[]>>;
 
 /** `healed`: all processes are ready again and have no fault. */
-export interface HealAnswer {
+export interface HealResponse {
   readonly healed: boolean;
 }
 
-export interface StopAnswer extends HealAnswer {
+export interface StopResponse extends HealResponse {
   /** Which drill was stopped; null when there was none. */
   readonly stopped: DrillRequest | null;
 }

@@ -1,8 +1,8 @@
 import type { Action } from '../../control/index.ts';
 import { HoldfastError } from '../../std/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
+import { forewarnings } from '../up/core/action-warnings.ts';
 import { withUndo } from '../up/core/describe.ts';
-import { forewarnings } from '../up/core/forewarning.ts';
 import { findRunning } from '../up/driver/control-client.ts';
 import { findWorkspace } from '../workspace.ts';
 import { notRunningText } from './not-running.ts';

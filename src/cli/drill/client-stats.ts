@@ -1,4 +1,4 @@
-import type { Figures } from '../../control/index.ts';
+import type { ClientSample } from '../../control/index.ts';
 import type { ClientOperation } from '../../topology/index.ts';
 import { limits } from './limits.ts';
 
@@ -43,9 +43,9 @@ export class ClientStats {
   }
 
   /** What was recorded since the last call. */
-  take(nowMs: number): Figures {
+  take(nowMs: number): ClientSample {
     const { operations, errors } = this;
-    const figures: Figures = {
+    const figures: ClientSample = {
       forMs: Math.round(nowMs - this.#sinceMs),
       operations: operations - this.#before.operations,
       errors: errors - this.#before.errors,

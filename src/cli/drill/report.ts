@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { DrillReport } from '../../control/index.ts';
 import { loadCharts } from '../../telemetry/index.ts';
 import { plotsOf } from './plots.ts';
-import { figuresText, type Outcome, outcomeOf } from './verdict.ts';
+import { type Outcome, outcomeOf, statsText } from './verdict.ts';
 
 /**
  * Stores the latest report of a drill and system as HTML and JSON, and resolves to the page's path. If that
@@ -80,7 +80,7 @@ function pageOf(report: DrillReport, plots: readonly string[]): string {
     '<body>',
     `<h1>${escaped(title)}: ${ok ? mark('kept', 'passed') : mark('broken', 'failed')}</h1>`,
     `<p>${escaped(summary)}. ${escaped(startedAt)}</p>`,
-    `<p>${escaped(figuresText(report))}</p>`,
+    `<p>${escaped(statsText(report))}</p>`,
     `<table>${checkRows.join('\n')}</table>`,
     ...plots,
     '<h2>Timeline</h2>',

@@ -1,5 +1,12 @@
 import { setTimeout as pass } from 'node:timers/promises';
-import type { DrillEvent, DrillReport, Figures, Phase, ProcessRow, Step } from '../../control/index.ts';
+import type {
+  ClientSample,
+  DrillEvent,
+  DrillReport,
+  Phase,
+  ProcessRow,
+  Step,
+} from '../../control/index.ts';
 import { describeError, HoldfastError, must } from '../../std/index.ts';
 import type { Check, Clients, CommandContext, ResolvedSystem } from '../../topology/index.ts';
 import type { ControlClient } from '../up/driver/control-client.ts';
@@ -64,7 +71,7 @@ class RunningDrill {
   readonly #startMs = performance.now();
   readonly #tally = new ClientStats(this.#startMs);
   readonly #steps: Step[] = [];
-  readonly #figures: (Figures & { readonly atS: number })[] = [];
+  readonly #figures: (ClientSample & { readonly atS: number })[] = [];
   #clients: Promise<Clients> | undefined;
   /** Events arrive in their order. */
   #told: Promise<unknown> = Promise.resolve();

@@ -7,7 +7,7 @@ import type { ControlClient } from '../up/driver/control-client.ts';
 import { loopback } from '../up/options.ts';
 import { limits } from './limits.ts';
 
-export interface GroundOptions {
+export interface DrillTargetOptions {
   readonly client: ControlClient;
   readonly context: CommandContext;
   readonly system: ResolvedSystem;
@@ -23,9 +23,9 @@ export interface GroundOptions {
 
 /** The system under a drill: its instances, and the faults that can be injected into them. */
 export class DrillTarget {
-  readonly #options: GroundOptions;
+  readonly #options: DrillTargetOptions;
 
-  constructor(options: GroundOptions) {
+  constructor(options: DrillTargetOptions) {
     this.#options = options;
   }
 

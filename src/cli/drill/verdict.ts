@@ -5,7 +5,7 @@ import { duration } from '../up/core/describe.ts';
 import { limits } from './limits.ts';
 
 /** `1,204 operations, no errors, longest stall 0.4 s` */
-export function figuresText({ operations, errors, longestStallMs }: DrillReport): string {
+export function statsText({ operations, errors, longestStallMs }: DrillReport): string {
   const wrong =
     errors === 0 ? 'no errors' : errors === 1 ? '1 error' : `${errors.toLocaleString('en')} errors`;
   return `${operations.toLocaleString('en')} operations, ${wrong}, longest stall ${duration(longestStallMs)}`;
@@ -39,7 +39,7 @@ export function verdictLines(out: Output, report: DrillReport): string[] {
   const word = report.ok ? out.paint('32', 'passed') : out.paint('31', 'FAILED');
   const width = Math.max(...report.checks.map(({ name }) => name.length));
   return [
-    `  ${word}  ${figuresText(report)}`,
+    `  ${word}  ${statsText(report)}`,
     ...report.steps.flatMap(({ type, text }) => (type === 'by-hand' ? `    ${text}` : [])),
     ...report.checks.flatMap((check) => {
       const { outcome, why } = outcomeOf(check);

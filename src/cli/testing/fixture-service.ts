@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { createServer } from 'node:http';
-import type { SaidState } from '../../control/index.ts';
+import type { ReportedState } from '../../control/index.ts';
 
 /**
  * The smallest service that `up` can run, for the tests of the command line: it speaks the IPC protocol and
@@ -16,7 +16,7 @@ const stubborn = MODE === 'stubborn';
 
 const announced = MODE === 'late' || MODE === 'unlisted';
 
-const say = (state: SaidState, listed = false): void => {
+const say = (state: ReportedState, listed = false): void => {
   process.send?.({ type: 'state', state, port, incarnation, ...(announced ? { listed } : {}) });
 };
 

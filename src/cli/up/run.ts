@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import {
   type Action,
   consoleTokenOf,
-  type DownAnswer,
+  type DownResponse,
   type ProcessEvent,
   type ProcessList,
 } from '../../control/index.ts';
@@ -43,7 +43,7 @@ export class Run {
   readonly #fleet: Fleet;
   readonly #drills: Drills;
   readonly #ejector: Ejector;
-  readonly #stopped = Promise.withResolvers<DownAnswer>();
+  readonly #stopped = Promise.withResolvers<DownResponse>();
   #draining = false;
   #killed = false;
   #failed = false;

@@ -6,9 +6,9 @@ import { busy, tooLarge } from './errors.ts';
 import type { Forwarder } from './forward/forwarder.ts';
 import { limits } from './limits.ts';
 import { readBody } from './otlp/body.ts';
-import { type Parcel, type Signal, signals } from './otlp/decode.ts';
+import { type RawRequest, type Signal, signals } from './otlp/decode.ts';
 import type { Reason } from './refusals.ts';
-import type { StoreAsk, Stored, StoreNews } from './store/thread.ts';
+import type { Stored, StoreNotice, StoreRequest } from './store/thread.ts';
 import type { Thread } from './thread.ts';
 
 /** Counters for one signal since the process started. */
@@ -25,7 +25,7 @@ export interface Tally {
 }
 
 export interface IntakeOptions {
-  readonly store: Thread<StoreAsk, StoreNews>;
+  readonly store: Thread<StoreRequest, StoreNotice>;
   readonly clock: Clock;
   readonly forwarder: Forwarder | undefined;
   /** `limits.waitingBytesMax` by default. */
@@ -40,7 +40,7 @@ export class Intake {
       { bytes: 0, stored: 0, refused: {}, badRequests: 0, busyRequests: 0 },
     ]),
   ) as Readonly<Record<Signal, Tally>>;
-  readonly #store: Thread<StoreAsk, StoreNews>;
+  readonly #store: Thread<StoreRequest, StoreNotice>;
   readonly #clock: Clock;
   readonly #forwarder: Forwarder | undefined;
   readonly #bytesMax: number;
@@ -72,7 +72,7 @@ export class Intake {
    * signal and body of a request that was stored, or is being stored, it is that one; without a key each is
    * its own.
    */
-  async take(head: Omit<Parcel, 'body'>, request: IncomingMessage, key: string): Promise<Stored> {
+  async take(head: Omit<RawRequest, 'body'>, request: IncomingMessage, key: string): Promise<Stored> {
     let bytes = 0;
     try {
       const body = await readBody(request, (more) => {
@@ -87,7 +87,7 @@ export class Intake {
     }
   }
 
-  #passOnce(parcel: Parcel, key: string): Promise<Stored> {
+  #passOnce(parcel: RawRequest, key: string): Promise<Stored> {
     if (key === '') return this.#pass(parcel);
     const hash = createHash('sha256')
       .update(`${parcel.signal}\n${key}\n`)
@@ -103,7 +103,7 @@ export class Intake {
     return answer;
   }
 
-  async #pass(parcel: Parcel, key?: string): Promise<Stored> {
+  async #pass(parcel: RawRequest, key?: string): Promise<Stored> {
     const { signal, body } = parcel;
     const tally = this.tallies[signal];
     tally.bytes += body.length;

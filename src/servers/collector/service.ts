@@ -7,10 +7,10 @@ import { measureCollector } from './metrics.ts';
 import { addOtlp } from './otlp/routes.ts';
 import { takePlace } from './place.ts';
 import { addQueries } from './query/routes.ts';
-import type { QueryAsk, QueryNews } from './query/thread.ts';
+import type { QueryNotice, QueryRequest } from './query/thread.ts';
 import { collectorSettings } from './settings.ts';
 import { Status } from './status.ts';
-import type { StoreAsk, StoreNews, StoreOptions } from './store/thread.ts';
+import type { StoreNotice, StoreOptions, StoreRequest } from './store/thread.ts';
 import type { DropReason } from './store/writer.ts';
 import { TailStreams } from './tail/streams.ts';
 import { Thread } from './thread.ts';
@@ -37,7 +37,7 @@ export function collectorService({
       const { forward, shipping, bytesMax, ageMaxMs } = collectorSettings(env.variables);
       const place = await takePlace(context);
       const { folder } = place;
-      const reader = new Thread<QueryAsk, QueryNews>(
+      const reader = new Thread<QueryRequest, QueryNotice>(
         new URL('./query/main.ts', import.meta.url),
         { folder },
         ({ startMs, error }) =>
@@ -50,7 +50,7 @@ export function collectorService({
         }),
       );
       const status = new Status({ folder, bytesMax });
-      const store = new Thread<StoreAsk, StoreNews>(
+      const store = new Thread<StoreRequest, StoreNotice>(
         new URL('./store/main.ts', import.meta.url),
         { folder, bytesMax, ageMaxMs, nowMs: clock.wallMs() } satisfies StoreOptions,
         (news) => {
@@ -89,7 +89,7 @@ const whyDropped: Readonly<Record<DropReason, string>> = {
   'full-disk': 'THE DISK IS FULL',
 };
 
-function logNews(news: Exclude<StoreNews, { readonly type: 'tail' }>, log: Logger): void {
+function logNews(news: Exclude<StoreNotice, { readonly type: 'tail' }>, log: Logger): void {
   if (news.type === 'dropped') {
     const until = new Date(news.endMs).toISOString();
     log.info('telemetry dropped', { until, why: whyDropped[news.why] });

@@ -6,7 +6,7 @@ import { bytesOf, slicesIn } from './store/folder.ts';
 import type { DropReason, WriterEvent } from './store/writer.ts';
 
 /** The collector's contents and losses, with their reasons, counted since the process started. */
-export interface StatusAnswer {
+export interface StatusResponse {
   readonly storage: {
     readonly bytes: number;
     readonly bytesMax: number;
@@ -50,7 +50,7 @@ export class Status {
     return this.#bytesOf(slicesIn(this.#place.folder));
   }
 
-  of({ tallies }: Intake, forwarder: Forwarder | undefined, shippers: readonly Shipper[]): StatusAnswer {
+  of({ tallies }: Intake, forwarder: Forwarder | undefined, shippers: readonly Shipper[]): StatusResponse {
     const { folder, bytesMax } = this.#place;
     const slices = slicesIn(folder);
     const shipping = shippers.map(({ kind, tally, lagMs, error }) => [kind, { ...tally, lagMs, error }]);

@@ -2,10 +2,10 @@ import { type ResourceLimits, Worker } from 'node:worker_threads';
 import { type ErrorCode, HoldfastError } from '../../std/index.ts';
 import { HttpProblem } from './errors.ts';
 
-/** A request to a thread. Requests and replies are plain data, and `News` is sent unrequested. */
-export interface Question<Ask> {
+/** A request to a thread. Requests and replies are plain data, and a `Notice` is sent unrequested. */
+export interface ThreadRequest<Input> {
   readonly id: number;
-  readonly ask: Ask;
+  readonly ask: Input;
 }
 
 export type ThreadReply =
@@ -34,7 +34,7 @@ interface Waiting {
  * The main thread's handle on a worker thread. If the worker fails, so does the process: it is restarted, and
  * all acknowledged data is on disk.
  */
-export class Thread<Ask, News = never> {
+export class Thread<Input, Notice = never> {
   readonly #worker: Worker;
   readonly #waiting = new Map<number, Waiting>();
   readonly #ended: Promise<void>;
@@ -43,11 +43,11 @@ export class Thread<Ask, News = never> {
   constructor(
     main: URL,
     workerData: unknown,
-    onNews: (news: News) => void,
+    onNews: (news: Notice) => void,
     resourceLimits: ResourceLimits = {},
   ) {
     this.#worker = new Worker(main, { workerData, resourceLimits });
-    this.#worker.on('message', (message: ThreadReply | { readonly news: News }) => {
+    this.#worker.on('message', (message: ThreadReply | { readonly news: Notice }) => {
       if ('news' in message) onNews(message.news);
       else this.#settle(message);
     });
@@ -63,9 +63,9 @@ export class Thread<Ask, News = never> {
   }
 
   /** `give`: memory that the thread gets instead of a copy. */
-  ask<Value>(ask: Ask, give: ArrayBuffer[] = []): Promise<Value> {
+  ask<Value>(ask: Input, give: ArrayBuffer[] = []): Promise<Value> {
     this.#questions += 1;
-    const question: Question<Ask> = { id: this.#questions, ask };
+    const question: ThreadRequest<Input> = { id: this.#questions, ask };
     this.#worker.postMessage(question, give);
     return new Promise((resolve, reject) => {
       this.#waiting.set(question.id, { resolve: resolve as (value: unknown) => void, reject });

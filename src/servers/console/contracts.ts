@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { type OperationSummary, operationsPath } from '../../api/index.ts';
 import { type EventsStatus, eventsPath } from '../../events/index.ts';
-import type { Asking } from './asking.ts';
+import type { InstanceClient } from './instance-client.ts';
 
 /** A service's operations and events. Each is absent if no instance reports any. */
 export interface ServiceContract {
@@ -9,7 +9,7 @@ export interface ServiceContract {
   readonly events?: EventsStatus | undefined;
 }
 
-export function addContracts(app: FastifyInstance, asking: Asking): void {
+export function addContracts(app: FastifyInstance, asking: InstanceClient): void {
   app.get<{ Params: { service: string } }>('/api/contracts/:service', async ({ params: { service } }) => {
     const first = async <Response>(path: string): Promise<Response | undefined> =>
       Object.values(await asking.each<Response>(service, path)).find(

@@ -1,16 +1,16 @@
 import type { FastifyInstance } from 'fastify';
 import type { Settings } from '../../service/index.ts';
 import type { GatewayState } from '../gateway/state.ts';
-import type { Answers, Asking } from './asking.ts';
+import type { InstanceClient, InstanceResponses } from './instance-client.ts';
 
 /** The effective settings of a service, as each of its instances reports them. */
 export interface EffectiveConfig {
-  readonly instances: Answers<Settings>;
+  readonly instances: InstanceResponses<Settings>;
   /** Its routes; null for every service but the gateway. */
   readonly gateway: GatewayState | null;
 }
 
-export function addEffectiveConfig(app: FastifyInstance, asking: Asking): void {
+export function addEffectiveConfig(app: FastifyInstance, asking: InstanceClient): void {
   app.get<{ Params: { service: string } }>('/api/config/:service', async ({ params: { service } }) => {
     const instances = await asking.each<Settings>(service, '/_holdfast/settings');
     const states =

@@ -1,14 +1,14 @@
 import { createInterface } from 'node:readline';
 import {
-  type ActAnswer,
   type ActRequest,
+  type ActResponse,
   ask,
   type DrillEvent,
   type DrillRequest,
   isRefused,
   type ProcessList,
   paths,
-  type StopAnswer,
+  type StopResponse,
   type SystemList,
 } from '../../control/index.ts';
 import { describeError, HoldfastError, keyHeader } from '../../std/index.ts';
@@ -37,7 +37,7 @@ export class UpPlatform {
     return this.#ask(paths.systems);
   }
 
-  act(body: ActRequest): Promise<ActAnswer> {
+  act(body: ActRequest): Promise<ActResponse> {
     return this.#ask(paths.act, body, limits.actTimeoutMs);
   }
 
@@ -46,7 +46,7 @@ export class UpPlatform {
     return this.#ask(paths.drillStart, body, limits.actTimeoutMs);
   }
 
-  stopDrill(): Promise<StopAnswer> {
+  stopDrill(): Promise<StopResponse> {
     return this.#ask(paths.drillStop, {}, limits.drillStopTimeoutMs);
   }
 
@@ -81,13 +81,9 @@ export class UpPlatform {
     };
   }
 
-  async #ask<Answer>(
-    path: string,
-    body?: unknown,
-    waitMs: number = limits.controlTimeoutMs,
-  ): Promise<Answer> {
+  async #ask<Body>(path: string, body?: unknown, waitMs: number = limits.controlTimeoutMs): Promise<Body> {
     try {
-      return await ask<Answer>({ ...this.#control, path, body, waitMs });
+      return await ask<Body>({ ...this.#control, path, body, waitMs });
     } catch (error) {
       if (error instanceof HoldfastError) throw error;
       const why = isRefused(error) ? 'has ended' : `does not respond (${describeError(error)})`;

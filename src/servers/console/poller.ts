@@ -10,8 +10,8 @@ import type { Clock, Timer } from '../../host/index.ts';
 import { keyHeader } from '../../std/index.ts';
 import { differenceOf, isEmpty, noTables } from './core/difference.ts';
 import { History } from './core/history.ts';
-import { type Look, pictureOf, processOf } from './core/picture.ts';
-import { doneBetween, toldIn } from './core/told.ts';
+import { activityBetween, parseSnapshot } from './core/metrics-snapshot.ts';
+import { processOf, type Scrape, tablesOf } from './core/tables.ts';
 import { limits } from './limits.ts';
 import type { Platform } from './platform.ts';
 import type { Delta, Mark, Past, Tables } from './wire.ts';
@@ -32,7 +32,7 @@ export interface GathererOptions {
  */
 export class Poller {
   readonly #options: GathererOptions;
-  readonly #looks = new Map<string, Look>();
+  readonly #looks = new Map<string, Scrape>();
   readonly #looking = new Set<string>();
   readonly #history = new History();
   readonly #timers = new Map<string, Timer>();
@@ -186,12 +186,12 @@ export class Poller {
       const atMs = clock.wallMs();
       const earlier = this.#looks.get(instance);
       const before = earlier?.pid === pid ? earlier : undefined;
-      const told = metrics === undefined ? undefined : toldIn(metrics, atMs);
+      const told = metrics === undefined ? undefined : parseSnapshot(metrics, atMs);
       this.#looks.set(instance, {
         pid,
         atMs,
         told,
-        done: told && before?.told && doneBetween(before.told, told),
+        done: told && before?.told && activityBetween(before.told, told),
         upstreams: upstreamsIn(calls),
       });
     } catch {
@@ -221,7 +221,7 @@ export class Poller {
         .slice(-limits.marksMax),
     );
     const oldestMs = atMs - this.#periodMs * limits.figuresPeriodsMax;
-    const picture = pictureOf(this.#processes, this.#looks, oldestMs);
+    const picture = tablesOf(this.#processes, this.#looks, oldestMs);
     const tables = { ...picture, marks: Object.fromEntries(this.#marks) };
     const delta = differenceOf(this.#tables, tables, atMs);
     if (!isEmpty(delta)) this.#history.add(atMs, tables);

@@ -45,12 +45,12 @@ export function addReads(app: FastifyInstance, parts: RouteParts): void {
 
 /** Registers the routes that change state. Each request is audited, even if it is rejected. */
 export function addActions(app: FastifyInstance, { platform, audit }: RouteParts): void {
-  const act = async <Answer>(
+  const act = async <Body>(
     { ip }: FastifyRequest,
     action: string,
-    work: Promise<Answer>,
-    outcomeOf: (answer: Answer) => string,
-  ): Promise<Answer> => {
+    work: Promise<Body>,
+    outcomeOf: (answer: Body) => string,
+  ): Promise<Body> => {
     try {
       const answer = await work;
       audit.write({ action, outcome: outcomeOf(answer), from: ip });

@@ -1,12 +1,12 @@
 import { defineService, type ServiceDefinition } from '../../service/index.ts';
 import { clusterTls, secureConnectionsTo } from '../../tls/index.ts';
 import { guard } from './access.ts';
-import { Asking } from './asking.ts';
 import { Audit } from './audit.ts';
 import { addContracts } from './contracts.ts';
 import { deployedPlatform } from './deployed.ts';
 import { DrillFeed } from './drill-feed.ts';
 import { addEffectiveConfig } from './effective.ts';
+import { InstanceClient } from './instance-client.ts';
 import { addPage } from './page-files.ts';
 import { UpPlatform } from './platform.ts';
 import { Poller } from './poller.ts';
@@ -54,7 +54,7 @@ export function consoleService(): ServiceDefinition {
       addActions(app, parts);
       const endTails = addTelemetry(app, { collector: () => poller.addressOf('collector'), clusterKey });
       const processesOf = (service: string) => poller.processesOf(service);
-      const asking = new Asking({ processesOf, clusterKey });
+      const asking = new InstanceClient({ processesOf, clusterKey });
       addEffectiveConfig(app, asking);
       addKeyVersions(app, asking);
       addContracts(app, asking);

@@ -1,24 +1,24 @@
 import type { FastifyInstance } from 'fastify';
 import type { KeyVersion } from '../../causal-store/index.ts';
 import { HoldfastError } from '../../std/index.ts';
-import type { Answers, Asking } from './asking.ts';
+import type { InstanceClient, InstanceResponses } from './instance-client.ts';
 
 /** What each replica of a causal store has under a key; null where it knows of no write to it. */
 export interface KeyVersions {
-  readonly replicas: Answers<Told>;
+  readonly replicas: InstanceResponses<VersionResponse>;
 }
 
-interface Told {
+interface VersionResponse {
   readonly version: KeyVersion | null;
 }
 
-export function addKeyVersions(app: FastifyInstance, asking: Asking): void {
+export function addKeyVersions(app: FastifyInstance, asking: InstanceClient): void {
   app.get<{ Params: { service: string }; Querystring: { key?: unknown } }>(
     '/api/versions/:service',
     async ({ params: { service }, query: { key } }) => {
       if (typeof key !== 'string') throw new HoldfastError('invalid_argument', 'Name one key: ?key=a');
       const path = `/_holdfast/version?key=${encodeURIComponent(key)}`;
-      return { replicas: await asking.each<Told>(service, path) } satisfies KeyVersions;
+      return { replicas: await asking.each<VersionResponse>(service, path) } satisfies KeyVersions;
     },
   );
 }

@@ -67,7 +67,7 @@ export interface InstanceRow extends ProcessRow {
   /** The highest latency estimate among its callers. */
   readonly latencyMs: number | null;
   /** Callers that do not choose it as they would a healthy one. */
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly CallerConcern[];
   /** Share of a core, bytes, and how late its event loop is. */
   readonly cpu: number | null;
   readonly memoryBytes: number | null;
@@ -76,7 +76,7 @@ export interface InstanceRow extends ProcessRow {
   readonly protocol: Readonly<Record<string, number>>;
 }
 
-export interface Doubt {
+export interface CallerConcern {
   /** The instance that calls. */
   readonly caller: string;
   readonly use: 'ejected' | 'avoided' | 'full' | 'not-ready';

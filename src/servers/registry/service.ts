@@ -12,9 +12,9 @@ import {
 } from '../../registry/index.ts';
 import { defineService, type ServiceContext, type ServiceDefinition } from '../../service/index.ts';
 import { HoldfastError } from '../../std/index.ts';
-import { listOf, putInto, removeFrom } from './asking.ts';
 import { addClassicRegistration, type ClassicForm, type EndProbing } from './classic/routes.ts';
 import { openStore, type StoreSettings } from './open-store.ts';
+import { listOf, putInto, removeFrom } from './store-calls.ts';
 import { WatchStreams } from './watch-streams.ts';
 
 export interface RegistryServiceOptions extends StoreSettings {

@@ -2,8 +2,8 @@ import type { ServerResponse } from 'node:http';
 import type { Clock } from '../../host/index.ts';
 import { limits, type RegistryStore, type WatchFrame, type WatchRequest } from '../../registry/index.ts';
 import { HoldfastError, must } from '../../std/index.ts';
-import { storeUnavailable } from './asking.ts';
 import { FramesInFlight } from './frames-in-flight.ts';
+import { storeUnavailable } from './store-calls.ts';
 import { WatchStream } from './watch-stream.ts';
 
 export interface WatchStreamsOptions {

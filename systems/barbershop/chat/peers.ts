@@ -15,7 +15,7 @@ import { noticeFrame, peerKind, peerNews, peerNewsIn } from './wire.ts';
 /** The only kind of request on these links. */
 const cacheRequest = 1;
 
-interface Told {
+interface PeerTargets {
   readonly rooms: Rooms;
   readonly presence: Presence;
   /** This instance's part of the cache of users. */
@@ -49,7 +49,7 @@ export class Peers {
 
   constructor(
     { address, addresses }: Pick<ChatEnvironment, 'address' | 'addresses'>,
-    { rooms, presence, ownShard }: Told,
+    { rooms, presence, ownShard }: PeerTargets,
     context: Context,
   ) {
     this.#rooms = rooms;

@@ -13,18 +13,18 @@ export interface Complaint {
   readonly text: string;
 }
 
-interface Asked {
+interface ClientRequest {
   readonly client: string;
   readonly callMs: number;
   readonly returnMs: number;
 }
 
 /** Called for every request of a client. `error` says why it failed. */
-export type OnAsked = (asked: { client: string; startMs: number; error?: string | undefined }) => void;
+export type OnRequest = (asked: { client: string; startMs: number; error?: string | undefined }) => void;
 
 /** Records the clients' requests and responses for the log checker, and their errors. */
 export class ClientHistory {
-  readonly #onAsked: OnAsked;
+  readonly #onAsked: OnRequest;
   readonly appends: Append[] = [];
   readonly reads: NumberRead[] = [];
   /** Error responses and broken connections. */
@@ -32,17 +32,17 @@ export class ClientHistory {
   /** Orders that read back as something else, or not at all. */
   readonly mismatches = new Violations();
 
-  constructor(onAsked: OnAsked = () => {}) {
+  constructor(onAsked: OnRequest = () => {}) {
     this.#onAsked = onAsked;
   }
 
-  lookedUp(asked: Asked, toy: string, { data, problem }: Reply<Toy>): void {
+  lookedUp(asked: ClientRequest, toy: string, { data, problem }: Reply<Toy>): void {
     if (data === undefined) this.#failed(asked, `look ${toy} up`, problem);
     else this.#served(asked);
   }
 
   ordered(
-    asked: Asked,
+    asked: ClientRequest,
     wish: Omit<Order, 'number'>,
     reply: Reply<{ readonly order_number: number }>,
   ): void {
@@ -62,7 +62,7 @@ export class ClientHistory {
     else this.#failed(asked, `order ${wish.name}`, problem);
   }
 
-  queried(asked: Asked, order: Order, reply: Reply<Order>): void {
+  queried(asked: ClientRequest, order: Order, reply: Reply<Order>): void {
     const { client, callMs, returnMs } = rounded(asked);
     const { status, data, problem } = reply;
     const found = data === undefined ? null : contentOf(data);
@@ -78,11 +78,11 @@ export class ClientHistory {
     this.mismatches.add({ atMs: returnMs, text });
   }
 
-  #served({ client, callMs }: Asked): void {
+  #served({ client, callMs }: ClientRequest): void {
     this.#onAsked({ client, startMs: callMs });
   }
 
-  #failed({ client, callMs, returnMs }: Asked, what: string, problem: string): void {
+  #failed({ client, callMs, returnMs }: ClientRequest, what: string, problem: string): void {
     this.errors.add({ atMs: returnMs, text: `${client} could not ${what}: ${problem}` });
     this.#onAsked({ client, startMs: callMs, error: `could not ${what}: ${problem}` });
   }
@@ -100,6 +100,6 @@ export class Violations {
 }
 
 /** Rounds outwards to hundredths, so that overlapping operations still overlap. */
-function rounded({ client, callMs, returnMs }: Asked): Asked {
+function rounded({ client, callMs, returnMs }: ClientRequest): ClientRequest {
   return { client, callMs: Math.floor(callMs * 100) / 100, returnMs: Math.ceil(returnMs * 100) / 100 };
 }

@@ -3,7 +3,14 @@ import type { LogStatus, Proposed, ReplicatedLog } from 'holdfast/replicated-log
 import { drive, unreachable } from 'holdfast/std';
 import type { Book } from './core/book.ts';
 import { decodeStanding, encodeCommand } from './core/commands.ts';
-import type { CatalogAnswer, DeskEffect, DeskEvent, Errand, OrderAnswer, Proposal } from './core/events.ts';
+import type {
+  CatalogAnswer,
+  CatalogRequest,
+  CoordinatorEffect,
+  CoordinatorEvent,
+  OrderAnswer,
+  Proposal,
+} from './core/events.ts';
 import type { Order } from './core/orders.ts';
 import { PurchaseCoordinator } from './core/purchase-coordinator.ts';
 import { digestOf } from './digest.ts';
@@ -13,14 +20,14 @@ import { limits } from './limits.ts';
 export interface Catalog {
   /** `traceparent`: the trace that it belongs to. */
   take(
-    errand: Extract<Errand, { kind: 'take' }>,
+    errand: Extract<CatalogRequest, { kind: 'take' }>,
     done: (answer: CatalogAnswer) => void,
     traceparent?: string,
   ): void;
   release(request: number, done: (answer: CatalogAnswer) => void): void;
 }
 
-type Asking = Extract<DeskEffect, { type: 'ask' }>;
+type CatalogCall = Extract<CoordinatorEffect, { type: 'ask' }>;
 
 /** What a replica needs of the replicated log. */
 export type OrderLog = Pick<ReplicatedLog, 'status' | 'propose' | 'read'>;
@@ -62,7 +69,7 @@ export type FindAnswer =
 export class OrderReplica {
   readonly #options: OrderReplicaOptions;
   readonly #coordinator: PurchaseCoordinator;
-  readonly #step: (event: DeskEvent) => void;
+  readonly #step: (event: CoordinatorEvent) => void;
   /** By ticket. */
   readonly #waiting = new Map<number, Customer>();
   /** The term it leads in; undefined while it does not. */
@@ -95,7 +102,7 @@ export class OrderReplica {
     const nowMs = this.#clock.nowMs();
     const telling = Math.min(limits.tellingMs, timeoutMs * limits.tellingShare);
     this.#waiting.set(ticket, { done, traceparent });
-    const asked: DeskEvent = {
+    const asked: CoordinatorEvent = {
       type: 'asked',
       nowMs,
       ticket,
@@ -150,7 +157,7 @@ export class OrderReplica {
     return this.#options.clock;
   }
 
-  #tell(event: DeskEvent): void {
+  #tell(event: CoordinatorEvent): void {
     if (this.#isClosed) {
       if (event.type === 'asked') this.#answer(event.ticket, { kind: 'elsewhere' });
       return;
@@ -163,7 +170,7 @@ export class OrderReplica {
     });
   }
 
-  #run(effect: DeskEffect): void {
+  #run(effect: CoordinatorEffect): void {
     switch (effect.type) {
       case 'propose': {
         const { id, command, ticket } = effect;
@@ -185,7 +192,7 @@ export class OrderReplica {
     }
   }
 
-  #ask({ errand, ticket }: Asking, done: (answer: CatalogAnswer) => void): void {
+  #ask({ errand, ticket }: CatalogCall, done: (answer: CatalogAnswer) => void): void {
     const { catalog } = this.#options;
     if (errand.kind === 'take') catalog.take(errand, done, this.#traceOf(ticket));
     else catalog.release(errand.request, done);

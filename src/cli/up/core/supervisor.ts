@@ -1,4 +1,4 @@
-import type { ProcessState, SaidState } from '../../../control/index.ts';
+import type { ProcessState, ReportedState } from '../../../control/index.ts';
 import { type Core, must, unreachable } from '../../../std/index.ts';
 import { limits } from '../../limits.ts';
 
@@ -16,7 +16,7 @@ export type SupervisorEvent = { readonly atMs: number } & (
   | { readonly kind: 'spawned'; readonly pid: number }
   | { readonly kind: 'spawn-failed' }
   /** What the process said over its channel. */
-  | ({ readonly kind: 'said' } & Said)
+  | ({ readonly kind: 'said' } & StatusReport)
   | { readonly kind: 'exited'; readonly code: number | null; readonly signal: string | null }
   | { readonly kind: 'timer' }
 );
@@ -24,8 +24,8 @@ export type SupervisorEvent = { readonly atMs: number } & (
 /** `end` kills at once and for good; `kill` is kill -9, after which it is started again. */
 export type Command = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume' | 'end';
 
-export interface Said {
-  readonly state: SaidState;
+export interface StatusReport {
+  readonly state: ReportedState;
   readonly incarnation?: string | undefined;
   /** Whether a registry lists it yet; undefined when none ever will. */
   readonly listed?: boolean | undefined;
@@ -71,10 +71,10 @@ export interface SupervisorView {
   readonly lastExit: Exit | undefined;
 }
 
-interface Life {
+interface Incarnation {
   pid: number | undefined;
   readonly startedMs: number;
-  said: SaidState;
+  said: ReportedState;
   incarnation: string | undefined;
   listed: boolean | undefined;
   paused: boolean;
@@ -91,7 +91,7 @@ interface Life {
 export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
   /** Whether it is to run once what happens now is over. */
   #wanted = false;
-  #life: Life | undefined;
+  #life: Incarnation | undefined;
   #lives = 0;
   #failures = 0;
   #sinceMs = 0;
@@ -214,7 +214,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     return [{ kind: 'signal', signal: 'SIGKILL' }];
   }
 
-  #said(atMs: number, { state, incarnation, listed }: Said): SupervisorEffect[] {
+  #said(atMs: number, { state, incarnation, listed }: StatusReport): SupervisorEffect[] {
     const life = this.#life;
     if (life === undefined) return [];
     const newlyReady = state === 'ready' && life.said === 'starting';
@@ -234,7 +234,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     return isFirst ? [{ kind: 'set-timer', delayMs: this.#probationMs }] : [];
   }
 
-  #reportReady({ pid, startedMs }: Life, atMs: number): SupervisorEffect[] {
+  #reportReady({ pid, startedMs }: Incarnation, atMs: number): SupervisorEffect[] {
     if (pid === undefined) return [];
     const report = { kind: 'ready', pid, restarts: this.#lives - 1, tookMs: atMs - startedMs } as const;
     return [{ kind: 'report', report }];

@@ -1,8 +1,8 @@
 import type { Action, ActResult } from '../../../control/index.ts';
 import { unreachable } from '../../../std/index.ts';
 import { limits } from '../../limits.ts';
+import { absenceOf } from '../core/action-warnings.ts';
 import { exitText, problemText, refusal } from '../core/describe.ts';
-import { absenceOf } from '../core/forewarning.ts';
 import type { Ejection } from './ejector.ts';
 import type { Member } from './member.ts';
 

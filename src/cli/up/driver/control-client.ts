@@ -1,8 +1,8 @@
 import {
-  type ActAnswer,
   type ActRequest,
+  type ActResponse,
   ask,
-  type DownAnswer,
+  type DownResponse,
   isRefused,
   type ProcessList,
   paths,
@@ -19,8 +19,8 @@ import { isAlive, type RunRecord, readRunFile } from './run-file.ts';
 export interface ControlClient {
   readonly record: RunRecord;
   list(): Promise<ProcessList>;
-  act(request: ActRequest): Promise<ActAnswer>;
-  down(): Promise<DownAnswer>;
+  act(request: ActRequest): Promise<ActResponse>;
+  down(): Promise<DownResponse>;
   readonly drills: DrillClient;
 }
 
@@ -77,8 +77,8 @@ function clientOf(record: RunRecord, port: number, key: string): ControlClient {
   return {
     record,
     list: () => ask<ProcessList>({ port, key, path: paths.processes, waitMs: limits.controlAnswerMaxMs }),
-    act: (body) => ask<ActAnswer>({ port, key, path: paths.act, body, waitMs: actWaitMs(body) }),
-    down: () => ask<DownAnswer>({ port, key, path: paths.down, body: {}, waitMs: downWaitMs }),
+    act: (body) => ask<ActResponse>({ port, key, path: paths.act, body, waitMs: actWaitMs(body) }),
+    down: () => ask<DownResponse>({ port, key, path: paths.down, body: {}, waitMs: downWaitMs }),
     drills: drillClient(port, key),
   };
 }

@@ -2,10 +2,10 @@ import { timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import {
-  type ActAnswer,
   type ActRequest,
+  type ActResponse,
   actions,
-  type DownAnswer,
+  type DownResponse,
   type DrillEvent,
   type DrillRequest,
   type FaultPlan,
@@ -20,9 +20,9 @@ import type { Drills } from './drills.ts';
 /** The operations that a running `up` offers to other commands. */
 export interface Controlled {
   list(): ProcessList;
-  act(request: ActRequest, who: 'operator' | 'drill'): Promise<ActAnswer>;
+  act(request: ActRequest, who: 'operator' | 'drill'): Promise<ActResponse>;
   /** Resolves when everything has stopped. */
-  down(): Promise<DownAnswer>;
+  down(): Promise<DownResponse>;
   readonly drills: Drills;
   /** What runs here, and how it can be drilled. */
   systems(): SystemList;

@@ -1,15 +1,15 @@
 import { request } from 'node:http';
 import {
-  type ActAnswer,
   type ActRequest,
+  type ActResponse,
   ask,
   type DrillEvent,
   type DrillRequest,
   type FaultPlan,
   failureOf,
-  type HealAnswer,
+  type HealResponse,
   paths,
-  type StopAnswer,
+  type StopResponse,
   type WireError,
 } from '../../../control/index.ts';
 import { keyHeader } from '../../../std/index.ts';
@@ -25,13 +25,13 @@ export interface DrillClient {
   hold(request: DrillRequest): Promise<AbortSignal>;
   tell(event: DrillEvent): Promise<unknown>;
   /** As `holdfast kill` and the others do it; refused once the drill is over. */
-  act(request: ActRequest): Promise<ActAnswer>;
+  act(request: ActRequest): Promise<ActResponse>;
   /** These faults are in force from then on, and no others. */
   impose(plan: FaultPlan): Promise<unknown>;
   /** Undoes everything that a drill may have broken. */
-  heal(): Promise<HealAnswer>;
+  heal(): Promise<HealResponse>;
   /** Stops the running drill, whichever client started it. Resolves when all faults are removed. */
-  stop(): Promise<StopAnswer>;
+  stop(): Promise<StopResponse>;
 }
 
 export function drillClient(port: number, key: string): DrillClient {

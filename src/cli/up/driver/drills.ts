@@ -4,8 +4,8 @@ import type {
   DrillEvent,
   DrillRequest,
   FaultPlan,
-  HealAnswer,
-  StopAnswer,
+  HealResponse,
+  StopResponse,
 } from '../../../control/index.ts';
 import { HoldfastError } from '../../../std/index.ts';
 import { limits } from '../../limits.ts';
@@ -100,13 +100,13 @@ export class Drills {
     await injector.impose(plan, fleet.named(Object.keys(plan)));
   }
 
-  async heal(): Promise<HealAnswer> {
+  async heal(): Promise<HealResponse> {
     this.requireOne();
     return { healed: await this.#heal() };
   }
 
   /** Ends the drill, if there is one, and resolves when all is healed, or was not in time. */
-  async stop(): Promise<StopAnswer> {
+  async stop(): Promise<StopResponse> {
     const held = this.#held;
     if (held === undefined) return { stopped: null, healed: true };
     held.response.end();

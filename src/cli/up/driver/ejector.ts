@@ -1,8 +1,8 @@
 import { type Action, type ActResult, ask } from '../../../control/index.ts';
 import { describeError, HoldfastError } from '../../../std/index.ts';
 import { limits } from '../../limits.ts';
+import { absenceOf } from '../core/action-warnings.ts';
 import { refusal } from '../core/describe.ts';
-import { absenceOf } from '../core/forewarning.ts';
 import type { Member } from './member.ts';
 
 export type Ejection = Extract<Action, 'eject' | 'restore'>;

@@ -1,12 +1,12 @@
 import type { ChildProcess } from 'node:child_process';
-import { saidStates } from '../../../control/index.ts';
+import { reportedStates } from '../../../control/index.ts';
 import { drive, unreachable } from '../../../std/index.ts';
 import type { ProcessSpec } from '../../../topology/index.ts';
 import { limits } from '../../limits.ts';
 import { CrashOutput } from '../core/crash-output.ts';
 import {
   type Command,
-  type Said,
+  type StatusReport,
   Supervisor,
   type SupervisorEffect,
   type SupervisorEvent,
@@ -235,10 +235,10 @@ function signalGroup(leaderPid: number, signal: NodeJS.Signals): void {
   }
 }
 
-function saidIn(message: unknown): Said | undefined {
+function saidIn(message: unknown): StatusReport | undefined {
   if (typeof message !== 'object' || message === null) return undefined;
   const { type, state, incarnation, listed } = message as Readonly<Record<string, unknown>>;
-  const said = saidStates.find((each) => each === state);
+  const said = reportedStates.find((each) => each === state);
   if (type !== 'state' || said === undefined) return undefined;
   return {
     state: said,

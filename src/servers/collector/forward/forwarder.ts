@@ -2,7 +2,7 @@ import type { Host, Timer } from '../../../host/index.ts';
 import { describeError } from '../../../std/index.ts';
 import type { Logger } from '../../../telemetry/index.ts';
 import { limits } from '../limits.ts';
-import type { Parcel } from '../otlp/decode.ts';
+import type { RawRequest } from '../otlp/decode.ts';
 import { contentTypes } from '../otlp/responses.ts';
 import type { ForwardSettings } from '../settings.ts';
 
@@ -27,7 +27,7 @@ export interface ForwardTally {
 export class Forwarder {
   readonly tally: ForwardTally = { sent: 0, dropped: 0, refused: 0 };
   readonly #options: ForwarderOptions;
-  readonly #waiting: Parcel[] = [];
+  readonly #waiting: RawRequest[] = [];
   #waitingBytes = 0;
   readonly #underWay = new Set<Promise<void>>();
   readonly #end = new AbortController();
@@ -44,7 +44,7 @@ export class Forwarder {
     return this.#waitingBytes;
   }
 
-  offer(parcel: Parcel): void {
+  offer(parcel: RawRequest): void {
     this.#waiting.push(parcel);
     this.#waitingBytes += parcel.body.length;
     this.#makeRoom();
@@ -97,7 +97,7 @@ export class Forwarder {
     }
   }
 
-  async #pass(parcel: Parcel): Promise<void> {
+  async #pass(parcel: RawRequest): Promise<void> {
     try {
       const answer = await this.#post(parcel);
       if (answer.ok) {
@@ -118,7 +118,7 @@ export class Forwarder {
     }
   }
 
-  async #post({ signal, isJson, isGzipped, body }: Parcel): Promise<Response> {
+  async #post({ signal, isJson, isGzipped, body }: RawRequest): Promise<Response> {
     const { endpoint, headers } = this.#options;
     const answer = await fetch(`${endpoint.replace(/\/$/, '')}/v1/${signal}`, {
       method: 'POST',
@@ -134,7 +134,7 @@ export class Forwarder {
     return answer;
   }
 
-  #again(parcel: Parcel, why: string, retryAfterS: number): void {
+  #again(parcel: RawRequest, why: string, retryAfterS: number): void {
     this.#waiting.unshift(parcel);
     this.#waitingBytes += parcel.body.length;
     this.#makeRoom();

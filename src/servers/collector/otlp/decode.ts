@@ -29,7 +29,7 @@ export const signals = ['logs', 'traces', 'metrics'] as const;
 export type Signal = (typeof signals)[number];
 
 /** An undecoded request. */
-export interface Parcel {
+export interface RawRequest {
   readonly signal: Signal;
   readonly isJson: boolean;
   readonly isGzipped: boolean;
@@ -40,7 +40,7 @@ export interface Parcel {
  * Decompresses a body. Throws `out_of_range` if the result is too large, and `invalid_argument` if it is not
  * gzip.
  */
-export function unpack({ isGzipped, body }: Parcel): Uint8Array {
+export function unpack({ isGzipped, body }: RawRequest): Uint8Array {
   if (!isGzipped) return body;
   try {
     return gunzipSync(body, { maxOutputLength: limits.bodyBytesMax });
@@ -50,7 +50,7 @@ export function unpack({ isGzipped, body }: Parcel): Uint8Array {
   }
 }
 
-type Encoding = Pick<Parcel, 'signal' | 'isJson'>;
+type Encoding = Pick<RawRequest, 'signal' | 'isJson'>;
 
 /**
  * Decodes a decompressed body, all or nothing. Throws `invalid_argument` if it is malformed, and

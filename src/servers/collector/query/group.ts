@@ -6,7 +6,7 @@ import type { SeriesKind } from '../records.ts';
 import type { Combine, SeriesQuery } from './series-query.ts';
 
 /** One series for each measure. Steps without data are null. */
-export interface Answered {
+export interface GroupResult {
   /** The attributes of the query's `by`, with this group's values. */
   readonly by: Readonly<Record<string, string>>;
   /** A counter has `rate`, a histogram `rate`, `mean` and `p99` and so on, the others have `value`. */
@@ -60,7 +60,7 @@ export class Group {
     }
   }
 
-  answer(kind: SeriesKind, { by, quantiles, combine }: SeriesQuery): Answered {
+  answer(kind: SeriesKind, { by, quantiles, combine }: SeriesQuery): GroupResult {
     const named = Object.fromEntries(by.map((name, index) => [name, this.#values[index] ?? '']));
     if (kind === 'gauge' || kind === 'total') {
       return { by: named, measures: { value: this.#each((step) => combined(this.#last[step], combine)) } };

@@ -1,18 +1,18 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../../std/index.ts';
-import { failureOf, type Question, type ThreadReply } from '../thread.ts';
+import { failureOf, type ThreadReply, type ThreadRequest } from '../thread.ts';
 import { Archive } from './archive.ts';
-import { type QueryAsk, type QueryNews, queries } from './thread.ts';
+import { type QueryNotice, type QueryRequest, queries } from './thread.ts';
 
 /** The reader thread, which keeps a long search from blocking ingestion and live tails. */
 const channel = must(parentPort, 'a channel to the main thread');
 const { folder } = workerData as { readonly folder: string };
 const archive = new Archive(folder, (startMs, error) => {
-  const news: QueryNews = { startMs, error };
+  const news: QueryNotice = { startMs, error };
   channel.postMessage({ news });
 });
 
-channel.on('message', (question: Question<QueryAsk> | 'end') => {
+channel.on('message', (question: ThreadRequest<QueryRequest> | 'end') => {
   if (question === 'end') {
     archive.close();
     channel.close();

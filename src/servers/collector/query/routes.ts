@@ -10,10 +10,10 @@ import { type LogFilter, logTest } from './log-filter.ts';
 import type { LogPlace } from './logs.ts';
 import { invalid, QueryString, stepOf } from './query-string.ts';
 import { combines } from './series-query.ts';
-import type { Queries, QueryAsk, QueryName, QueryNews } from './thread.ts';
+import type { Queries, QueryName, QueryNotice, QueryRequest } from './thread.ts';
 
 export interface QueryOptions {
-  readonly reader: Thread<QueryAsk, QueryNews>;
+  readonly reader: Thread<QueryRequest, QueryNotice>;
   readonly tails: TailStreams;
   readonly clock: Clock;
   readonly requireKey: onRequestHookHandler;
@@ -26,7 +26,7 @@ const logFilter = [...who, 'text', 'trace', 'field', 'level'];
 /** Registers the query API that the console uses. docs/reference/collector.md describes it. */
 export function addQueries(app: FastifyInstance, options: QueryOptions): void {
   const { reader, clock, requireKey } = options;
-  const asking: Asking = {
+  const asking: QueryContext = {
     internal: { onRequest: requireKey },
     read: (request, known) => new QueryString(request.query, known, clock.wallMs()),
     ask(name, query) {
@@ -43,17 +43,21 @@ export function addQueries(app: FastifyInstance, options: QueryOptions): void {
   });
 }
 
-interface Asking {
+interface QueryContext {
   readonly internal: { readonly onRequest: onRequestHookHandler };
   /** `known`: the parameters that there are. */
   read(request: FastifyRequest, known: readonly string[]): QueryString;
-  ask<Name extends QueryName>(name: Name, query: Query<Name>): Promise<Answer<Name>>;
+  ask<Name extends QueryName>(name: Name, query: Query<Name>): Promise<Result<Name>>;
 }
 
 type Query<Name extends QueryName> = Parameters<Queries[Name]>[1];
-type Answer<Name extends QueryName> = ReturnType<Queries[Name]>;
+type Result<Name extends QueryName> = ReturnType<Queries[Name]>;
 
-function addLogQueries(app: FastifyInstance, { internal, read, ask }: Asking, tails: TailStreams): void {
+function addLogQueries(
+  app: FastifyInstance,
+  { internal, read, ask }: QueryContext,
+  tails: TailStreams,
+): void {
   app.get('/v1/logs', internal, async (request) => {
     const query = read(request, [...logFilter, ...range, 'limit', 'after']);
     const limit = query.number('limit', 1, limits.pageMax, 100);
@@ -74,7 +78,7 @@ function addLogQueries(app: FastifyInstance, { internal, read, ask }: Asking, ta
   });
 }
 
-function addTraceQueries(app: FastifyInstance, { internal, read, ask }: Asking): void {
+function addTraceQueries(app: FastifyInstance, { internal, read, ask }: QueryContext): void {
   const ofTraces = [
     'limit',
     'after',
@@ -115,7 +119,7 @@ function addTraceQueries(app: FastifyInstance, { internal, read, ask }: Asking):
   });
 }
 
-function addMetricQueries(app: FastifyInstance, { internal, read, ask }: Asking): void {
+function addMetricQueries(app: FastifyInstance, { internal, read, ask }: QueryContext): void {
   app.get('/v1/metrics', internal, async (request) => {
     read(request, []);
     return { metrics: await ask('metrics', undefined) };

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { AggregationTemporality, type MetricSchema } from '../otlp/schema.ts';
 import { attributes, metrics, nanoseconds, shop, type Values } from '../testing/messages.ts';
 import { StoreUnderTest } from '../testing/store.ts';
-import { findSeries, type SeriesAnswer } from './series.ts';
+import { findSeries, type SeriesResult } from './series.ts';
 import type { SeriesQuery } from './series-query.ts';
 
 type Metric = MessageInitShape<typeof MetricSchema>;
@@ -37,7 +37,7 @@ function counter(
   return { name: 'requests', unit: '1', data: { case: 'sum' as const, value: sum } } satisfies Metric;
 }
 
-function ask(query: Partial<SeriesQuery> = {}): SeriesAnswer {
+function ask(query: Partial<SeriesQuery> = {}): SeriesResult {
   return findSeries(store.archive, {
     name: 'requests',
     fromMs: nowMs,

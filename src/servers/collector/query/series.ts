@@ -7,10 +7,10 @@ import type { StoredBucket } from '../otlp/buckets.ts';
 import { type Fields, textOf } from '../otlp/values.ts';
 import type { SeriesKind, Source } from '../records.ts';
 import type { Archive, ReadableSlice } from './archive.ts';
-import { type Answered, Group } from './group.ts';
+import { Group, type GroupResult } from './group.ts';
 import type { SeriesQuery } from './series-query.ts';
 
-export interface SeriesAnswer {
+export interface SeriesResult {
   readonly name: string;
   readonly unit: string;
   /** Undefined when nothing of that name was measured. */
@@ -18,7 +18,7 @@ export interface SeriesAnswer {
   readonly stepMs: number;
   /** Start of each step. */
   readonly timesMs: readonly number[];
-  readonly groups: readonly Answered[];
+  readonly groups: readonly GroupResult[];
   /** There are more groups than the result holds. */
   readonly isCut: boolean;
 }
@@ -32,7 +32,7 @@ interface Line {
 }
 
 /** A metric over time: one line for each group of its series. */
-export function findSeries(archive: Archive, query: SeriesQuery): SeriesAnswer {
+export function findSeries(archive: Archive, query: SeriesQuery): SeriesResult {
   const steps = new Steps(query.fromMs, query.toMs, query.stepMs);
   const lines = new Map<string, Line>();
   let left: number = limits.pointsMax;

@@ -24,13 +24,13 @@ export const queries = {
 export type Queries = typeof queries;
 export type QueryName = keyof Queries;
 
-export interface QueryAsk {
+export interface QueryRequest {
   readonly name: QueryName;
   readonly query: unknown;
 }
 
 /** A slice cannot be read. */
-export interface QueryNews {
+export interface QueryNotice {
   readonly startMs: number;
   readonly error: string;
 }

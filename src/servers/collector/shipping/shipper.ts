@@ -5,7 +5,7 @@ import type { Host } from '../../../host/index.ts';
 import { describeError, HoldfastError } from '../../../std/index.ts';
 import type { Logger } from '../../../telemetry/index.ts';
 import { limits } from '../limits.ts';
-import type { QueryAsk, QueryNews } from '../query/thread.ts';
+import type { QueryNotice, QueryRequest } from '../query/thread.ts';
 import type { ShippingCursor, UnshippedLogs } from '../query/unshipped.ts';
 import type { Thread } from '../thread.ts';
 import { Destination, type Outcome, type Send, toLogstash } from './destination.ts';
@@ -15,7 +15,7 @@ import type { ShippingSettings } from './settings.ts';
 
 export interface ShipperParts {
   readonly folder: string;
-  readonly reader: Thread<QueryAsk, QueryNews>;
+  readonly reader: Thread<QueryRequest, QueryNotice>;
   readonly host: Pick<Host, 'clock' | 'random'>;
   readonly log: Logger;
 }

@@ -5,9 +5,9 @@ import { Budget } from '../otlp/budget.ts';
 import { decode, unpack } from '../otlp/decode.ts';
 import { type Batch, recordsIn } from '../records.ts';
 import type { Refusals } from '../refusals.ts';
-import { failureOf, type Question, type ThreadReply } from '../thread.ts';
+import { failureOf, type ThreadReply, type ThreadRequest } from '../thread.ts';
 import { Tails } from './tails.ts';
-import type { StoreAsk, Stored, StoreNews, StoreOptions } from './thread.ts';
+import type { Stored, StoreNotice, StoreOptions, StoreRequest } from './thread.ts';
 import { Writer } from './writer.ts';
 
 /**
@@ -17,7 +17,7 @@ import { Writer } from './writer.ts';
 const channel = must(parentPort, 'a channel to the main thread');
 const { nowMs: startMs, ...options } = workerData as StoreOptions;
 const answer = (message: ThreadReply): void => channel.postMessage(message);
-const tell = (news: StoreNews): void => channel.postMessage({ news });
+const tell = (news: StoreNotice): void => channel.postMessage({ news });
 
 const writer = new Writer(options, startMs, tell);
 const tails = new Tails((tail, records, left) => tell({ type: 'tail', tail, records, left }));
@@ -27,12 +27,12 @@ interface Taken {
   readonly batch: Batch;
 }
 
-channel.on('message', (first: Question<StoreAsk> | 'end') => {
+channel.on('message', (first: ThreadRequest<StoreRequest> | 'end') => {
   const taken: Taken[] = [];
   let bytes = 0;
   let records = 0;
   let nowMs = 0;
-  let next: Question<StoreAsk> | 'end' | undefined = first;
+  let next: ThreadRequest<StoreRequest> | 'end' | undefined = first;
   while (next !== undefined && next !== 'end') {
     const { id, ask } = next;
     if (ask.kind === 'tail') {

@@ -3,14 +3,14 @@ import { type LogFilter, logTest } from '../query/log-filter.ts';
 import { type FoundLog, hex } from '../query/logs.ts';
 import { type LogRecord, levels } from '../records.ts';
 
-export type TellTail = (tail: number, records: readonly FoundLog[], left: number) => void;
+export type TailListener = (tail: number, records: readonly FoundLog[], left: number) => void;
 
 /** The subscribers to incoming log records. */
 export class Tails {
   readonly #tests = new Map<number, (record: LogRecord) => boolean>();
-  readonly #tell: TellTail;
+  readonly #tell: TailListener;
 
-  constructor(tell: TellTail) {
+  constructor(tell: TailListener) {
     this.#tell = tell;
   }
 

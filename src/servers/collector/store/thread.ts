@@ -1,4 +1,4 @@
-import type { Parcel } from '../otlp/decode.ts';
+import type { RawRequest } from '../otlp/decode.ts';
 import type { LogFilter } from '../query/log-filter.ts';
 import type { FoundLog } from '../query/logs.ts';
 import type { Reason } from '../refusals.ts';
@@ -10,10 +10,10 @@ export interface StoreOptions extends WriterOptions {
 }
 
 /** Requests to the writer thread. It has no clock, so the requests carry the time. */
-export type StoreAsk =
+export type StoreRequest =
   | {
       readonly kind: 'store';
-      readonly parcel: Parcel;
+      readonly parcel: RawRequest;
       readonly key?: string | undefined;
       readonly nowMs: number;
     }
@@ -28,7 +28,7 @@ export interface Stored {
   readonly message: string;
 }
 
-export type StoreNews =
+export type StoreNotice =
   | WriterEvent
   /** `left`: records that fit as well, and were too many. */
   | {

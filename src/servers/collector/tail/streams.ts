@@ -5,24 +5,24 @@ import type { Logger } from '../../../telemetry/index.ts';
 import { busy } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { LogFilter } from '../query/log-filter.ts';
-import type { StoreAsk, StoreNews } from '../store/thread.ts';
+import type { StoreNotice, StoreRequest } from '../store/thread.ts';
 import type { Thread } from '../thread.ts';
 
-type TailNews = Extract<StoreNews, { readonly type: 'tail' }>;
+type TailNotice = Extract<StoreNotice, { readonly type: 'tail' }>;
 
 /**
  * Streams incoming log records as server-sent events. A client that does not keep up is notified and
  * disconnected, so that it delays no other.
  */
 export class TailStreams {
-  readonly #store: Thread<StoreAsk, StoreNews>;
+  readonly #store: Thread<StoreRequest, StoreNotice>;
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #open = new Map<number, ServerResponse>();
   #count = 0;
   #keepAlive: Timer | undefined;
 
-  constructor(store: Thread<StoreAsk, StoreNews>, clock: Clock, log: Logger) {
+  constructor(store: Thread<StoreRequest, StoreNotice>, clock: Clock, log: Logger) {
     this.#store = store;
     this.#clock = clock;
     this.#log = log;
@@ -43,7 +43,7 @@ export class TailStreams {
     this.#keepAlive ??= this.#clock.setTimer(limits.keepAliveMs, () => this.#sayNothing());
   }
 
-  tell({ tail, records, left }: TailNews): void {
+  tell({ tail, records, left }: TailNotice): void {
     const response = this.#open.get(tail);
     if (response === undefined) return;
     if (response.writableLength > limits.tailUnreadBytesMax) {

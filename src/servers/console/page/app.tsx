@@ -7,8 +7,8 @@ import { useCell } from './live/cell.ts';
 import { now } from './live/now.ts';
 import { Logs } from './logs/logs.tsx';
 import { Overview } from './overview/overview.tsx';
-import { Guard } from './parts/guard.tsx';
-import { Nothing } from './parts/heading.tsx';
+import { ErrorBoundary } from './parts/error-boundary.tsx';
+import { EmptyState } from './parts/heading.tsx';
 import { place } from './place.ts';
 import { Requests } from './requests/requests.tsx';
 import { groupsOf, protocols } from './state/replicas.ts';
@@ -43,11 +43,11 @@ export function App() {
   return (
     <Frame screens={screens.filter(({ path: to }) => !hidden.includes(to))}>
       {Screen === undefined ? (
-        <Nothing title={`Page not found: ${path}`} />
+        <EmptyState title={`Page not found: ${path}`} />
       ) : (
-        <Guard key={path}>
+        <ErrorBoundary key={path}>
           <Screen />
-        </Guard>
+        </ErrorBoundary>
       )}
     </Frame>
   );

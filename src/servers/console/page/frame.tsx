@@ -1,14 +1,14 @@
 import { type ReactNode, useEffect } from 'react';
-import { hasEnded } from './drills/course.ts';
+import { hasEnded } from './drills/progress.ts';
 import { limits } from './limits.ts';
 import { notice } from './live/act.ts';
 import { useCell } from './live/cell.ts';
 import { useShown } from './live/past.ts';
 import { type Connection, connection, drillEvents } from './live/stream.ts';
 import { healthOf } from './parts/health.tsx';
-import { Way } from './parts/way.tsx';
+import { Link } from './parts/link.tsx';
 import { place } from './place.ts';
-import { TideLine } from './tide-line.tsx';
+import { Timeline } from './timeline.tsx';
 
 interface FrameProps {
   readonly screens: readonly { readonly path: string; readonly name: string }[];
@@ -25,25 +25,25 @@ export function Frame({ screens, children }: FrameProps) {
         Skip to content
       </a>
       <header className="bar">
-        <Way to="/" className="brand" aria-label="Holdfast, overview">
+        <Link to="/" className="brand" aria-label="Holdfast, overview">
           <svg viewBox="0 0 32 32" aria-hidden="true">
             <path d="M16 3v26M16 15c0 7-4 8-9 13M16 15c0 7 4 8 9 13M16 11c-5 2-9 3-12 8M16 11c5 2 9 3 12 8" />
           </svg>
           Holdfast
-        </Way>
+        </Link>
         <nav aria-label="Screens">
           {screens.map(({ path: to, name }) => (
-            <Way key={to} to={to} aria-current={isWithin(path, to) ? 'page' : undefined}>
+            <Link key={to} to={to} aria-current={isWithin(path, to) ? 'page' : undefined}>
               {name}
               {to === '/drills' && <RunningDrill />}
-            </Way>
+            </Link>
           ))}
         </nav>
-        <Standing />
+        <HealthSummary />
       </header>
-      <TideLine>
+      <Timeline>
         <Outcome />
-      </TideLine>
+      </Timeline>
       <Trouble />
       <main id="main" data-old={isOld || undefined}>
         {children}
@@ -71,7 +71,7 @@ export const isWithin = (path: string, to: string): boolean =>
   to === '/' ? path === '/' : path === to || path.startsWith(`${to}/`);
 
 /** Summarizes the health of all instances. */
-function Standing() {
+function HealthSummary() {
   const shown = useShown();
   if (shown === undefined) return <p className="standing" />;
   const rows = Object.values(shown.tables.instances);
@@ -84,11 +84,11 @@ function Standing() {
   const isWanted = troubled.every(({ state }) => state === 'ejected');
   return (
     <p className="standing" data-troubled={!isWanted || undefined}>
-      <Way to="/instances?only=troubled">
+      <Link to="/instances?only=troubled">
         {first.instance}
         {others > 0 ? ` and ${others} more` : ''} {troubled.length === 1 ? 'is' : 'are'}{' '}
         {isWanted ? 'ejected' : 'not ready'}
-      </Way>
+      </Link>
     </p>
   );
 }

@@ -19,10 +19,10 @@ const away = 'The barbershop cannot be reached right now. Try again in a moment.
 const ended = 'Your session has ended. Sign in to go on where you were.';
 
 /** Sends a request to the gateway as the signed-in user. Rejects with a `RequestError`. */
-export async function request<Answer>(method: string, path: string, body?: unknown): Promise<Answer> {
+export async function request<Body>(method: string, path: string, body?: unknown): Promise<Body> {
   const current = await freshSession();
   try {
-    return await send<Answer>(method, path, body, current?.token);
+    return await send<Body>(method, path, body, current?.token);
   } catch (error) {
     // Another tab, or another device, may have ended it; or begun a new one meanwhile.
     if (isRefusal(error) && session.value?.token === current?.token) dropSession(ended);
@@ -63,12 +63,12 @@ async function refresh(current: Session): Promise<void> {
 }
 
 /** Sends a request with the given token, or anonymously. */
-export async function send<Answer>(
+export async function send<Body>(
   method: string,
   path: string,
   body: unknown,
   token: string | undefined,
-): Promise<Answer> {
+): Promise<Body> {
   const headers: Record<string, string> = {};
   if (token !== undefined) headers.authorization = `Bearer ${token}`;
   if (body !== undefined) headers['content-type'] = 'application/json';
@@ -83,7 +83,7 @@ export async function send<Answer>(
     throw new RequestError(0, away);
   }
   const answer = reply.headers.get('content-type')?.startsWith('text/csv') ? text : parsed(text);
-  if (reply.ok) return answer as Answer;
+  if (reply.ok) return answer as Body;
   throw errorOf(reply.status, answer);
 }
 

@@ -1,7 +1,7 @@
 import type { Command, Key, Refusal, Standing } from './commands.ts';
 
 /** The inputs of the purchase coordinator. Times are monotonic milliseconds of its host. */
-export type DeskEvent =
+export type CoordinatorEvent =
   /** This replica leads, and its book has everything that was ever committed. */
   | { readonly type: 'leading'; readonly nowMs: number }
   /** It does not lead any more. */
@@ -48,7 +48,7 @@ export type CatalogAnswer =
   | { readonly kind: 'unanswered' };
 
 /** `ticket` is the earliest client that waits for the effect, or undefined if none does. */
-export type DeskEffect =
+export type CoordinatorEffect =
   | {
       readonly type: 'propose';
       readonly id: number;
@@ -58,13 +58,13 @@ export type DeskEffect =
   | {
       readonly type: 'ask';
       readonly id: number;
-      readonly errand: Errand;
+      readonly errand: CatalogRequest;
       readonly ticket: number | undefined;
     }
   | { readonly type: 'tell'; readonly ticket: number; readonly answer: OrderAnswer };
 
 /** An idempotent request to the catalog. */
-export type Errand =
+export type CatalogRequest =
   | {
       readonly kind: 'take';
       readonly request: number;

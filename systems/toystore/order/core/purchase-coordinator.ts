@@ -3,10 +3,17 @@ import { limits } from '../limits.ts';
 import type { Book } from './book.ts';
 import { CatalogQueue } from './catalog-queue.ts';
 import type { Command, Key, Standing } from './commands.ts';
-import type { CatalogAnswer, DeskEffect, DeskEvent, Errand, OrderAnswer, Proposal } from './events.ts';
+import type {
+  CatalogAnswer,
+  CatalogRequest,
+  CoordinatorEffect,
+  CoordinatorEvent,
+  OrderAnswer,
+  Proposal,
+} from './events.ts';
 import { Purchase, type Stage } from './purchase.ts';
 
-type Asked = Extract<DeskEvent, { type: 'asked' }>;
+type OrderRequested = Extract<CoordinatorEvent, { type: 'asked' }>;
 
 /**
  * Runs on the leader. It takes each purchase from intent to outcome, through the log and the catalog, and
@@ -15,7 +22,7 @@ type Asked = Extract<DeskEvent, { type: 'asked' }>;
  * - A failure is reported only after `abandoned` has committed, so a failed order never appears.
  * - The catalog reserves stock only for a committed intent, and releases it only after `abandoned` commits.
  */
-export class PurchaseCoordinator implements Core<DeskEvent, DeskEffect> {
+export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEffect> {
   readonly #book: Book;
   readonly #purchases = new Set<Purchase>();
   /** Those that have no outcome yet. */
@@ -27,7 +34,7 @@ export class PurchaseCoordinator implements Core<DeskEvent, DeskEffect> {
   #queue = new CatalogQueue();
   #isLeading = false;
   #lastId = 0;
-  #effects: DeskEffect[] = [];
+  #effects: CoordinatorEffect[] = [];
 
   constructor(book: Book) {
     this.#book = book;
@@ -38,14 +45,14 @@ export class PurchaseCoordinator implements Core<DeskEvent, DeskEffect> {
     return this.#purchases.size === 0;
   }
 
-  step(event: DeskEvent): readonly DeskEffect[] {
+  step(event: CoordinatorEvent): readonly CoordinatorEffect[] {
     this.#effects = [];
     this.#take(event);
     this.#askCatalog(event.nowMs);
     return this.#effects;
   }
 
-  #take(event: DeskEvent): void {
+  #take(event: CoordinatorEvent): void {
     const { nowMs } = event;
     switch (event.type) {
       case 'leading':
@@ -94,7 +101,7 @@ export class PurchaseCoordinator implements Core<DeskEvent, DeskEffect> {
     }
   }
 
-  #order(asked: Asked): void {
+  #order(asked: OrderRequested): void {
     const { ticket, key, name, quantity, offset, untilMs, nowMs } = asked;
     const known = this.#byKey.get(key);
     const number = known === undefined ? this.#book.orderWith(key) : undefined;
@@ -212,7 +219,7 @@ export class PurchaseCoordinator implements Core<DeskEvent, DeskEffect> {
     }
   }
 
-  #errandFor(purchase: Purchase): Errand {
+  #errandFor(purchase: Purchase): CatalogRequest {
     const { request, name, quantity } = purchase;
     if (purchase.stage === 'releasing') return { kind: 'release', request };
     purchase.stage = 'asking';

@@ -1,6 +1,6 @@
-import type { CatalogAnswer, Errand } from '../core/events.ts';
+import type { CatalogAnswer, CatalogRequest } from '../core/events.ts';
 
-type Take = Extract<Errand, { kind: 'take' }>;
+type Take = Extract<CatalogRequest, { kind: 'take' }>;
 
 /** The catalog as the order replicas know it: stock, and a verdict for each request. */
 export class Ledger {

@@ -2,10 +2,10 @@ import type { ServiceContract } from '../../contracts.ts';
 import type { InstanceRow } from '../../wire.ts';
 import { useCell } from '../live/cell.ts';
 import { now } from '../live/now.ts';
-import { useAnswer } from '../live/use-answer.ts';
 import { useBeat } from '../live/use-beat.ts';
-import { count, duration } from '../parts/figures.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
+import { useResponse } from '../live/use-response.ts';
+import { count, duration } from '../parts/format.ts';
+import { EmptyState, Heading } from '../parts/heading.tsx';
 
 /** The names of the services that have a typed API or events. */
 export function servicesWithContracts(instances: readonly InstanceRow[]): string[] {
@@ -21,7 +21,7 @@ export function Apis() {
   return (
     <>
       <Heading title="APIs and events" />
-      {services.length === 0 && <Nothing title="No service has a typed API or events." />}
+      {services.length === 0 && <EmptyState title="No service has a typed API or events." />}
       {services.map((service) => (
         <Contract key={service} service={service} />
       ))}
@@ -30,9 +30,9 @@ export function Apis() {
 }
 
 function Contract({ service }: { readonly service: string }) {
-  const { answer, trouble } = useAnswer<ServiceContract>(`/api/contracts/${service}`, useBeat(true));
+  const { answer, trouble } = useResponse<ServiceContract>(`/api/contracts/${service}`, useBeat(true));
   if (answer === undefined)
-    return trouble === undefined ? null : <Nothing title={`${service}: ${trouble}`} />;
+    return trouble === undefined ? null : <EmptyState title={`${service}: ${trouble}`} />;
   const { operations = [], events: { log, consumers = [] } = {} } = answer;
   const readers =
     log?.subscribers.map(({ consumer, lag, lagMs }) => [consumer, count(lag), duration(lagMs)]) ?? [];

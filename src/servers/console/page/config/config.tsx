@@ -1,10 +1,10 @@
 import type { EffectiveConfig } from '../../effective.ts';
 import { useCell } from '../live/cell.ts';
 import { shownMs, useShown } from '../live/past.ts';
-import { useAnswer } from '../live/use-answer.ts';
 import { useBeat } from '../live/use-beat.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
-import { Way } from '../parts/way.tsx';
+import { useResponse } from '../live/use-response.ts';
+import { EmptyState, Heading } from '../parts/heading.tsx';
+import { Link } from '../parts/link.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { GatewayRoutes } from './gateway-routes.tsx';
 import { SettingTables } from './setting-tables.tsx';
@@ -31,12 +31,12 @@ export function Config() {
             <ul>
               {services.map((service) => (
                 <li key={service}>
-                  <Way
+                  <Link
                     to={withParameter('service', service)}
                     aria-current={service === chosen || undefined}
                   >
                     {service}
-                  </Way>
+                  </Link>
                 </li>
               ))}
             </ul>
@@ -50,11 +50,11 @@ export function Config() {
 
 function ServiceConfig({ service }: { readonly service: string }) {
   const beat = useBeat(true);
-  const { answer, trouble } = useAnswer<EffectiveConfig>(
+  const { answer, trouble } = useResponse<EffectiveConfig>(
     `/api/config/${encodeURIComponent(service)}`,
     beat,
   );
-  if (answer === undefined) return <Nothing title={trouble ?? `Loading the settings of ${service}.`} />;
+  if (answer === undefined) return <EmptyState title={trouble ?? `Loading the settings of ${service}.`} />;
   return (
     <div className="config">
       {answer.gateway !== null && <GatewayRoutes state={answer.gateway} />}

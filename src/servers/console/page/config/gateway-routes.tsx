@@ -1,5 +1,5 @@
 import type { GatewayState, RouteState } from '../../../gateway/state.ts';
-import { clock, duration } from '../parts/figures.ts';
+import { clock, duration } from '../parts/format.ts';
 import { type DiffLine, lineDiff } from './line-diff.ts';
 
 /** Shows the gateway's routes and the result of loading its config file. */

@@ -5,16 +5,16 @@ import { cell, useCell } from '../live/cell.ts';
 import { now } from '../live/now.ts';
 import { request } from '../live/request.ts';
 import { drillEvents } from '../live/stream.ts';
-import { useAnswer } from '../live/use-answer.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
-import { type Course, courseOf } from './course.ts';
-import { CourseView } from './course-view.tsx';
+import { useResponse } from '../live/use-response.ts';
+import { EmptyState, Heading } from '../parts/heading.tsx';
 import { mostDrilled } from './most-drilled.ts';
+import { type DrillProgress, progressOf } from './progress.ts';
+import { ProgressView } from './progress-view.tsx';
 import { Reports } from './reports.tsx';
 
 /** The screen that runs drills and shows their client metrics and verdicts. */
 export function Drills() {
-  const course = courseOf(useCell(drillEvents));
+  const course = progressOf(useCell(drillEvents));
   const marks = Object.values(useCell(now)?.tables.marks ?? {});
   const running = course?.isOver === false ? course : undefined;
   return (
@@ -24,15 +24,15 @@ export function Drills() {
         <Catalogue running={running} />
         <div>
           {course === undefined ? (
-            <Nothing title="Choose a drill.">
+            <EmptyState title="Choose a drill.">
               <p>
                 Clients use the system while parts of it are killed, paused or cut off. Then the faults are
                 removed, and the responses are checked against the guarantees of the system. It takes about
                 half a minute.
               </p>
-            </Nothing>
+            </EmptyState>
           ) : (
-            <CourseView course={course} others={marks} />
+            <ProgressView course={course} others={marks} />
           )}
           <Reports newestMs={course?.report === undefined ? 0 : course.lastMs} />
         </div>
@@ -61,11 +61,11 @@ function StopButton() {
 /** The system whose drills are shown. The selection persists across screens. */
 const chosenSystem = cell<string | undefined>(undefined);
 
-function Catalogue({ running }: { readonly running: Course | undefined }) {
-  const { answer, trouble } = useAnswer<SystemList>('/api/systems');
+function Catalogue({ running }: { readonly running: DrillProgress | undefined }) {
+  const { answer, trouble } = useResponse<SystemList>('/api/systems');
   const [starting, setStarting] = useState<string | undefined>();
   const chosen = useCell(chosenSystem);
-  if (trouble !== undefined) return <Nothing title={trouble} />;
+  if (trouble !== undefined) return <EmptyState title={trouble} />;
   const systems = answer?.systems.filter(({ drills }) => drills.length > 0) ?? [];
   const system = systems.find(({ name }) => name === chosen) ?? mostDrilled(systems);
   const run = (drill: string, on: string): void => {

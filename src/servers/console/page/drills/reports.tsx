@@ -1,10 +1,10 @@
 import type { ReportSummary } from '../../reports.ts';
-import { useAnswer } from '../live/use-answer.ts';
-import { count, duration } from '../parts/figures.ts';
+import { useResponse } from '../live/use-response.ts';
+import { count, duration } from '../parts/format.ts';
 
 /** The last verdict of each drill. A change of `newestMs`, the time of the latest, reloads the list. */
 export function Reports({ newestMs }: { readonly newestMs: number }) {
-  const { answer } = useAnswer<{ readonly reports: readonly ReportSummary[] }>('/api/reports', newestMs);
+  const { answer } = useResponse<{ readonly reports: readonly ReportSummary[] }>('/api/reports', newestMs);
   if (answer === undefined || answer.reports.length === 0) return null;
   return (
     <section className="wide reports">

@@ -1,10 +1,10 @@
 import { memo, useState } from 'react';
 import type { Action } from '../../../../control/index.ts';
-import type { Doubt, InstanceRow } from '../../wire.ts';
+import type { CallerConcern, InstanceRow } from '../../wire.ts';
 import { act } from '../live/act.ts';
 import { useCell } from '../live/cell.ts';
 import { shownMs } from '../live/past.ts';
-import { age, bytes, duration, percent, rate } from '../parts/figures.ts';
+import { age, bytes, duration, percent, rate } from '../parts/format.ts';
 import { Dot, healthOf, wordOf } from '../parts/health.tsx';
 
 /** Shows each instance's metrics, its callers' view of it, and its actions. */
@@ -105,16 +105,16 @@ const Row = memo(function Row({ row, isLive, seconds: atMs }: RowProps) {
 /** Filters out what the instance's own state already shows, such as an operator's ejection. */
 const isNewsOf =
   ({ state }: InstanceRow) =>
-  ({ use }: Doubt): boolean =>
+  ({ use }: CallerConcern): boolean =>
     state === 'ready' || use !== 'not-ready';
 
 /** `gateway ejected it: 5 failures in a row; probe in 4 s`: one line for all callers that say the same. */
-function doubtTexts(doubts: readonly Doubt[], atMs: number): string[] {
+function doubtTexts(doubts: readonly CallerConcern[], atMs: number): string[] {
   const alike = Map.groupBy(doubts, (doubt) => opinionIn(doubt, atMs));
   return [...alike].map(([opinion, by]) => `${by.map(({ caller }) => caller).join(', ')} ${opinion}`);
 }
 
-function opinionIn({ use, why, probeAtMs }: Doubt, atMs: number): string {
+function opinionIn({ use, why, probeAtMs }: CallerConcern, atMs: number): string {
   const next =
     probeAtMs === null
       ? ''

@@ -1,8 +1,8 @@
 import { useCell } from '../live/cell.ts';
 import { useShown } from '../live/past.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
+import { EmptyState, Heading } from '../parts/heading.tsx';
 import { healthOf } from '../parts/health.tsx';
-import { Way } from '../parts/way.tsx';
+import { Link } from '../parts/link.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { InstanceTable } from './instance-table.tsx';
 
@@ -22,16 +22,16 @@ export function Instances() {
       <Heading title="Instances">
         <p className="scope">
           {service ?? (only === 'troubled' ? 'Unhealthy instances' : `${all.length} processes`)}
-          {(service !== null || only !== null) && <Way to="/instances">Show all</Way>}
+          {(service !== null || only !== null) && <Link to="/instances">Show all</Link>}
           {only === null && service === null && (
-            <Way to={withParameter('only', 'troubled')}>Unhealthy only</Way>
+            <Link to={withParameter('only', 'troubled')}>Unhealthy only</Link>
           )}
         </p>
       </Heading>
       {shown === undefined ? (
-        <Nothing title="Loading the process list." />
+        <EmptyState title="Loading the process list." />
       ) : rows.length === 0 ? (
-        <Nothing
+        <EmptyState
           title={only === 'troubled' ? 'All instances are healthy.' : `${service} has no instances.`}
         />
       ) : (

@@ -1,4 +1,4 @@
-import type { ActAnswer, Action } from '../../../../control/index.ts';
+import type { Action, ActResponse } from '../../../../control/index.ts';
 import { cell } from './cell.ts';
 import { request } from './request.ts';
 
@@ -12,7 +12,7 @@ export const notice = cell<Notice | undefined>(undefined);
 
 export async function act(action: Action, name: string): Promise<void> {
   await tellOutcome(async () => {
-    const { results } = await request<ActAnswer>('/api/act', { action, names: [name] });
+    const { results } = await request<ActResponse>('/api/act', { action, names: [name] });
     const bad = results.filter(({ ok }) => !ok);
     const text = results.map((result) => result.text).join(' ');
     notice.set({ text, isBad: bad.length > 0 });

@@ -1,5 +1,5 @@
 /** Sends a request to the console server. Throws an Error with the message of an error response. */
-export async function request<Answer>(path: string, body?: unknown): Promise<Answer> {
+export async function request<Body>(path: string, body?: unknown): Promise<Body> {
   let response: Response;
   try {
     response = await fetch(path, {
@@ -11,7 +11,7 @@ export async function request<Answer>(path: string, body?: unknown): Promise<Ans
   } catch {
     throw new Error('The console is not responding. Is holdfast up still running?');
   }
-  const answer = (await response.json().catch(() => ({}))) as Answer & {
+  const answer = (await response.json().catch(() => ({}))) as Body & {
     readonly error?: { readonly message?: string };
   };
   if (response.ok) return answer;

@@ -1,7 +1,7 @@
 import uPlot from 'uplot';
 import type { LogCounts } from '../../../collector/query/log-counts.ts';
 import type { Level } from '../../../collector/records.ts';
-import { count } from '../parts/figures.ts';
+import { count } from '../parts/format.ts';
 import { colour, Plot } from '../parts/plot.tsx';
 
 /** Each layer is drawn over the previous one. The most severe is lowest, where a small count is visible. */

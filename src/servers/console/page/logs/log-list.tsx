@@ -1,7 +1,7 @@
 import { memo } from 'react';
-import { clock } from '../parts/figures.ts';
+import { clock } from '../parts/format.ts';
+import { Link } from '../parts/link.tsx';
 import { senderOf } from '../parts/sender.ts';
-import { Way } from '../parts/way.tsx';
 import type { Line } from './use-lines.ts';
 
 interface LogListProps {
@@ -40,7 +40,7 @@ const LogLine = memo(
               </div>
             ))}
           </dl>
-          {traceId !== undefined && <Way to={`/requests/${traceId}`}>View trace</Way>}
+          {traceId !== undefined && <Link to={`/requests/${traceId}`}>View trace</Link>}
         </details>
       </li>
     );

@@ -3,12 +3,12 @@ import type { Counted, LogCounts } from '../../../collector/query/log-counts.ts'
 import { limits } from '../limits.ts';
 import { useCell } from '../live/cell.ts';
 import { shownMs } from '../live/past.ts';
-import { useAnswer } from '../live/use-answer.ts';
 import { useBeat } from '../live/use-beat.ts';
-import { count } from '../parts/figures.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
+import { useResponse } from '../live/use-response.ts';
+import { count } from '../parts/format.ts';
+import { EmptyState, Heading } from '../parts/heading.tsx';
+import { Link } from '../parts/link.tsx';
 import { SearchBox } from '../parts/search-box.tsx';
-import { Way } from '../parts/way.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { filterIn, filterNames, within } from './filter.ts';
 import { Histogram } from './histogram.tsx';
@@ -28,7 +28,7 @@ export function Logs() {
     range,
     isFollowed && atMs === undefined,
   );
-  const counts = useAnswer<LogCounts>(`/api/telemetry/logs/counts?${range}`, beat).answer;
+  const counts = useResponse<LogCounts>(`/api/telemetry/logs/counts?${range}`, beat).answer;
   const isNarrowed = filterNames.some((name) => filter.has(name));
   return (
     <>
@@ -43,10 +43,10 @@ export function Logs() {
             {isFollowed ? 'Stop following' : 'Follow'}
           </button>
         )}
-        {isNarrowed && <Way to="/logs">Show all</Way>}
+        {isNarrowed && <Link to="/logs">Show all</Link>}
       </Heading>
       {trouble !== undefined ? (
-        <Nothing title={trouble} />
+        <EmptyState title={trouble} />
       ) : (
         <div className="sided">
           <aside aria-label="Filters">
@@ -60,7 +60,7 @@ export function Logs() {
               <p className="scope">{count(left)} more lines were skipped: the log rate is too high.</p>
             )}
             {lines.length === 0 && !isAsking ? (
-              <Nothing
+              <EmptyState
                 title={isNarrowed ? 'No log lines match.' : 'No log lines in the last 15 minutes.'}
               />
             ) : (
@@ -83,13 +83,13 @@ function Facet({ name, counted }: { readonly name: string; readonly counted: Cou
       <ul>
         {counted.slice(0, limits.facetValues).map(([value, times]) => (
           <li key={value}>
-            <Way
+            <Link
               to={withParameter(name, value === chosen ? undefined : value)}
               aria-current={value === chosen || undefined}
               data-level={name === 'level' ? value : undefined}
             >
               {value} <small>{count(times)}</small>
-            </Way>
+            </Link>
           </li>
         ))}
       </ul>

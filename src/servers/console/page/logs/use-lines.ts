@@ -3,7 +3,7 @@ import type { FoundLog } from '../../../collector/query/logs.ts';
 import { limits } from '../limits.ts';
 import { useCell } from '../live/cell.ts';
 import { isSeen } from '../live/seen.ts';
-import { useAnswer } from '../live/use-answer.ts';
+import { useResponse } from '../live/use-response.ts';
 
 export interface Line extends FoundLog {
   /** Distinguishes lines with the same content. */
@@ -32,7 +32,7 @@ const wordsOf = ({ timeMs, instance, body }: FoundLog): string => `${timeMs} ${i
 export function useLines(filter: string, range: string, isFollowed: boolean): Lines {
   /** Counts opened tails. The lines from before each one have to be queried. */
   const [tails, setTails] = useState(0);
-  const { answer, trouble, isAsking } = useAnswer<Page>(
+  const { answer, trouble, isAsking } = useResponse<Page>(
     `/api/telemetry/logs?${range}&limit=${limits.logLines}`,
     tails,
   );

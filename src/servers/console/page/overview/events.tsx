@@ -1,6 +1,6 @@
 import type { Mark } from '../../wire.ts';
-import { clock } from '../parts/figures.ts';
-import { Way } from '../parts/way.tsx';
+import { clock } from '../parts/format.ts';
+import { Link } from '../parts/link.tsx';
 
 /** Lists actions, injected faults and crashes, latest first. */
 export function Events({ marks, atMs }: { readonly marks: readonly Mark[]; readonly atMs: number }) {
@@ -11,7 +11,7 @@ export function Events({ marks, atMs }: { readonly marks: readonly Mark[]; reado
       {past.length === 0 ? (
         <p>
           No operator actions, injected faults or crashes in the last 15 minutes.{' '}
-          <Way to="/drills">Run a drill</Way> to inject a fault.
+          <Link to="/drills">Run a drill</Link> to inject a fault.
         </p>
       ) : (
         <ol>

@@ -2,9 +2,9 @@ import { limits } from '../limits.ts';
 import { useCell } from '../live/cell.ts';
 import { beginningOf, figuresOf, useShown } from '../live/past.ts';
 import { Chart } from '../parts/chart.tsx';
-import { duration, percent, rate } from '../parts/figures.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
-import { Way } from '../parts/way.tsx';
+import { duration, percent, rate } from '../parts/format.ts';
+import { EmptyState, Heading } from '../parts/heading.tsx';
+import { Link } from '../parts/link.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { Events } from './events.tsx';
 import { ServiceTable } from './service-table.tsx';
@@ -17,7 +17,7 @@ export function Overview() {
     return (
       <>
         <Heading title="Overview" />
-        <Nothing title="Loading the process list." />
+        <EmptyState title="Loading the process list." />
       </>
     );
   }
@@ -41,7 +41,7 @@ export function Overview() {
       <Heading title="Overview">
         <p className="scope">
           {chosen === '*' ? 'All services' : chosen}
-          {chosen !== '*' && <Way to={withParameter('service', undefined)}>Show all services</Way>}
+          {chosen !== '*' && <Link to={withParameter('service', undefined)}>Show all services</Link>}
         </p>
       </Heading>
       <dl className="gauges">

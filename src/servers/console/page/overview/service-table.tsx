@@ -1,18 +1,18 @@
-import { isServant } from '../../core/servants.ts';
+import { isPlatformServer } from '../../core/platform-servers.ts';
 import { limits } from '../limits.ts';
 import type { Now } from '../live/now.ts';
 import { beginningOf, figuresOf } from '../live/past.ts';
-import { duration, percent, rate } from '../parts/figures.ts';
+import { duration, percent, rate } from '../parts/format.ts';
 import { Dot, healthOf, wordOf } from '../parts/health.tsx';
+import { Link } from '../parts/link.tsx';
 import { lineOf } from '../parts/sparkline.ts';
-import { Way } from '../parts/way.tsx';
 import { withParameter } from '../place.ts';
 
 /** Lists the services, except the platform's own. Selecting one shows its charts. */
 export function ServiceTable({ shown, chosen }: { readonly shown: Now; readonly chosen: string }) {
   const { tables, atMs } = shown;
   const instances = Object.values(tables.instances);
-  const services = new Set(instances.filter((row) => !isServant(row)).map(({ service }) => service));
+  const services = new Set(instances.filter((row) => !isPlatformServer(row)).map(({ service }) => service));
   return (
     <div className="wide">
       <table className="services">
@@ -33,10 +33,10 @@ export function ServiceTable({ shown, chosen }: { readonly shown: Now; readonly 
             return (
               <tr key={service} data-chosen={service === chosen || undefined}>
                 <th scope="row">
-                  <Way to={withParameter('service', service)}>{service}</Way>
+                  <Link to={withParameter('service', service)}>{service}</Link>
                 </th>
                 <td>
-                  <Way to={`/instances?service=${service}`} className="dots">
+                  <Link to={`/instances?service=${service}`} className="dots">
                     {instances
                       .filter((each) => each.service === service)
                       .map((each) => {
@@ -48,7 +48,7 @@ export function ServiceTable({ shown, chosen }: { readonly shown: Now; readonly 
                           </span>
                         );
                       })}
-                  </Way>
+                  </Link>
                 </td>
                 <td>{rate(row?.perS)}</td>
                 <td data-bad={!!row?.errorsPerS || undefined}>

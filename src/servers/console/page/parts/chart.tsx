@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'react';
 import type uPlot from 'uplot';
 import type { Mark } from '../../wire.ts';
-import { clock } from './figures.ts';
+import { clock } from './format.ts';
 import { colour, Plot } from './plot.tsx';
 
 interface Series {

@@ -21,7 +21,7 @@ export function Heading({ title, children }: { readonly title: string; readonly 
 }
 
 /** An empty state, which says why there is no data and what to do. */
-export function Nothing({ title, children }: { readonly title: string; readonly children?: ReactNode }) {
+export function EmptyState({ title, children }: { readonly title: string; readonly children?: ReactNode }) {
   return (
     <div className="nothing">
       <p>{title}</p>

@@ -1,7 +1,7 @@
 import { type ReactNode, useEffect, useEffectEvent, useLayoutEffect, useState } from 'react';
 import { createPortal } from 'react-dom';
 import uPlot from 'uplot';
-import { clock } from './figures.ts';
+import { clock } from './format.ts';
 import { useSize } from './size.ts';
 
 /** How a plot looks. It is read once. */

@@ -1,14 +1,14 @@
 import type { TraceSummary } from '../../../collector/query/traces.ts';
-import { isServant } from '../../core/servants.ts';
+import { isPlatformServer } from '../../core/platform-servers.ts';
 import { limits } from '../limits.ts';
 import { useCell } from '../live/cell.ts';
 import { shownMs, useShown } from '../live/past.ts';
-import { useAnswer } from '../live/use-answer.ts';
 import { useBeat } from '../live/use-beat.ts';
+import { useResponse } from '../live/use-response.ts';
 import { within } from '../logs/filter.ts';
-import { clock, duration } from '../parts/figures.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
-import { Way } from '../parts/way.tsx';
+import { clock, duration } from '../parts/format.ts';
+import { EmptyState, Heading } from '../parts/heading.tsx';
+import { Link } from '../parts/link.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { Trace } from './trace.tsx';
 
@@ -22,7 +22,7 @@ export function Requests() {
   return (
     <>
       <Heading title="Requests" />
-      <Nothing title="Loading the process list." />
+      <EmptyState title="Loading the process list." />
     </>
   );
 }
@@ -30,7 +30,7 @@ export function Requests() {
 /** Returns the services with user traffic. The platform's lease renewals alone would fill the list. */
 function useServices(): readonly string[] {
   const instances = Object.values(useShown()?.tables.instances ?? {});
-  return [...new Set(instances.filter((row) => !isServant(row)).map(({ service }) => service))];
+  return [...new Set(instances.filter((row) => !isPlatformServer(row)).map(({ service }) => service))];
 }
 
 const slow = { ms: '100', words: 'Slower than 100 ms' };
@@ -53,7 +53,7 @@ function Latest({ path }: { readonly path: string }) {
   const atMs = useCell(shownMs);
   const range = within(filter, atMs);
   const beat = useBeat(atMs === undefined);
-  const { answer, trouble, isAsking } = useAnswer<{ readonly traces: readonly TraceSummary[] }>(
+  const { answer, trouble, isAsking } = useResponse<{ readonly traces: readonly TraceSummary[] }>(
     `/api/telemetry/traces?${range}`,
     beat,
   );
@@ -63,35 +63,35 @@ function Latest({ path }: { readonly path: string }) {
       <Heading title="Requests">
         <p className="scope">
           {service}
-          <Way
+          <Link
             to={withParameter('failed', failed ? undefined : 'true')}
             aria-current={!!failed || undefined}
           >
             Failed
-          </Way>
-          <Way to={withParameter('error', error ? undefined : 'true')} aria-current={!!error || undefined}>
+          </Link>
+          <Link to={withParameter('error', error ? undefined : 'true')} aria-current={!!error || undefined}>
             With a failed span
-          </Way>
-          <Way
+          </Link>
+          <Link
             to={withParameter('durationMinMs', slowerMs ? undefined : slow.ms)}
             aria-current={!!slowerMs || undefined}
           >
             {slow.words}
-          </Way>
-          <Way
+          </Link>
+          <Link
             to={withParameter('platform', showsAll ? undefined : 'true')}
             aria-current={showsAll || undefined}
           >
             Include platform requests
-          </Way>
-          {(service || failed || error || slowerMs) && <Way to="/requests">Show all</Way>}
+          </Link>
+          {(service || failed || error || slowerMs) && <Link to="/requests">Show all</Link>}
         </p>
       </Heading>
-      {trouble !== undefined && <Nothing title={trouble} />}
+      {trouble !== undefined && <EmptyState title={trouble} />}
       {trouble === undefined && traces.length === 0 && !isAsking && (
-        <Nothing title="No matching trace in the last 15 minutes.">
+        <EmptyState title="No matching trace in the last 15 minutes.">
           <p>Under load 5 % of requests are sampled, plus all that failed, were slow or were retried.</p>
-        </Nothing>
+        </EmptyState>
       )}
       {traces.length > 0 && (
         <div className="wide">
@@ -110,7 +110,7 @@ function Latest({ path }: { readonly path: string }) {
               {traces.map((trace) => (
                 <tr key={trace.traceId}>
                   <th scope="row">
-                    <Way to={`/requests/${trace.traceId}`}>{trace.name}</Way>
+                    <Link to={`/requests/${trace.traceId}`}>{trace.name}</Link>
                   </th>
                   <td>{trace.services.join(', ')}</td>
                   <td>{duration(trace.durationMs)}</td>

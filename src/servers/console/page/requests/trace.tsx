@@ -2,12 +2,12 @@ import { useState } from 'react';
 import { useShown } from '../live/past.ts';
 import { LogList } from '../logs/log-list.tsx';
 import { useLines } from '../logs/use-lines.ts';
-import { clock, duration } from '../parts/figures.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
+import { clock, duration } from '../parts/format.ts';
+import { EmptyState, Heading } from '../parts/heading.tsx';
+import { Link } from '../parts/link.tsx';
 import { senderOf } from '../parts/sender.ts';
-import { Way } from '../parts/way.tsx';
 import { useTrace } from './use-trace.ts';
-import { choiceText, curlOf, type Fall, waterfallOf } from './waterfall.ts';
+import { choiceText, curlOf, type WaterfallRow, waterfallOf } from './waterfall.ts';
 
 /** Shows one trace with all its spans, attempts and log lines. */
 export function Trace({ traceId }: { readonly traceId: string }) {
@@ -17,9 +17,9 @@ export function Trace({ traceId }: { readonly traceId: string }) {
     return (
       <>
         <Heading title="Request">
-          <Way to="/requests">All requests</Way>
+          <Link to="/requests">All requests</Link>
         </Heading>
-        <Nothing title={trouble ?? 'Loading the trace.'} />
+        <EmptyState title={trouble ?? 'Loading the trace.'} />
       </>
     );
   }
@@ -30,7 +30,7 @@ export function Trace({ traceId }: { readonly traceId: string }) {
       <Heading title={falls[0]?.span.name ?? 'Request'}>
         <p className="scope">
           {duration(durationMs)}, at {clock(startMs)}
-          <Way to="/requests">All requests</Way>
+          <Link to="/requests">All requests</Link>
         </p>
         {curl !== undefined && <CopyButton text={curl} />}
       </Heading>
@@ -39,7 +39,7 @@ export function Trace({ traceId }: { readonly traceId: string }) {
           <Step key={fall.span.spanId} fall={fall} durationMs={durationMs} />
         ))}
       </ol>
-      <Said traceId={traceId} startMs={startMs} endMs={startMs + durationMs} isGrowing={isGrowing} />
+      <TraceLogs traceId={traceId} startMs={startMs} endMs={startMs + durationMs} isGrowing={isGrowing} />
     </>
   );
 }
@@ -51,7 +51,7 @@ function Step({
   fall: { span, depth, afterMs },
   durationMs,
 }: {
-  readonly fall: Fall;
+  readonly fall: WaterfallRow;
   readonly durationMs: number;
 }) {
   const { name, isError, statusText, kind } = span;
@@ -74,14 +74,14 @@ function Step({
   );
 }
 
-interface SaidProps {
+interface TraceLogsProps {
   readonly traceId: string;
   readonly startMs: number;
   readonly endMs: number;
   readonly isGrowing: boolean;
 }
 
-function Said({ traceId, startMs, endMs, isGrowing }: SaidProps) {
+function TraceLogs({ traceId, startMs, endMs, isGrowing }: TraceLogsProps) {
   const filter = `trace=${traceId}`;
   const range = `${filter}&from=${Math.floor(startMs) - 1_000}&to=${Math.ceil(endMs) + 10_000}`;
   const { lines, isAsking } = useLines(filter, range, isGrowing);

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'react';
 import type { FoundSpan } from '../../../collector/query/traces.ts';
 import { limits } from '../limits.ts';
-import { useAnswer } from '../live/use-answer.ts';
+import { useResponse } from '../live/use-response.ts';
 
-export interface AskedTrace {
+export interface LoadedTrace {
   /** Undefined while nothing is known of it. */
   readonly spans: readonly FoundSpan[] | undefined;
   readonly trouble: string | undefined;
@@ -15,10 +15,10 @@ export interface AskedTrace {
  * Loads the spans of a trace. Each service exports its spans about a second after they end, so the trace is
  * reloaded until then.
  */
-export function useTrace(traceId: string): AskedTrace {
+export function useTrace(traceId: string): LoadedTrace {
   const [openedMs] = useState(Date.now);
   const [asks, setAsks] = useState(0);
-  const { answer, trouble, isAsking } = useAnswer<{ readonly spans: readonly FoundSpan[] }>(
+  const { answer, trouble, isAsking } = useResponse<{ readonly spans: readonly FoundSpan[] }>(
     `/api/telemetry/traces/${traceId}`,
     asks,
   );

@@ -1,7 +1,7 @@
 import type { FoundSpan } from '../../../collector/query/traces.ts';
 
 /** A row of the waterfall: a span below its parent, ordered by start time. */
-export interface Fall {
+export interface WaterfallRow {
   readonly span: FoundSpan;
   readonly depth: number;
   /** From the beginning of the trace. */
@@ -9,7 +9,7 @@ export interface Fall {
 }
 
 export interface Waterfall {
-  readonly falls: readonly Fall[];
+  readonly falls: readonly WaterfallRow[];
   readonly startMs: number;
   readonly durationMs: number;
 }
@@ -21,7 +21,7 @@ export function waterfallOf(spans: readonly FoundSpan[]): Waterfall {
   const ids = new Set(spans.map(({ spanId }) => spanId));
   const isTop = ({ parentId }: FoundSpan): boolean => parentId === undefined || !ids.has(parentId);
   const children = Map.groupBy(spans, ({ parentId }) => parentId);
-  const placed = new Map<FoundSpan, Fall>();
+  const placed = new Map<FoundSpan, WaterfallRow>();
   for (const top of [...spans.filter(isTop), ...spans]) {
     // Not by recursion: a trace may be thousands of steps deep.
     const waiting = [{ span: top, depth: 0 }];

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import type { Now } from '../live/now.ts';
 import { momentsBetween } from '../live/past.ts';
-import { count, duration, percent, rate } from '../parts/figures.ts';
+import { count, duration, percent, rate } from '../parts/format.ts';
 import { serversOf } from './databases.ts';
 import type { Group } from './replicas.ts';
 

@@ -1,9 +1,9 @@
 import type { KeyVersion } from '../../../../causal-store/index.ts';
 import type { KeyVersions } from '../../versions.ts';
 import { useCell } from '../live/cell.ts';
-import { useAnswer } from '../live/use-answer.ts';
 import { useBeat } from '../live/use-beat.ts';
-import { clock } from '../parts/figures.ts';
+import { useResponse } from '../live/use-response.ts';
+import { clock } from '../parts/format.ts';
 import { SearchBox } from '../parts/search-box.tsx';
 import { place, queryOf } from '../place.ts';
 
@@ -28,7 +28,7 @@ export function KeyLookup({ service }: { readonly service: string }) {
 function Versions({ service, name }: { readonly service: string; readonly name: string }) {
   const beat = useBeat(true);
   const path = `/api/versions/${encodeURIComponent(service)}?key=${encodeURIComponent(name)}`;
-  const { answer, trouble } = useAnswer<KeyVersions>(path, beat);
+  const { answer, trouble } = useResponse<KeyVersions>(path, beat);
   if (answer === undefined) return <p className="scope">{trouble ?? 'Querying the replicas.'}</p>;
   const replicas = Object.entries(answer.replicas);
   const versions = replicas.flatMap(([, told]) => (typeof told === 'string' ? [] : (told.version ?? [])));

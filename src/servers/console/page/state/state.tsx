@@ -4,8 +4,8 @@ import { useCell } from '../live/cell.ts';
 import type { Now } from '../live/now.ts';
 import { beginningOf, momentsBetween, shownMs, useShown } from '../live/past.ts';
 import { Chart } from '../parts/chart.tsx';
-import { count } from '../parts/figures.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
+import { count } from '../parts/format.ts';
+import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Dot, healthOf } from '../parts/health.tsx';
 import { DatabaseTable } from './database-table.tsx';
 import { KeyLookup } from './key-lookup.tsx';
@@ -46,7 +46,7 @@ export function State() {
     <>
       <Heading title="State" />
       {logs.length + stores.length + databases.length === 0 && (
-        <Nothing title="No service has a database, a causal store or a replicated log." />
+        <EmptyState title="No service has a database, a causal store or a replicated log." />
       )}
       {shown !== undefined &&
         databases.map((group) => <DatabaseTable key={group.service} group={group} shown={shown} />)}

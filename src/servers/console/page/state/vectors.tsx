@@ -1,7 +1,7 @@
 import type { InstanceRow } from '../../wire.ts';
 import type { Now } from '../live/now.ts';
 import { momentsBetween } from '../live/past.ts';
-import { count } from '../parts/figures.ts';
+import { count } from '../parts/format.ts';
 import { lackOf, livesIn, type Vector, vectorOf, writerOf } from './replicas.ts';
 
 /** A write that one replica had this long ago, and another still lacks, is no longer in flight. */

@@ -1,5 +1,5 @@
 import type { Edge, EdgeProps } from '@xyflow/react';
-import { duration, percent, rate } from '../parts/figures.ts';
+import { duration, percent, rate } from '../parts/format.ts';
 import type { PlacedEdge } from './layout.ts';
 
 export type CallEdge = Edge & { readonly data: { readonly placed: PlacedEdge } };

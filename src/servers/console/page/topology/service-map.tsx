@@ -1,6 +1,6 @@
 import { Controls, MiniMap, ReactFlow, type Viewport } from '@xyflow/react';
 import { type FocusEvent, useEffect, useEffectEvent, useMemo, useState } from 'react';
-import { isServant } from '../../core/servants.ts';
+import { isPlatformServer } from '../../core/platform-servers.ts';
 import { limits } from '../limits.ts';
 import type { Now } from '../live/now.ts';
 import { healthOf } from '../parts/health.tsx';
@@ -83,7 +83,7 @@ function graphOf({ tables, atMs }: Now, chosen: string | undefined, room: Size) 
   const [width, height] = [room.width - 2 * margin, room.height - 2 * margin];
   const calls = Object.values(tables.edges);
   const callsBy = Map.groupBy(calls, ({ caller }) => caller);
-  const rows = Object.values(tables.instances).filter((row) => !isServant(row));
+  const rows = Object.values(tables.instances).filter((row) => !isPlatformServer(row));
   const layout = layOut(rows, calls, width);
   // The keyboard goes through them as one reads.
   const nodes = layout.nodes

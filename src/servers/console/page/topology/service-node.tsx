@@ -1,8 +1,8 @@
 import { Handle, type Node, type NodeProps, Position } from '@xyflow/react';
 import type { EdgeRow, ServiceRow } from '../../wire.ts';
-import { duration, percent, rate } from '../parts/figures.ts';
+import { duration, percent, rate } from '../parts/format.ts';
 import { Dot, type Health, wordOf } from '../parts/health.tsx';
-import { Way } from '../parts/way.tsx';
+import { Link } from '../parts/link.tsx';
 import { withParameter } from '../place.ts';
 
 /** Its id is the name of the service. */
@@ -25,7 +25,7 @@ export function stateOf(data: ServiceNode['data']): 'well' | 'hurt' | 'gone' {
 export function ServiceBox({ id: service, data }: NodeProps<ServiceNode>) {
   const { healths, row, isChosen, calls } = data;
   return (
-    <Way
+    <Link
       to={withParameter('service', isChosen ? undefined : service)}
       className="node"
       data-state={stateOf(data)}
@@ -53,6 +53,6 @@ export function ServiceBox({ id: service, data }: NodeProps<ServiceNode>) {
         )}
         {calls.map((edge) => `Calls ${edge.service} at ${rate(edge.perS)} requests/s. `)}
       </span>
-    </Way>
+    </Link>
   );
 }

@@ -1,10 +1,10 @@
-import { isServant } from '../../core/servants.ts';
+import { isPlatformServer } from '../../core/platform-servers.ts';
 import { InstanceTable } from '../instances/instance-table.tsx';
 import { useCell } from '../live/cell.ts';
 import { useShown } from '../live/past.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
+import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Dot, healthOf, healths, wordOf } from '../parts/health.tsx';
-import { Way } from '../parts/way.tsx';
+import { Link } from '../parts/link.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { ServiceMap } from './service-map.tsx';
 
@@ -14,24 +14,24 @@ export function Topology() {
   const chosen = queryOf(useCell(place)).get('service') ?? undefined;
   const { tables, atMs } = shown ?? { tables: undefined, atMs: 0 };
   const instances = Object.values(tables?.instances ?? {});
-  const platform = instances.filter(isServant);
+  const platform = instances.filter(isPlatformServer);
   return (
     <>
       <Heading title="Topology">
         <Legend />
       </Heading>
       {shown === undefined ? (
-        <Nothing title="Loading the process list." />
+        <EmptyState title="Loading the process list." />
       ) : (
         <ServiceMap shown={shown} chosen={chosen} />
       )}
       {platform.length > 0 && (
         <p className="servants">
           {platform.map((row) => (
-            <Way key={row.instance} to={withParameter('service', row.service)}>
+            <Link key={row.instance} to={withParameter('service', row.service)}>
               <Dot health={healthOf(row, atMs)} /> {row.instance}
               <span className="unseen"> {wordOf(healthOf(row, atMs))}</span>
-            </Way>
+            </Link>
           ))}
         </p>
       )}
@@ -39,12 +39,12 @@ export function Topology() {
         <section className="drawer" aria-label={`Instances of ${chosen}`}>
           <header>
             <h2>{chosen}</h2>
-            <Way to={`/?service=${chosen}`}>Charts</Way>
-            <Way to={`/logs?service=${chosen}`}>Logs</Way>
-            <Way to={`/requests?service=${chosen}`}>Requests</Way>
-            <Way to={withParameter('service', undefined)} className="close">
+            <Link to={`/?service=${chosen}`}>Charts</Link>
+            <Link to={`/logs?service=${chosen}`}>Logs</Link>
+            <Link to={`/requests?service=${chosen}`}>Requests</Link>
+            <Link to={withParameter('service', undefined)} className="close">
               Close
-            </Way>
+            </Link>
           </header>
           <InstanceTable rows={instances.filter(({ service }) => service === chosen)} atMs={atMs} />
         </section>

@@ -5,10 +5,10 @@ import type { InstanceRow } from '../../wire.ts';
 import { notice, tellOutcome } from '../live/act.ts';
 import { useCell } from '../live/cell.ts';
 import { request } from '../live/request.ts';
-import { useAnswer } from '../live/use-answer.ts';
 import { useBeat } from '../live/use-beat.ts';
-import { Heading, Nothing } from '../parts/heading.tsx';
-import { Way } from '../parts/way.tsx';
+import { useResponse } from '../live/use-response.ts';
+import { EmptyState, Heading } from '../parts/heading.tsx';
+import { Link } from '../parts/link.tsx';
 import { goTo, place, queryOf, withParameter } from '../place.ts';
 
 const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'aborted'];
@@ -25,7 +25,7 @@ export function Transactions() {
   const [state, id, service] = [query.get('state') ?? '', query.get('id'), query.get('service')];
   const [actions, setActions] = useState(0);
   const again = useBeat(true) + actions;
-  const { answer, trouble } = useAnswer<TransactionList>(
+  const { answer, trouble } = useResponse<TransactionList>(
     `/api/transactions?${new URLSearchParams({ state })}`,
     again,
   );
@@ -46,9 +46,9 @@ export function Transactions() {
         <Chosen key={id} {...{ id, service, again }} onAction={() => setActions(actions + 1)} />
       )}
       {[...(trouble === undefined ? [] : [trouble]), ...(answer?.problems ?? [])].map((problem) => (
-        <Nothing key={problem} title={problem} />
+        <EmptyState key={problem} title={problem} />
       ))}
-      {answer?.transactions.length === 0 && <Nothing title="No transactions match." />}
+      {answer?.transactions.length === 0 && <EmptyState title="No transactions match." />}
       {answer !== undefined && answer.transactions.length > 0 && (
         <List transactions={answer.transactions} chosen={id} state={state} />
       )}
@@ -85,9 +85,9 @@ function List({ transactions, chosen, state: filter }: ListProps) {
           {transactions.map(({ id, name, state, kind, service, createdMs, steps }) => (
             <tr key={id} data-chosen={id === chosen || undefined}>
               <th scope="row">
-                <Way to={`/transactions?${new URLSearchParams({ state: filter, service, id })}`}>
+                <Link to={`/transactions?${new URLSearchParams({ state: filter, service, id })}`}>
                   {name} {id.slice(0, 8)}
-                </Way>
+                </Link>
               </th>
               <td data-bad={state === 'stuck' || undefined}>{state}</td>
               <td>{kind}</td>
@@ -114,8 +114,8 @@ interface ChosenProps {
 
 function Chosen({ id, service, again, onAction }: ChosenProps) {
   const path = `/api/transactions/${encodeURIComponent(service)}/${encodeURIComponent(id)}`;
-  const { answer, trouble } = useAnswer<TransactionDetails>(path, again);
-  if (answer === undefined) return trouble === undefined ? null : <Nothing title={trouble} />;
+  const { answer, trouble } = useResponse<TransactionDetails>(path, again);
+  if (answer === undefined) return trouble === undefined ? null : <EmptyState title={trouble} />;
   const { name, state, decision, cause, nextMs, traceId, mayCancel, mayRetry, steps } = answer;
   const act = (action: string, text: string) => () =>
     tellOutcome(async () => {
@@ -132,7 +132,7 @@ function Chosen({ id, service, again, onAction }: ChosenProps) {
         State: {state}
         {state === 'stuck' && decision !== undefined && ` after the decision to ${decision}`}. {cause}{' '}
         {nextMs !== undefined && `Resumes at ${timeOf(nextMs)}. `}
-        {traceId !== undefined && <Way to={`/requests/${traceId}`}>View trace</Way>}
+        {traceId !== undefined && <Link to={`/requests/${traceId}`}>View trace</Link>}
       </p>
       <p className="actions">
         <button type="button" disabled={!mayRetry} onClick={act('retry', `Retrying ${name}.`)}>

@@ -1,10 +1,10 @@
 import { digestOf } from '../../digest.ts';
 import { Book } from '../book.ts';
 import { decodeStanding, encodeCommand } from '../commands.ts';
-import type { CatalogAnswer, DeskEffect, DeskEvent, OrderAnswer } from '../events.ts';
+import type { CatalogAnswer, CoordinatorEffect, CoordinatorEvent, OrderAnswer } from '../events.ts';
 import { PurchaseCoordinator } from '../purchase-coordinator.ts';
 
-type WithoutTime<Event> = Event extends DeskEvent ? Omit<Event, 'nowMs'> : never;
+type WithoutTime<Event> = Event extends CoordinatorEvent ? Omit<Event, 'nowMs'> : never;
 
 /** A leader's desk. The test is its log, its catalog and its clock. */
 export class Scene {
@@ -12,16 +12,16 @@ export class Scene {
   coordinator = new PurchaseCoordinator(this.book);
   #nowMs = 0;
   #index = 0;
-  #proposed: Extract<DeskEffect, { type: 'propose' }>[] = [];
-  #asked: Extract<DeskEffect, { type: 'ask' }>[] = [];
+  #proposed: Extract<CoordinatorEffect, { type: 'propose' }>[] = [];
+  #asked: Extract<CoordinatorEffect, { type: 'ask' }>[] = [];
   #news: string[] = [];
 
   constructor() {
     this.step({ type: 'leading' });
   }
 
-  step(event: WithoutTime<DeskEvent>): void {
-    for (const effect of this.coordinator.step({ ...event, nowMs: this.#nowMs } as DeskEvent)) {
+  step(event: WithoutTime<CoordinatorEvent>): void {
+    for (const effect of this.coordinator.step({ ...event, nowMs: this.#nowMs } as CoordinatorEvent)) {
       this.#news.push(wordsFor(effect));
       if (effect.type === 'propose') this.#proposed.push(effect);
       if (effect.type === 'ask') this.#asked.push(effect);
@@ -66,7 +66,7 @@ export class Scene {
   }
 }
 
-function wordsFor(effect: DeskEffect): string {
+function wordsFor(effect: CoordinatorEffect): string {
   switch (effect.type) {
     case 'propose':
       return `propose ${effect.command.kind}`;

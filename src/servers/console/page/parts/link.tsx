@@ -2,7 +2,7 @@ import type { ComponentProps } from 'react';
 import { goTo } from '../place.ts';
 
 /** A link inside the page. With a modifier key it opens as any other link does. */
-export function Way({
+export function Link({
   to,
   ...others
 }: { readonly to: string } & Omit<ComponentProps<'a'>, 'href' | 'onClick'>) {

@@ -2,31 +2,31 @@ import { ask, isRunning, type ProcessRow } from '../../control/index.ts';
 import { describeError, HoldfastError } from '../../std/index.ts';
 import { limits } from './limits.ts';
 
-export interface AskingOptions {
+export interface InstanceClientOptions {
   readonly processesOf: (service: string) => readonly ProcessRow[];
   readonly clusterKey: string | undefined;
 }
 
 /** The response of each instance, or an error message if there is none. */
-export type Answers<Answer> = Readonly<Record<string, Answer | string>>;
+export type InstanceResponses<Body> = Readonly<Record<string, Body | string>>;
 
 /** Queries all instances of a service on demand. */
-export class Asking {
-  readonly #options: AskingOptions;
+export class InstanceClient {
+  readonly #options: InstanceClientOptions;
 
-  constructor(options: AskingOptions) {
+  constructor(options: InstanceClientOptions) {
     this.#options = options;
   }
 
   /** Throws `not_found` when there is no such service. */
-  async each<Answer>(service: string, path: string): Promise<Answers<Answer>> {
+  async each<Body>(service: string, path: string): Promise<InstanceResponses<Body>> {
     const { processesOf, clusterKey: key = '' } = this.#options;
     const rows = processesOf(service);
     if (rows.length === 0) throw new HoldfastError('not_found', `There is no service ${service}.`);
     const answers = rows.map(async (row) => {
       const { instance, host, port, state } = row;
       if (!isRunning(row)) return [instance, `It is ${state}.`] as const;
-      const answer = ask<Answer>({ host, port, key, path, waitMs: limits.lookTimeoutMs });
+      const answer = ask<Body>({ host, port, key, path, waitMs: limits.lookTimeoutMs });
       return [
         instance,
         await answer.catch((error) => `It reports nothing: ${describeError(error)}`),

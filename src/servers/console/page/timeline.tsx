@@ -4,7 +4,7 @@ import { useCell } from './live/cell.ts';
 import { now } from './live/now.ts';
 import { beginningOf, figuresOf, freeze, shownMs } from './live/past.ts';
 import { connection } from './live/stream.ts';
-import { age, clock, rate } from './parts/figures.ts';
+import { age, clock, rate } from './parts/format.ts';
 import { useSize } from './parts/size.ts';
 import { areaOf } from './parts/sparkline.ts';
 
@@ -15,7 +15,7 @@ const stepMs = 1_000;
  * The timeline on every screen: 15 minutes of requests, errors and events. Dragging it selects the time that
  * the whole page shows.
  */
-export function TideLine({ children }: { readonly children: ReactNode }) {
+export function Timeline({ children }: { readonly children: ReactNode }) {
   const live = useCell(now);
   const atMs = useCell(shownMs);
   const [box, { width }] = useSize<HTMLDivElement>();

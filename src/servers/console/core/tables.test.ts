@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { EndpointState, UpstreamState } from '../../../calls/index.ts';
 import type { ProcessRow } from '../../../control/index.ts';
-import { type Look, pictureOf } from './picture.ts';
-import type { Done } from './told.ts';
+import type { Activity } from './metrics-snapshot.ts';
+import { type Scrape, tablesOf } from './tables.ts';
 
 const row = (instance: string, more: Partial<ProcessRow> = {}): ProcessRow => ({
   role: 'service',
@@ -51,7 +51,7 @@ const upstream = (service: string, instances: EndpointState[]): UpstreamState =>
 });
 
 /** Of two seconds: each service was called 40 times, took up to 50 ms, and failed four times. */
-function doneBy(services: readonly string[]): Done {
+function doneBy(services: readonly string[]): Activity {
   const none = { durations: { count: 0, sum: 0, buckets: [] }, errors: 0 };
   const buckets = [{ lower: 0, upper: 0.05, count: 40 }];
   const calls = { durations: { count: 40, sum: 1, buckets }, errors: 4 };
@@ -61,7 +61,7 @@ function doneBy(services: readonly string[]): Done {
   };
 }
 
-const look = (upstreams: UpstreamState[], more: Partial<Look> = {}): Look => ({
+const look = (upstreams: UpstreamState[], more: Partial<Scrape> = {}): Scrape => ({
   pid: 1,
   atMs: 1_000,
   told: undefined,
@@ -76,7 +76,7 @@ it('says why callers leave an instance alone, and when they try it again', () =>
     why: '5 failures in a row; the next probe goes in 4.2 s',
   });
   const looks = new Map([['a-1', look([upstream('b', [endpoint('b-1'), ejected])])]]);
-  const { instances, edges, services } = pictureOf([row('a-1'), row('b-1'), row('b-2')], looks, 0);
+  const { instances, edges, services } = tablesOf([row('a-1'), row('b-1'), row('b-2')], looks, 0);
   expect(instances['b-1']).toMatchObject({ doubts: [], inFlight: 1, inFlightMax: 64, latencyMs: 5 });
   expect(instances['b-2']?.doubts).toEqual([
     { caller: 'a-1', use: 'ejected', breaker: 'open', why: '5 failures in a row', probeAtMs: 5_000 },
@@ -92,7 +92,7 @@ it('counts calls of single instances by their own names to their service', () =>
   const looks = new Map([
     ['a-1', look([upstream('b-1', [endpoint('b-1')]), upstream('b-2', [endpoint('b-2')])])],
   ]);
-  const { edges } = pictureOf([row('a-1'), row('b-1'), row('b-2')], looks, 0);
+  const { edges } = tablesOf([row('a-1'), row('b-1'), row('b-2')], looks, 0);
   expect(Object.keys(edges)).toEqual(['a>b']);
   expect(edges['a>b']?.perS).toBe(40);
 });
@@ -102,12 +102,12 @@ it.each([
   ['from its former process', look([], { pid: 2 }), row('a-1')],
   ['from before it was paused', look([]), row('a-1', { state: 'paused' })],
 ])('takes nothing from a look that is %s', (_, seen, process) => {
-  expect(pictureOf([process], new Map([['a-1', seen]]), 1_000).instances['a-1']?.isSilent).toBe(true);
+  expect(tablesOf([process], new Map([['a-1', seen]]), 1_000).instances['a-1']?.isSilent).toBe(true);
 });
 
 it('keeps the lines of a caller that is gone for a moment', () => {
   const looks = new Map([['a-1', look([upstream('b', [endpoint('b-1')])])]]);
-  const { edges } = pictureOf([row('a-1', { pid: null, state: 'starting' }), row('b-1')], looks, 0);
+  const { edges } = tablesOf([row('a-1', { pid: null, state: 'starting' }), row('b-1')], looks, 0);
   expect(edges['a>b']).toMatchObject({ perS: 0, retriesLeft: null });
 });
 
@@ -118,6 +118,6 @@ it('counts among all requests none of those to servers that serve the platform a
     const durations = { count: 20, sum: 1, buckets: [{ lower: 0, upper: 0.05, count: 20 }] };
     looks.set(name, look([], { done: { ...doneBy([]), durations } }));
   }
-  const { services } = pictureOf([row('a-1'), row('b-1'), registry], looks, 0);
+  const { services } = tablesOf([row('a-1'), row('b-1'), registry], looks, 0);
   expect([services['*']?.perS, services.registry?.perS]).toEqual([10, 10]);
 });

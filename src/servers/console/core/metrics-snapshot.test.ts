@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { must } from '../../../std/index.ts';
 import { Mixture } from '../../collector/core/distribution.ts';
-import { doneBetween, type Told, toldIn } from './told.ts';
+import { activityBetween, type MetricsSnapshot, parseSnapshot } from './metrics-snapshot.ts';
 
 /** What a service with `slow` answers above 10 ms and `quick` ones below says of itself. */
 const text = (quick: number, slow: number, more = ''): string => `
@@ -31,8 +31,8 @@ holdfast_db_role{holdfast_db_server="h:5432",holdfast_db_role="replica"} 1
 no metric at all
 ${more}`;
 
-const toldBy = (quick: number, slow: number, atMs: number): Told =>
-  must(toldIn(text(quick, slow), atMs), 'metrics');
+const toldBy = (quick: number, slow: number, atMs: number): MetricsSnapshot =>
+  must(parseSnapshot(text(quick, slow), atMs), 'metrics');
 
 it('reads counters over all of their series, and what the protocols tell', () => {
   const told = toldBy(90, 5, 1_000);
@@ -48,7 +48,7 @@ it('reads counters over all of their series, and what the protocols tell', () =>
 });
 
 it('tells what was done in between, with quantiles of that time alone', () => {
-  const done = doneBetween(toldBy(90, 5, 1_000), toldBy(100, 5, 3_000));
+  const done = activityBetween(toldBy(90, 5, 1_000), toldBy(100, 5, 3_000));
   expect(done).toMatchObject({ forMs: 2_000, errors: 0, cpuS: 0, durations: { count: 10 } });
   expect(done?.calls.get('b')).toMatchObject({ errors: 0, durations: { count: 10 } });
   const durations = new Mixture();
@@ -57,5 +57,5 @@ it('tells what was done in between, with quantiles of that time alone', () => {
 });
 
 it('knows nothing of a time in which the process began anew', () => {
-  expect(doneBetween(toldBy(90, 5, 1_000), toldBy(3, 0, 2_000))).toBeUndefined();
+  expect(activityBetween(toldBy(90, 5, 1_000), toldBy(3, 0, 2_000))).toBeUndefined();
 });

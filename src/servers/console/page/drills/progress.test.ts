@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import type { DrillEvent } from '../../../../control/index.ts';
-import { courseOf } from './course.ts';
+import { progressOf } from './progress.ts';
 
 const begun: DrillEvent = { type: 'begun', atMs: 0, drill: 'kill', system: 'shop' };
 
 it('knows of no wait where nobody got an answer: it is none of 0 ms', () => {
   const figures = { type: 'figures', forMs: 500, errors: 0 } as const;
-  const course = courseOf([
+  const course = progressOf([
     begun,
     { ...figures, atMs: 500, operations: 9, slowestMs: 12 },
     { ...figures, atMs: 1_000, operations: 0, slowestMs: 0 },
@@ -17,7 +17,7 @@ it('knows of no wait where nobody got an answer: it is none of 0 ms', () => {
 
 it('shows no time on its charts in which the clients only check', () => {
   const figures = { type: 'figures', forMs: 500, operations: 9, errors: 0, slowestMs: 1 } as const;
-  const course = courseOf([
+  const course = progressOf([
     begun,
     { ...figures, atMs: 20_000 },
     { type: 'phase', atMs: 20_100, phase: 'checking' },
@@ -27,6 +27,6 @@ it('shows no time on its charts in which the clients only check', () => {
 });
 
 it.each([true, false])('tells of a drill that was stopped whether all is healed: %s', (healed) => {
-  const course = courseOf([begun, { type: 'abandoned', atMs: 1, healed }]);
+  const course = progressOf([begun, { type: 'abandoned', atMs: 1, healed }]);
   expect(course).toMatchObject({ isOver: true, report: undefined, isLeftBroken: !healed });
 });

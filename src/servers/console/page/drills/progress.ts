@@ -3,7 +3,7 @@ import type { Mark } from '../../wire.ts';
 import { limits } from '../limits.ts';
 
 /** The current or last drill, derived from its events. */
-export interface Course {
+export interface DrillProgress {
   readonly drill: string;
   readonly system: string;
   readonly startedMs: number;
@@ -23,7 +23,7 @@ export interface Course {
   readonly errorsPerS: readonly number[];
 }
 
-export function courseOf(events: readonly DrillEvent[]): Course | undefined {
+export function progressOf(events: readonly DrillEvent[]): DrillProgress | undefined {
   const begun = events.find((event) => event.type === 'begun');
   if (begun === undefined) return undefined;
   const figures = events.filter((event) => event.type === 'figures');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Action, ProcessRow, ProcessState } from '../../../control/index.ts';
-import { forewarnings } from './forewarning.ts';
+import { forewarnings } from './action-warnings.ts';
 
 /** `echo-a-1 stopped`, `echo-b-1 ready 0` with a weight. */
 function rowOf(text: string): ProcessRow {

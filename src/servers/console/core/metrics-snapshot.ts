@@ -2,7 +2,7 @@ import { type Bucket, type Distribution, subtract } from '../../collector/core/d
 import { type Sample, samplesIn } from './samples.ts';
 
 /** Request counts and their latency distribution, in seconds. */
-export interface Answers {
+export interface RequestStats {
   readonly durations: Distribution;
   readonly errors: number;
 }
@@ -11,10 +11,10 @@ export interface Answers {
  * A snapshot of an instance's metrics: cumulative counters and current gauges. Its served requests include
  * HTTP, gRPC and messages.
  */
-export interface Told extends Answers {
+export interface MetricsSnapshot extends RequestStats {
   readonly atMs: number;
   /** Its outgoing attempts, by upstream name. */
-  readonly calls: ReadonlyMap<string, Answers>;
+  readonly calls: ReadonlyMap<string, RequestStats>;
   readonly shed: number;
   readonly cpuS: number;
   /** By the service that was called. */
@@ -25,9 +25,9 @@ export interface Told extends Answers {
 }
 
 /** An instance's activity between two snapshots. */
-export interface Done extends Answers {
+export interface Activity extends RequestStats {
   readonly forMs: number;
-  readonly calls: ReadonlyMap<string, Answers>;
+  readonly calls: ReadonlyMap<string, RequestStats>;
   readonly shed: number;
   readonly cpuS: number;
   readonly retries: ReadonlyMap<string, number>;
@@ -50,7 +50,7 @@ const beginnings = [
 ];
 
 /** Returns undefined without Holdfast's metrics: a third-party program has its own, or returns its page. */
-export function toldIn(text: string, atMs: number): Told | undefined {
+export function parseSnapshot(text: string, atMs: number): MetricsSnapshot | undefined {
   let isKnown = false;
   const answers = new Counting();
   const calls = new Map<string, Counting>();
@@ -109,19 +109,19 @@ class Counting {
     }
   }
 
-  all(): Answers {
+  all(): RequestStats {
     return { durations: distributionOf(this.#cumulative), errors: this.#errors };
   }
 }
 
-function answersBetween(earlier: Answers | undefined, later: Answers): Answers | undefined {
+function answersBetween(earlier: RequestStats | undefined, later: RequestStats): RequestStats | undefined {
   if (earlier === undefined) return later;
   const durations = subtract(later.durations, earlier.durations);
   return durations && { durations, errors: later.errors - earlier.errors };
 }
 
 /** Returns undefined if the counters were reset in between, since the interval is then unknown. */
-export function doneBetween(earlier: Told, later: Told): Done | undefined {
+export function activityBetween(earlier: MetricsSnapshot, later: MetricsSnapshot): Activity | undefined {
   const answers = answersBetween(earlier, later);
   if (answers === undefined || later.cpuS < earlier.cpuS || later.atMs <= earlier.atMs) return undefined;
   const calls = [...later.calls].flatMap(([service, each]) => {

@@ -1,5 +1,5 @@
 import type { ProcessRow } from '../../../control/index.ts';
 
 /** Whether a process only serves the platform, so that its requests are not user traffic. */
-export const isServant = ({ role }: Pick<ProcessRow, 'role'>): boolean =>
+export const isPlatformServer = ({ role }: Pick<ProcessRow, 'role'>): boolean =>
   role !== 'service' && role !== 'gateway';

@@ -3,35 +3,35 @@ import type { ProcessRow } from '../../../control/index.ts';
 import { must } from '../../../std/index.ts';
 import { Mixture } from '../../collector/core/distribution.ts';
 import { limits } from '../limits.ts';
-import type { Doubt, EdgeRow, InstanceRow, ServiceRow, Tables, Traffic } from '../wire.ts';
-import { isServant } from './servants.ts';
-import type { Done, Told } from './told.ts';
+import type { CallerConcern, EdgeRow, InstanceRow, ServiceRow, Tables, Traffic } from '../wire.ts';
+import type { Activity, MetricsSnapshot } from './metrics-snapshot.ts';
+import { isPlatformServer } from './platform-servers.ts';
 
 /** The key of the row that totals all services, except the platform's own servers. */
 const all = '*';
 
 /** The last scrape of an instance, and its activity since the previous one. */
-export interface Look {
+export interface Scrape {
   /** Identifies the scraped process: the metrics of a dead process do not apply to its successor. */
   readonly pid: number | string | null;
   readonly atMs: number;
   /** Undefined where there are no metrics. */
-  readonly told: Told | undefined;
+  readonly told: MetricsSnapshot | undefined;
   /** Undefined for the first look. */
-  readonly done: Done | undefined;
+  readonly done: Activity | undefined;
   readonly upstreams: readonly UpstreamState[];
 }
 
 /** Distinguishes the successive processes of an instance. */
-export const processOf = ({ pid, incarnation }: ProcessRow): Look['pid'] => incarnation ?? pid;
+export const processOf = ({ pid, incarnation }: ProcessRow): Scrape['pid'] => incarnation ?? pid;
 
 /**
  * Builds the tables from the process list of `up`, each instance's metrics, and each caller's view of its
  * upstreams. Stale scrapes are ignored.
  */
-export function pictureOf(
+export function tablesOf(
   processes: readonly ProcessRow[],
-  looks: ReadonlyMap<string, Look>,
+  looks: ReadonlyMap<string, Scrape>,
   oldestMs: number,
 ): Omit<Tables, 'marks'> {
   const fresh = new Map(
@@ -46,7 +46,9 @@ export function pictureOf(
   const edges = edgesOf(processes, looks, fresh);
   const names = [...new Set(processes.map(({ service }) => service))];
   const services = [all, ...names].map((service) => {
-    const own = processes.filter((row) => (service === all ? !isServant(row) : row.service === service));
+    const own = processes.filter((row) =>
+      service === all ? !isPlatformServer(row) : row.service === service,
+    );
     const done = own.flatMap(({ instance }) => fresh.get(instance)?.done ?? []);
     const toIt = edges.filter((edge) => service === all || edge.service === service);
     const traffic = done.length > 0 ? trafficOf(done) : trafficSeenBy(toIt);
@@ -65,7 +67,7 @@ export function pictureOf(
   };
 }
 
-interface Opinion {
+interface CallerView {
   readonly caller: string;
   readonly atMs: number;
   readonly inFlightMax: number;
@@ -73,8 +75,8 @@ interface Opinion {
 }
 
 /** Collects the callers' views of each instance. */
-function opinionsIn(looks: ReadonlyMap<string, Look>): ReadonlyMap<string, readonly Opinion[]> {
-  const opinions = new Map<string, Opinion[]>();
+function opinionsIn(looks: ReadonlyMap<string, Scrape>): ReadonlyMap<string, readonly CallerView[]> {
+  const opinions = new Map<string, CallerView[]>();
   for (const [caller, { atMs, upstreams }] of looks) {
     for (const { inFlightMax, instances } of upstreams) {
       for (const endpoint of instances) {
@@ -89,8 +91,8 @@ function opinionsIn(looks: ReadonlyMap<string, Look>): ReadonlyMap<string, reado
 
 function instanceRow(
   row: ProcessRow,
-  look: Look | undefined,
-  opinions: ReadonlyMap<string, readonly Opinion[]>,
+  look: Scrape | undefined,
+  opinions: ReadonlyMap<string, readonly CallerView[]>,
 ): InstanceRow {
   const { done, told } = look ?? {};
   const seen = opinions.get(row.instance) ?? [];
@@ -111,7 +113,7 @@ function instanceRow(
   };
 }
 
-function doubtIn({ caller, atMs, endpoint }: Opinion): Doubt | undefined {
+function doubtIn({ caller, atMs, endpoint }: CallerView): CallerConcern | undefined {
   const { use, breaker, why, nextProbeInMs } = endpoint;
   if (use === 'preferred' || use === 'reserve') return undefined;
   // Half a second is precise enough, and keeps the row unchanged in between.
@@ -129,7 +131,7 @@ function doubtIn({ caller, atMs, endpoint }: Opinion): Doubt | undefined {
 interface Calling {
   readonly caller: string;
   readonly service: string;
-  readonly look: Look;
+  readonly look: Scrape;
   readonly upstream: UpstreamState;
   readonly isFresh: boolean;
 }
@@ -137,8 +139,8 @@ interface Calling {
 /** Keeps the edges of a caller that is down, with no traffic, since it calls again once it is back. */
 function edgesOf(
   processes: readonly ProcessRow[],
-  looks: ReadonlyMap<string, Look>,
-  fresh: ReadonlyMap<string, Look>,
+  looks: ReadonlyMap<string, Scrape>,
+  fresh: ReadonlyMap<string, Scrape>,
 ): EdgeRow[] {
   const services = new Map(processes.map(({ instance, service }) => [instance, service]));
   const callings = processes.flatMap(({ instance, service: caller }) => {
@@ -174,7 +176,7 @@ function edgeOf(all: readonly Calling[]): EdgeRow {
 }
 
 /** Sums the traffic of several instances. */
-function trafficOf(done: readonly Pick<Done, 'durations' | 'errors' | 'forMs'>[]): Traffic {
+function trafficOf(done: readonly Pick<Activity, 'durations' | 'errors' | 'forMs'>[]): Traffic {
   const durations = new Mixture();
   for (const each of done) durations.add(each.durations, 1_000 / each.forMs);
   return {

@@ -1,8 +1,8 @@
 import type { DrillReport, Phase } from '../../../../control/index.ts';
 import type { Mark } from '../../wire.ts';
 import { Chart } from '../parts/chart.tsx';
-import { clock, count, duration, rate } from '../parts/figures.ts';
-import type { Course } from './course.ts';
+import { clock, count, duration, rate } from '../parts/format.ts';
+import type { DrillProgress } from './progress.ts';
 
 const phases: readonly (readonly [Phase, string])[] = [
   ['warming-up', 'Warm-up'],
@@ -12,14 +12,14 @@ const phases: readonly (readonly [Phase, string])[] = [
   ['checking', 'Checking'],
 ];
 
-interface CourseProps {
-  readonly course: Course;
+interface ProgressProps {
+  readonly course: DrillProgress;
   /** What else was done or happened meanwhile, by hand for example. */
   readonly others: readonly Mark[];
 }
 
 /** Shows a drill's progress and its verdict. */
-export function CourseView({ course, others }: CourseProps) {
+export function ProgressView({ course, others }: ProgressProps) {
   const { drill, system, startedMs, lastMs, chartedToMs, report, timesMs, isOver, isLeftBroken } = course;
   const marks = [
     ...course.marks,
@@ -82,7 +82,7 @@ export function CourseView({ course, others }: CourseProps) {
   );
 }
 
-function Verdict({ report, isLeftBroken }: Pick<Course, 'report' | 'isLeftBroken'>) {
+function Verdict({ report, isLeftBroken }: Pick<DrillProgress, 'report' | 'isLeftBroken'>) {
   if (report === undefined) {
     return (
       <p className="verdict" role="status">

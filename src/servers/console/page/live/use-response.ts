@@ -1,16 +1,16 @@
 import { useEffect, useState } from 'react';
 import { request } from './request.ts';
 
-export interface Asked<Answer> {
+export interface Loaded<Body> {
   /** The last one, also while the next is on its way. */
-  readonly answer: Answer | undefined;
+  readonly answer: Body | undefined;
   readonly trouble: string | undefined;
   readonly isAsking: boolean;
 }
 
 /** Fetches a path from the console server, and again whenever the path or `again` changes. */
-export function useAnswer<Answer>(path: string, again: unknown = undefined): Asked<Answer> {
-  const [asked, setAsked] = useState<Asked<Answer>>({
+export function useResponse<Body>(path: string, again: unknown = undefined): Loaded<Body> {
+  const [asked, setAsked] = useState<Loaded<Body>>({
     answer: undefined,
     trouble: undefined,
     isAsking: true,
@@ -18,11 +18,11 @@ export function useAnswer<Answer>(path: string, again: unknown = undefined): Ask
   // biome-ignore lint/correctness/useExhaustiveDependencies: `again` is there to ask again.
   useEffect(() => {
     let isWanted = true;
-    const tell = (news: Partial<Asked<Answer>>): void => {
+    const tell = (news: Partial<Loaded<Body>>): void => {
       if (isWanted) setAsked((before) => ({ ...before, ...news }));
     };
     tell({ isAsking: true });
-    request<Answer>(path).then(
+    request<Body>(path).then(
       (answer) => tell({ answer, trouble: undefined, isAsking: false }),
       (error: Error) => tell({ trouble: error.message, isAsking: false }),
     );

@@ -1,12 +1,12 @@
 import { Component, type ReactNode } from 'react';
-import { Nothing } from './heading.tsx';
+import { EmptyState } from './heading.tsx';
 
 interface State {
   readonly error?: unknown;
 }
 
 /** An error boundary. Without it, React unmounts the whole page, menu included, when a screen throws. */
-export class Guard extends Component<{ readonly children: ReactNode }, State> {
+export class ErrorBoundary extends Component<{ readonly children: ReactNode }, State> {
   override state: State = {};
 
   static getDerivedStateFromError(error: unknown): State {
@@ -16,9 +16,9 @@ export class Guard extends Component<{ readonly children: ReactNode }, State> {
   override render(): ReactNode {
     if (!('error' in this.state)) return this.props.children;
     return (
-      <Nothing title="This screen cannot display the data. Reload the page, or choose another screen.">
+      <EmptyState title="This screen cannot display the data. Reload the page, or choose another screen.">
         <small>{String(this.state.error)}</small>
-      </Nothing>
+      </EmptyState>
     );
   }
 }
