@@ -13,14 +13,16 @@ export {
 export type {
   /** @deprecated Use `Completion`. */
   Completion as Answer,
+  /** @deprecated Use `KnownOutput`. */
+  KnownOutput as Answered,
 } from './linearizable/index.ts';
 export {
-  type Answered,
   type Completion,
   type CounterExample,
   checkLinearizable,
   type Effect,
   type KeyValueInput,
+  type KnownOutput,
   keyValueModel,
   type LinearizabilityOptions,
   type LinearizabilityVerdict,

@@ -8,7 +8,13 @@ export {
 export { type SseBlock, SseParser } from './client/sse-parser.ts';
 export type { PutCall, RegistryTransport, RemoveCall, WatchListener } from './client/transport.ts';
 export { AnnouncerCore } from './core/announcer.ts';
-export type { AnnounceAnswer, AnnouncerEffect, AnnouncerEvent } from './core/announcer-events.ts';
+export type {
+  AnnouncerEffect,
+  AnnouncerEvent,
+  RegistrationResponse,
+  /** @deprecated Use `RegistrationResponse`. */
+  RegistrationResponse as AnnounceAnswer,
+} from './core/announcer-events.ts';
 export { LeasesCore } from './core/leases.ts';
 export type {
   Held,

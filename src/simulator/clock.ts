@@ -1,5 +1,5 @@
 import type { Clock, Faults, Timer } from '../host/index.ts';
-import type { Event, Life, Timeline } from './timeline.ts';
+import type { Event, Lifetime, Timeline } from './timeline.ts';
 import type { Recorder } from './trace.ts';
 
 /** The correct wall-clock time at the start of every simulation: 2030-01-01. */
@@ -73,7 +73,7 @@ export class MachineClock {
 /** A process's view of the clock. Its timers end with the process. */
 export class SimulatedClock implements Clock {
   readonly #timeline: Timeline;
-  readonly #life: Life;
+  readonly #life: Lifetime;
   readonly #machine: MachineClock;
   readonly #faults: Faults;
   readonly #host: string;
@@ -81,7 +81,7 @@ export class SimulatedClock implements Clock {
 
   constructor(options: {
     readonly timeline: Timeline;
-    readonly life: Life;
+    readonly life: Lifetime;
     readonly machine: MachineClock;
     readonly faults: Faults;
     readonly host: string;

@@ -6,7 +6,7 @@ import type { Station } from './packets.ts';
 import { Process, type ReceiveMessage } from './process.ts';
 import type { ClockProfile } from './profile.ts';
 import { type Node, Stack } from './stream/stack.ts';
-import { Life } from './timeline.ts';
+import { Lifetime } from './timeline.ts';
 import { seedFor } from './trace.ts';
 import type { World } from './world.ts';
 
@@ -41,7 +41,7 @@ export class SimulatedHost implements Host, Node {
   readonly #damages: DiskDamage[] = [];
   #recoveredUs = 0;
   readonly #machineClock: MachineClock;
-  #system = new Life();
+  #system = new Lifetime();
   #process: Process;
   #program: Program | undefined;
   #lives = 0;
@@ -133,7 +133,7 @@ export class SimulatedHost implements Host, Node {
     this.#world.recorder.record(this.name, 'restart', '');
     this.#recoveredUs = this.#world.timeline.nowUs;
     if (!this.powered) {
-      this.#system = new Life();
+      this.#system = new Lifetime();
       this.stack.powerOn(this.#system);
       this.#machineClock.reboot(this.#prng.below(1_000_000));
     }

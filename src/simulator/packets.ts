@@ -1,7 +1,7 @@
 import type { Prng } from '../std/index.ts';
 import type { Links } from './links.ts';
 import type { NetworkProfile } from './profile.ts';
-import type { Life, Timeline } from './timeline.ts';
+import type { Lifetime, Timeline } from './timeline.ts';
 import type { Recorder } from './trace.ts';
 
 /** Where packets start and arrive. */
@@ -21,7 +21,7 @@ const loopbackUs = 20;
  */
 export class Packets {
   readonly #timeline: Timeline;
-  readonly #world: Life;
+  readonly #world: Lifetime;
   readonly #prng: Prng;
   readonly #links: Links;
   readonly #recorder: Recorder;
@@ -29,7 +29,7 @@ export class Packets {
 
   constructor(options: {
     readonly timeline: Timeline;
-    readonly world: Life;
+    readonly world: Lifetime;
     readonly prng: Prng;
     readonly links: Links;
     readonly recorder: Recorder;

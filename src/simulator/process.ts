@@ -5,7 +5,7 @@ import type { Medium } from './disk/medium.ts';
 import { SimulatedRandom } from './random.ts';
 import { SimulatedNetwork } from './stream/network.ts';
 import type { Stack } from './stream/stack.ts';
-import { Life } from './timeline.ts';
+import { Lifetime } from './timeline.ts';
 import type { World } from './world.ts';
 
 /** A message from another host, as it was sent: the receiver must not change it. */
@@ -14,7 +14,7 @@ export type ReceiveMessage = (message: unknown, from: string) => void;
 /** One incarnation of a process on a simulated machine. When it ends, all its resources become inert. */
 export class Process implements Host {
   readonly isSimulated = true;
-  readonly life = new Life();
+  readonly life = new Lifetime();
   readonly clock: Clock;
   readonly random: Random;
   readonly network: Network;
@@ -30,7 +30,7 @@ export class Process implements Host {
     readonly machineClock: MachineClock;
     readonly stack: Stack;
     readonly medium: Medium;
-    readonly system: Life;
+    readonly system: Lifetime;
   }) {
     const { world, host, stack, medium, system } = options;
     const { timeline, recorder } = world;

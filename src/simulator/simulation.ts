@@ -7,7 +7,7 @@ import { limits } from './limits.ts';
 import { Links, type Partition } from './links.ts';
 import { Packets } from './packets.ts';
 import { calm, type DiskProfile, type FaultProfile } from './profile.ts';
-import { Life, Timeline } from './timeline.ts';
+import { Lifetime, Timeline } from './timeline.ts';
 import { type Recorder, seedFor, Trace } from './trace.ts';
 import type { World } from './world.ts';
 
@@ -32,7 +32,7 @@ export class Simulation {
   /** Randomness for the scenario's own choices, such as what clients do and when. */
   readonly prng: Prng;
   readonly #timeline = new Timeline();
-  readonly #life = new Life();
+  readonly #life = new Lifetime();
   readonly #trace: Trace;
   readonly #links = new Links();
   readonly #packets: Packets;

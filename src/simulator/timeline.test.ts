@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../std/index.ts';
-import { Life, Timeline } from './timeline.ts';
+import { Lifetime, Timeline } from './timeline.ts';
 
 function runAll(timeline: Timeline): void {
   while (timeline.step(Number.POSITIVE_INFINITY));
@@ -9,7 +9,7 @@ function runAll(timeline: Timeline): void {
 describe('Timeline', () => {
   it('runs events by their moment, then in the order they were made', () => {
     const timeline = new Timeline();
-    const life = new Life();
+    const life = new Lifetime();
     const prng = new Prng(3);
     const made: { readonly timeUs: number; readonly index: number }[] = [];
     const ran: { readonly timeUs: number; readonly index: number }[] = [];
@@ -27,7 +27,7 @@ describe('Timeline', () => {
 
   it('runs what is made for this moment behind what was made for it before', () => {
     const timeline = new Timeline();
-    const life = new Life();
+    const life = new Lifetime();
     const ran: string[] = [];
     timeline.at(life, 5, () => {
       ran.push('first');
@@ -41,7 +41,7 @@ describe('Timeline', () => {
 
   it('stops at a limit, and time stands there', () => {
     const timeline = new Timeline();
-    const life = new Life();
+    const life = new Lifetime();
     let ran = 0;
     timeline.at(life, 10, () => ran++);
     expect(timeline.step(9)).toBe(false);
@@ -53,7 +53,7 @@ describe('Timeline', () => {
 
   it('does not run what was cancelled, nor goes to its moment', () => {
     const timeline = new Timeline();
-    const life = new Life();
+    const life = new Lifetime();
     const event = timeline.at(life, 10, () => expect.unreachable());
     event.cancel();
     event.cancel();
@@ -63,7 +63,7 @@ describe('Timeline', () => {
 
   it('forgets cancelled events by the ten thousand and keeps the others', () => {
     const timeline = new Timeline();
-    const life = new Life();
+    const life = new Lifetime();
     let ran = 0;
     for (let index = 0; index < 50_000; index++) {
       const event = timeline.at(life, 1 + (index % 100), () => ran++);
@@ -75,7 +75,7 @@ describe('Timeline', () => {
 
   it('drops the events of a life that has ended', () => {
     const timeline = new Timeline();
-    const [ends, goesOn] = [new Life(), new Life()];
+    const [ends, goesOn] = [new Lifetime(), new Lifetime()];
     const ran: string[] = [];
     timeline.at(ends, 1, () => {
       ran.push('last');
@@ -90,7 +90,7 @@ describe('Timeline', () => {
 
   it('holds the events of a paused life and runs them in order when it is resumed', () => {
     const timeline = new Timeline();
-    const [sleeper, world] = [new Life(), new Life()];
+    const [sleeper, world] = [new Lifetime(), new Lifetime()];
     const ran: string[] = [];
     sleeper.pause();
     for (const name of ['a', 'b', 'c']) {
@@ -106,7 +106,7 @@ describe('Timeline', () => {
 
   it('notices a program that spins without letting time pass', () => {
     const timeline = new Timeline();
-    const life = new Life();
+    const life = new Lifetime();
     const spin = (): void => {
       timeline.at(life, 0, spin);
     };

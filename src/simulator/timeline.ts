@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
  * The owner of events: a process, a machine or the world. Its events never run after it has ended, and wait
  * in order while it is paused.
  */
-export class Life {
+export class Lifetime {
   #alive = true;
   #paused = false;
   #held: Event[] = [];
@@ -44,11 +44,11 @@ export class Life {
 export class Event {
   timeUs: number;
   readonly sequence: number;
-  readonly life: Life;
+  readonly life: Lifetime;
   readonly #onCancel: () => void;
   #run: (() => void) | undefined;
 
-  constructor(timeUs: number, sequence: number, life: Life, run: () => void, onCancel: () => void) {
+  constructor(timeUs: number, sequence: number, life: Lifetime, run: () => void, onCancel: () => void) {
     this.timeUs = timeUs;
     this.sequence = sequence;
     this.life = life;
@@ -94,14 +94,14 @@ export class Timeline {
     return this.#nowUs;
   }
 
-  at(life: Life, delayUs: number, run: () => void): Event {
+  at(life: Lifetime, delayUs: number, run: () => void): Event {
     const event = new Event(this.#nowUs + delayUs, this.#sequence++, life, run, this.#onCancel);
     if (delayUs <= 0) this.#now.push(event);
     else this.#queue.push(event);
     return event;
   }
 
-  resume(life: Life): void {
+  resume(life: Lifetime): void {
     for (const event of life.resume()) {
       event.timeUs = this.#nowUs;
       this.#now.push(event);

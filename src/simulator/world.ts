@@ -2,7 +2,7 @@ import type { Prng } from '../std/index.ts';
 import type { Station } from './packets.ts';
 import type { DiskProfile } from './profile.ts';
 import type { Internet } from './stream/stack.ts';
-import type { Life, Timeline } from './timeline.ts';
+import type { Lifetime, Timeline } from './timeline.ts';
 import type { Recorder } from './trace.ts';
 
 /** A host as the destination of messages. */
@@ -15,7 +15,7 @@ export interface World {
   readonly seed: number;
   readonly timeline: Timeline;
   /** Never ends, never pauses. */
-  readonly life: Life;
+  readonly life: Lifetime;
   readonly recorder: Recorder;
   readonly internet: Internet;
   readonly diskPrng: Prng;

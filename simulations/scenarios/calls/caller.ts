@@ -9,7 +9,7 @@ import { QueueCheck } from './checks/queue.ts';
 import { RepeatsCheck } from './checks/repeats.ts';
 import { AttractionCheck, PoisonCheck, StarvationCheck } from './checks/shares.ts';
 import { type Directory, service } from './directory.ts';
-import { type Books, type Request, SimulatedCall } from './exchange.ts';
+import { type ExchangeContext, type Request, SimulatedCall } from './exchange.ts';
 import { type Plan, pick } from './plan.ts';
 import type { Rule, Violations } from './rules.ts';
 import { type Check, idOf, watch } from './watch.ts';
@@ -22,7 +22,7 @@ const calmGapMs = 250;
 /**
  * One incarnation of the calling program. It calls at random times, and every step of its core is checked.
  */
-export class Caller implements Books {
+export class Caller implements ExchangeContext {
   readonly host: Host;
   readonly violations: Violations;
   readonly pending = new Set<SimulatedCall>();

@@ -32,7 +32,7 @@ export function formatAnswer(status: number, retryAfterMs = 0): string {
 }
 
 /** State shared by a caller's exchanges. */
-export interface Books {
+export interface ExchangeContext {
   readonly host: Host;
   readonly violations: Violations;
   readonly pending: Set<SimulatedCall>;
@@ -47,10 +47,10 @@ export class SimulatedCall extends Exchange {
   readonly deadlineMs: number;
   /** The caller was paused meanwhile, so the exchange could not end in time. */
   paused = false;
-  readonly #books: Books;
+  readonly #books: ExchangeContext;
   #ended = false;
 
-  constructor(books: Books, request: Request, deadlineMs: number) {
+  constructor(books: ExchangeContext, request: Request, deadlineMs: number) {
     super();
     this.#books = books;
     this.request = request;
@@ -85,11 +85,11 @@ export class SimulatedCall extends Exchange {
 
 class SimulatedAttempt implements Sending {
   status = 0;
-  readonly #books: Books;
+  readonly #books: ExchangeContext;
   readonly #destroy: () => void;
   #isOpen = true;
 
-  constructor(books: Books, request: Request, target: Target) {
+  constructor(books: ExchangeContext, request: Request, target: Target) {
     this.#books = books;
     books.open += 1;
     let opened = false;

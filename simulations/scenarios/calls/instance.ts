@@ -5,7 +5,7 @@ import { port } from './directory.ts';
 import { formatAnswer, parseRequest, type Request } from './exchange.ts';
 
 /** The parts of the run that an instance uses. */
-export interface Surroundings {
+export interface InstanceContext {
   readonly prng: Prng;
   readonly poisonResets: boolean;
   temperOf(name: string): Behaviour;
@@ -15,7 +15,7 @@ export interface Surroundings {
 type Reply = (status: number, retryAfterMs?: number) => void;
 
 /** Runs one instance of the service, which responds according to its current behaviour. */
-export function runInstance(name: string, host: Host, run: Surroundings): void {
+export function runInstance(name: string, host: Host, run: InstanceContext): void {
   const accept = (connection: Connection): ConnectionHandlers => {
     let request = '';
     if (run.temperOf(name).kind === 'shutting') connection.destroy();
@@ -33,7 +33,7 @@ export function runInstance(name: string, host: Host, run: Surroundings): void {
 function treat(
   name: string,
   host: Host,
-  run: Surroundings,
+  run: InstanceContext,
   connection: Connection,
   request: Request,
 ): void {

@@ -5,7 +5,7 @@ import { type Behaviour, drawBehaviour, well } from './behaviour.ts';
 import { Caller } from './caller.ts';
 import { Directory } from './directory.ts';
 import type { Request } from './exchange.ts';
-import { runInstance, type Surroundings } from './instance.ts';
+import { type InstanceContext, runInstance } from './instance.ts';
 import { loadUpstreamDriver } from './load-mutant.ts';
 import type { Mutant } from './mutants.ts';
 import { drawPlan, type Plan } from './plan.ts';
@@ -44,7 +44,7 @@ const faultKinds = [
   ...(['crash', 'power-cut', 'pause', 'clock-offset', 'clock-drift'] as const),
 ];
 
-class CallsSubject implements Subject, Surroundings {
+class CallsSubject implements Subject, InstanceContext {
   readonly prng: Simulation['prng'];
   readonly #simulation: Simulation;
   readonly #violations: Violations;

@@ -24,7 +24,7 @@ export interface AftermathOptions {
 
 const key = 'after';
 
-type Told = Extract<StoreResult, { readonly token: string }>;
+type Success = Extract<StoreResult, { readonly token: string }>;
 
 /**
  * Checks the store after all faults are healed and it has settled. Writes reported as quarantined must be in
@@ -130,7 +130,7 @@ export class ConvergenceCheck implements Kept {
     replica: SimulatedReplica,
     what: string,
     ask: (done: (answer: StoreResult) => void) => void,
-    then: (answer: Told) => void,
+    then: (answer: Success) => void,
   ): void {
     const { simulation, areBuffersSmall } = this.#options;
     let last: StoreResult | undefined;

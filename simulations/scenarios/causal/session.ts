@@ -30,7 +30,7 @@ type Operation =
   | { readonly kind: 'delete'; readonly key: string; readonly id: string; readonly copies: number }
   | { readonly kind: 'get'; readonly key: string };
 
-interface Asked {
+interface PendingRequest {
   readonly operation: Operation;
   readonly replica: SimulatedReplica;
   /** When the replica responded. */
@@ -131,7 +131,7 @@ export class Session {
     return { kind: 'get', key };
   }
 
-  #settle(asked: Asked, answer: StoreResult | undefined): void {
+  #settle(asked: PendingRequest, answer: StoreResult | undefined): void {
     const { operation, replica } = asked;
     const told = answer === undefined ? 'no answer' : answer.kind;
     this.#options.simulation.note(
@@ -153,7 +153,7 @@ export class Session {
   }
 
   #recordAnswer(
-    { operation, replica, atMs }: Asked,
+    { operation, replica, atMs }: PendingRequest,
     answer: Extract<StoreResult, { readonly token: string }>,
   ): void {
     const session = this.#options.history.session(this.#id);

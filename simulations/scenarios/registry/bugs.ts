@@ -1,11 +1,11 @@
 import type { Host } from 'holdfast/host';
 import type {
-  AnnounceAnswer,
   ListOutcome,
   Position,
   PutCall,
   PutOutcome,
   PutRequest,
+  RegistrationResponse,
   RegistryStore,
   RegistryTransport,
   RemoveCall,
@@ -102,7 +102,7 @@ export class NeverRenewing implements RegistryTransport {
     return this.#transport.watch(registry, service, from, listener);
   }
 
-  put(registry: string, request: PutCall, done: (answer: AnnounceAnswer) => void): () => void {
+  put(registry: string, request: PutCall, done: (answer: RegistrationResponse) => void): () => void {
     const what = `${registry} ${JSON.stringify(request.instance)}`;
     if (this.#registered.has(what)) {
       const answer = { result: 'listed', leaseMs: 6_000 } as const;
@@ -115,7 +115,7 @@ export class NeverRenewing implements RegistryTransport {
     });
   }
 
-  remove(registry: string, request: RemoveCall, done: (answer: AnnounceAnswer) => void): () => void {
+  remove(registry: string, request: RemoveCall, done: (answer: RegistrationResponse) => void): () => void {
     return this.#transport.remove(registry, request, done);
   }
 

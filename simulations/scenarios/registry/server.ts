@@ -1,9 +1,9 @@
 import type { Connection, ConnectionHandlers, Host } from 'holdfast/host';
 import {
-  type AnnounceAnswer,
   encodeFrame,
   type PutOutcome,
   parsePosition,
+  type RegistrationResponse,
   type RegistryStore,
   type WatchFrame,
 } from 'holdfast/registry';
@@ -20,7 +20,7 @@ export function serve(
 ): void {
   simulation.onMessage(name, (message, from) => {
     const { kind, call, request } = message as ToRegistry;
-    const reply = (answer: AnnounceAnswer): void => {
+    const reply = (answer: RegistrationResponse): void => {
       const datagram: FromRegistry = { call, answer };
       simulation.send(name, from, datagram);
     };
@@ -38,7 +38,7 @@ export function serve(
   );
 }
 
-function answerOf(outcome: PutOutcome): AnnounceAnswer {
+function answerOf(outcome: PutOutcome): RegistrationResponse {
   if (outcome.result === 'listed') return { result: 'listed', leaseMs: outcome.leaseMs };
   return { result: 'fenced', why: outcome.result };
 }

@@ -1,9 +1,9 @@
 import type { Connection, Host } from 'holdfast/host';
 import {
-  type AnnounceAnswer,
   formatPosition,
   type Position,
   type PutCall,
+  type RegistrationResponse,
   type RegistryTransport,
   type RemoveCall,
   type WatchListener,
@@ -19,7 +19,7 @@ export type ToRegistry =
 
 export interface FromRegistry {
   readonly call: number;
-  readonly answer: AnnounceAnswer;
+  readonly answer: RegistrationResponse;
 }
 
 /** Lets the checks observe a client's streams. */
@@ -39,7 +39,7 @@ export class SimulatedTransport implements RegistryTransport {
   readonly #host: Host;
   readonly #name: string;
   readonly #tap: StreamTap | undefined;
-  readonly #waiting = new Map<number, (answer: AnnounceAnswer) => void>();
+  readonly #waiting = new Map<number, (answer: RegistrationResponse) => void>();
   #calls = 0;
 
   constructor(simulation: Simulation, host: Host, name: string, tap?: StreamTap) {
@@ -96,11 +96,11 @@ export class SimulatedTransport implements RegistryTransport {
     };
   }
 
-  put(registry: string, request: PutCall, done: (answer: AnnounceAnswer) => void): () => void {
+  put(registry: string, request: PutCall, done: (answer: RegistrationResponse) => void): () => void {
     return this.#send(registry, { kind: 'put', call: ++this.#calls, request }, done);
   }
 
-  remove(registry: string, request: RemoveCall, done: (answer: AnnounceAnswer) => void): () => void {
+  remove(registry: string, request: RemoveCall, done: (answer: RegistrationResponse) => void): () => void {
     return this.#send(registry, { kind: 'remove', call: ++this.#calls, request }, done);
   }
 
@@ -108,7 +108,7 @@ export class SimulatedTransport implements RegistryTransport {
     return Promise.resolve();
   }
 
-  #send(registry: string, message: ToRegistry, done: (answer: AnnounceAnswer) => void): () => void {
+  #send(registry: string, message: ToRegistry, done: (answer: RegistrationResponse) => void): () => void {
     this.#waiting.set(message.call, done);
     this.#simulation.send(this.#name, hostOf(registry), message);
     return () => this.#waiting.delete(message.call);

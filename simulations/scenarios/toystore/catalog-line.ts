@@ -3,11 +3,11 @@ import type { Simulation } from 'holdfast/simulator';
 import type { CatalogAnswer as OrderVerdict } from '../../../systems/toystore/order/core/events.ts';
 import type { Catalog } from '../../../systems/toystore/order/order-replica.ts';
 import {
-  type Answered,
-  type Asked,
-  type CatalogAnswer,
-  type CatalogQuestion,
+  type CatalogRequest,
+  type CatalogResponse,
   catalogName,
+  type RequestDatagram,
+  type ResponseDatagram,
 } from './catalog.ts';
 
 /** A request without a response is resent at this interval, until its caller stops waiting. */
@@ -19,31 +19,31 @@ export class CatalogLine implements Catalog {
   readonly #simulation: Simulation;
   readonly #host: Host;
   readonly #name: string;
-  readonly #asked = new Map<number, (answer: CatalogAnswer | undefined) => void>();
+  readonly #asked = new Map<number, (answer: CatalogResponse | undefined) => void>();
 
   constructor(simulation: Simulation, host: Host, name: string) {
     this.#simulation = simulation;
     this.#host = host;
     this.#name = name;
     simulation.onMessage(name, (message) => {
-      const { call, answer } = message as Answered;
+      const { call, answer } = message as ResponseDatagram;
       this.#asked.get(call)?.(answer);
     });
   }
 
   /** `done` is called once, with undefined if no response arrives in time. */
-  ask(question: CatalogQuestion, done: (answer: CatalogAnswer | undefined) => void): void {
+  ask(question: CatalogRequest, done: (answer: CatalogResponse | undefined) => void): void {
     const { clock, random } = this.#host;
     // Responses to an earlier incarnation may still be in flight.
     const call = random.u32();
     const send = (): void =>
-      this.#simulation.send(this.#name, catalogName, { call, question } satisfies Asked);
+      this.#simulation.send(this.#name, catalogName, { call, question } satisfies RequestDatagram);
     const repeat = (): void => {
       send();
       again = clock.setTimer(repeatMs, repeat);
     };
     let again = clock.setTimer(repeatMs, repeat);
-    const end = (answer: CatalogAnswer | undefined): void => {
+    const end = (answer: CatalogResponse | undefined): void => {
       again.cancel();
       patience.cancel();
       this.#asked.delete(call);
@@ -67,7 +67,7 @@ export class CatalogLine implements Catalog {
   };
 }
 
-function verdictIn(answer: CatalogAnswer | undefined): OrderVerdict {
+function verdictIn(answer: CatalogResponse | undefined): OrderVerdict {
   switch (answer?.kind) {
     case 'taken':
       return { kind: 'taken' };

@@ -13,22 +13,22 @@ export const catalogPort = 8101;
 /** Its process ends when it cannot go on, and is started again, as a supervisor would. */
 const restartMs = 500;
 
-export type CatalogQuestion =
+export type CatalogRequest =
   | { readonly kind: 'take'; readonly order: Order }
   | { readonly kind: 'release'; readonly request: number }
   | { readonly kind: 'look'; readonly name: string };
 
-export type CatalogAnswer = StockResult | { readonly kind: 'seen'; readonly holding: Holding };
+export type CatalogResponse = StockResult | { readonly kind: 'seen'; readonly holding: Holding };
 
 /** Requests and responses are datagrams, which can fail in more ways than HTTP. */
-export interface Asked {
+export interface RequestDatagram {
   readonly call: number;
-  readonly question: CatalogQuestion;
+  readonly question: CatalogRequest;
 }
 
-export interface Answered {
+export interface ResponseDatagram {
   readonly call: number;
-  readonly answer: CatalogAnswer;
+  readonly answer: CatalogResponse;
 }
 
 /** The catalog on its machine: the service without HTTP. */
@@ -90,9 +90,9 @@ export class SimulatedCatalog {
       const { catalog } = opened;
       this.#catalog = catalog;
       this.#simulation.onMessage(catalogName, (message, from) => {
-        const { call, question } = message as Asked;
+        const { call, question } = message as RequestDatagram;
         answer(catalog, question, (reply) => {
-          this.#simulation.send(catalogName, from, { call, answer: reply } satisfies Answered);
+          this.#simulation.send(catalogName, from, { call, answer: reply } satisfies ResponseDatagram);
         });
       });
     });
@@ -108,7 +108,11 @@ export class SimulatedCatalog {
   }
 }
 
-function answer(catalog: Catalog, question: CatalogQuestion, reply: (answer: CatalogAnswer) => void): void {
+function answer(
+  catalog: Catalog,
+  question: CatalogRequest,
+  reply: (answer: CatalogResponse) => void,
+): void {
   switch (question.kind) {
     case 'take':
       catalog.take(question.order, reply);

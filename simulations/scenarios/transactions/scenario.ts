@@ -6,7 +6,7 @@ import type { Simulated, SimulateOptions } from 'holdfast/simulate';
 import { items, type Job, type Library, servicesOf } from './services.ts';
 
 /** The outcomes that clients received, by transaction. */
-interface Told {
+interface ClientOutcomes {
   readonly started: Set<string>;
   readonly outcomes: Map<string, 'commit' | 'abort'>;
   readonly signalled: Set<string>;
@@ -25,8 +25,8 @@ function ensure(condition: boolean, text: string): void {
   if (!condition) throw new Error(text);
 }
 
-async function workload({ request, random, sleep }: Simulated): Promise<Told> {
-  const told: Told = { started: new Set(), outcomes: new Map(), signalled: new Set() };
+async function workload({ request, random, sleep }: Simulated): Promise<ClientOutcomes> {
+  const told: ClientOutcomes = { started: new Set(), outcomes: new Map(), signalled: new Set() };
   const pick = <T>(choices: readonly T[]): T => choices[random.below(choices.length)] as T;
   const send = (service: string, method: string, path: string, json?: unknown) =>
     request(service, { method, path, json }).catch(() => undefined);
@@ -79,7 +79,10 @@ async function workload({ request, random, sleep }: Simulated): Promise<Told> {
   return told;
 }
 
-async function invariant({ database, result: told }: Simulated & { readonly result: Told }): Promise<void> {
+async function invariant({
+  database,
+  result: told,
+}: Simulated & { readonly result: ClientOutcomes }): Promise<void> {
   const all = (service: string, table: string) => database(service).selectFrom(table).selectAll().execute();
   const records = (await all('coordinator', 'holdfast_coordinator_log')).map(
     ({ data }): Logged => JSON.parse(data),
@@ -112,7 +115,7 @@ async function invariant({ database, result: told }: Simulated & { readonly resu
   }
 }
 
-export const transactionsScenario = (library: Library): SimulateOptions<Told> => ({
+export const transactionsScenario = (library: Library): SimulateOptions<ClientOutcomes> => ({
   services: servicesOf(library),
   workload,
   invariant,

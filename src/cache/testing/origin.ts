@@ -7,12 +7,12 @@ export const originName = 'origin';
 export const port = 7000;
 
 /** A request for the value of a key, and its response. */
-export interface Question {
+export interface OriginRequest {
   readonly id: number;
   readonly key: string;
 }
 
-export interface Answer {
+export interface OriginResponse {
   readonly id: number;
   readonly value: number | undefined;
 }
@@ -40,8 +40,8 @@ export class Origin {
       },
     );
     simulation.onMessage(originName, (message, from) => {
-      const { id, key } = message as Question;
-      simulation.send(originName, from, { id, value: ledger.written(key) } satisfies Answer);
+      const { id, key } = message as OriginRequest;
+      simulation.send(originName, from, { id, value: ledger.written(key) } satisfies OriginResponse);
     });
   }
 

@@ -2,7 +2,7 @@ import type { Host, Timer } from '../../host/index.ts';
 import type { Simulation } from '../../simulator/index.ts';
 import { Cache, type FeedEvent, InvalidationFeed, type Load } from '../index.ts';
 import type { Ledger } from './ledger.ts';
-import { type Answer, originName, port, type Question } from './origin.ts';
+import { type OriginRequest, type OriginResponse, originName, port } from './origin.ts';
 
 const loadMsMax = 2_000;
 
@@ -16,7 +16,10 @@ export class CachedReader {
   readonly #simulation: Simulation;
 
   readonly #ledger: Ledger;
-  readonly #asked = new Map<number, { readonly timer: Timer; readonly take: (answer: Answer) => void }>();
+  readonly #asked = new Map<
+    number,
+    { readonly timer: Timer; readonly take: (answer: OriginResponse) => void }
+  >();
 
   constructor(simulation: Simulation, host: Host, name: string, ledger: Ledger) {
     this.#simulation = simulation;
@@ -34,7 +37,7 @@ export class CachedReader {
       observe: (event) => this.events.push(event),
     });
     simulation.onMessage(name, (message) => {
-      const answer = message as Answer;
+      const answer = message as OriginResponse;
       this.#asked.get(answer.id)?.take(answer);
     });
   }
@@ -56,13 +59,13 @@ export class CachedReader {
         this.#asked.delete(id);
         done({ ok: false, error: new Error('The origin does not answer.') });
       });
-      const take = ({ value }: Answer): void => {
+      const take = ({ value }: OriginResponse): void => {
         timer.cancel();
         this.#asked.delete(id);
         done({ ok: true, value });
       };
       this.#asked.set(id, { timer, take });
-      this.#simulation.send(this.name, originName, { id, key } satisfies Question);
+      this.#simulation.send(this.name, originName, { id, key } satisfies OriginRequest);
     };
   }
 }

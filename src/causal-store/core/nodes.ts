@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import type { Dot, Opening } from './record.ts';
 import { coversDot, type Vector } from './vector.ts';
 
-interface Life {
+interface Incarnation {
   readonly origin: string;
   readonly node: string;
   readonly start: number;
@@ -24,8 +24,8 @@ interface StandIn extends Vouch {
 
 /** Which incarnations are whose, learnt from their openings. */
 export class Nodes {
-  readonly #lives = new Map<string, Life>();
-  readonly #current = new Map<string, Life>();
+  readonly #lives = new Map<string, Incarnation>();
+  readonly #current = new Map<string, Incarnation>();
   /**
    * By incarnation, the last of the records that resubmitted its writes. Any of them suffices: keeping only
    * the latest would retract what a client was told is present.
@@ -39,7 +39,7 @@ export class Nodes {
     for (const { origin: vouched, sequence: upTo } of vouches) this.vouch(vouched, { upTo, by });
   }
 
-  addLife(life: Life): void {
+  addLife(life: Incarnation): void {
     this.#lives.set(life.origin, life);
     const known = this.#current.get(life.node);
     if (known === undefined || isLater(life, known)) this.#current.set(life.node, life);
@@ -109,7 +109,7 @@ export class Nodes {
       .map(({ by }) => by);
   }
 
-  get lives(): Iterable<Life> {
+  get lives(): Iterable<Incarnation> {
     return this.#lives.values();
   }
 
@@ -144,7 +144,7 @@ function isNew(passed: Set<string>, { origin, sequence }: Dot): boolean {
   return true;
 }
 
-function isLater(one: Life, two: Life): boolean {
+function isLater(one: Incarnation, two: Incarnation): boolean {
   if (one.start !== two.start) return one.start > two.start;
   if (one.stamp !== two.stamp) return one.stamp > two.stamp;
   return one.origin > two.origin;

@@ -56,7 +56,7 @@ export interface KeyVersion {
   readonly sequence: number;
 }
 
-type Ask = {
+type KeyRequest = {
   readonly key: string;
   /** The last token that the client received; initially the empty string. */
   readonly token: string;
@@ -173,7 +173,7 @@ export class CausalStore {
    * Reads a key. If the replica has applied the token's dependencies, `done` is called at once. Otherwise it
    * is called later, with `uncovered` if they do not arrive within the causal wait.
    */
-  get(ask: Ask, done: (answer: StoreResult) => void): void {
+  get(ask: KeyRequest, done: (answer: StoreResult) => void): void {
     const token = decodeToken(ask.token, this.#group);
     const answer = token === 'unknown' ? undefined : this.#replica.clients.read(ask.key, token);
     if (answer !== undefined) done(this.#told(answer));
@@ -184,7 +184,7 @@ export class CausalStore {
    * Writes a key. `done` is called when it is durable on this disk, and on `copies` disks if those confirm in
    * time. `value` must be JSON text. Throws `invalid_argument` for a key or value that is too long.
    */
-  put(ask: Ask & Keeping & { readonly value: string }, done: (answer: StoreResult) => void): void {
+  put(ask: KeyRequest & Keeping & { readonly value: string }, done: (answer: StoreResult) => void): void {
     const { key, value, copies, traceparent } = ask;
     checkSizes(key, value);
     this.#parts.traces.begin(traceparent);
@@ -198,7 +198,7 @@ export class CausalStore {
     });
   }
 
-  delete(ask: Ask & Keeping, done: (answer: StoreResult) => void): void {
+  delete(ask: KeyRequest & Keeping, done: (answer: StoreResult) => void): void {
     const { key, copies, traceparent } = ask;
     checkSizes(key, '');
     this.#parts.traces.begin(traceparent);

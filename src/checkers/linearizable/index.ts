@@ -1,6 +1,6 @@
 export { checkLinearizable, type LinearizabilityOptions, type LinearizabilityVerdict } from './check.ts';
 export type { CounterExample } from './counter-example.ts';
-export type { Answered, Effect, Model } from './model.ts';
+export type { Effect, KnownOutput, Model } from './model.ts';
 export { type KeyValueInput, keyValueModel } from './models/key-value.ts';
 export {
   type RegisterInput,

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { DiskFile } from '../disk.ts';
-import { ask, fail, open, read, succeed, write } from './disk-ask.ts';
+import { ask, fail, open, read, succeed, write } from './disk-operations.ts';
 import type { DiskStage } from './disk-stage.ts';
 import { expectEqualBytes, pattern } from './network-pair.ts';
 

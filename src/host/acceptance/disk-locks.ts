@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { DiskLock } from '../disk.ts';
-import { ask, fail, list, succeed } from './disk-ask.ts';
+import { ask, fail, list, succeed } from './disk-operations.ts';
 import type { DiskStage } from './disk-stage.ts';
 
 export async function excludes(stage: DiskStage): Promise<void> {

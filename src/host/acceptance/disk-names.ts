@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { fail, list, open, read, succeed, write } from './disk-ask.ts';
+import { fail, list, open, read, succeed, write } from './disk-operations.ts';
 import type { DiskStage } from './disk-stage.ts';
 
 export async function makesFolders(stage: DiskStage): Promise<void> {

@@ -2,7 +2,7 @@ import { describe, it } from 'vitest';
 import * as bytes from './disk-bytes.ts';
 import * as locks from './disk-locks.ts';
 import * as names from './disk-names.ts';
-import * as room from './disk-room.ts';
+import * as room from './disk-space.ts';
 import type { DiskStage } from './disk-stage.ts';
 import { type MakeStage, on } from './stage.ts';
 

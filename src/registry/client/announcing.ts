@@ -2,7 +2,7 @@ import type { Instance } from '../../calls/index.ts';
 import type { Host, Timer } from '../../host/index.ts';
 import { drive, type Observe, unreachable } from '../../std/index.ts';
 import { AnnouncerCore } from '../core/announcer.ts';
-import type { AnnounceAnswer, AnnouncerEffect, AnnouncerEvent } from '../core/announcer-events.ts';
+import type { AnnouncerEffect, AnnouncerEvent, RegistrationResponse } from '../core/announcer-events.ts';
 import type { Sequence } from '../core/sequence.ts';
 import type { RegistryEvent } from '../events.ts';
 import type { RegistryTransport } from './transport.ts';
@@ -59,7 +59,7 @@ export class Announcing {
       }
       case 'delete': {
         const { id, incarnation } = effect.instance;
-        const done = (answer: AnnounceAnswer) => this.#answered(effect.attempt, answer);
+        const done = (answer: RegistrationResponse) => this.#answered(effect.attempt, answer);
         this.#giveUp = transport.remove(registry, { service, id, incarnation }, done);
         return;
       }
@@ -80,7 +80,7 @@ export class Announcing {
     }
   }
 
-  #answered(attempt: number, answer: AnnounceAnswer): void {
+  #answered(attempt: number, answer: RegistrationResponse): void {
     const { clock, random } = this.#options.host;
     this.#step({ type: 'answered', attempt, nowMs: clock.nowMs(), random: random.fraction(), answer });
   }

@@ -1,6 +1,6 @@
 import { describeError, keyHeader } from '../../std/index.ts';
 import { memberAgent } from '../../tls/index.ts';
-import type { AnnounceAnswer } from '../core/announcer-events.ts';
+import type { RegistrationResponse } from '../core/announcer-events.ts';
 import { limits } from '../limits.ts';
 import type { PutBody } from '../schemas.ts';
 import type { Position } from '../watch-frame.ts';
@@ -39,7 +39,7 @@ export class HttpTransport implements RegistryTransport {
     return abort;
   }
 
-  put(registry: string, request: PutCall, done: (answer: AnnounceAnswer) => void): () => void {
+  put(registry: string, request: PutCall, done: (answer: RegistrationResponse) => void): () => void {
     const { service, instance, leaseMs, sequence } = request;
     const { id, metadata, ...described } = instance;
     const body: PutBody = {
@@ -57,7 +57,7 @@ export class HttpTransport implements RegistryTransport {
     );
   }
 
-  remove(registry: string, request: RemoveCall, done: (answer: AnnounceAnswer) => void): () => void {
+  remove(registry: string, request: RemoveCall, done: (answer: RegistrationResponse) => void): () => void {
     const { service, id, incarnation } = request;
     const path = `${paths.instance(service, id)}?incarnation=${encodeURIComponent(incarnation)}`;
     return this.#write(
@@ -76,7 +76,7 @@ export class HttpTransport implements RegistryTransport {
     registry: string,
     { path, ...request }: Omit<HttpRequest, 'url'> & { readonly path: string },
     read: ReadReply,
-    done: (answer: AnnounceAnswer) => void,
+    done: (answer: RegistrationResponse) => void,
   ): () => void {
     const headers =
       this.#key === undefined ? request.headers : { ...request.headers, [keyHeader]: this.#key };
@@ -106,10 +106,10 @@ export class HttpTransport implements RegistryTransport {
 const jsonType = { 'content-type': 'application/json' };
 
 /** Returns undefined for a body that is not a registry's. */
-type ReadReply = (body: Readonly<Record<string, unknown>>) => AnnounceAnswer | undefined;
+type ReadReply = (body: Readonly<Record<string, unknown>>) => RegistrationResponse | undefined;
 
 /** Converts an HTTP response of the registry for the announcer. */
-function interpret(status: number, text: string, read: ReadReply): AnnounceAnswer {
+function interpret(status: number, text: string, read: ReadReply): RegistrationResponse {
   const body = Object(parsed(text));
   const why: string =
     typeof body.error?.message === 'string' ? body.error.message : `it responded with ${status}`;

@@ -1,5 +1,5 @@
 import type { Instance } from '../../calls/index.ts';
-import type { AnnounceAnswer } from '../core/announcer-events.ts';
+import type { RegistrationResponse } from '../core/announcer-events.ts';
 import type { Position } from '../watch-frame.ts';
 
 /**
@@ -9,8 +9,8 @@ import type { Position } from '../watch-frame.ts';
  */
 export interface RegistryTransport {
   watch(registry: string, service: string, from: Position | undefined, listener: WatchListener): () => void;
-  put(registry: string, request: PutCall, done: (answer: AnnounceAnswer) => void): () => void;
-  remove(registry: string, request: RemoveCall, done: (answer: AnnounceAnswer) => void): () => void;
+  put(registry: string, request: PutCall, done: (answer: RegistrationResponse) => void): () => void;
+  remove(registry: string, request: RemoveCall, done: (answer: RegistrationResponse) => void): () => void;
   close(): Promise<void>;
 }
 

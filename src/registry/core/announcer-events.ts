@@ -12,13 +12,13 @@ export type AnnouncerEvent =
       readonly attempt: number;
       readonly nowMs: number;
       readonly random: number;
-      readonly answer: AnnounceAnswer;
+      readonly answer: RegistrationResponse;
     }
   /** The moment of the last `wake` has come. */
   | { readonly type: 'woken'; readonly nowMs: number; readonly random: number };
 
 /** @internal */
-export type AnnounceAnswer =
+export type RegistrationResponse =
   | { readonly result: 'listed'; readonly leaseMs: number }
   | { readonly result: 'removed' }
   /** Another incarnation has taken the place, or this one was removed. */

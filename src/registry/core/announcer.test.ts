@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Instance, InstanceState } from '../../calls/index.ts';
 import { limits } from '../limits.ts';
 import { AnnouncerCore } from './announcer.ts';
-import type { AnnounceAnswer, AnnouncerEffect, AnnouncerEvent } from './announcer-events.ts';
+import type { AnnouncerEffect, AnnouncerEvent, RegistrationResponse } from './announcer-events.ts';
 import { LeasesCore } from './leases.ts';
 import { Sequence } from './sequence.ts';
 
@@ -49,7 +49,7 @@ class Session {
   announce = (state: InstanceState = 'ready') =>
     this.#step({ type: 'announce', nowMs: this.nowMs, instance: instance(state) });
   withdraw = () => this.#step({ type: 'withdraw', nowMs: this.nowMs });
-  answer = (answer: AnnounceAnswer, attempt = this.attempt) =>
+  answer = (answer: RegistrationResponse, attempt = this.attempt) =>
     this.#step({ type: 'answered', attempt, nowMs: this.nowMs, random: 1, answer });
   listed = (leaseMs = 6000) => this.answer({ result: 'listed', leaseMs });
   failed = () => this.answer({ result: 'failed', why: 'refused' });
@@ -162,7 +162,7 @@ describe('an announcer', () => {
   it('reports a refused key once, and goes on asking now and then', () => {
     const announcer = new Session();
     announcer.announce();
-    const refused: AnnounceAnswer = { result: 'key-refused' };
+    const refused: RegistrationResponse = { result: 'key-refused' };
     expect(announcer.answer(refused)).toEqual(['report key-refused']);
     expect(announcer.pass(2000)).toEqual(['2000 put ready #2']);
     expect(announcer.failed()).toEqual([]);
@@ -240,7 +240,7 @@ describe('two announcers of one instance, whose registries share a store', () =>
     const [first, second] = [0, 1].map(() => {
       return new AnnouncerCore({ registry: 'r', service: 'a', sequence });
     }) as [AnnouncerCore, AnnouncerCore];
-    const listed: AnnounceAnswer = { result: 'listed', leaseMs: 6000 };
+    const listed: RegistrationResponse = { result: 'listed', leaseMs: 6000 };
     const say = (core: AnnouncerCore, state: InstanceState) =>
       core.step({ type: 'announce', nowMs: 0, instance: instance(state) });
     const hear = (core: AnnouncerCore, attempt: number) =>

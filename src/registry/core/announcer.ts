@@ -3,7 +3,7 @@ import { type Core, unreachable } from '../../std/index.ts';
 import type { AnnouncerReport } from '../events.ts';
 import { sameInstance } from '../instance.ts';
 import { limits } from '../limits.ts';
-import type { AnnounceAnswer, AnnouncerEffect, AnnouncerEvent } from './announcer-events.ts';
+import type { AnnouncerEffect, AnnouncerEvent, RegistrationResponse } from './announcer-events.ts';
 import { backoffMs } from './backoff.ts';
 import type { Sequence } from './sequence.ts';
 
@@ -119,7 +119,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     this.#effects.push({ type: 'put', attempt, instance, sequence: this.#sequence.next() });
   }
 
-  #answered(answer: AnnounceAnswer, nowMs: number, random: number): void {
+  #answered(answer: RegistrationResponse, nowMs: number, random: number): void {
     if (this.#phase === 'withdrawing') {
       if (answer.result === 'failed') this.#retry(nowMs, random);
       else this.#end(answer.result === 'removed' || answer.result === 'fenced');
@@ -179,7 +179,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
   }
 
   /** Reports a change of standing, once. */
-  #judge(answer: AnnounceAnswer): void {
+  #judge(answer: RegistrationResponse): void {
     const before = this.#standing;
     switch (answer.result) {
       case 'listed':
@@ -208,7 +208,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     }
   }
 
-  #fell(answer: Extract<AnnounceAnswer, { result: 'rejected' | 'failed' | 'removed' }>): void {
+  #fell(answer: Extract<RegistrationResponse, { result: 'rejected' | 'failed' | 'removed' }>): void {
     const standing = answer.result === 'rejected' ? 'rejected' : 'failing';
     // A definite refusal stays the reported status until a better response arrives.
     if (this.#standing === standing || this.#standing === 'key-refused' || this.#standing === 'fenced')

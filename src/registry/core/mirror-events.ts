@@ -2,7 +2,7 @@ import type { Registered } from '../instance.ts';
 import type { Change, Position, WatchFrame } from '../watch-frame.ts';
 
 /** The shared store's status. `askedMs` is the time of the query, on this registry's clock. */
-export interface StoreWord {
+export interface StoreStatus {
   readonly askedMs: number;
   readonly position: Position;
   readonly warming: boolean;
@@ -17,12 +17,12 @@ export interface StoredChange {
 /** Input events of a mirror. `nowMs` is monotonic; `watcher` and `request` are the driver's own numbers. */
 export type MirrorEvent =
   /** The response to the status query that is sent every `limits.tickMs`. */
-  | { readonly type: 'word'; readonly nowMs: number; readonly word: StoreWord }
+  | { readonly type: 'word'; readonly nowMs: number; readonly word: StoreStatus }
   /** The whole list at a position, and the changes that led there, oldest first, as far as they are kept. */
   | {
       readonly type: 'loaded';
       readonly nowMs: number;
-      readonly word: StoreWord;
+      readonly word: StoreStatus;
       readonly instances: readonly Registered[];
       readonly changes: readonly Change[];
     }
@@ -39,7 +39,7 @@ export type MirrorEvent =
     }
   | { readonly type: 'unwatch'; readonly watcher: number }
   /** Wants to know when the mirror shows what the store said. */
-  | { readonly type: 'await'; readonly request: number; readonly word: StoreWord }
+  | { readonly type: 'await'; readonly request: number; readonly word: StoreStatus }
   | { readonly type: 'give-up'; readonly request: number };
 
 export type MirrorEffect =

@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import { frameLine, instance } from '../testing/lines.ts';
 import type { Change, Position } from '../watch-frame.ts';
 import { MirrorCore } from './mirror.ts';
-import type { MirrorEffect, MirrorEvent, StoreWord } from './mirror-events.ts';
+import type { MirrorEffect, MirrorEvent, StoreStatus } from './mirror-events.ts';
 
 function line(effect: MirrorEffect): string {
   switch (effect.type) {
@@ -33,7 +33,7 @@ class Session {
   nowMs = 0;
   readonly core = new MirrorCore({ nowMs: 0 });
 
-  word(revision: number, { epoch = 'e', warming = false, askedMs = this.nowMs } = {}): StoreWord {
+  word(revision: number, { epoch = 'e', warming = false, askedMs = this.nowMs } = {}): StoreStatus {
     return { askedMs, position: { epoch, revision }, warming };
   }
 
@@ -67,7 +67,7 @@ class Session {
     return this.#step({ type: 'failed', nowMs: this.nowMs, why });
   }
 
-  await(request: number, word: StoreWord): string[] {
+  await(request: number, word: StoreStatus): string[] {
     return this.#step({ type: 'await', request, word });
   }
 

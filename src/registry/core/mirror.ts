@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 import type { Change, Position } from '../watch-frame.ts';
 import { beginning, changeFrame, missedSince } from './beginning.ts';
 import { History } from './history.ts';
-import type { MirrorEffect, MirrorEvent, StoredChange, StoreWord } from './mirror-events.ts';
+import type { MirrorEffect, MirrorEvent, StoredChange, StoreStatus } from './mirror-events.ts';
 
 type WatchEvent = Extract<MirrorEvent, { type: 'watch' }>;
 type LoadedEvent = Extract<MirrorEvent, { type: 'loaded' }>;
@@ -28,7 +28,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   #loading = false;
   #loadedAskedMs = Number.NEGATIVE_INFINITY;
   /** A status that the store has confirmed and the mirror has not reached yet, and since when. */
-  #ahead: { readonly word: StoreWord; readonly sinceMs: number } | undefined;
+  #ahead: { readonly word: StoreStatus; readonly sinceMs: number } | undefined;
   #aliveMs: number;
   /** Since when the store has not responded. */
   #failing: { readonly sinceMs: number; why: string } | undefined;
@@ -36,7 +36,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   readonly #watchers = new Map<number, string | undefined>();
   /** Watchers that resume from a position which the mirror may not have reached yet. */
   readonly #arriving = new Map<number, WatchEvent>();
-  readonly #awaiting = new Map<number, StoreWord>();
+  readonly #awaiting = new Map<number, StoreStatus>();
   #effects: MirrorEffect[] = [];
 
   constructor(options: { readonly nowMs: number; readonly historyMax?: number | undefined }) {
@@ -97,7 +97,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     return this.#effects;
   }
 
-  #heard(word: StoreWord, nowMs: number): void {
+  #heard(word: StoreStatus, nowMs: number): void {
     const wasAway = this.#isAway(nowMs);
     this.#failing = undefined;
     const isBehind = this.#ahead !== undefined && nowMs - this.#ahead.sinceMs > limits.storeBehindMs;
@@ -205,7 +205,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   }
 
   /** Whether what the store had then is in the list. */
-  #shows({ position, askedMs }: StoreWord): boolean {
+  #shows({ position, askedMs }: StoreStatus): boolean {
     if (this.#position?.epoch !== position.epoch) return this.#loadedAskedMs >= askedMs;
     return this.#position.revision >= position.revision;
   }

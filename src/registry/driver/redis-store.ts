@@ -1,7 +1,7 @@
 import type { Host, Timer } from '../../host/index.ts';
 import { drive, ignore, type Observe, unreachable } from '../../std/index.ts';
 import { MirrorCore } from '../core/mirror.ts';
-import type { MirrorEffect, MirrorEvent, StoreWord } from '../core/mirror-events.ts';
+import type { MirrorEffect, MirrorEvent, StoreStatus } from '../core/mirror-events.ts';
 import { limits } from '../limits.ts';
 import type {
   ListOutcome,
@@ -215,7 +215,7 @@ export class RedisStore implements RegistryStore {
   }
 
   /** Calls `told` once the mirror has reached the store's status, or with false on timeout. */
-  #whenReached(word: StoreWord, untilMs: number, told: (reached: boolean) => void): void {
+  #whenReached(word: StoreStatus, untilMs: number, told: (reached: boolean) => void): void {
     if (this.#isClosed) {
       told(false);
       return;

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import type { Message } from '../messages.ts';
 import type { Election, RequestVote } from './election.ts';
 import type { Member, Position } from './entry.ts';
-import type { Asker, Change, ElectionCause, Proposal, Received } from './events.ts';
+import type { Change, ElectionCause, Proposal, Received, RequestToken } from './events.ts';
 import { type Append, takeAppend } from './follower.ts';
 import { LeaderTerm, type LeadOptions } from './leader-term.ts';
 
@@ -80,12 +80,12 @@ export class Consensus {
     this.#options.outbox.push({ type: 'answer', asker: proposal.asker, answer });
   }
 
-  read(asker: Asker): void {
+  read(asker: RequestToken): void {
     if (this.#lead !== undefined) this.#lead.read(asker);
     else this.#options.outbox.push({ type: 'read-answer', asker, answer: 'not-leader' });
   }
 
-  change(asker: Asker, change: Change): void {
+  change(asker: RequestToken, change: Change): void {
     if (this.#lead !== undefined) {
       this.#lead.change(asker, change);
       return;

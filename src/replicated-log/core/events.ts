@@ -4,10 +4,10 @@ import type { Member } from './entry.ts';
 import type { DiskCondition } from './recovery.ts';
 
 /** An opaque token for a request. The core returns it with the response. */
-export type Asker = unknown;
+export type RequestToken = unknown;
 
 export type Proposal = {
-  readonly asker: Asker;
+  readonly asker: RequestToken;
   readonly command: Uint8Array;
   /** The empty text for one that is never proposed again. */
   readonly request: string;
@@ -42,8 +42,8 @@ export type Event = { readonly nowMs: number } & (
   | { readonly type: 'durable'; readonly records: number }
   | { readonly type: 'disk'; readonly refusing: 'full' | 'busy' | undefined }
   | { readonly type: 'propose'; readonly proposal: Proposal }
-  | { readonly type: 'read'; readonly asker: Asker }
-  | { readonly type: 'change'; readonly asker: Asker; readonly change: Change }
+  | { readonly type: 'read'; readonly asker: RequestToken }
+  | { readonly type: 'change'; readonly asker: RequestToken; readonly change: Change }
   /** A snapshot to a follower has been sent, or broke off. */
   | { readonly type: 'snapshot-sent'; readonly to: string }
   | { readonly type: 'snapshot-received'; readonly from: string; readonly received: Received }
@@ -86,9 +86,9 @@ export type Effect =
   | { readonly type: 'note-doubt' }
   /** There is nothing to doubt any more: what was written down can go. */
   | { readonly type: 'clear-doubt' }
-  | { readonly type: 'answer'; readonly asker: Asker; readonly answer: ProposalResult }
-  | { readonly type: 'read-answer'; readonly asker: Asker; readonly answer: ReadResult }
-  | { readonly type: 'change-answer'; readonly asker: Asker; readonly answer: ChangeResult }
+  | { readonly type: 'answer'; readonly asker: RequestToken; readonly answer: ProposalResult }
+  | { readonly type: 'read-answer'; readonly asker: RequestToken; readonly answer: ReadResult }
+  | { readonly type: 'change-answer'; readonly asker: RequestToken; readonly answer: ChangeResult }
   /** Role, term, leader or members are others than before. */
   | { readonly type: 'status' }
   | { readonly type: 'report'; readonly report: Report };

@@ -2,7 +2,7 @@ import { type LogBuffers, limits } from '../limits.ts';
 import type { Message } from '../messages.ts';
 import type { AppliedState } from './applied-state.ts';
 import type { Member } from './entry.ts';
-import type { Asker, Change, Proposal } from './events.ts';
+import type { Change, Proposal, RequestToken } from './events.ts';
 import { Leadership } from './leadership.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
 import type { Outbox } from './outbox.ts';
@@ -80,12 +80,12 @@ export class LeaderTerm {
     else this.#leadership.propose(proposal);
   }
 
-  read(asker: Asker): void {
+  read(asker: RequestToken): void {
     if (this.#leadership.mayRead) this.#leadership.read(asker);
     else this.#options.outbox.push({ type: 'read-answer', asker, answer: 'busy' });
   }
 
-  change(asker: Asker, change: Change): void {
+  change(asker: RequestToken, change: Change): void {
     this.#reconfiguration.begin(asker, change, this.#options.applied.index);
   }
 

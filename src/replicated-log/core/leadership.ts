@@ -1,13 +1,13 @@
 import { type LogBuffers, limits } from '../limits.ts';
 import { commandEntry, emptyEntry, membersEntry } from '../wire.ts';
 import type { Member, Seat } from './entry.ts';
-import type { Asker, Proposal } from './events.ts';
+import type { Proposal, RequestToken } from './events.ts';
 import type { Outbox } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
 import { Progress } from './progress.ts';
 
 interface Read {
-  readonly asker: Asker;
+  readonly asker: RequestToken;
   /**
    * The read is confirmed once a majority has acknowledged this heartbeat, which proves that the leader had
    * not been replaced.
@@ -30,7 +30,7 @@ export class Leadership {
   readonly term: number;
   readonly #options: LeadershipOptions;
   readonly #progress = new Map<number, Progress>();
-  readonly #askers = new Map<number, Asker>();
+  readonly #askers = new Map<number, RequestToken>();
   readonly #reads: Read[] = [];
   #proposedBytes = 0;
   /** The first entry of this term. */
@@ -71,7 +71,7 @@ export class Leadership {
   }
 
   /** Removes and returns the request that proposed the entry applied at `index`. */
-  askerAt(index: number): Asker | undefined {
+  askerAt(index: number): RequestToken | undefined {
     const asker = this.#askers.get(index);
     if (asker === undefined) return undefined;
     this.#askers.delete(index);
@@ -81,7 +81,7 @@ export class Leadership {
   }
 
   /** Returns the proposals and reads that have no response yet. */
-  left(): { readonly proposals: readonly Asker[]; readonly reads: readonly Asker[] } {
+  left(): { readonly proposals: readonly RequestToken[]; readonly reads: readonly RequestToken[] } {
     return { proposals: [...this.#askers.values()], reads: this.#reads.map(({ asker }) => asker) };
   }
 
@@ -150,13 +150,13 @@ export class Leadership {
   }
 
   /** Reads wait for the next heartbeat, all of a turn for the same (thesis, 6.4). */
-  read(asker: Asker): void {
+  read(asker: RequestToken): void {
     this.#isRoundDue = true;
     this.#reads.push({ asker, round: this.#round + 1 });
   }
 
   /** Those that nothing acknowledged before can be missing from any more. */
-  confirmed(commit: number): Asker[] {
+  confirmed(commit: number): RequestToken[] {
     if (this.#reads.length === 0 || commit < this.#first) return [];
     const { id, membership } = this.#options.state;
     const round = membership.reachedByMajority((voter) =>

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import { isMemberId, type Seat } from './entry.ts';
-import type { Asker, Change, ChangeResult } from './events.ts';
+import type { Change, ChangeResult, RequestToken } from './events.ts';
 import type { Leadership } from './leadership.ts';
 import type { Outbox } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
@@ -14,7 +14,7 @@ export class Reconfiguration {
   readonly #state: PersistentState;
   readonly #leadership: Leadership;
   readonly #outbox: Outbox;
-  #asked: { readonly asker: Asker; readonly change: Change } | undefined;
+  #asked: { readonly asker: RequestToken; readonly change: Change } | undefined;
 
   constructor(state: PersistentState, leadership: Leadership, outbox: Outbox) {
     this.#state = state;
@@ -22,7 +22,7 @@ export class Reconfiguration {
     this.#outbox = outbox;
   }
 
-  begin(asker: Asker, change: Change, commit: number): void {
+  begin(asker: RequestToken, change: Change, commit: number): void {
     const seats = this.#mayBegin(change, commit) ? this.#seatsAfter(change) : underWay;
     if (typeof seats === 'string') {
       this.#tell(asker, { kind: 'refused', why: seats });
@@ -86,7 +86,7 @@ export class Reconfiguration {
     if (asked !== undefined) this.#tell(asked.asker, answer);
   }
 
-  #tell(asker: Asker, answer: ChangeResult): void {
+  #tell(asker: RequestToken, answer: ChangeResult): void {
     this.#outbox.push({ type: 'change-answer', asker, answer });
   }
 

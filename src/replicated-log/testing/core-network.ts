@@ -1,6 +1,5 @@
 import { drive, must } from '../../std/index.ts';
 import type {
-  Asker,
   Change,
   ChangeResult,
   Effect,
@@ -9,6 +8,7 @@ import type {
   ReadResult,
   Received,
   Report,
+  RequestToken,
 } from '../core/events.ts';
 import { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
@@ -34,7 +34,7 @@ export interface CoreNetworkOptions {
 }
 
 /** A replica that is up. */
-interface Life {
+interface Incarnation {
   readonly replica: Replica;
   readonly list: ListMachine;
   readonly step: (event: Event) => void;
@@ -50,11 +50,11 @@ export class CoreNetwork {
   /** Sent and not delivered yet, oldest first. */
   parcels: Parcel[] = [];
   readonly reports: (Report & { readonly at: string })[] = [];
-  readonly answers = new Map<Asker, ProposalResult | ReadResult | ChangeResult>();
+  readonly answers = new Map<RequestToken, ProposalResult | ReadResult | ChangeResult>();
   readonly buffers: LogBuffers;
   readonly #options: CoreNetworkOptions;
   readonly #disks = new Map<string, CoreDisk>();
-  readonly #lives = new Map<string, Life>();
+  readonly #lives = new Map<string, Incarnation>();
   /** Pending disk operations of each replica, other than appends. */
   readonly #wishes = new Map<string, ('save-snapshot' | 'note-doubt')[]>();
   readonly #links = new Set<string>();
@@ -272,17 +272,17 @@ export class CoreNetwork {
    * Proposes a text. The text also serves as the request's id, unless one is given; the response is stored
    * under that id.
    */
-  propose(address: string, text: string, request = '', asker: Asker = text): void {
+  propose(address: string, text: string, request = '', asker: RequestToken = text): void {
     this.do(address, { type: 'propose', proposal: { asker, command: Buffer.from(text), request } });
     this.do(address, { type: 'flush' });
   }
 
-  read(address: string, asker: Asker): void {
+  read(address: string, asker: RequestToken): void {
     this.do(address, { type: 'read', asker });
     this.do(address, { type: 'flush' });
   }
 
-  change(address: string, change: Change, asker: Asker = `${change.kind} r${change.id}`): void {
+  change(address: string, change: Change, asker: RequestToken = `${change.kind} r${change.id}`): void {
     this.do(address, { type: 'change', asker, change });
     this.do(address, { type: 'flush' });
   }

@@ -3,7 +3,7 @@ import type { Prng } from '../../std/index.ts';
 import { limits } from '../limits.ts';
 import type { DiskProfile } from '../profile.ts';
 import type { Post } from '../stream/wire.ts';
-import type { Life, Timeline } from '../timeline.ts';
+import type { Lifetime, Timeline } from '../timeline.ts';
 import type { Recorder } from '../trace.ts';
 import type { Holder } from './inode.ts';
 import type { Medium, Outcome } from './medium.ts';
@@ -12,8 +12,8 @@ export interface DiskOptions {
   readonly medium: Medium;
   readonly timeline: Timeline;
   /** The machine's: an operation goes on when the process that began it is gone. */
-  readonly system: Life;
-  readonly process: Life;
+  readonly system: Lifetime;
+  readonly process: Lifetime;
   readonly post: Post;
   readonly faults: Faults;
   readonly prng: Prng;
@@ -25,7 +25,7 @@ export interface DiskOptions {
 /**
  * The kind of an operation, which determines the faults that apply. `room` is a change that needs disk space.
  */
-export type Nature = 'read' | 'change' | 'room' | 'sync';
+export type OperationKind = 'read' | 'change' | 'room' | 'sync';
 
 /** Lets operations take their time and effect, fail, and report: what files and the disk have in common. */
 export class DiskActions implements Holder {
@@ -64,7 +64,7 @@ export class DiskActions implements Holder {
    */
   act<T>(
     what: string,
-    nature: Nature,
+    nature: OperationKind,
     effect: () => Outcome<T>,
     done: Done<T>,
     spoil: () => void = () => {},
@@ -105,7 +105,7 @@ export class DiskActions implements Holder {
     return 1 + Math.round((latencyMs + delayMs) * 1000);
   }
 
-  #fails(nature: Nature): boolean {
+  #fails(nature: OperationKind): boolean {
     const { readFailureChance, writeFailureChance, syncFailureChance } = this.#options.profile();
     const chances = {
       read: readFailureChance,

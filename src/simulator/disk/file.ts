@@ -1,6 +1,6 @@
 import type { DiskFailure, DiskFile, Done } from '../../host/index.ts';
 import { assert } from '../../std/index.ts';
-import type { DiskActions, Nature } from './actions.ts';
+import type { DiskActions, OperationKind } from './actions.ts';
 import type { FileNode } from './inode.ts';
 import type { Outcome } from './medium.ts';
 
@@ -92,7 +92,13 @@ export class SimulatedDiskFile implements DiskFile {
     if (this.#underWay === 0) this.#closing();
   }
 
-  #act<T>(what: string, nature: Nature, effect: () => Outcome<T>, done: Done<T>, spoil?: () => void): void {
+  #act<T>(
+    what: string,
+    nature: OperationKind,
+    effect: () => Outcome<T>,
+    done: Done<T>,
+    spoil?: () => void,
+  ): void {
     if (this.#closed) {
       this.#actions.report(done, { ok: false, failure: closedFailure });
       return;

@@ -8,7 +8,7 @@ import {
   type ListenOutcome,
   type Network,
 } from '../../host/index.ts';
-import type { Life } from '../timeline.ts';
+import type { Lifetime } from '../timeline.ts';
 import type { Recorder } from '../trace.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { Stack } from './stack.ts';
@@ -17,14 +17,14 @@ import type { Post } from './wire.ts';
 /** The Network port of one process on a simulated machine. */
 export class SimulatedNetwork implements Network {
   readonly #stack: Stack;
-  readonly #process: Life;
+  readonly #process: Lifetime;
   readonly #post: Post;
   readonly #host: string;
   readonly #recorder: Recorder;
 
   constructor(options: {
     readonly stack: Stack;
-    readonly process: Life;
+    readonly process: Lifetime;
     readonly post: Post;
     readonly host: string;
     readonly recorder: Recorder;

@@ -2,7 +2,7 @@ import type { Address, ConnectionHandlers, Listener, ListenOutcome } from '../..
 import type { Prng } from '../../std/index.ts';
 import { limits } from '../limits.ts';
 import type { Packets, Station } from '../packets.ts';
-import type { Life, Timeline } from '../timeline.ts';
+import type { Lifetime, Timeline } from '../timeline.ts';
 import { Endpoint } from './endpoint.ts';
 import { describeSegment, noBytes, type Segment } from './segment.ts';
 import type { Post, Wire } from './wire.ts';
@@ -24,11 +24,11 @@ export interface Internet {
 }
 
 /** A program's handlers for a new connection, and how they are called. */
-export type Welcome = (endpoint: Endpoint, remote: Address) => void;
+export type AcceptHandler = (endpoint: Endpoint, remote: Address) => void;
 
 interface Bound {
   readonly host: string;
-  readonly welcome: Welcome;
+  readonly welcome: AcceptHandler;
 }
 
 const loopbackHosts = new Set(['localhost', '127.0.0.1', '::1']);
@@ -40,7 +40,7 @@ const portMax = 65535;
 export class Stack {
   readonly #internet: Internet;
   readonly #node: Node;
-  #system: Life;
+  #system: Lifetime;
   readonly #bound = new Map<number, Bound>();
   readonly #endpoints = new Map<number, { readonly endpoint: Endpoint; readonly peer: Node }>();
   readonly #lingering: { readonly key: number; readonly untilUs: number }[] = [];
@@ -51,13 +51,13 @@ export class Stack {
   readonly #known = new Set<number>();
   #lastPort = firstEphemeralPort - 1;
 
-  constructor(internet: Internet, node: Node, system: Life) {
+  constructor(internet: Internet, node: Node, system: Lifetime) {
     this.#internet = internet;
     this.#node = node;
     this.#system = system;
   }
 
-  listen(address: Address, welcome: Welcome, post: Post): ListenOutcome {
+  listen(address: Address, welcome: AcceptHandler, post: Post): ListenOutcome {
     const { host } = address;
     if (!anyHosts.has(host) && this.resolve(host) !== this.#node) {
       return {
@@ -128,7 +128,7 @@ export class Stack {
     this.#lingering.length = 0;
   }
 
-  powerOn(system: Life): void {
+  powerOn(system: Lifetime): void {
     this.#system = system;
   }
 

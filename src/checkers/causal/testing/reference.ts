@@ -55,9 +55,9 @@ export function settledSource(history: CausalHistory): readonly number[] | undef
   return settled;
 }
 
-export type Told = Pick<Decoded, 'operations' | 'source'>;
+export type SourcedHistory = Pick<Decoded, 'operations' | 'source'>;
 
-function isConsistent({ operations, source }: Told): boolean {
+function isConsistent({ operations, source }: SourcedHistory): boolean {
   const past = happensBefore({ operations, source });
   if (!past.isIrreflexive()) return false;
   const order = past.closure();
@@ -75,7 +75,7 @@ function isConsistent({ operations, source }: Told): boolean {
 }
 
 /** For each read that saw one of several deletes, a delete that stands for it. */
-function withStandIns({ operations, source }: Told): Told {
+function withStandIns({ operations, source }: SourcedHistory): SourcedHistory {
   const open = unsettled({ operations, source }, happensBefore({ operations, source }));
   const standIns = open.map(
     (read): Operation => ({ ...(operations[read] as Operation), type: 'stand-in', before: [] }),
@@ -86,12 +86,12 @@ function withStandIns({ operations, source }: Told): Told {
   return { operations: [...operations, ...standIns], source: seen };
 }
 
-function isUntold({ operations, source }: Told, read: number): boolean {
+function isUntold({ operations, source }: SourcedHistory, read: number): boolean {
   return operations[read]?.type === 'read' && source[read] === untold;
 }
 
 /** The reads that saw some delete, it is not known which. */
-function unsettled({ operations, source }: Told, past: Relation): readonly number[] {
+function unsettled({ operations, source }: SourcedHistory, past: Relation): readonly number[] {
   return [...source.keys()].filter(
     (read) => isUntold({ operations, source }, read) && writesBefore(operations, past, read).length > 0,
   );
@@ -124,7 +124,7 @@ function deletesOf(operations: readonly Operation[], read: number): readonly num
   );
 }
 
-export function happensBefore({ operations, source }: Told): Relation {
+export function happensBefore({ operations, source }: SourcedHistory): Relation {
   const relation = new Relation(operations.length);
   for (const [operation, { before }] of operations.entries()) {
     for (const earlier of before) relation.add(earlier, operation);

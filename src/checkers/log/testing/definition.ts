@@ -3,7 +3,7 @@ import type { Model } from '../../linearizable/model.ts';
 import type { TimedOperation } from '../../linearizable/operation.ts';
 import type { LogHistory } from '../history.ts';
 
-type Asked = { readonly append: string } | { readonly read: number } | 'how many there are';
+type LogInput = { readonly append: string } | { readonly read: number } | 'how many there are';
 type Output = number | string | null;
 
 /**
@@ -15,7 +15,7 @@ export function isRight({ appends, reads, finals }: LogHistory, firstNumber = 0)
   const log = finals[0]?.entries ?? [];
   if (others.some((each) => each !== first) || log.some(({ number }, index) => number !== index))
     return false;
-  const operations: TimedOperation<Asked, Output>[] = [
+  const operations: TimedOperation<LogInput, Output>[] = [
     ...appends.map((each) => ({ ...each, input: { append: each.input } })),
     ...reads.map((each) => ({ ...each, input: { read: each.input } })),
   ];
@@ -29,7 +29,7 @@ export function isRight({ appends, reads, finals }: LogHistory, firstNumber = 0)
 function modelOf(
   log: LogHistory['finals'][number]['entries'],
   initial: number,
-): Model<number, Asked, Output> {
+): Model<number, LogInput, Output> {
   return {
     initial: () => initial,
     step(count, input, answered) {

@@ -6,10 +6,10 @@ import {
 } from '../../linearizable/testing/atomic-object.ts';
 import type { Append, LogEntry, LogHistory, NumberRead } from '../history.ts';
 
-type Asked = { readonly append: string } | { readonly read: number };
+type LogInput = { readonly append: string } | { readonly read: number };
 
 /** A log that does one thing at a time, and refuses some of it. */
-export class ModelLog implements AtomicObject<Asked, number | string | null> {
+export class ModelLog implements AtomicObject<LogInput, number | string | null> {
   readonly entries: LogEntry[] = [];
   readonly #contents: number;
   readonly #refusedShare: number;
@@ -21,12 +21,12 @@ export class ModelLog implements AtomicObject<Asked, number | string | null> {
     this.#prng = new Prng(seed);
   }
 
-  input(prng: Prng): Asked {
+  input(prng: Prng): LogInput {
     if (prng.chance(0.35)) return { read: prng.below(this.entries.length + 3) };
     return { append: `toy ${prng.below(this.#contents)}` };
   }
 
-  apply(asked: Asked): number | string | null {
+  apply(asked: LogInput): number | string | null {
     if ('read' in asked) return this.entries[asked.read]?.content ?? null;
     if (this.#prng.chance(this.#refusedShare)) return 'failed';
     return this.entries.push({ number: this.entries.length, content: asked.append }) - 1;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Instance } from '../../../calls/index.ts';
 import type { Held, LeasesReport, PutDecision } from '../../core/leases-events.ts';
-import type { StoredChange, StoreWord } from '../../core/mirror-events.ts';
+import type { StoredChange, StoreStatus } from '../../core/mirror-events.ts';
 import { listedBytes, type Registered } from '../../instance.ts';
 import { limits } from '../../limits.ts';
 import type { PutRequest, RemoveRequest, StoreEvent } from '../../store.ts';
@@ -15,7 +15,7 @@ type Report = Extract<StoreEvent, { type: 'began' }> | LeasesReport;
 
 /** A script's reply: the store's status, and the outcome of the request. */
 export interface Reply<Outcome> {
-  readonly word: StoreWord;
+  readonly word: StoreStatus;
   readonly held: Held | undefined;
   /** Events in the store since the last call, delivered to the next caller. */
   readonly reports: readonly Report[];
