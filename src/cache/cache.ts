@@ -11,7 +11,7 @@ export interface CacheOptions {
   readonly observe?: Observe<CacheEvent> | undefined;
 }
 
-/** Counted since the start, but for `existing` and `absent`: what is kept now. */
+/** Counters since the start, except `existing` and `absent`, which count the current entries. */
 export interface CacheStatistics {
   readonly existing: number;
   readonly absent: number;
@@ -31,7 +31,7 @@ export interface CacheEntry<Value> {
   readonly version: number;
 }
 
-/** Calls back once, at once or later. */
+/** Loads a value and calls `done` once, synchronously or later. */
 export type Load<Value> = (done: (loaded: Loaded<Value>) => void) => void;
 
 interface Waiting<Value> extends Reader {

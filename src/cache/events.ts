@@ -10,7 +10,7 @@ export interface CacheEvent {
 /** Events of a source. `subscriber` is the subscriber's address and session. */
 export type SourceEvent =
   | { readonly type: 'link'; readonly event: LinkEvent }
-  /** It went without a word: what was published waited until its lease had run out. */
+  /** A subscriber vanished, so publications waited until its lease expired. */
   | { readonly type: 'lapsed'; readonly subscriber: string }
   /** It gets no lease, so its cache is by-passed: there are `subscribersMax` others. */
   | { readonly type: 'refused'; readonly subscriber: string }

@@ -1,4 +1,4 @@
-/** Bounds and times of caches and of what keeps them coherent. */
+/** Limits and timeouts of caches and their invalidation protocol. */
 export const limits = {
   /** The longest that a publication waits for an unresponsive subscriber. */
   leaseMs: 1_000,
@@ -8,9 +8,11 @@ export const limits = {
   leaseShareUsed: 0.9,
   /** Interval between lease renewals. Three may be lost before the cache is bypassed. */
   renewMs: 250,
-  /** Processes that hold a lease. One more gets none, and its cache is by-passed. */
+  /** Maximum number of lease holders. A further process gets no lease, and its cache is bypassed. */
   subscribersMax: 256,
-  /** Keys of one message, and their characters; where there are more, subscribers drop all they have. */
+  /**
+   * Maximum keys in one invalidation, and their total characters. Beyond that, subscribers drop all entries.
+   */
   keysToldMax: 10_000,
   charactersToldMax: 256 * 1024,
 

@@ -12,9 +12,9 @@ export interface ShardEvent {
 }
 
 /**
- * One cache out of several shards: each key has its place on a hash ring, so a shard that comes or goes takes
- * about 1/n of the keys with it. A shard that fails costs hits and no errors. Each shard hears by itself of
- * what changes, of every key, as by a feed of its own: where a key has its place may change and change back.
+ * A cache made of several shards. Keys are placed on a hash ring, so adding or removing a shard moves about
+ * 1/n of them. A failing shard causes misses, not errors. Each shard must receive the invalidations of all
+ * keys, for example through its own feed, because a key may move to another shard and back.
  */
 export class ShardedCache<Value> {
   readonly #ring = new HashRing();
@@ -32,7 +32,7 @@ export class ShardedCache<Value> {
     this.#ring.set(new Map([...shards.keys()].map((name) => [name, 1])));
   }
 
-  /** The name of the shard a key has its place in; undefined while there is none. */
+  /** The name of the shard that owns a key, or undefined if there are no shards. */
   shardOf(key: string): string | undefined {
     const [name] = this.#ring.from(key);
     return name;

@@ -3,7 +3,7 @@ import type { Changed } from './core/follower.ts';
 import { limits } from './limits.ts';
 
 /**
- * The kinds of messages between a source and those who follow it. All numbers are variable-length; times are
+ * The kinds of messages between a source and its subscribers. All numbers are variable-length; times are
  * whole milliseconds.
  */
 export const messageKinds = {
@@ -40,7 +40,7 @@ export function encodeGrant({ askedMs, leaseMs, number }: Grant): Uint8Array {
   return writer.take();
 }
 
-/** More than one message should hold becomes `all`. */
+/** Encodes an invalidation. Too many keys for one message are encoded as `all`. */
 export function encodeTold(number: number, keys: readonly string[]): Uint8Array {
   const characters = keys.reduce((sum, key) => sum + key.length, 0);
   const isAll = keys.length > limits.keysToldMax || characters > limits.charactersToldMax;
@@ -50,7 +50,7 @@ export function encodeTold(number: number, keys: readonly string[]): Uint8Array 
   return writer.take();
 }
 
-/** As the next, throws `MalformedBytes` for what is none. */
+/** Throws `MalformedBytes` for invalid input, as does the next function. */
 export function decodeNumber(payload: Uint8Array): number {
   const reader = new ByteReader(payload);
   const number = reader.varint();

@@ -7,7 +7,7 @@ import { readDot, readVector, wireVersion, writeDot, writeVector } from './wire.
 /** The messages that replicas exchange over a link. The numbers are part of the wire format. */
 export const messageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
 
-/** The one stream there is: a snapshot. */
+/** The only kind of stream, which carries a snapshot. */
 export const snapshotStream = 1;
 
 /** The sender's identity and applied vector. It is the first message, and is repeated when either changes. */
@@ -68,7 +68,7 @@ export function encodeGreeting(greeting: Greeting): Uint8Array {
   return writer.take();
 }
 
-/** `undefined` when its format is of another version: nothing else of it is looked at. */
+/** Returns undefined for a greeting of another format version, without reading the rest. */
 export function decodeGreeting(bytes: Uint8Array): Greeting | undefined {
   const reader = new ByteReader(bytes);
   if (reader.varint() !== wireVersion) return undefined;
@@ -159,7 +159,7 @@ export function decodeAck(bytes: Uint8Array): Dot {
  */
 export interface SnapshotHead {
   readonly epoch: number;
-  /** It holds everything, and is taken in the place of what there is; else it goes beside it. */
+  /** If true, the snapshot is complete and replaces the state. Otherwise it is merged into it. */
   readonly isWhole: boolean;
 }
 
@@ -177,7 +177,7 @@ export function decodeSnapshotHead(bytes: Uint8Array): SnapshotHead {
   return head;
 }
 
-/** Let this node in at my address, and send me everything, under this epoch. */
+/** Requests admission of this node at the sender's address, and a whole snapshot under this epoch. */
 export interface Join {
   readonly epoch: number;
   readonly node: string;
@@ -213,7 +213,7 @@ export function readSetBy(reader: ByteReader): SetBy | undefined {
     origin: reader.text(),
     sequence: reader.varint(),
   };
-  // A higher one would stand above anything an operator could say.
+  // A higher value could never be overridden by an operator.
   if (by.rank > highestRank || by.sequence > limits.sequenceMax || !/^(?:[0-9a-f]{16})?$/.test(by.origin)) {
     throw new MalformedBytes('A register was set by an invalid node.');
   }

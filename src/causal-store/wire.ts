@@ -23,7 +23,7 @@ const kinds = {
 
 const kept = new ByteWriter(64 * 1024);
 
-/** By default for a record that is kept. */
+/** The default writer is the one for long-lived records. */
 export function encodeRecord(record: StoreRecord, writer: ByteWriter = kept): Uint8Array {
   writer.u8(kindOf(record));
   writer.varint(record.group);
@@ -149,7 +149,7 @@ export function writeDot(to: ByteWriter, { origin, sequence }: Dot): void {
   to.varint(sequence);
 }
 
-/** Whatever else stood for a member could never be dialled. */
+/** Validates the address, because an invalid one could never be dialled. */
 export function readMember(reader: ByteReader): string {
   const address = reader.text();
   if (readAddress(address) !== undefined) return address;

@@ -31,7 +31,7 @@ export interface Disk {
 }
 
 export interface OpenOptions {
-  /** Makes an empty file when there is none. */
+  /** Creates an empty file if none exists. */
   readonly create: boolean;
   /**
    * Each write through this handle is durable once it completes, with the length it gives the file: one

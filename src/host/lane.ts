@@ -30,12 +30,12 @@ export class Lane {
     return this.#heldBytes;
   }
 
-  /** Whether an action handed in now would have to wait. */
+  /** Whether an action submitted now would have to wait. */
   get holds(): boolean {
     return this.#held.length > 0 || this.#disturbance() !== undefined;
   }
 
-  /** While true nothing that is held goes on; what finds the lane empty is not held for it. */
+  /** While true, held actions do not proceed. An action that finds the lane empty is not held. */
   set stopped(stopped: boolean) {
     this.#stopped = stopped;
     this.review();

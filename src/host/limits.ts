@@ -1,4 +1,4 @@
-/** Bounds of a host. */
+/** Limits of a host. */
 export const limits = {
   /** Faults a drill may have injected at the same time. */
   faultsMax: 100,

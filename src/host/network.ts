@@ -42,15 +42,17 @@ export interface Listener {
  * and comes exactly once.
  */
 export interface ConnectionHandlers {
-  /** The connection stands. Not called on the accepting side, where it stands from the start. */
+  /**
+   * The connection is established. Not called on the accepting side, where it is established from the start.
+   */
   opened?(): void;
   /** Bytes in the order they were written. The array is the receiver's to keep. */
   received(bytes: Uint8Array): void;
   /** Comes only after `write` has returned false: what was queued has left, and writing may go on. */
   drained?(): void;
   /**
-   * The other side will write no more: it called `end`, or its process is gone. So a stream says itself
-   * whether it is complete. This side may still write.
+   * The other side will write no more: it called `end`, or its process is gone. So a protocol must mark its
+   * own end. This side may still write.
    */
   ended?(): void;
   /**
@@ -63,9 +65,9 @@ export interface ConnectionHandlers {
 export interface Connection {
   readonly remote: Address;
   /**
-   * Queues bytes, before `opened` too. All are taken; false says that the queue is over its bound: wait for
-   * `drained`. The bytes must not change any more. After `end`, `destroy` or `closed` it takes nothing and
-   * returns false.
+   * Queues bytes, even before `opened`. All are accepted; false means that the queue is over its limit, so
+   * wait for `drained`. The bytes must not change afterwards. After `end`, `destroy` or `closed` it accepts
+   * nothing and returns false.
    */
   write(bytes: Uint8Array): boolean;
   /** Stops or resumes `received` and `ended`: backpressure towards the writer. */

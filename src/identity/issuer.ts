@@ -11,7 +11,7 @@ export interface TokenContent {
   readonly claims?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** Makes signed tokens (JSON Web Tokens, RFC 7519). */
+/** Issues signed JSON Web Tokens (RFC 7519). */
 export class TokenIssuer {
   readonly #name: string;
   readonly #keys: KeySet;

@@ -22,7 +22,7 @@ export class KeySource {
     this.#clock = clock;
   }
 
-  /** The key a token names. Rejects when there is none, or none can be had. */
+  /** Returns the key that a token names. Rejects if it does not exist or cannot be fetched. */
   readonly keyOf: JWTVerifyGetKey = async (header, token) => {
     const ageMs = this.#clock.nowMs() - this.#askedAtMs;
     if (this.#find === undefined || ageMs > limits.keysKeptMs) await this.#refresh();

@@ -1,11 +1,11 @@
 import { calculateJwkThumbprint, exportJWK, generateKeyPair, importJWK, type JWK } from 'jose';
 
-/** Keys as others see them (RFC 7517, 5). */
+/** A set of public keys (RFC 7517, 5). */
 export interface PublicKeys {
   readonly keys: readonly JWK[];
 }
 
-/** A private key with the name that tokens call it by. */
+/** A private key, with the key id that tokens refer to. */
 export interface SigningKey {
   readonly id: string;
   readonly privateKey: CryptoKey;
@@ -20,7 +20,7 @@ export async function createSigningKey(): Promise<SigningKey> {
   return { id, privateKey, publicKey: { ...jwk, kid: id, alg: 'EdDSA', use: 'sig' } };
 }
 
-/** A key as a text, so that several instances can sign with it: a secret. */
+/** Exports a key as text, so that several instances can sign with it. The result is a secret. */
 export async function exportSigningKey({ privateKey }: SigningKey): Promise<string> {
   return JSON.stringify(await exportJWK(privateKey));
 }
@@ -34,8 +34,8 @@ export async function importSigningKey(text: string): Promise<SigningKey> {
 }
 
 /**
- * Signs with its newest key and shows those before it as well, for as long as tokens of theirs may be about.
- * Invariant: `current` is the first of the public ones.
+ * Signs with its newest key, and also publishes earlier keys while their tokens may still be valid.
+ * Invariant: `current` is the first of the public keys.
  */
 export class KeySet {
   #keys: readonly SigningKey[];

@@ -1,20 +1,18 @@
-/** Bounds of tokens and of what is remembered about them. */
+/** Limits of tokens and their caches. */
 export const limits = {
   /** As much as the gateway's header limit lets through: a token that lists groups can be large. */
   tokenCharactersMax: 32 * 1024,
-  /** Good tokens that are remembered; those verified longest ago go first. */
+  /** Maximum valid tokens cached. The least recently verified are evicted first. */
   tokensKept: 65_536,
   tokenCharactersKept: 64 * 1024 * 1024,
-  /** Bad ones, and for how long: the key of one may have been fetched meanwhile. */
+  /** Maximum invalid tokens cached, and for how long: a missing key may have been fetched meanwhile. */
   refusedKept: 1_024,
   refusedKeptMs: 10_000,
-  /** Clocks of issuer and verifier may differ by so much. */
+  /** Tolerated clock skew between issuer and verifier. */
   clockToleranceS: 5,
-  /** Users whose tokens were revoked, until the last of these has expired. */
+  /** Maximum users whose revocation is remembered, each until their last token has expired. */
   revocationsKept: 65_536,
-  /**
-   * Keys are fetched again for one that is not known, but no more often than this; and now and then anyway.
-   */
+  /** Minimum interval between fetches for an unknown key. Keys are also refreshed periodically. */
   keysRetryMs: 5_000,
   keysKeptMs: 10 * 60_000,
   /** Lifetime of the identity token that a gateway signs for a service. It is renewed before it expires. */

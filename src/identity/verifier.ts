@@ -23,7 +23,9 @@ export interface VerifierOptions {
   readonly onRejected?: ((rejection: Rejection) => void) | undefined;
 }
 
-/** Signatures that only the issuer can make: with `none` or a shared secret anybody could. */
+/**
+ * Only asymmetric signatures are accepted: with `none` or a shared secret, others than the issuer could sign.
+ */
 const algorithms = [
   'EdDSA',
   'Ed25519',
@@ -37,15 +39,18 @@ const revoked = "The token was issued before its user's tokens were revoked.";
 const undated = "The user's tokens were revoked, and this one has no iat or nbf to show that it is newer.";
 
 /**
- * Verifies tokens, each once: a signature costs a hundred times what all else about a request does. A
- * verdict is remembered until the token expires or its user's tokens are revoked; a bad one for a moment,
- * so that it costs its sender more than us.
+ * Verifies tokens and caches the verdicts, because a signature costs a hundred times as much as the rest of a
+ * request. A verdict is kept until the token expires or its user's tokens are revoked. A rejection is kept
+ * briefly, so that repeating a bad token costs the sender more than the verifier.
  */
 export class TokenVerifier {
   readonly #options: VerifierOptions;
   readonly #good = new Map<string, Identity>();
   #goodCharacters = 0;
-  /** Until when each counts as bad. Apart from the good ones: anybody can make too many. */
+  /**
+   * Expiry times of cached rejections. They are kept apart from valid tokens, because any client can flood
+   * them.
+   */
   readonly #bad = new Map<string, number>();
   /** Tokens of these users count only if they were issued after that. */
   readonly #revoked = new Map<string, number>();

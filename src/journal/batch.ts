@@ -18,7 +18,7 @@ export class BatchMemory {
   }
 }
 
-/** Records that go to the disk in one write, as they will stand there. */
+/** The records of one write, in their on-disk form. */
 export class Batch {
   readonly segment: Segment;
   /** Position of its first record. */
@@ -32,7 +32,7 @@ export class Batch {
   #length = 0;
   #records = 0;
 
-  /** Begins behind what is reserved in the segment; with the segment's header, if it is the first. */
+  /** Begins after the segment's reserved bytes. The first batch includes the segment's header. */
   constructor(segment: Segment, position: number, memory: BatchMemory) {
     this.segment = segment;
     this.first = position;

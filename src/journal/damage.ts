@@ -1,4 +1,4 @@
-/** Bytes of a journal that are not what was written, or are gone. */
+/** Bytes of a journal that are corrupted or missing. */
 export interface Damage {
   /** Its name in the journal's folder. */
   readonly file: string;
@@ -7,16 +7,16 @@ export interface Damage {
   /** A phrase that describes the damage. */
   readonly what: string;
   /**
-   * tail: no later write follows, so it may have been torn when the power went, or it rotted: the two look
-   * the same. middle: a later write follows, so this was whole once; or so much looks like one that it is
-   * taken to. snapshot: a snapshot is damaged.
+   * `tail`: no later write follows, so the record was either torn by a power cut or corrupted later; the two
+   * look the same. `middle`: a later write follows, or so much data resembles one that this is assumed, so
+   * the record was once intact. `snapshot`: a snapshot is damaged.
    */
   readonly where: 'middle' | 'tail' | 'snapshot';
   /** The position of the first record that is omitted, or of the snapshot. */
   readonly position: number;
 }
 
-/** One sentence. */
+/** Describes the damage in one sentence. */
 export function describeDamage(damage: Damage, folder: string): string {
   const { file, offset, what, where } = damage;
   const rest = {

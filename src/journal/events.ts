@@ -20,7 +20,7 @@ export type JournalEvent =
       readonly bytes: number;
       readonly durationMs: number;
     }
-  /** It was given up; the journal goes on as before. */
+  /** The snapshot was aborted, and the journal continues as before. */
   | { readonly type: 'snapshot-failed'; readonly position: number; readonly failure: DiskFailure }
   | { readonly type: 'damage'; readonly damage: Damage }
   /**

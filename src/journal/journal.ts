@@ -14,19 +14,22 @@ export type Refusal = 'full' | 'busy' | 'stopped';
 
 export type SnapshotOutcome =
   | { readonly ok: true; readonly position: number; readonly bytes: number }
-  /** Given up; the journal goes on as before, with the snapshot it had, unless this was `fatal`. */
+  /**
+   * The snapshot was aborted. The journal continues with its previous snapshot, unless the failure was
+   * `fatal`.
+   */
   | { readonly ok: false; readonly failure: DiskFailure };
 
 /**
- * Records in their order, each durable once it says so. A record that was accepted never fails alone:
- * either all before it and it become durable, or the journal is over (`fatal`) and the process has to stop.
+ * An append-only log of records. An accepted record never fails alone: either it and all earlier ones become
+ * durable, or the journal fails (`fatal`) and the process has to stop.
  */
 export interface Journal {
   /**
-   * Takes a record of 1 byte to 8 MiB; its bytes are copied. False: it is refused and nothing will happen,
-   * `refusing` says why; an event that `makesRoom` follows. True: `durable` is called later, in the order of
-   * the appends, unless the process stops before. After a crash a record that was not reported durable may
-   * be there or not.
+   * Appends a record of 1 byte to 8 MiB, and copies its bytes. Returns false if it is refused: `refusing`
+   * gives the reason, and an event that `makesRoom` follows. Otherwise `durable` is called later, in the
+   * order of the appends, unless the process stops first. After a crash, a record that was not reported
+   * durable may or may not be there.
    */
   append(record: Uint8Array, durable: () => void): boolean;
   /**
@@ -64,7 +67,7 @@ export interface Opened {
   readonly past: Past;
 }
 
-/** A journal whose past has been read. Its own records start in a segment of their own. */
+/** A recovered journal. New records start in a new segment. */
 export class OpenedJournal implements Journal {
   readonly #opened: Opened;
   readonly #commit: GroupCommit;
@@ -76,7 +79,7 @@ export class OpenedJournal implements Journal {
   #segment: Segment | undefined;
   #snapshotUnderWay = false;
   #snapshotEnded: (() => void) | undefined;
-  /** Ends the wait of a snapshot for the records before it, if that would be in vain. */
+  /** Ends a snapshot's wait for the records before it, if they cannot become durable. */
   #reviewWait: (() => void) | undefined;
   #started = false;
   #stopped = false;
@@ -257,7 +260,9 @@ export class OpenedJournal implements Journal {
     }
   }
 
-  /** On a full disk the last segment goes as well, if a snapshot covers it and no more is put into it. */
+  /**
+   * On a full disk the last segment is also removed, if a snapshot covers it and it takes no more records.
+   */
   *#retire(): Steps<void> {
     const { past, olderSnapshots } = this.#opened;
     const isUsedUp = this.#segment === undefined || this.#refusing === 'full';

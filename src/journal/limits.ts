@@ -15,7 +15,9 @@ export const limits = {
   readBytes: 1024 * 1024,
   /** Bytes of a snapshot that are read from its source and written before yielding to other work. */
   snapshotTurnBytes: 256 * 1024,
-  /** First pause before a full disk is tried again; doubled at each try for a segment up to the second. */
+  /**
+   * First delay before a full disk is retried. For a segment it doubles with each attempt, up to the maximum.
+   */
   fullRetryMs: 200,
   fullRetryMsMax: 2000,
   /** Maximum bytes checksummed in the search for a later write after damage. */

@@ -15,7 +15,7 @@ export function temporaryName(position: number): string {
   return `${snapshotName(position)}.tmp`;
 }
 
-/** Where the damaged bytes of a file are kept; `turn` is one for all that one damage took. */
+/** The quarantine file for a file's damaged bytes. All files of one damage share a `turn`. */
 export function asideName(name: string, turn: number): string {
   return `${name}.damaged-${turn}`;
 }
@@ -27,7 +27,7 @@ export interface Listing {
   readonly snapshots: readonly number[];
   readonly temporaries: readonly string[];
   readonly asides: readonly { readonly name: string; readonly turn: number }[];
-  /** Higher than that of any segment, of those put aside too: a number stands for one segment for good. */
+  /** Higher than the number of any segment, including quarantined ones, so that numbers are never reused. */
   readonly nextNumber: number;
 }
 

@@ -7,7 +7,7 @@ export interface Place {
   readonly folder: string;
 }
 
-/** Opens a file of the journal for the time of some steps. */
+/** Opens a file of the journal for the duration of some steps. */
 export function* withFile<T>(place: Place, name: string, use: (file: DiskFile) => Steps<T>): Steps<T> {
   const path = `${place.folder}/${name}`;
   const file = yield* ask<DiskFile>((done) => place.disk.open(path, { create: false }, done));

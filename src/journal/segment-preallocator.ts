@@ -17,7 +17,7 @@ export interface SupplyOptions extends Place {
   readonly failed: (failure: DiskFailure) => void;
 }
 
-/** Keeps the next segment at hand, made before it is needed. */
+/** Creates the next segment before it is needed. */
 export class SegmentPreallocator {
   readonly #options: SupplyOptions;
   #nextNumber: number;

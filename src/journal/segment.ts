@@ -43,12 +43,12 @@ export class Segment {
     return this.#plannedBytes - Math.max(this.usedBytes, blockBytes);
   }
 
-  /** Plans for at least so many bytes of frames. */
+  /** Plans the segment's size for at least `bytes` of frames. */
   planFor(bytes: number): void {
     this.#plannedBytes = Math.max(this.#plannedBytes, blockBytes + bytes);
   }
 
-  /** Plans for what has its place already and no more. False: there is nothing to be saved. */
+  /** Reduces the planned size to the records already assigned. Returns false if that saves nothing. */
   shrink(): boolean {
     const neededBytes = Math.max(this.usedBytes, this.#sizeBytes);
     if (this.usedBytes === 0 || neededBytes === this.#plannedBytes) return false;

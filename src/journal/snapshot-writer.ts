@@ -17,16 +17,16 @@ export interface SnapshotPlan {
   readonly folder: string;
   readonly position: number;
   readonly next: () => Uint8Array | undefined;
-  /** Why to stop in the middle; undefined as long as there is no reason. */
+  /** Returns the reason to abort, or undefined to continue. */
   readonly givenUp: () => DiskFailure | undefined;
-  /** Calls back once all records before `position` are durable, or it is given up. */
+  /** Calls back once all records before `position` are durable, or the snapshot is aborted. */
   readonly covered: (done: () => void) => void;
 }
 
 /**
- * Writes a snapshot aside and puts it in place whole; the name it has then is still to be made durable.
- * Returns its size in bytes. Each write goes through: one large sync at the end would make every commit of
- * that time wait for all of it.
+ * Writes a snapshot to a temporary file and renames it into place; the caller must still make the name
+ * durable. Returns its size in bytes. Each write is write-through, because one large sync at the end would
+ * delay all concurrent commits.
  */
 export function* writeSnapshot(plan: SnapshotPlan): Steps<number> {
   const { disk, folder, position } = plan;
@@ -37,7 +37,8 @@ export function* writeSnapshot(plan: SnapshotPlan): Steps<number> {
   try {
     const bytes = yield* writeAll(plan, file);
     yield* ask<void>((done) => file.close(done));
-    // Else a crash would leave a snapshot that covers more than the records before it: a gap behind them.
+    // Otherwise a crash could leave a snapshot that covers more than the records before it, with a gap after
+    // them.
     yield* ask<void>((done) => plan.covered(() => done({ ok: true, value: undefined })));
     stopIfGivenUp(plan);
     yield* ask<void>((done) => disk.rename(temporary, `${folder}/${snapshotName(position)}`, done));

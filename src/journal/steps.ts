@@ -32,7 +32,7 @@ export function* attempt<T>(operation: (done: Done<T>) => void): Steps<DiskOutco
   return (yield operation as Operation) as DiskOutcome<T>;
 }
 
-/** Runs steps to their end. What they throw besides a failed operation is a bug, and goes on as such. */
+/** Runs steps to their end. Any exception other than a failed operation is a bug, and is rethrown. */
 export function run<T>(steps: Steps<T>, done: Done<T>): void {
   const advance = (outcome: DiskOutcome<unknown> | undefined): void => {
     let result: IteratorResult<Operation, T>;

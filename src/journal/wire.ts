@@ -19,7 +19,7 @@ export const frameBytes = 12;
 
 export type Magic = 'HFsegmnt' | 'HFsnapsh' | 'HFsnpend';
 
-/** The length's bit that says: this record is the first of its write. */
+/** The bit of the length field that marks the first record of a write. */
 const openingBit = 0x8000_0000;
 const lengthMask = 0x7fff_ffff;
 
@@ -66,7 +66,7 @@ export function writeFrame(
   return end;
 }
 
-/** The payload's length; 0 where zeros say that nothing follows; undefined when it cannot be one. */
+/** Returns the payload's length, 0 where zeros mark the end of the frames, or undefined if it is invalid. */
 export function frameLength(view: DataView, offset: number): number | undefined {
   const word = view.getUint32(offset + 4, true);
   const length = word & lengthMask;
@@ -94,10 +94,9 @@ export function frameProblem(
 }
 
 /**
- * Whether a whole frame that is the first of a write begins somewhere in `bytes`, numbered later than
- * `sequence`: then what stood at `sequence` was written whole once, because one write waits for the other.
- * Payloads may be full of what looks like headers, each with megabytes to be summed: past a bound it is taken
- * for true, as who is careful would.
+ * Whether `bytes` contains an intact first frame of a write, numbered later than `sequence`. If so, the frame
+ * at `sequence` was once written completely, because each write waits for the previous one. Payloads may be
+ * full of apparent headers, each with megabytes to checksum, so past a limit it conservatively returns true.
  */
 export function holdsLaterWrite(bytes: Uint8Array, sequence: number): boolean {
   const view = viewOf(bytes);

@@ -14,7 +14,7 @@ export type AnnouncerReport =
       /** True when it had been registered there before and the registry was lost in between. */
       readonly again: boolean;
     }
-  /** Not registered (any more), for now: the client goes on trying. */
+  /** The instance is not registered at present. The client keeps trying. */
   | {
       readonly type: 'announce-failed';
       readonly registry: string;
@@ -22,7 +22,7 @@ export type AnnouncerReport =
       readonly id: string;
       readonly why: string;
     }
-  /** The registry has another cluster key. `why` says what to do. Tried on now and then. */
+  /** The registry has another cluster key. `why` gives the remedy. The client retries occasionally. */
   | { readonly type: 'key-refused'; readonly registry: string; readonly why: string }
   /** Another process announces the same id, or an operator removed this one. */
   | {
@@ -44,7 +44,7 @@ export type AnnouncerReport =
 /** @internal */
 export type ViewReport =
   | { readonly type: 'watch-opened'; readonly registry: string; readonly service: string }
-  /** The last known list goes on being used. */
+  /** The last known list stays in use. */
   | {
       readonly type: 'watch-lost';
       readonly registry: string;

@@ -5,11 +5,13 @@ export const limits = {
   leaseMsMin: 1_000,
   leaseMsMax: 60_000,
   /**
-   * Renewed at a third of the lease, and at least this often: a restarted registry must hear from all while
-   * it warms.
+   * A lease is renewed after a third of its length, and at least this often, so that a restarted registry
+   * hears from all instances while it warms up.
    */
   renewMsMax: 2_000,
-  /** After its start a registry's list counts as incomplete for this long: three renewals of everybody. */
+  /**
+   * After its start a registry's list counts as incomplete for this long: three renewals of every instance.
+   */
   warmingMs: 6_000,
   /** How often the registry looks for leases that ran out. */
   tickMs: 250,
@@ -18,8 +20,8 @@ export const limits = {
    */
   stallMs: 1_000,
   /**
-   * More than half of all leases, and at least this many, running out together look like our own fault:
-   * they are kept for a while.
+   * If more than half of all leases, and at least this many, expire together, the registry suspects its own
+   * connectivity and keeps them for a while.
    */
   massExpiryMin: 4,
   massExpiryHoldMs: 30_000,
@@ -58,14 +60,14 @@ export const limits = {
    * can.
    */
   watcherQueueBytesMax: 256 * 1024,
-  /** A watcher that has not taken what it was sent after this long is cut off: its snapshot, for one. */
+  /** A watcher that has not read its data, such as its snapshot, within this time is disconnected. */
   watcherTakeMs: 10_000,
   /**
    * Maximum unread bytes of all watchers together, counting each frame once. Beyond it, the watcher that has
    * been behind for longest is disconnected.
    */
   watchersUnreadBytesMax: 64 * 1024 * 1024,
-  /** A word on every quiet stream this often. */
+  /** Interval of keep-alives on an idle stream. */
   keepAliveMs: 2_000,
   /** A stream silent for this long is dead: three keep-alives were missed. */
   silenceMs: 7_000,
@@ -82,11 +84,11 @@ export const limits = {
    * whole renewal intervals, measured by the registry itself, however late its stream arrives.
    */
   confirmBeats: 5,
-  /** A timer that fires so much too late means that this process did not run. */
+  /** A timer that fires this late means that the process was paused. */
   lateWakeMs: 200,
-  /** One PUT or DELETE, connecting included. */
+  /** Timeout of one PUT or DELETE, including the connection. */
   requestTimeoutMs: 1_000,
-  /** Deregistration at drain, repeated attempts included. */
+  /** Timeout of deregistration during a drain, including retries. */
   withdrawMs: 1_000,
   /** Backoff base x 2^n up to the cap; the upper half of it is random. */
   backoffMinMs: 100,
@@ -103,7 +105,7 @@ export const limits = {
   probeTimeoutMs: 1_000,
   /** Failures in a row that take an instance off the list. */
   probeFailuresMax: 2,
-  /** After the first failure; doubled with each further one. */
+  /** Delay after the first failed probe. It doubles with each further failure. */
   probeBackoffMinMs: 1_000,
   probeBackoffMaxMs: 30_000,
   /** Maximum probes in flight. Even 1000 hanging instances are all probed within 16 s. */
@@ -113,7 +115,7 @@ export const limits = {
    * outlast the longest wait for a probe slot.
    */
   probeLeaseMs: 20_000,
-  /** After so long without one success it is probed no more. */
+  /** An instance is no longer probed after this long without a success. */
   probeForgetMs: 24 * 60 * 60_000,
 
   /**
@@ -128,7 +130,7 @@ export const limits = {
   /** How long one read of new changes blocks in Redis, and how many changes it returns at most. */
   storeFollowMs: 250,
   storeFollowMax: 256,
-  /** A registry that has not reached for this long what Redis has reads the whole list again. */
+  /** A registry that stays behind Redis for this long reloads the whole list. */
   storeBehindMs: 1_000,
   /**
    * Watch streams end when Redis has not responded for this long, because another registry may still reach

@@ -27,7 +27,7 @@ export type Change =
 
 /** @internal A frame of a watch stream. After a frame, the watcher is at the frame's position. */
 export type WatchFrame =
-  /** Everything there is. `warming`: the registry started lately, so that some may be missing. */
+  /** The whole list. `warming` means that the registry started recently, so instances may be missing. */
   | {
       readonly type: 'snapshot';
       readonly position: Position;

@@ -1,28 +1,34 @@
-/** Bounds and times of a replicated log. Those a deployment may change are options of `openReplicatedLog`. */
+/**
+ * Limits and timeouts of a replicated log. Those a deployment may change are options of `openReplicatedLog`.
+ */
 export const limits = {
-  /** A leader is heard at least this often. */
+  /** Interval of the leader's heartbeats. */
   heartbeatMs: 100,
-  /** A leader not heard for so long may be replaced, and steps down when it does not hear a majority. */
+  /** The election timeout. A leader also steps down after this long without hearing from a majority. */
   electionMs: 500,
-  /** Added for each voter with a higher id, which is preferred; and up to so much again at random. */
+  /**
+   * Added to the election timeout for each voter with a higher id, which is preferred, plus up to as much
+   * again as jitter.
+   */
   electionStepMs: 100,
   /**
-   * The same where the link to the leader has broken off: its process is gone, or will say that it is not.
+   * The same step when the link to the leader has broken: its process is gone, or will soon show that it is
+   * not.
    */
   lostLeaderStepMs: 30,
   /**
-   * Where a vote takes a disk longer than an election, each candidacy replaces the last before it is done:
-   * from this one on that came to nothing, the next waits twice as long.
+   * After this many failed candidacies, the timeout doubles with each further one. If persisting a vote takes
+   * longer than an election, each candidacy would otherwise replace the last before it completes.
    */
   candidaciesAtOnce: 2,
-  /** As often at most. */
+  /** Maximum number of those doublings. */
   candidacyDoublingsMax: 4,
 
-  /** A voter with a higher id is handed the lead when it has kept up for so long. */
+  /** Leadership is transferred to a voter with a higher id once it has kept up for this long. */
   steadyMs: 3_000,
-  /** How often that is looked at. */
+  /** Interval at which the leader checks for such a voter. */
   preferenceEveryMs: 1_000,
-  /** A handover that was not taken up is given up after `electionMs`, and tried again after so long. */
+  /** A leadership transfer is abandoned after `electionMs`, and retried after this long. */
   handoverRetryMs: 10_000,
 
   /**
@@ -45,10 +51,10 @@ export const limits = {
   /** A peer's count of durable promises is persisted after this delay, unless another write comes first. */
   marksDelayMs: 100,
 
-  /** How often an observer hears how far the log and its followers are. */
+  /** Interval of progress reports to the observer. */
   progressEveryMs: 1_000,
 
-  /** One command. */
+  /** Maximum size of a command. */
   commandBytesMax: 1024 * 1024,
   requestCharactersMax: 64,
   resultBytesMax: 64 * 1024,
@@ -56,13 +62,13 @@ export const limits = {
   proposalsMax: 8_192,
   proposalBytesMax: 32 * 1024 * 1024,
   readsMax: 8_192,
-  /** Requests whose results are remembered, so that what is proposed again takes effect once. */
+  /** Maximum requests whose results are remembered, so that a repeated proposal is applied once. */
   requestsMax: 65_536,
   requestBytesMax: 16 * 1024 * 1024,
 
   /** Entries of one message and of one record of the journal, unless a single one is larger. */
   batchBytesMax: 128 * 1024,
-  /** Messages with entries on their way to a follower. */
+  /** Maximum messages with entries in flight to one follower. */
   messagesInFlightMax: 24,
   /**
    * Maximum number of responses to other replicas that wait for the local disk, excluding acknowledgements of
@@ -74,7 +80,8 @@ export const limits = {
   trailingBytesMax: 16 * 1024 * 1024,
 
   /**
-   * A journal is cut short when there is more behind its last snapshot than this, and than twice its size.
+   * The journal is compacted when the records after its last snapshot exceed this, and twice the snapshot's
+   * size.
    */
   journalBytesMin: 4 * 1024 * 1024,
   shortenRetryMs: 5_000,

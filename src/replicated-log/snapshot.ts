@@ -7,8 +7,8 @@ import { type LogBuffers, limits } from './limits.ts';
 import { decodeChunk, encodeChunk, type SnapshotHead } from './records.ts';
 
 /**
- * A replica's state at this moment, to be read chunk by chunk while it goes on: for its own journal with the
- * entries that are not committed yet, for another replica without.
+ * Captures a replica's current state, to be read in chunks while it keeps running. A snapshot for its own
+ * journal includes the uncommitted entries; one for another replica does not.
  */
 export function snapshotOf(
   { state, applied }: Replica,
@@ -27,7 +27,7 @@ export function snapshotOf(
   ]);
 }
 
-/** Puts together what `snapshotOf` has taken apart. */
+/** Reassembles the chunks of `snapshotOf`. */
 export class SnapshotReader {
   #head: SnapshotHead | undefined;
   readonly #state: Uint8Array[] = [];

@@ -61,7 +61,7 @@ export function readEntry(reader: ByteReader): Entry {
   }
 }
 
-/** All that are left. */
+/** Reads all remaining entries. */
 export function readEntries(reader: ByteReader): Entry[] {
   const entries: Entry[] = [];
   while (!reader.done) entries.push(readEntry(reader));

@@ -23,7 +23,7 @@ export type CrashKind = 'process' | 'power';
 export type DiskDamage =
   /** A sector of that file has rotted. */
   | { readonly kind: 'rot'; readonly atMs: number; readonly path: string }
-  /** Another disk stands in its place: what became durable after `sinceMs` is gone. */
+  /** The disk was replaced: everything that became durable after `sinceMs` is gone. */
   | { readonly kind: 'replaced'; readonly atMs: number; readonly sinceMs: number };
 
 /**
@@ -175,7 +175,7 @@ export class SimulatedHost implements Host, Node {
     this.#recoveredUs = this.#world.timeline.nowUs;
   }
 
-  /** A sector of one of its files rots. False when there is nothing to rot. */
+  /** Corrupts a sector of one of the host's files. Returns false if there is no data to corrupt. */
   corruptDisk(): boolean {
     const where = this.#medium.corrupt(this.#prng);
     if (where === undefined) return false;

@@ -21,8 +21,8 @@ interface Target {
 const imageEveryMs = 1000;
 
 /**
- * Strikes the hosts of a simulation as its schedule says: each kind of fault on its own, at random moments.
- * Only hosts with a program are crashed, paused or damaged; any link may fail.
+ * Injects faults into a simulation's hosts according to its schedule: each kind independently, at random
+ * times. Only hosts with a program are crashed, paused or damaged; any link may fail.
  */
 export class Injector {
   readonly #simulation: Target;

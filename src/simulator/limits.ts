@@ -1,4 +1,4 @@
-/** Bounds of a simulation. */
+/** Limits of a simulation. */
 export const limits = {
   hostsMax: 4096,
   /** Trace lines kept for a failing run. */
@@ -7,7 +7,7 @@ export const limits = {
   detailsCharactersMax: 160,
   /** Cancelled events may stay in the queue up to this many, or up to as many as there are live ones. */
   cancelledKeptMax: 4096,
-  /** Events at one moment of virtual time: more is a program that spins. */
+  /** Maximum events at one instant of virtual time. More indicate a busy loop. */
   eventsPerMomentMax: 1_000_000,
   /** Bytes of a stream in one packet. */
   segmentBytesMax: 32 * 1024,

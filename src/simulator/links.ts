@@ -1,4 +1,4 @@
-/** The way from one host to another; the way back is a link of its own. */
+/** One direction between two hosts. The reverse direction is a separate link. */
 export interface Link {
   /** How many partitions cut it: they may overlap. */
   cuts: number;
@@ -7,7 +7,7 @@ export interface Link {
   lastArrivalUs: number;
 }
 
-/** A cut through some links, until it is mended. Mending twice does nothing. */
+/** A set of cut links, until it is healed. Healing twice does nothing. */
 export interface Partition {
   mend(): void;
 }

@@ -51,7 +51,7 @@ export class Packets {
     this.#profile = profile;
   }
 
-  /** `details` says what is in it; `arrive` may be called never, once or twice. */
+  /** `details` describes the packet. `arrive` may be called never, once or twice. */
   send(from: Station, to: Station, details: string, arrive: () => void): void {
     const what = `${from.name}->${to.name} ${details}`;
     if (from === to) {
@@ -91,7 +91,7 @@ export class Packets {
     });
   }
 
-  /** Undefined: an injected fault drops it. */
+  /** Returns undefined if an injected fault drops the packet. */
   #disturbedUs(from: Station, to: Station): number | undefined {
     const outward = from.disturbance(to);
     const inward = to.disturbance(from);

@@ -15,7 +15,7 @@ export interface NetworkProfile {
   readonly lossChance: number;
   /** A packet comes a second time, up to `strayMsMax` later: a replay. */
   readonly duplicateChance: number;
-  /** A packet comes up to `strayMsMax` later than it should; those behind it overtake it. */
+  /** The chance that a packet is delayed by up to `strayMsMax`, so that later ones overtake it. */
   readonly reorderChance: number;
   readonly strayMsMax: number;
   /** A stream's bytes are cut into packets at a random place. */
@@ -99,7 +99,7 @@ export const calmSchedule: FaultSchedule = {
   restoreChance: 0,
 };
 
-/** Nothing goes wrong; things only take their time. */
+/** A profile without faults, in which operations only have latency. */
 export const calm: FaultProfile = {
   network: {
     latencyMsMin: 0.2,

@@ -52,7 +52,7 @@ export interface SeedsResult {
   readonly failures: readonly RunFailure[];
 }
 
-/** Runs a scenario from one seed. Whatever it throws is its failure; nothing is thrown. */
+/** Runs a scenario with one seed. An exception from the scenario is returned as its failure, never thrown. */
 export function runScenario(scenario: Scenario, seed: number, options: RunOptions = {}): RunResult {
   const chooseFaults = scenario.faults ?? ((prng: Prng) => swarm(prng));
   const simulation = createSimulation({
@@ -102,7 +102,7 @@ export function replayCommand(scenario: Scenario, seed: number): string {
   return `npm run sim -- --scenario=${scenario.name} --seed=${seed}`;
 }
 
-/** A failure as text: the end of the story, what broke, and how to see it again. */
+/** Formats a failure: the end of the trace, the violation, and how to replay it. */
 export function describeFailure(failure: RunFailure): string {
   const { scenario, seed, message, replay, transcript, virtualMs, events } = failure;
   const cause = failure.error instanceof Error && failure.error.stack ? [failure.error.stack] : [];

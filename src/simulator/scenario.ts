@@ -3,9 +3,9 @@ import type { FaultProfile } from './profile.ts';
 import type { Simulation } from './simulation.ts';
 
 /**
- * A story that must end well whatever goes wrong on the way. First the safety phase: programs run under
- * load and faults, and no invariant may break. Then the network heals, the load stops, and within a bounded
- * time the system must have converged.
+ * A test that must pass under any faults. First the safety phase: programs run under load and faults, and no
+ * invariant may break. Then the network heals, the load stops, and within a bounded time the system must have
+ * converged.
  */
 export interface Scenario {
   /** Its name in `npm run sim -- --scenario=<name>`. */
@@ -25,7 +25,7 @@ export interface Scenario {
 export interface Subject {
   /** Must hold after every single event, so it should be cheap. */
   invariant?(): string | undefined;
-  /** The safety phase is over: no further load, please. */
+  /** Called when the safety phase ends. The scenario must generate no further load. */
   stopLoad?(): void;
   /** Describes what has not converged yet after all faults are healed. It is called after every event. */
   unsettled(): string | undefined;

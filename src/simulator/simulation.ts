@@ -23,9 +23,9 @@ export interface SimulationOptions {
 }
 
 /**
- * A world in one thread: hosts, a network between them, disks, and a virtual time that runs as fast as the
- * programs' events can be worked off. Nothing happens outside `step` and the calls that contain it, and
- * nothing is asynchronous to them.
+ * A single-threaded simulation of hosts, their network and their disks. Virtual time advances as fast as
+ * events can be processed. Nothing happens outside `step` and the calls that contain it, and nothing is
+ * asynchronous to them.
  */
 export class Simulation {
   readonly seed: number;
@@ -143,7 +143,8 @@ export class Simulation {
   }
 
   /**
-   * Runs the next event, if it is due within `untilMs`. False when there is none: time is then `untilMs`.
+   * Runs the next event, if it is due by `untilMs`. Otherwise it advances time to `untilMs` and returns
+   * false.
    */
   step(untilMs = Number.POSITIVE_INFINITY): boolean {
     if (!this.#timeline.step(untilMs * 1000)) return false;
@@ -219,7 +220,7 @@ export class Simulation {
     }
   }
 
-  /** Sixteen hexadecimal digits over everything that has happened: who, when, what. */
+  /** A hash of all events so far, as sixteen hexadecimal digits. */
   traceHash(): string {
     return this.#trace.hex();
   }

@@ -38,8 +38,8 @@ export interface SwarmOptions {
 }
 
 /**
- * Chooses what goes wrong in one run: a random half of the kinds, each at a random rate. Swarm testing
- * (Groce et al., 2012): runs that leave some faults out reach states that runs with all of them never do.
+ * Chooses the faults of one run: a random half of the kinds, each at a random rate. Swarm testing (Groce et
+ * al., 2012): runs that leave some faults out reach states that runs with all of them never do.
  */
 export function swarm(prng: Prng, options: SwarmOptions = {}): FaultProfile {
   const allowed = new Set<FaultKind>(options.kinds ?? faultKinds);

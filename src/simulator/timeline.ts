@@ -40,7 +40,7 @@ export class Lifetime {
   }
 }
 
-/** Something that will happen. */
+/** A scheduled event. */
 export class Event {
   timeUs: number;
   readonly sequence: number;
@@ -75,8 +75,8 @@ export class Event {
 }
 
 /**
- * Virtual time: events in the order of their moment, and of their making within one. Time is whole
- * microseconds, so that it adds up exactly; it stands still while an event runs.
+ * Virtual time: events run in order of time, and then of creation. Time is whole microseconds, so that it
+ * adds up exactly; it stands still while an event runs.
  */
 export class Timeline {
   #queue = new Heap<Event>(isBefore);
@@ -109,8 +109,8 @@ export class Timeline {
   }
 
   /**
-   * Runs the next event due by `limitUs`. False when there is none: then it is `limitUs`, if that is
-   * finite.
+   * Runs the next event due by `limitUs`. Otherwise it advances time to `limitUs`, if finite, and returns
+   * false.
    */
   step(limitUs: number): boolean {
     for (;;) {

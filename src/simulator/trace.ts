@@ -55,7 +55,7 @@ export function seedFor(seed: number, purpose: string): number {
   return hash.low;
 }
 
-/** Where what happens is written down: who and what, at the virtual time it is recorded. */
+/** Records a host's events at the current virtual time. */
 export interface Recorder {
   /** `host` is empty for the world itself. */
   record(host: string, kind: string, details: string): void;

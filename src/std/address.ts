@@ -4,7 +4,7 @@ const bytesMax = 255;
 /** Control and invisible characters are refused, because addresses appear in events and logs. */
 const unfit = /[\p{C}\p{Z}]/u;
 
-/** `host:port`, or `[host]:port` for IPv6: where a process is dialled. Undefined when it is none. */
+/** Parses `host:port`, or `[host]:port` for IPv6. Returns undefined for an invalid address. */
 export function readAddress(text: string): { readonly host: string; readonly port: number } | undefined {
   const match = /^(?:\[([^[\]]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(text);
   const host = match?.[1] ?? match?.[2];

@@ -1,4 +1,6 @@
-/** Thrown when the program itself is wrong. Never caught to go on: a service that meets one stops. */
+/**
+ * Thrown for a bug in the program. It is never caught in order to continue: a service that meets one stops.
+ */
 export class AssertionFailure extends Error {
   override readonly name = 'AssertionFailure';
 }
@@ -8,7 +10,7 @@ export function assert(condition: boolean, invariant: string): asserts condition
   if (!condition) throw new AssertionFailure(`Broken invariant: ${invariant}`);
 }
 
-/** The value, which the caller knows to be there. */
+/** Returns the value, and asserts that it is neither null nor undefined. */
 export function must<T>(value: T | null | undefined, what: string): T {
   if (value === null || value === undefined) throw new AssertionFailure(`Missing: ${what}`);
   return value;

@@ -1,4 +1,4 @@
-/** Thrown by a `ByteReader` for bytes that are none of ours. Caught where bytes come in, nowhere else. */
+/** Thrown by a `ByteReader` for invalid input. It is caught only where bytes enter the process. */
 export class MalformedBytes extends Error {
   override readonly name = 'MalformedBytes';
 }
@@ -75,7 +75,7 @@ export class ByteWriter {
     this.#length = 0;
     if (length >= ownSlabBytesMin) return Buffer.copyBytesFrom(this.#bytes, 0, length);
     if (this.#slab.length - this.#slabEnd < length) {
-      // An allocation for each record costs more than all else there is to writing it.
+      // An allocation for each record would cost more than the rest of writing it.
       this.#slab = Buffer.allocUnsafeSlow(slabBytes);
       this.#slabEnd = 0;
     }

@@ -31,7 +31,7 @@ export function drive<Event, Effect>(
         next = waiting.shift();
       }
     } finally {
-      // After an exception, a bug, what was queued must not turn up behind some later event.
+      // After an exception, which is a bug, queued events must not run after some later event.
       waiting.length = 0;
       busy = false;
     }

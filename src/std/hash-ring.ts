@@ -25,8 +25,8 @@ export class HashRing {
   }
 
   /**
-   * Makes these the members. Each has a weight: its share of keys relative to the others', between 1/160 and
-   * 4 times one of weight 1. Who keeps its weight keeps its points.
+   * Sets the members. A member's weight, between 1/160 and 4, is its share of keys relative to a member of
+   * weight 1. A member whose weight is unchanged keeps its points.
    */
   set(members: ReadonlyMap<string, number>): void {
     const stays = (name: string): boolean => this.#weights.get(name) === members.get(name);
@@ -72,7 +72,7 @@ function pointsOf(name: string, weight: number): Point[] {
   return Array.from({ length: count }, (_, index) => ({ hash: hash32(`${name}#${index}`), name }));
 }
 
-/** Where two points meet, the order must not depend on who came first. */
+/** The order of equal points must not depend on the order in which members were added. */
 const inOrder = (one: Point, two: Point): number =>
   one.hash - two.hash || (one.name < two.name ? -1 : one.name > two.name ? 1 : 0);
 

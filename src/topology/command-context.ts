@@ -1,7 +1,7 @@
 export interface CommandContext {
   /** The arguments after the command's name, as typed. */
   readonly args: readonly string[];
-  /** Where the first instance of a service is, `http://127.0.0.1:8080`: the running one if there is one. */
+  /** The address of a service's first instance, such as `http://127.0.0.1:8080`, preferring a running one. */
   addressOf(service: string): string;
   /** Where all its instances are: those that run, or those that would. */
   addressesOf(service: string): readonly string[];

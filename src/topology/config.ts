@@ -6,7 +6,7 @@ import type { ClusterNetwork, GatewayNetwork } from './network.ts';
 
 /** The types of a user's config. It is pure data: nothing runs until `holdfast` reads it. */
 
-/** A system: services that belong together, how they are reached and what can be done with them. */
+/** A system: a group of services, with their routes and commands. */
 export interface System<Name extends string = string> {
   /** Small letters, digits and dashes. Its commands are called `holdfast <name> ...`. */
   readonly name: string;
@@ -103,7 +103,7 @@ export interface DemoContext {
   print(line: string): void;
 }
 
-/** Puts a system under load and says whether it did what it promises. */
+/** A load test that checks whether a system keeps its guarantees. */
 export interface SystemLoad {
   readonly summary: string;
   /** Each with its meaning: `['--clients <count>', 'how many at the same time (5)']`. */
@@ -135,7 +135,7 @@ export interface ServerConfig {
   readonly deploy?: DeployOptions | undefined;
 }
 
-/** Its settings come on top of those of the systems. */
+/** Gateway options. These settings override those of the systems. */
 export interface GatewayOptions<Name extends string = string>
   extends ServerConfig,
     GatewayNetwork,
@@ -158,7 +158,7 @@ export interface Config<Systems extends readonly System[] = readonly System[]> e
   readonly gateway?: GatewayOptions<ServiceOf<Systems[number]>> | false | undefined;
   /** Takes the services' telemetry in. Port 4318 by default; false runs without one. */
   readonly collector?: ServerConfig | false | undefined;
-  /** Shows all of it as a page, and lets people act on it. Port 8600 by default; false runs without one. */
+  /** The web console, for observing and controlling the topology. Port 8600 by default; false disables it. */
   readonly console?: ServerConfig | false | undefined;
   /** Whether drills may inject faults into the services: they may by default, but never in production. */
   readonly faults?: boolean | undefined;

@@ -20,12 +20,15 @@ export interface SystemDrill<Name extends string = string> {
     | undefined;
   /** Deliberate bugs for `holdfast up --break <name>`. A service finds the name in `context.env.broken`. */
   readonly bugs?: readonly string[] | undefined;
-  /** Which instance leads, where one does: drills break that one first. Undefined while there is none. */
+  /**
+   * Returns the leading instance, if the system has one. Drills target it first. Undefined while there is no
+   * leader.
+   */
   readonly leader?: ((context: CommandContext) => Promise<RunningInstance | undefined>) | undefined;
 }
 
 export interface DrillContext extends CommandContext {
-  /** To be called for everything that a client wanted, when it has it or has given up. */
+  /** Call this for every client operation, when it has completed or was abandoned. */
   record(operation: ClientOperation): void;
 }
 
@@ -38,7 +41,7 @@ export interface ClientOperation {
   readonly error?: string | undefined;
 }
 
-/** Clients at work. */
+/** The running clients of a drill. */
 export interface Clients {
   /** Lets them finish what they have begun. Called once, also when the drill is stopped. */
   stop(): Promise<void>;
@@ -48,8 +51,8 @@ export interface Clients {
    */
   check(): Promise<readonly Check[]>;
   /**
-   * Takes away what they have brought along. Called once, at the end, whatever came of the others; when it
-   * fails, the drill says so.
+   * Removes the data that the clients created. It is called once at the end, whatever the other steps'
+   * outcome, and the drill reports its failure.
    */
   cleanUp?(): Promise<void>;
 }

@@ -19,7 +19,7 @@ import {
 
 /** The schema of the gateway's config. Checks that span several keys are in route-problems.ts. */
 
-/** A key that may be left out, and what an editor says about it. */
+/** An optional key, with the description that editors show. */
 const may = <T>(meaning: string, schema: z.ZodType<T>) => schema.optional().meta({ description: meaning });
 
 const segment = '(?!\\.\\.?(?:/|$))[\\w.~@+=,$!-]+';

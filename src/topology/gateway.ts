@@ -2,7 +2,7 @@ import type { UpstreamPolicy } from '../calls/index.ts';
 
 /** The types of the gateway's config: which requests go to which service, and with which policies. */
 
-/** At least one of `prefix` and `path`. */
+/** A route. It needs at least one of `prefix` and `path`. */
 export type Route<Name extends string = string> = RoutePlace &
   RouteTarget<Name> &
   RouteTerms & {
@@ -37,7 +37,10 @@ export type RoutePlace =
   | {
       readonly prefix?: undefined;
       readonly keepPrefix?: undefined;
-      /** `/users/:id/orders`: exactly this, whatever stands for `:id`. Passed on as it is. */
+      /**
+       * An exact path such as `/users/:id/orders`, in which `:id` matches any segment. It is forwarded
+       * unchanged.
+       */
       readonly path: string;
     };
 
@@ -114,13 +117,15 @@ export interface ServicePolicy extends UpstreamPolicy {
   readonly url?: string | undefined;
   /** The service's name in the gateway's errors and log lines. */
   readonly label?: string | undefined;
-  /** A log line says so, once a second, when an instance gets more requests a second. False: never. */
+  /**
+   * Logs a line, once a second, while an instance gets more requests per second than this. False disables it.
+   */
   readonly loadAlertPerS?: number | false | undefined;
   /** Finds out how many calls the service can take at once, from how its latency changes. */
   readonly adaptiveLimit?: boolean | undefined;
 }
 
-/** Whose tokens are believed. */
+/** The issuer whose tokens are trusted. */
 export type TokenSource =
   | {
       /** A service of this topology: it publishes its keys at `/.well-known/jwks.json`. */

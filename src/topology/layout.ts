@@ -5,7 +5,7 @@ import { defaultPorts, limits } from './limits.ts';
 import type { DataPath, Problem } from './problem.ts';
 import type { ProcessSpec } from './topology.ts';
 
-/** One service (or server) laid out: its processes, and where its ports were decided. */
+/** The layout of one service or server: its processes, and where its ports were configured. */
 export interface Laid {
   readonly system: string | undefined;
   readonly specs: readonly ProcessSpec[];

@@ -1,4 +1,4 @@
-/** Bounds of a topology. */
+/** Limits of a topology. */
 export const limits = {
   systemsMax: 64,
   servicesMax: 256,
@@ -12,7 +12,7 @@ export const limits = {
   zoneLengthMax: 64,
   /** Methods, headers, origins or addresses in one list. */
   listLengthMax: 256,
-  /** Requests a second, and at once, that a rate limit can speak of. */
+  /** Maximum rate per second, and maximum burst, of a rate limit. */
   rateMax: 1_000_000,
   loadAlertPerSMax: 10_000,
   /** As in the limits of calls. */
@@ -20,7 +20,7 @@ export const limits = {
   attemptsMax: 3,
   inFlightMax: 4_096,
   queueLengthMax: 16_384,
-  /** How many files an error's place is followed through: config, system, a file it takes its data from. */
+  /** Maximum files followed to locate an error: the config, a system, and files that it takes data from. */
   filesFollowedMax: 20,
   /** Between two requests of a default drill client, and the timeout of each. */
   probePeriodMs: 20,
@@ -58,7 +58,7 @@ export const reservedSystems: readonly string[] = [
   'help',
 ];
 
-/** Options that `holdfast load` has itself. */
+/** Options that `holdfast load` defines itself. */
 export const reservedOptions: readonly string[] = ['config', 'data', 'help'];
 
 /** Variables that `up` sets from the topology, each with the field that decides it. */

@@ -13,7 +13,7 @@ import type { ResolvedSystem, Topology } from './topology.ts';
 
 /** @internal */
 export interface ResolveOptions {
-  /** Only these systems; all of them when there is none. */
+  /** Selects these systems, or all if none is given. */
   readonly systems?: readonly string[] | undefined;
 }
 

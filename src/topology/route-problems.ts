@@ -5,11 +5,11 @@ import type { DataPath, Problem } from './problem.ts';
 
 export interface PlacedRoute {
   readonly route: Route;
-  /** Where it stands in the data. */
+  /** The path to it in the config's data. */
   readonly at: DataPath;
 }
 
-/** `routes` are complete: with what their gateway or system says of all of them. */
+/** `routes` must already include the defaults of their gateway or system. */
 export function routeProblems(
   routes: readonly PlacedRoute[],
   { services, auth }: Pick<GatewayConfig, 'services' | 'auth'>,
@@ -28,7 +28,7 @@ export function routeProblems(
       });
       continue;
     }
-    // Two names for one segment make no difference: both stand for anything.
+    // Parameter names make no difference: each matches any segment.
     const place = `${prefix ?? ''}${(path ?? '').replace(/:\w+/g, ':')}${path === undefined ? '/*' : ''}`;
     const others = earlier.get(place) ?? [];
     const other = others.find((each) => overlaps(each, route));
@@ -53,7 +53,7 @@ export interface PlacedPage {
   readonly at: DataPath;
 }
 
-/** Pages where something else is already. */
+/** Finds pages whose path is already in use. */
 export function pageProblems(pages: readonly PlacedPage[], routes: readonly Route[]): Problem[] {
   const taken = new Map<string, string>();
   for (const { prefix, path, methods = ['GET'], transaction = '', service = transaction } of routes) {
@@ -71,7 +71,7 @@ export function pageProblems(pages: readonly PlacedPage[], routes: readonly Rout
   return problems;
 }
 
-/** `path` leads to the settings that `auth` stands in. */
+/** `path` leads to the settings that contain `auth`. */
 export function authProblems(auth: TokenSource | undefined, path: DataPath): Problem[] {
   if (auth === undefined) return [];
   const { service, jwksUrl, issuer, audience } = auth as Readonly<Record<string, string | undefined>>;

@@ -8,7 +8,7 @@ import type { NetworkConfig } from './network.ts';
 /** @internal A config worked out: every process that is to run, with everything it needs to be started. */
 export interface Topology {
   readonly production: boolean;
-  /** Undefined when the config does not say. */
+  /** Undefined if the config does not set it. */
   readonly faults: boolean | undefined;
   /** Addresses and TLS, if the config sets any. */
   readonly network?: NetworkConfig | undefined;
@@ -45,7 +45,7 @@ export interface ProcessSpec {
   readonly program?: Program | undefined;
   /** 0: a free port, chosen when it is started. */
   readonly port: number;
-  /** Undefined when the config does not say. */
+  /** Undefined if the config does not set it. */
   readonly weight?: number | undefined;
   readonly zone?: string | undefined;
   readonly env: Readonly<Record<string, string>>;

@@ -91,7 +91,7 @@ export class Caller implements ExchangeContext {
     if (this.open !== this.#places.total) {
       this.violations.broken(
         'places',
-        `${this.open} attempts are open, ${this.#places.total} are under way`,
+        `${this.open} attempts are open, ${this.#places.total} are in flight`,
       );
     }
     this.#queue.look(nowMs);
@@ -117,9 +117,9 @@ export class Caller implements ExchangeContext {
     if (ejected !== undefined) return ['recovery', `${idOf(ejected)} is still ejected`];
     const [starving] = this.#starvation.starving(fleet.preferred);
     if (starving !== undefined) return ['starvation', `${idOf(starving)} gets no calls`];
-    if (queued + this.#queue.length > 0) return ['recovery', 'somebody waits in the queue'];
+    if (queued + this.#queue.length > 0) return ['recovery', 'a call waits in the queue'];
     const isBusy = fleet.eligible.some(({ inFlight, streams }) => inFlight + streams > 0);
-    return isBusy || this.open > 0 ? ['recovery', 'something is always under way'] : undefined;
+    return isBusy || this.open > 0 ? ['recovery', 'something is always in flight'] : undefined;
   }
 
   #next(): void {

@@ -70,7 +70,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'probe',
     'slot-not-taken',
-    'calls go to an instance while its probe is under way',
+    'calls go to an instance while its probe is in flight',
     'breaker.ts',
     "if (this.state === 'closed' || this.isProbing) return false;",
     "if (this.state === 'closed') return false;\n    this.isProbing = false;",
@@ -134,7 +134,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'ending',
     'answer-lost',
-    'a good answer that comes while a hedge is under way is not delivered',
+    'a successful response that comes while a hedge is in flight is not delivered',
     'upstream.ts',
     "if (isAnswer && outcome.verdict === 'ok')",
     "if (isAnswer && outcome.verdict === 'ok' && call.first === undefined)",
@@ -142,7 +142,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'ending',
     'attempt-timeout-ignored',
-    'nobody wakes up when the time of an attempt is over',
+    'no timer fires when an attempt times out',
     'call.ts',
     'this.first?.dueMs ?? atMs, this.second?.dueMs ?? atMs',
     'atMs',
@@ -174,7 +174,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'attraction',
     'fast-failures-attract',
-    'a failure counts as an answer as quick as it was',
+    'a failure counts as a response with its latency',
     'outcome-recorder.ts',
     'endpoint.failed(nowMs);\n    endpoint.recent',
     'endpoint.latency.sample(waitedMs, nowMs);\n    endpoint.recent',
@@ -182,7 +182,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'starvation',
     'latency-never-forgotten',
-    'an instance that was slow once is never asked again',
+    'an instance that was slow once is never called again',
     'peak-latency.ts',
     'return this.#latencyMs * Math.exp(-sinceMs / limits.latencyDecayMs);',
     'return sinceMs < 0 ? 0 : this.#latencyMs;',

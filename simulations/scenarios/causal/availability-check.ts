@@ -27,7 +27,7 @@ export class AvailabilityCheck {
     if (!this.#isOwed || !this.#replica.isWellSince(this.#sinceMs)) return undefined;
     if (answer !== undefined && 'token' in answer) return undefined;
     const told = answer === undefined ? 'nothing' : JSON.stringify(answer);
-    return `${this.#replica.name} owes an answer, well as it is, and said ${told} to a ${this.#kind}`;
+    return `${this.#replica.name} must respond while healthy, but returned ${told} to a ${this.#kind}`;
   }
 }
 

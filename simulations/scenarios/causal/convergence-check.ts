@@ -159,9 +159,7 @@ export class ConvergenceCheck implements Kept {
 
   #failed(replica: SimulatedReplica, what: string, answer: StoreResult | undefined): void {
     const told = answer === undefined ? 'nothing' : JSON.stringify(answer);
-    this.#options.onBroken(
-      `${replica.name} owes an answer, all being healed, and said ${told} to a ${what}`,
-    );
+    this.#options.onBroken(`${replica.name} must respond after healing, but returned ${told} to a ${what}`);
   }
 }
 

@@ -10,7 +10,7 @@ export const findings = {
   'forgotten deletes stay': ', again as of ',
   'monotone tokens': 'covers the token',
   durability: ' is lost: ',
-  availability: ' owes an answer, ',
+  availability: ' must respond ',
   convergence: 'Not converged',
 } as const;
 
@@ -54,7 +54,7 @@ const plainMinimum = `
 export const mutants: readonly Mutant[] = [
   {
     name: 'plain-minimum',
-    bug: 'deletes are forgotten by the least of the vectors that peers ask with',
+    bug: 'tombstones are collected by the minimum of the vectors that peers pull with',
     foundBy: 'forgotten deletes stay',
     file: 'core/exchange.ts',
     from: '    const { log } = ledger.intake;',

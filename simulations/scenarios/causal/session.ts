@@ -133,7 +133,7 @@ export class Session {
 
   #settle(asked: PendingRequest, answer: StoreResult | undefined): void {
     const { operation, replica } = asked;
-    const told = answer === undefined ? 'no answer' : answer.kind;
+    const told = answer === undefined ? 'no response' : answer.kind;
     this.#options.simulation.note(
       this.#id,
       operation.kind,

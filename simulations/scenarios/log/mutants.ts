@@ -66,7 +66,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'two-votes',
-    bug: 'a replica votes for everybody who asks in a term',
+    bug: 'a replica votes for every candidate of a term',
     foundBy: 'any',
     file: 'core/election.ts',
     from: 'return vote === undefined || vote === candidate;',
@@ -98,7 +98,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'read-before-first-commit',
-    bug: 'a new leader answers reads before it knows what is committed',
+    bug: 'a new leader serves reads before it knows what is committed',
     foundBy: 'linearizability',
     file: 'core/leadership.ts',
     from: 'if (this.#reads.length === 0 || commit < this.#first) return [];',

@@ -109,10 +109,10 @@ class LogSubject implements Subject {
 
   #look(): string | undefined {
     const leader = this.#leader();
-    if (leader === undefined) return 'nobody leads';
+    if (leader === undefined) return 'there is no leader';
     this.#bringBack(leader);
     const { last, members } = leader.status();
-    if (members.filter(({ isVoter }) => isVoter).length < this.#plan.size) return 'somebody is no voter';
+    if (members.filter(({ isVoter }) => isVoter).length < this.#plan.size) return 'a member is not a voter';
     for (const { log, name } of this.#replicas) {
       if (log === undefined) return `${name} is not there`;
       if (log.status().applied < last) return `${name} has applied ${log.status().applied} of ${last}`;

@@ -59,7 +59,7 @@ export class SimulatedFrontEnd {
         (loaded) =>
           catalog.ask({ kind: 'look', name }, (answer) => {
             if (answer?.kind === 'seen') loaded({ ok: true, value: answer.holding });
-            else loaded({ ok: false, error: new Error('The catalog does not answer.') });
+            else loaded({ ok: false, error: new Error('The catalog does not respond.') });
           }),
         (loaded) => reply(loaded.ok ? loaded.value : undefined),
       );

@@ -59,7 +59,7 @@ export class ShopHistory {
       const output = numberIn(outcome);
       if (known !== undefined) {
         if (output !== undefined && output !== known && outcome?.kind !== 'unserved')
-          this.#problem ??= `Two answers: ${purchase.key} was order ${known}, and is told ${output}`;
+          this.#problem ??= `Conflicting responses: ${purchase.key} was order ${known}, and is now ${output}`;
         return;
       }
       const answer = output === undefined ? undefined : { output, returnMs: this.#simulation.nowMs };

@@ -58,7 +58,7 @@ const catalogMutants: readonly Mutant[] = [
   },
   {
     name: 'verdict-not-durable',
-    bug: 'the catalog tells what it has decided before that is on its disk',
+    bug: 'the catalog reports a decision before it is durable',
     service: 'catalog',
     foundBy: 'stock',
     file: 'catalog.ts',
@@ -98,7 +98,7 @@ const orderMutants: readonly Mutant[] = [
   },
   {
     name: 'release-forgotten',
-    bug: 'an abandoned request counts as released although the catalog was not asked',
+    bug: 'an abandoned request counts as released although the catalog was not called',
     service: 'order',
     foundBy: 'stock',
     file: 'core/purchase-coordinator.ts',
@@ -107,7 +107,7 @@ const orderMutants: readonly Mutant[] = [
   },
   {
     name: 'accepted-without-requester',
-    bug: 'an order is accepted although whoever wanted it has left',
+    bug: 'an order is accepted although its customer has left',
     service: 'order',
     foundBy: 'nobody waits',
     file: 'core/purchase-coordinator.ts',
@@ -116,7 +116,7 @@ const orderMutants: readonly Mutant[] = [
   },
   {
     name: 'abandoned-told-before-committed',
-    bug: 'a customer is told that an order failed before the log says so',
+    bug: 'an order is reported as failed before the log says so',
     service: 'order',
     foundBy: 'told too early',
     file: 'core/purchase-coordinator.ts',

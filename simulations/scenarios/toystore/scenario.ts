@@ -98,11 +98,11 @@ class ToystoreSubject implements Subject {
     if (this.#catalog.holdings === undefined) return 'the catalog is not open';
     if (this.#frontEnds.some(({ isLive }) => !isLive)) return 'a front end does not hear of changes';
     const { leader } = this.#troubles;
-    if (leader === undefined) return 'nobody leads';
+    if (leader === undefined) return 'there is no leader';
     this.#troubles.bringBack(leader);
     const { last, members } = leader.status();
     if (members.filter(({ isVoter }) => isVoter).length < this.#replicas.length)
-      return 'somebody is no voter';
+      return 'a member is not a voter';
     for (const { log, machine, book } of this.#replicas) {
       if (log === undefined) return `${machine.name} is not there`;
       if (log.status().applied < last)

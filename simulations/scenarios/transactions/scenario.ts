@@ -106,7 +106,10 @@ async function invariant({
     const isNothing = done.sort().join() === undone.sort().join();
     ensure(decision === 'commit' ? isWhole : isNothing, `All or nothing: ${about}`);
     ensure(finishedMs !== undefined, `Not finished: ${about}`);
-    ensure((told.outcomes.get(id) ?? decision) === decision, `A client was told the opposite: ${about}`);
+    ensure(
+      (told.outcomes.get(id) ?? decision) === decision,
+      `A client received the opposite outcome: ${about}`,
+    );
     const hasSignal = steps.some(({ name, result }) => name === 'signal' && result === 'go');
     ensure(!told.signalled.has(id) || hasSignal || decision === 'abort', `A signal was lost: ${about}`);
   }

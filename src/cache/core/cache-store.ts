@@ -103,8 +103,8 @@ export class CacheStore<Value, Each extends Reader> {
   }
 
   /**
-   * A fill has ended. Its readers get what has come of it, except those returned: they begin again, together.
-   * A failure is that of the reader who loaded, whose patience may have been the shortest.
+   * Ends a fill. Its readers get the result, except the returned ones, which start over together. A failure
+   * belongs to the reader that loaded, whose timeout may have been the shortest.
    */
   end(
     fill: Fill<Each>,

@@ -21,10 +21,10 @@ export type FollowerEvent =
   | { readonly type: 'told'; readonly number: number; readonly keys: Changed };
 
 export type FollowerEffect =
-  /** These must be gone before any effect behind it. */
+  /** These keys must be dropped before any later effect runs. */
   | { readonly type: 'drop'; readonly keys: Changed }
   | { readonly type: 'confirm'; readonly number: number }
-  /** The cache can be relied on until then, by the own clock. */
+  /** The cache is valid until this time on the local clock. */
   | { readonly type: 'trust'; readonly untilMs: number };
 
 /**

@@ -1,7 +1,7 @@
 import { type Core, unreachable } from '../../std/index.ts';
 import { limits } from '../limits.ts';
 
-/** Calls back the one who published. */
+/** Completes a publication. */
 export type Done = () => void;
 
 /** `from` and `to` each name one incarnation of a process. */
@@ -46,7 +46,7 @@ interface Subscriber {
 interface Publication {
   readonly number: number;
   readonly done: Done;
-  /** Those who may still have what was overwritten, and until when. */
+  /** The subscribers that may still hold the overwritten value, and until when. */
   readonly holders: Map<Subscriber, number>;
 }
 

@@ -9,7 +9,7 @@ import { decodeGrant, decodeTold, encodeNumber, messageKinds } from '../wire.ts'
 
 export interface InvalidationFeedOptions {
   readonly host: LinkHost;
-  /** Where this process can be dialled, `host:port`: who it is for the source. */
+  /** This process's address, `host:port`, which identifies it to the source. */
   readonly address: string;
   /** The source's address. */
   readonly source: string;
@@ -24,8 +24,8 @@ export interface InvalidationFeedOptions {
 }
 
 /**
- * Beside a cache: drops what a source says has changed. While its lease has run out, so that the source waits
- * for it no more, the cache is by-passed.
+ * Applies a source's invalidations to a cache. While its lease is expired, the source no longer waits for it,
+ * so the cache is bypassed.
  */
 export class InvalidationFeed {
   readonly #options: InvalidationFeedOptions;

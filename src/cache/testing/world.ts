@@ -4,7 +4,7 @@ import { Ledger } from './ledger.ts';
 import { Origin, originName } from './origin.ts';
 import { CachedReader } from './reader.ts';
 
-/** An origin and those who read it through a cache, each on a simulated machine where all goes well. */
+/** An origin and its cached readers, each on a fault-free simulated machine. */
 export class World {
   readonly simulation: Simulation = createSimulation({ seed: 7, profile: calm });
   readonly ledger = new Ledger();

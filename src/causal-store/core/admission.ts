@@ -41,7 +41,7 @@ export class Admission {
   #lastAsked: string | undefined;
   /** When there last was a peer to exchange with. */
   #lastOpenMs = 0;
-  /** By the sequence of the record that lets it in: who then gets a snapshot. */
+  /** The peers that get a snapshot, by the sequence of the record that admits them. */
   readonly #admitted = new Map<number, { readonly peer: Peer; readonly epoch: number }>();
   /** A received snapshot cannot be stored. A journal that is merely busy does not count as full. */
   isDiskFull = false;
@@ -211,7 +211,7 @@ export class Admission {
     if (!isWhole) return undefined;
     const { ledger, newId } = this.#options;
     const { address } = ledger.own;
-    const { node } = must(this.#joining, 'who takes a whole snapshot has asked to be let in');
+    const { node } = must(this.#joining, 'a replica that takes a whole snapshot has requested to join');
     const leaves = this.#leftBehind();
     return { node, start: 1, origin: newId(), address, stamp: ledger.nextStamp(wallMs), leaves };
   }

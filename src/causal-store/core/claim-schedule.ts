@@ -27,7 +27,7 @@ export class ClaimSchedule {
     this.#ledger = ledger;
   }
 
-  /** An opening claims all there is. */
+  /** An opening record claims everything applied. */
   opened(applied: Vector, nowMs: number): void {
     this.#claimed = new Map(applied);
     this.#since = 'nothing';

@@ -68,7 +68,7 @@ export class Claims {
     return 0;
   }
 
-  /** Where the claimer, at or before `atMost`, first claims this: it is a record that comes behind it. */
+  /** The claimer's first claim of this dot, at or before `atMost`. That record is causally after the dot. */
   claimOf(claimer: string, { origin, sequence }: Dot, atMost: number): number | undefined {
     const step = this.#steps
       .get(claimer)

@@ -15,7 +15,7 @@ export interface ClientsOptions {
   readonly emit: (effect: Effect) => void;
 }
 
-/** A request whose record is on its way to the disk. */
+/** A request whose record is not durable yet. */
 interface Writing {
   readonly request: Request;
   readonly dueMs: number;
@@ -34,7 +34,7 @@ export class Clients {
   readonly #waits: WaitingRequests;
   /** Writes that only wait until the state has leapt: for the disk, that is. */
   readonly #leaping = new WaitingRequests(limits.durableWaitMs);
-  /** By sequence: requests whose record is on its way to the disk. */
+  /** Requests whose record is not durable yet, by sequence. */
   readonly #writing = new Map<number, Writing>();
   /** By sequence, too: changes of the members. */
   readonly #viewChanges = new Map<number, ViewChanging>();

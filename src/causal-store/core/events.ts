@@ -25,9 +25,9 @@ export type RequestResult =
     }
   /** Not all of what the token depends on arrived in time. */
   | { readonly kind: 'uncovered' }
-  /** On its way to a disk that takes nothing now: it may still take effect. */
+  /** The write is queued for a stalled disk, and may still take effect. */
   | { readonly kind: 'unsettled' }
-  /** full: the disk is; busy: too much is on its way to it, or too many wait. Nothing has happened. */
+  /** `full`: the disk is full. `busy`: too many writes are queued or waiting. The request had no effect. */
   | { readonly kind: 'refused'; readonly why: 'full' | 'busy' };
 
 /** An operator's membership request. */
@@ -40,7 +40,7 @@ export interface ViewChange {
 export type ViewChangeResult =
   | { readonly kind: 'changed' }
   | { readonly kind: 'unchanged' }
-  /** On its way to a disk that takes nothing now: it may still take effect. */
+  /** The write is queued for a stalled disk, and may still take effect. */
   | { readonly kind: 'unsettled' }
   | { readonly kind: 'refused'; readonly why: 'full' | 'busy' | 'too-many' };
 
@@ -51,7 +51,7 @@ interface Time {
   readonly wallMs: number;
 }
 
-/** A snapshot on its way in. */
+/** A snapshot that is being received. */
 export interface Incoming extends SnapshotHead {
   readonly from: string;
 }
@@ -68,7 +68,7 @@ export type Event = Time &
     | { readonly type: 'disk'; readonly refusing: 'full' | 'busy' | undefined }
     | { readonly type: 'peer-up'; readonly address: string }
     | { readonly type: 'peer-down'; readonly address: string }
-    /** Nothing was heard from it for so long; or this process itself stood still for so long. */
+    /** The peer was silent for this long, or this process was paused for this long. */
     | { readonly type: 'peer-silent'; readonly address: string; readonly silentMs: number }
     | { readonly type: 'peer-heard'; readonly address: string }
     | { readonly type: 'paused'; readonly pausedMs: number }
@@ -86,7 +86,7 @@ export type Event = Time &
         readonly incoming: Incoming;
         readonly chunk: Uint8Array;
       }
-    /** It broke off, or was given up. */
+    /** The transfer broke off or was aborted. */
     | { readonly type: 'snapshot-lost'; readonly incoming: Incoming }
     /** One of ours went out whole, or did not. */
     | { readonly type: 'snapshot-sent'; readonly to: string; readonly scan: Scan }
@@ -109,7 +109,7 @@ export type Effect =
     }
   /** The peer has sent invalid data. */
   | { readonly type: 'cut-off'; readonly peer: string }
-  /** To a file of its own; `quarantine-kept` says that it is there. */
+  /** Saves the writes to their own file. The driver confirms with `quarantine-kept`. */
   | { readonly type: 'quarantine'; readonly quarantine: Quarantine }
   | { readonly type: 'report'; readonly report: Report };
 

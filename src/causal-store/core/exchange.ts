@@ -189,7 +189,7 @@ export class Exchange {
     for (const peer of this.#peers.values()) if (peer.wantsAck) this.#ack(peer);
   }
 
-  /** How many disks have the own record, this one included. */
+  /** The number of disks that have this local record, including the local one. */
   copiesOf(sequence: number): number {
     const { state } = this.#options.ledger;
     let copies = 1;
@@ -219,7 +219,7 @@ export class Exchange {
     if (peer?.outgoing !== undefined) this.#sendSnapshot(peer, peer.outgoing.epoch, peer.outgoing.had);
   }
 
-  /** Sends all there is, or all beyond a vector. */
+  /** Sends the whole state, or the part beyond a vector. */
   #sendSnapshot(peer: Peer, epoch: number, beyond: ReadonlyMap<string, number> | undefined): void {
     peer.outgoing = undefined;
     if (!this.canSendSnapshot(peer)) return;

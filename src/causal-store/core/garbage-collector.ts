@@ -7,7 +7,7 @@ export interface CollectionOptions {
   readonly emit: (effect: Effect) => void;
 }
 
-/** Forgets what only had to be kept for members that had not heard of it: tombstones, and records sent on. */
+/** Collects the data that was kept only for lagging members: tombstones, and records to forward. */
 export class GarbageCollector {
   readonly #options: CollectionOptions;
   #warnAtMs = 0;
@@ -48,7 +48,7 @@ export class GarbageCollector {
     return true;
   }
 
-  /** Tombstones are kept for as long as a member is away, one that is not in the view: said now and then. */
+  /** Warns periodically that tombstones are retained for a member that is not in the view. */
   warnOfHeld(nowMs: number, view: () => readonly string[]): void {
     if (nowMs < this.#warnAtMs) return;
     this.#warnAtMs = nowMs + limits.warnEveryMs;

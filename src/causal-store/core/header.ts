@@ -6,7 +6,7 @@ import type { Dot } from './record.ts';
 import type { State } from './state.ts';
 import { raise, type Vector } from './vector.ts';
 
-/** All of a state but its keys: what a snapshot ends with. */
+/** A state without its keys, which forms the trailer of a snapshot. */
 export interface Header {
   readonly applied: Vector;
   readonly stable: Vector;

@@ -9,8 +9,8 @@ import { raise, sequenceOf } from './vector.ts';
 export type Taken = 'accepted' | 'known' | 'held' | 'dropped';
 
 /**
- * The way of records into the state: accepted once all they depend on is, in the order of the journal;
- * applied once they are durable. So a record that is visible is on this disk, and so is all it depends on.
+ * Admits records into the state. A record is accepted, in journal order, once all its dependencies are, and
+ * applied once it is durable. So a visible record is on this disk, and so are its dependencies.
  *
  * Invariants: `accepted` is causally closed and contains `state.applied`; what is between the two waits in
  * `#undurable`, in the order it was accepted; what is held is bounded.
@@ -21,7 +21,7 @@ export class Intake {
   readonly #buffers: BufferLimits;
   readonly #state: State;
   readonly #undurable = new Queue<Encoded>();
-  /** The position in the log behind the last durable record. */
+  /** The log position after the last durable record. */
   #durableEnd = 0;
   /** By origin and sequence: records that came before what they depend on. */
   readonly #held = new Map<string, Map<number, Encoded>>();

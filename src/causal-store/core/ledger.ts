@@ -83,7 +83,7 @@ export class Ledger {
     return must(this.#identity, 'an identity once started');
   }
 
-  /** The sequence of the own incarnation's last record, durable or not. */
+  /** The sequence of this incarnation's last record, durable or not. */
   get ownSequence(): number {
     return sequenceOf(this.#intake.accepted, this.own.origin);
   }
@@ -93,13 +93,16 @@ export class Ledger {
     return this.#quarantines;
   }
 
-  /** It is in its file. Until the journal says so it must not be cut short: it has the only copy. */
+  /**
+   * Records that a quarantine is in its file. Until this is journalled, the journal has the only copy and
+   * must not be compacted.
+   */
   quarantineKept(origin: string): void {
     this.#forgetQuarantine(origin);
     this.#note({ note: 'quarantine-kept', origin });
   }
 
-  /** A snapshot is on its way in: the journal must not be cut short meanwhile. */
+  /** Whether a snapshot is being received. The journal must not be compacted meanwhile. */
   get isStaging(): boolean {
     return this.#isStaging;
   }
@@ -306,7 +309,7 @@ export class Ledger {
 /** Stamps of one millisecond: 2^53 of them last until the year 2248. */
 export const stampsPerMs = 1024;
 
-/** The highest stamp that is believed. A clock that has not been set does not make all others absurd. */
+/** The highest plausible stamp. An unset local clock does not make all other stamps implausible. */
 export function highestStamp(wallMs: number): number {
   return (Math.max(wallMs, limits.wallMsMin) + limits.stampAheadMsMax) * stampsPerMs;
 }

@@ -7,7 +7,7 @@ interface Limits {
   readonly bytesMax: number;
 }
 
-/** Where an origin's records stand: `positions[0]` is that of the record `first`. */
+/** The log positions of an origin's records: `positions[0]` is that of the record `first`. */
 interface Stretch {
   first: number;
   readonly positions: Queue<number>;

@@ -7,8 +7,8 @@ export interface SetBy extends VersionId {
 }
 
 /**
- * An operator's word or a join always counts more than what a start brings about by itself. An opening says
- * which node is there; that it is a member the list of the first start says, where it is in it.
+ * An operator's change or a join always outranks what a start implies. An opening says which node is at an
+ * address; the initial list makes the address a member, if it contains it.
  */
 const ranks = {
   presence: { opening: 0, list: 1, word: 2 },
@@ -22,7 +22,7 @@ export interface Presence {
   readonly by: SetBy;
 }
 
-/** Gives way to anything that was ever said. */
+/** Loses to any write. */
 const unheardOf: Presence = { present: false, by: { rank: 0, stamp: 0, origin: '', sequence: 0 } };
 
 export interface Binding {
@@ -74,7 +74,7 @@ export class Members {
     return bound;
   }
 
-  /** Whether one more can be named: former ones are remembered as well. */
+  /** Whether another address can be added. Former members count towards the limit. */
   hasRoomFor(address: string): boolean {
     if (!this.#members.has(address) && this.#members.size >= limits.addressesMax) return false;
     return this.present().length < limits.membersMax;
@@ -146,7 +146,7 @@ export function isAwaited({ binding }: Member): boolean {
   return binding.node === undefined && binding.by.rank === ranks.binding.list;
 }
 
-/** Whether its place was given to it by a join or an operator's word, not by a list or a start. */
+/** Whether the member was bound by a join or by an operator, not by the initial list or a start. */
 export function isFormal({ binding }: Member): boolean {
   return binding.by.rank === ranks.binding.word;
 }

@@ -22,7 +22,7 @@ interface StandIn extends Vouch {
   readonly isAbandoned: boolean;
 }
 
-/** Which incarnations are whose, learnt from their openings. */
+/** Maps incarnations to their nodes, as learnt from their opening records. */
 export class Nodes {
   readonly #lives = new Map<string, Incarnation>();
   readonly #current = new Map<string, Incarnation>();
@@ -130,7 +130,7 @@ export class Nodes {
   }
 }
 
-/** Above 0 when one stands in for more, or else was written higher. */
+/** Positive if the first stands in for more records or, failing that, was written later in the order. */
 function compare(one: StandIn, other: StandIn): number {
   if (one.upTo !== other.upTo) return one.upTo > other.upTo ? 1 : -1;
   if (one.by.origin !== other.by.origin) return one.by.origin > other.by.origin ? 1 : -1;

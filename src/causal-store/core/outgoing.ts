@@ -11,14 +11,14 @@ export interface Outgoing {
   readonly sent: Map<string, number>;
   /** The next position of the log to look at. */
   cursor: number;
-  /** Before this position all records are sent, behind it only this replica's own. */
+  /** All records before this position are sent, and after it only this replica's own. */
   readonly catchUpEnd: number;
 }
 
 /**
- * The next message of records: what is durable here, and own writes up to `aheadTo`, for which the other
- * disks are waited for as well. In the order of the log, so a peer finds what each depends on before it.
- * What a replica claims to have, its disk has: a claim, and what stands behind it, is not sent ahead.
+ * Builds the next message of records: those that are durable here, and local writes up to `aheadTo`, which
+ * also wait for other disks. They are in log order, so a peer gets dependencies first. A claim asserts
+ * durability, so neither a claim nor anything after it is sent ahead.
  */
 export function nextBatch(
   intake: Intake,

@@ -7,9 +7,8 @@ import type { State } from './state.ts';
 import { coversDot, sequenceOf } from './vector.ts';
 
 /**
- * Whether a replica that has greeted may be taken from. Only members may, and of those only nodes that
- * remember all they ever claimed: others may have been counted on for forgetting deletes that they no
- * longer know.
+ * Decides whether to accept records from a replica that has greeted. It must be a member, and must remember
+ * all that it ever claimed: tombstones may have been collected on the strength of claims that it has lost.
  */
 export function judge(
   { state, group }: { readonly state: State; readonly group: number },
@@ -74,8 +73,8 @@ export function verdictOn(state: State, { address, judgement = 'foreign', forgot
 }
 
 /**
- * Whether what is said to be forgotten is: a claim may have come round by another way and be held against a
- * greeting that was sent before it. Who has the claim has, by causality, all that it claimed to have.
+ * Whether an allegedly forgotten claim really is forgotten. A claim may have travelled by another path and
+ * been compared with an older greeting. By causality, a replica that has the claim has all that it claimed.
  */
 export function isTrueOf(state: State, { forgotten }: Verdict): boolean {
   return forgotten === undefined || !coversDot(state.applied, forgotten);

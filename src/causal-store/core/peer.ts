@@ -3,7 +3,7 @@ import type { Greeting, Judgement, Verdict } from '../messages.ts';
 import type { Outgoing } from './outgoing.ts';
 import type { Dot } from './record.ts';
 
-/** One other replica, as far as this one has to do with it. All times are of the own monotonic clock. */
+/** This replica's state about one peer. All times are on the local monotonic clock. */
 export class Peer {
   readonly address: string;
   isUp = false;
@@ -39,7 +39,7 @@ export class Peer {
   outgoing: Outgoing | undefined;
   /** Up to here it has confirmed the present incarnation's records as durable. */
   acked = 0;
-  /** A snapshot is on its way to it. */
+  /** A snapshot is being sent to the peer. */
   isSentSnapshot = false;
 
   /** When each of what is reported of it now and then was reported last. */
@@ -62,7 +62,7 @@ export class Peer {
     this.takes = false;
   }
 
-  /** Whether it is to be let in: as one that is not counted on, or that does not know this replica. */
+  /** Whether the peer needs admission, because it is not counted on or does not know this replica. */
   get mayJoin(): boolean {
     if (this.judgement === 'open') return this.verdict?.judgement === 'rejoin';
     return this.judgement === 'rejoin' || this.judgement === 'restored';

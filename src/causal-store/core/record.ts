@@ -45,7 +45,7 @@ export interface Claim extends RecordHead {
   readonly isEcho: boolean;
 }
 
-/** The first record of an incarnation: who it is. Its dependencies are the whole version vector. */
+/** The first record of an incarnation: its identity. Its dependencies are the whole version vector. */
 export interface Opening extends RecordHead {
   readonly kind: 'opening';
   /** The durable identity of the disk: 16 hexadecimal digits. */

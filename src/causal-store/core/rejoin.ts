@@ -85,7 +85,7 @@ function surplusOf(old: State, covered: ReadonlyMap<string, number>): Write[] {
   return surplus.sort((one, two) => compareVersions(versionOf(one), versionOf(two)));
 }
 
-/** Incarnations of the own disk of which the others will never get all. */
+/** The local disk's incarnations whose records the others will never get in full. */
 function abandonedBy(old: State, was: Identity, covered: ReadonlyMap<string, number>): string[] {
   const abandoned = new Set([was.origin]);
   // Carries over the origins abandoned by an opening record that no other replica will ever get.

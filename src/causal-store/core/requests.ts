@@ -20,7 +20,7 @@ export class WaitingRequests {
     return this.#waiting.length;
   }
 
-  /** False: too many wait already. */
+  /** Returns false if too many requests are waiting already. */
   add(request: Request, nowMs: number): boolean {
     const size = sizeOf(request);
     const { waitingMax, waitingCharactersMax } = limits;
@@ -43,7 +43,7 @@ export class WaitingRequests {
     return ready;
   }
 
-  /** Takes out those whose time is over. All wait equally long, so they stand in the order they are due. */
+  /** Removes the expired requests. All have the same timeout, so they are in deadline order. */
   expired(nowMs: number): Request[] {
     let count = 0;
     while (count < this.#waiting.length && (this.#waiting[count] as Waiting).dueMs <= nowMs) count++;
@@ -94,8 +94,8 @@ export class Confirmations {
   }
 
   /**
-   * Takes out those that enough disks have; `copiesOf` counts them, this one included. Who has one has all
-   * before it.
+   * Removes the writes that enough disks have. `copiesOf` counts the disks, including this one. A disk that
+   * has a write has all earlier ones.
    */
   confirmed(copiesOf: (sequence: number) => number): Confirming[] {
     return this.#take(({ sequence, copies }) => copiesOf(sequence) >= copies);

@@ -22,9 +22,9 @@ const nothing = new Uint8Array(0);
 const scratch = new ByteWriter(4096);
 
 /**
- * A snapshot of a state that goes on changing: its keys are read a few at a time, those that change behind
- * the reader are read again, and the end, made in one step, holds what is left of them and the vector of that
- * very moment. So what is sent is the state as it was at its end. A long end goes in several chunks.
+ * A snapshot of a state that keeps changing. Keys are read a few at a time, and those that change behind the
+ * cursor are read again. The trailer is built in one step, from the remaining changes and the vector of that
+ * moment, so the snapshot equals the state at its end. A long trailer takes several chunks.
  */
 export class Scan {
   readonly #state: State;
@@ -124,7 +124,7 @@ export class Scan {
     return this.#withPiece();
   }
 
-  /** The chunk begun, with the next piece of the end behind its entries. */
+  /** The current chunk, with the next piece of the trailer after its entries. */
   #withPiece(): Uint8Array {
     const piece = this.#rest.subarray(0, limits.snapshotPieceBytes);
     this.#rest = this.#rest.subarray(piece.byteLength);
@@ -142,7 +142,7 @@ export interface Staged {
   /** All of them together. */
   endBytes: number;
   header: Header | undefined;
-  /** Records behind the header's vector, in the order they were accepted. */
+  /** Records after the header's vector, in the order they were accepted. */
   readonly tail: Encoded[];
 }
 
@@ -156,7 +156,7 @@ export interface StageBounds {
   readonly stampMax: number;
 }
 
-/** Adds a chunk to what is staged. Throws `MalformedBytes`; the stage is then of no use. */
+/** Adds a chunk to what is staged. Throws `MalformedBytes`; the stage is then unusable. */
 export function stageChunk(staged: Staged, chunk: Uint8Array, bounds?: StageBounds): void {
   const reader = new ByteReader(chunk);
   if (staged.header !== undefined) throw new MalformedBytes('A snapshot goes on behind its end.');
@@ -164,7 +164,7 @@ export function stageChunk(staged: Staged, chunk: Uint8Array, bounds?: StageBoun
   if (stageWrites(staged, reader, bounds)) stageEnd(staged, reader, bounds);
 }
 
-/** True when they end with a mark, behind which there is something else. */
+/** Returns true if the writes end with a marker, after which other data follows. */
 function stageWrites(staged: Staged, reader: ByteReader, bounds: StageBounds | undefined): boolean {
   while (!reader.done) {
     const length = reader.varint();

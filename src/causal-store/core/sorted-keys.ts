@@ -1,6 +1,6 @@
 export interface Page {
   readonly keys: readonly string[];
-  /** Whether there are keys behind these. */
+  /** Whether more keys follow. */
   readonly more: boolean;
 }
 
@@ -47,7 +47,7 @@ export class SortedKeys {
     if (block.length === 0) this.#blocks.splice(index, 1);
   }
 
-  /** Up to `most` keys that begin with `prefix`, those behind `after`. */
+  /** Returns up to `most` keys that begin with `prefix` and sort after `after`. */
   page(prefix: string, after: string | undefined, most: number): Page {
     const keys: string[] = [];
     const from = after !== undefined && after >= prefix ? after : prefix;
@@ -68,7 +68,7 @@ export class SortedKeys {
     }
   }
 
-  /** The block that holds the key, or would: the last one when it is behind all of them. */
+  /** The block that holds or would hold the key; the last block if the key sorts after all of them. */
   #blockOf(key: string): number {
     let low = 0;
     let high = this.#blocks.length - 1;

@@ -96,8 +96,8 @@ export class State {
   }
 
   /**
-   * Whether all of these have heard of a removal. Until then one of them may still take from who was removed
-   * and pass on what that had: it counts like a member.
+   * Whether all these members have seen a removal. Until then one of them may still accept and forward the
+   * removed replica's records, so that replica counts as a member.
    */
   #isClaimedByAll({ origin, sequence }: Dot, speakers: readonly string[]): boolean {
     if (origin === '') return true;

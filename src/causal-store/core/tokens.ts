@@ -28,9 +28,9 @@ export function advance(
 }
 
 /**
- * The same for less: of the entries, those which a claim of `claimer` dominates give way to that claim, if
- * every member has it, so that it has to be waited for nowhere. It keeps the token of a client short that
- * reads what many incarnations wrote that have ended, or comes back after a long time.
+ * Returns an equivalent, smaller token: entries that a claim of `claimer` dominates are replaced by that
+ * claim, if every member has it, so that no replica has to wait for it. This keeps a token short when its
+ * client reads the writes of many ended incarnations, or returns after a long time.
  */
 export function gather(claims: Claims, claimer: string, token: readonly Dot[]): readonly Dot[] {
   if (token.length <= 1) return token;

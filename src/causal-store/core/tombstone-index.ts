@@ -7,7 +7,7 @@ interface Row {
   tombstones: Write[];
   /** Streams come in order; a snapshot brings its tombstones in that of their keys. */
   isSorted: boolean;
-  /** With so many those that a later write has taken the place of are dropped. */
+  /** At this size, the tombstones that a later write has replaced are dropped. */
   sweepAt: number;
 }
 

@@ -16,9 +16,9 @@ export interface ShorteningOptions {
 }
 
 /**
- * Puts a snapshot in the place of a journal that has grown, so that a start does not have to read all of it:
- * once there is more behind the last one than twice its size. What fails is tried again only after a while:
- * each time it reads the whole store.
+ * Replaces a grown journal with a snapshot, so that a start need not read all of it. It does so once the
+ * records after the last snapshot exceed twice its size. A failure is retried only after a delay, because
+ * each attempt reads the whole store.
  */
 export class Compactor {
   readonly #options: ShorteningOptions;
@@ -34,7 +34,7 @@ export class Compactor {
     const { clock, journal, ledger, failed } = this.#options;
     const dueBytes = Math.max(ledger.buffers.journalBytesMin, 2 * this.#snapshotBytes);
     if (journal.bytesSinceSnapshot < dueBytes || clock.nowMs() < this.#notBeforeMs) return;
-    // Only the journal has the chunks that have come of a peer's snapshot, and what is set aside.
+    // Only the journal has the received chunks of a peer's snapshot, and the quarantined writes.
     if (ledger.isStaging || ledger.quarantines.length > 0) return;
     const { intake, state, buffers } = ledger;
     const scan = new Scan(state, { tail: () => intake.waiting(), buffers });

@@ -29,7 +29,7 @@ export interface CausalStoreOptions {
   readonly causalWaitMs?: number | undefined;
   readonly antiEntropyMs?: number | undefined;
   readonly segmentBytes?: number | undefined;
-  /** How much is kept and handed on at a time; `limits` by default. */
+  /** Buffer and batch sizes; `limits` by default. */
   readonly buffers?: Partial<BufferLimits> | undefined;
   /** The journal can no longer be trusted to take anything: the process must end. */
   readonly fatal: (message: string) => void;
@@ -49,7 +49,7 @@ export type OpenedStore =
     }
   | { readonly ok: false; readonly message: string };
 
-/** Opens a replica: reads its journal, then begins to live. `done` is called once, later. */
+/** Opens a replica: replays its journal, then starts it. `done` is called once, asynchronously. */
 export function openCausalStore(options: CausalStoreOptions, done: (opened: OpenedStore) => void): void {
   const { host, address, members = [], folder, observe = ignore } = options;
   const newId = (): string => Buffer.from(host.random.bytes(8)).toString('hex');

@@ -121,7 +121,7 @@ export class Peers {
     if (kind === messageKinds.ack) this.#options.traces.answered(to);
   }
 
-  /** While the store is read nothing may be forgotten: a peer that takes no more of it is given up. */
+  /** No tombstone can be collected during the scan, so a peer that stops reading is abandoned. */
   sendSnapshot(to: string, head: SnapshotHead, scan: Scan): void {
     const { host, listener } = this.#options;
     const sender = new ChunkSender({
@@ -133,7 +133,7 @@ export class Peers {
     sender.start(this.#up.get(to), snapshotStream, encodeSnapshotHead(head));
   }
 
-  /** Ends what there is; it is dialled anew when links are kept the next time. */
+  /** Closes the link. It is dialled again the next time that links are maintained. */
   cutOff(address: string): void {
     this.#up.get(address)?.close();
     this.#dialled.get(address)?.close();

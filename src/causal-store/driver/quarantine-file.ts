@@ -2,7 +2,7 @@ import type { Disk } from '../../host/index.ts';
 import type { Quarantine } from '../core/events.ts';
 
 /**
- * Writes what was set aside to `quarantine-<incarnation>.jsonl`, a line of JSON for each write, and syncs
+ * Writes the quarantined writes to `quarantine-<incarnation>.jsonl`, a line of JSON for each write, and syncs
  * it. The same quarantine has the same file: writing it again after a crash changes nothing.
  */
 export function writeQuarantine(

@@ -30,7 +30,10 @@ export type StoreEvent =
   | { readonly type: 'quarantine-failed'; readonly message: string }
   | { readonly type: 'journal-snapshot-failed'; readonly message: string };
 
-/** A value is JSON as text; a token is what to hand to the client and to expect back from it. */
+/**
+ * The result of a request. A value is JSON text. Pass the token to the client, which sends it with its next
+ * request.
+ */
 export type StoreResult =
   | { readonly kind: 'found'; readonly value: string; readonly token: string }
   | { readonly kind: 'absent'; readonly token: string }
@@ -45,7 +48,7 @@ export type StoreResult =
   | { readonly kind: 'unsettled' }
   | { readonly kind: 'refused'; readonly why: 'full' | 'busy' };
 
-/** The write that decides what a key holds at a replica. */
+/** The write that determines a key's value at a replica. */
 export interface KeyVersion {
   /** JSON as text; null for a delete. */
   readonly value: string | null;
@@ -86,7 +89,7 @@ export interface StoreParts {
   readonly observe: Observe<StoreEvent>;
 }
 
-/** One replica of the causal store, running: its core, with its journal, its links and its clock. */
+/** A running replica of the causal store: its core, journal, links and clock. */
 export class CausalStore {
   readonly #parts: StoreParts;
   readonly #replica: Replica;
@@ -205,7 +208,7 @@ export class CausalStore {
     this.#request({ kind: 'delete', key, copies, token: decodeToken(ask.token, this.#group), id: done });
   }
 
-  /** Keys with a value that begin with `prefix`, behind `after`, in the order of their code units. */
+  /** Lists the keys with a value that begin with `prefix` and sort after `after`, in code-unit order. */
   page(prefix: string, after: string | undefined, most: number): Page {
     return this.#replica.ledger.state.table.page(prefix, after, Math.min(most, limits.pageKeysMax));
   }
@@ -322,7 +325,9 @@ export class CausalStore {
     this.#peers?.keep(this.#replica.contacts());
   }
 
-  /** Tried until it is written: so long the journal, which has it too, is not cut short. */
+  /**
+   * Retries until the file is written. Meanwhile the journal, which also has the writes, is not compacted.
+   */
   #setAside(quarantine: Quarantine, isRetry = false): void {
     const { host, folder, observe } = this.#parts;
     const { origin } = quarantine;

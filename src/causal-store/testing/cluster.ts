@@ -127,14 +127,14 @@ export class Cluster {
     return `${name}:${this.#ports.get(name) ?? port}`;
   }
 
-  /** Runs until it holds; fails when it does not within so much virtual time. */
+  /** Runs until the condition holds, and fails if it does not within the given virtual time. */
   until(condition: () => boolean, what: string, withinMs = 20_000): void {
     if (!this.simulation.runUntil(condition, withinMs)) {
       throw new Error(`Waited ${withinMs} ms of virtual time in vain: ${what}.`);
     }
   }
 
-  /** Until all replicas, or these, have applied the same, and nothing more is on its way to their disks. */
+  /** Runs until all replicas, or the given ones, have applied the same records and have no pending writes. */
   untilEqual(names: readonly string[] = this.names): void {
     this.until(() => new Set(names.map((name) => this.vectorOf(name))).size === 1, 'equal vectors');
   }

@@ -18,8 +18,8 @@ interface Message {
 }
 
 /**
- * Cores of replicas without drivers: time, the disk and the network are the test's own. Nothing becomes
- * durable and nothing arrives until it says so.
+ * Replica cores without drivers. The test controls time, the disks and the network: nothing becomes durable
+ * or arrives until it says so.
  */
 export class CoreNetwork {
   nowMs = 0;

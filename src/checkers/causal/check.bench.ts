@@ -1,5 +1,5 @@
 // One measurement in a process of its own, for bench/checkers: `node check.bench.ts <checker> <deletes>
-// <operations> <rounds>` checks one right history so many times and prints what that took as JSON.
+// <operations> <rounds>` checks one correct history `rounds` times and prints the cost as JSON.
 
 import { assert, must } from '../../std/index.ts';
 import { checkCausal } from './check.ts';

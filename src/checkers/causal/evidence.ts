@@ -19,20 +19,22 @@ export type Evidence =
   | Overwritten
   | Conflict;
 
-/** `past` ends with a read of what `later` begins with; between them stands a write that overwrote that. */
+/**
+ * `past` ends with a read of the write that `later` begins with. A write between them overwrote that value.
+ */
 export interface Overwritten {
   readonly type: 'overwritten';
   readonly later: readonly Link[];
   readonly past: readonly Link[];
 }
 
-/** Orders that go round. */
+/** A cycle of orders. */
 export interface Conflict {
   readonly type: 'conflict';
   readonly orders: readonly Order[];
 }
 
-/** An order that goes round with others; where it was inferred, the path from it to the read. */
+/** One order of a cycle and, if it was inferred, the path from it to the read. */
 export interface Order {
   readonly link: Link;
   readonly past?: readonly Link[];

@@ -7,7 +7,7 @@ export interface Grouping {
   readonly start: Int32Array;
 }
 
-/** Puts together what is in the same group, by a counting sort: `groups` has a group for each index. */
+/** Groups indexes with a counting sort. `groups` gives the group of each index. */
 export function grouping(groups: Int32Array, groupCount: number): Grouping {
   const start = new Int32Array(groupCount + 1);
   for (let index = 0; index < groups.length; index++) {

@@ -1,7 +1,7 @@
 import { HoldfastError } from '../../std/index.ts';
 import { limits } from './limits.ts';
 
-/** Stands in a list of operations for "there is none". */
+/** Marks the absence of an operation. */
 export const none = -1;
 
 /** An element that is known to be there. */

@@ -78,7 +78,7 @@ export class Layout {
     return mark === none ? undefined : this.#columns.marks.nameOf(mark);
   }
 
-  /** Where an operation stands in its session, from 0 on. */
+  /** An operation's index in its session, from 0. */
   indexOf(operation: number): number {
     return operation - at(this.start, at(this.session, operation));
   }

@@ -3,7 +3,7 @@ import { at, none } from './ints.ts';
 import { limits } from './limits.ts';
 import { code, isDelete, isRead, isUnknown } from './operation.ts';
 
-/** Operations as people read them: `b[4] put x = 2`, the session and the place in it first. */
+/** Formats operations for explanations: `b[4] put x = 2`, with the session and the index in it first. */
 export class OperationText {
   readonly #graph: Graph;
 

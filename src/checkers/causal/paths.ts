@@ -34,7 +34,7 @@ export function shortestPath(
   return search.hasFound(from) ? pathFrom(graph, search, from) : undefined;
 }
 
-/** From something that was found by a search that went back, to where the search began. */
+/** The path from an operation that a backward search found to the search's origin. */
 export function pathFrom(graph: Graph, search: Search, from: number): readonly Link[] {
   const links: Link[] = [];
   for (let operation = from; search.linksTo(operation) > 0; operation = search.nearer(operation)) {
@@ -44,7 +44,7 @@ export function pathFrom(graph: Graph, search: Search, from: number): readonly L
   return links;
 }
 
-/** From where a search began that went on, to something it found. */
+/** The path from a forward search's origin to an operation that it found. */
 export function pathTo(graph: Graph, search: Search, to: number): readonly Link[] {
   const links: Link[] = [];
   for (let operation = to; search.linksTo(operation) > 0; operation = search.nearer(operation)) {

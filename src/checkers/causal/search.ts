@@ -66,7 +66,7 @@ export class Search {
     return at(this.#how, operation);
   }
 
-  /** Widens until an operation is found or nothing is left within so many links. */
+  /** Expands the search until the operation is found, or nothing is left within `linksMax` links. */
   widenTo(operation: number, linksMax: number): void {
     for (let links = 0; links < linksMax && !this.hasFound(operation); links++) this.#widen();
   }

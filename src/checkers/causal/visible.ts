@@ -64,7 +64,7 @@ export class Visible {
     return cursor === at(this.start, run) ? none : at(this.writes, cursor - 1);
   }
 
-  /** The write that many places after the one `reach` found, or `none` behind the end. */
+  /** The write `count` places after the one that `reach` found, or `none` past the end. */
   after(run: number, count: number): number {
     const place = at(this.#cursor, run) + count - 1;
     return place < at(this.start, run + 1) ? at(this.writes, place) : none;

@@ -3,7 +3,7 @@ import type { Layout } from './layout.ts';
 import { code, isDelete, isRead, isUnknown } from './operation.ts';
 import { Visible } from './visible.ts';
 
-/** The acknowledged writes: they can be seen where they were done. */
+/** The acknowledged writes, which are visible from their place in their session. */
 export function acknowledgedWrites(layout: Layout): Visible {
   const isSeen = (operation: number): boolean =>
     !isRead(at(layout.code, operation)) && !isUnknown(at(layout.code, operation));

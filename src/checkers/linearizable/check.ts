@@ -7,7 +7,7 @@ import { Search } from './search.ts';
 export type LinearizabilityVerdict<Input, Output> =
   | { readonly type: 'linearizable' }
   | { readonly type: 'not-linearizable'; readonly counterExample: CounterExample<Input, Output> }
-  /** Gave up after so many steps: it may be either. */
+  /** The step limit was reached, so the history may or may not be linearizable. */
   | { readonly type: 'undecided'; readonly steps: number };
 
 export interface LinearizabilityOptions {
@@ -16,11 +16,11 @@ export interface LinearizabilityOptions {
 }
 
 /**
- * Whether what clients saw of an object can be explained by each operation taking effect at one moment
- * between its call and its return (Herlihy and Wing, 1990). The history may be in any order. The parts that
- * the model names are checked one by one, the shortest first; each may take its share of the steps that are
- * left. Deciding is NP-complete (Gibbons and Korach, 1997); real histories take little more than a step for
- * each operation and each other that it overlaps.
+ * Checks whether the clients' history of an object can be explained by each operation taking effect at one
+ * moment between its call and its return (Herlihy and Wing, 1990). The history may be in any order. The parts
+ * that the model names are checked one by one, the shortest first; each may take its share of the steps that
+ * are left. Deciding is NP-complete (Gibbons and Korach, 1997); real histories take little more than a step
+ * for each operation and each other that it overlaps.
  *
  * Throws HoldfastError `invalid_argument` for an operation that returns before its call, and
  * `resource_exhausted` beyond the bounds in limits.ts.

@@ -14,17 +14,20 @@ export const limits = {
   memoBytesMax: 1 << 28,
   /** The overhead of a remembered configuration, besides its characters. */
   memoEntryBytes: 64,
-  /** A counter-example is first looked for in so many operations before the one that cannot be placed. */
+  /**
+   * Window sizes: a counter-example is first sought among this many operations before the one that cannot be
+   * placed.
+   */
   windows: [8, 32, 128, 512, 2_048],
   /** Characters of an operation or a state in a counter-example. */
   textCharsMax: 60,
   /**
-   * Operations of a counter-example that are drawn: the last so many. Those that only explain what others saw
-   * are left out when there would be more.
+   * Maximum operations drawn in a counter-example, counted from the end. Beyond it, those that only explain
+   * other results are omitted.
    */
   drawnMax: 40,
   /** Columns of a diagram. A wider one becomes a list. */
   diagramColumnsMax: 200,
-  /** Operations of an order that are named: the last so many. */
+  /** Maximum operations of an order that are named, counted from the end. */
   namedMax: 20,
 } as const;

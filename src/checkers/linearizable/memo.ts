@@ -1,6 +1,6 @@
 import { limits } from './limits.ts';
 
-/** The configurations a search has been in, as texts: exact, and bounded. */
+/** The configurations that a search has visited, as exact strings, in bounded memory. */
 export class Memo {
   readonly #seen = new Set<string>();
   readonly #bytesMax: number;

@@ -13,8 +13,8 @@ export type KnownOutput<Output> = { readonly output: Output } | undefined;
 export type Effect = 'observes' | 'overwrites' | 'changes';
 
 /**
- * An object as it is when it is used by one client at a time: its sequential specification (Herlihy and
- * Wing, 1990). All functions are pure; a state is never changed in place, and never undefined.
+ * An object's sequential specification: its behaviour with one client at a time (Herlihy and Wing, 1990). All
+ * functions are pure; a state is never changed in place, and never undefined.
  */
 export interface Model<State, Input, Output> {
   initial(): State;

@@ -20,7 +20,7 @@ export interface TimedOperation<Input, Output> {
   readonly answer?: Completion<Output> | undefined;
 }
 
-/** Throws HoldfastError `invalid_argument` for times that cannot be, `resource_exhausted` for too many. */
+/** Throws `invalid_argument` for impossible times, and `resource_exhausted` for too many operations. */
 export function validate(history: readonly TimedOperation<unknown, unknown>[]): void {
   if (history.length > limits.operationsMax) {
     const sentence = `A history has at most ${limits.operationsMax} operations.`;

@@ -4,7 +4,7 @@ import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
 import { Search } from './search.ts';
 
-/** Operations that fit in no order, whatever became of the others of the part. */
+/** Operations that fit no order, whatever the outcome of the part's other operations. */
 export interface Core<Input, Output> {
   readonly kept: ReadonlySet<TimedOperation<Input, Output>>;
   /** The longest order of those kept, with what it needs of the others. */

@@ -1,7 +1,7 @@
 import type { FinalLog, LogEntry } from './history.ts';
 import { type LogViolation, quoted, violation } from './violation.ts';
 
-/** The log that the replicas agree on, the longest of theirs; or what is wrong with them. */
+/** Returns the longest of the replicas' logs if they agree, or else the violation. */
 export function agreedLog(finals: readonly FinalLog[]): readonly LogEntry[] | undefined | LogViolation {
   const longest = finals.reduce<FinalLog | undefined>(
     (best, each) => (best === undefined || each.entries.length > best.entries.length ? each : best),

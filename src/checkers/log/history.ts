@@ -16,7 +16,7 @@ export interface LogEntry {
   readonly content: string;
 }
 
-/** All that a replica holds in the end, in its order. */
+/** A replica's final entries, in order. */
 export interface FinalLog {
   readonly replica: string;
   readonly entries: readonly LogEntry[];
@@ -33,7 +33,7 @@ export interface LogHistory {
   readonly finals: readonly FinalLog[];
 }
 
-/** Throws HoldfastError `invalid_argument` for times that cannot be, `resource_exhausted` for too many. */
+/** Throws `invalid_argument` for impossible times, and `resource_exhausted` for too many operations. */
 export function validateHistory({ appends, reads }: LogHistory): void {
   if (appends.length + reads.length > limits.operationsMax) {
     const sentence = `A history of a log has at most ${limits.operationsMax} operations.`;

@@ -10,7 +10,7 @@ export type LogViolationKind =
   | 'doubled'
   /** An entry that was acknowledged or read is missing. */
   | 'lost'
-  /** Something else stands at the number than what was put there, or read. */
+  /** The number holds another entry than the one that was appended or read there. */
   | 'altered'
   /** A request that began later has the lower number. */
   | 'reordered'

@@ -30,7 +30,7 @@ export interface Tombstone extends Dot {
   readonly version: Version;
 }
 
-/** A replica's state, as far as it is looked at. */
+/** The part of a replica's state that is checked. */
 export interface ReplicaState {
   readonly name: string;
   readonly applied: ReadonlyMap<string, number>;

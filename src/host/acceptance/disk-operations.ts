@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../disk.ts';
 import type { DiskStage } from './disk-stage.ts';
 
-/** Begins an operation; the port's promise that it completes later and once is checked on the way. */
+/** Starts an operation, and checks that it completes asynchronously and exactly once. */
 export function ask<T>(
   stage: DiskStage,
   begin: (done: Done<T>) => void,

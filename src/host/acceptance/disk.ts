@@ -13,7 +13,7 @@ export function diskAcceptance(name: string, make: MakeStage<DiskStage>): void {
       it('makes folders with those above them', on(make, names.makesFolders));
       it('makes no folder where a file is', on(make, names.makesNoFolderOverFile));
       it('lists names', on(make, names.lists));
-      it('opens only what is there, and makes what is asked for', on(make, names.opens));
+      it('opens only existing files, and creates one on request', on(make, names.opens));
       it('opens no folder as a file', on(make, names.opensNoFolder));
       it('renames over an old file at once', on(make, names.renames));
       it('renames between folders and whole folders', on(make, names.renamesBetweenFolders));
@@ -34,7 +34,7 @@ export function diskAcceptance(name: string, make: MakeStage<DiskStage>): void {
       it('syncs', on(make, bytes.syncs));
       it('writes through', on(make, bytes.writesThrough));
       it('does nothing once closed', on(make, bytes.closed));
-      it('closes behind what is under way', on(make, bytes.closesBehind));
+      it('closes after the operations in flight', on(make, bytes.closesBehind));
     });
     describe('room', () => {
       it('fails what needs some while a fault says there is none', on(make, room.needsRoom));

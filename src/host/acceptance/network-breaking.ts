@@ -23,7 +23,7 @@ export async function halfClose(stage: NetworkStage): Promise<void> {
   await stage.until(() => server.has('ended'), 'the end has come');
   const bytes = pattern(200_000, 2);
   writeAll(server, bytes, { pieceBytes: 1000, end: false });
-  await stage.until(() => client.receivedBytes === bytes.byteLength, 'the answer has come');
+  await stage.until(() => client.receivedBytes === bytes.byteLength, 'the response has arrived');
   expectEqualBytes(client.bytes(), bytes);
   expect(client.closes || server.closes).toBe(false);
   server.do((connection) => connection.end());
@@ -147,7 +147,7 @@ export async function neighboursGoOn(stage: NetworkStage): Promise<void> {
   await stage.until(() => accepted.every((end) => end.closes), 'all are closed');
 }
 
-/** Enough for anything that would still come to have come. */
+/** Waits long enough for anything still in flight to arrive. */
 async function anotherRoundTrip(stage: NetworkStage): Promise<void> {
   const pair = await connected(stage);
   pair.server.do((connection) => connection.write(new Uint8Array([1])));

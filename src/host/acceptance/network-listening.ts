@@ -30,7 +30,7 @@ export async function saysInUse(stage: NetworkStage): Promise<void> {
     },
   );
   expect(answers).toBe(0);
-  await stage.until(() => answers > 0, 'an answer');
+  await stage.until(() => answers > 0, 'a response');
   expect(failure?.kind).toBe('in-use');
   expect(failure?.message).not.toBe('');
   listener.close();
@@ -46,7 +46,7 @@ export async function freesItsPort(stage: NetworkStage): Promise<void> {
   expect(free).toBe(false);
   await stage.until(() => free, 'the port is free');
   const refused = connect(stage, { host: stage.host, port });
-  await stage.until(() => refused.closes, 'nobody listens any more');
+  await stage.until(() => refused.closes, 'the listener is gone');
   expect(refused.failure?.kind).toBe('refused');
   const again = await listen(stage, { port });
   expect(again.listener.address.port).toBe(port);
@@ -62,7 +62,7 @@ export async function closesTwice(stage: NetworkStage): Promise<void> {
   let done = 0;
   listener.close(() => done++);
   listener.close(() => done++);
-  await stage.until(() => done === 2, 'both are told');
+  await stage.until(() => done === 2, 'both callbacks have run');
 }
 
 export async function tellsTheRemote(stage: NetworkStage): Promise<void> {

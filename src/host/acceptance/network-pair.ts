@@ -44,7 +44,7 @@ export interface Pair {
   readonly listener: Listener;
 }
 
-/** A connection that stands on both sides. */
+/** Returns a connection that is established on both sides. */
 export async function connected(stage: NetworkStage, onAccept?: (end: Transcript) => void): Promise<Pair> {
   const { listener, accepted } = await listen(stage, onAccept === undefined ? {} : { onAccept });
   const client = connect(stage, listener.address);

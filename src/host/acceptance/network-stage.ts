@@ -7,6 +7,6 @@ export interface NetworkStage extends Stage {
   readonly client: Network;
   /** Where `server` listens and `client` finds it. */
   readonly host: string;
-  /** An address there is no way to. */
+  /** An unreachable address. */
   readonly nowhere: Address;
 }

@@ -88,7 +88,7 @@ export async function backpressure(stage: NetworkStage): Promise<void> {
   );
   await stage.until(
     () => pair.client.events.filter((event) => event === 'drained').length === drainedBefore + 1,
-    'the writer is told that it may go on',
+    'the writer gets drained',
   );
   await finish(stage, pair);
 }

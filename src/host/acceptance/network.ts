@@ -13,12 +13,12 @@ export function networkAcceptance(name: string, make: MakeStage<NetworkStage>): 
       it('says that a port is taken', on(make, listening.saysInUse));
       it('frees its port when it closes, open connections or not', on(make, listening.freesItsPort));
       it('closes twice', on(make, listening.closesTwice));
-      it('tells each side who the other is', on(make, listening.tellsTheRemote));
+      it('reports the remote address to each side', on(make, listening.tellsTheRemote));
       it('accepts many at once', on(make, listening.acceptsMany));
     });
     describe('connecting', () => {
       it('opens later, never inside connect', on(make, listening.opensLater));
-      it('is refused where nobody listens', on(make, listening.isRefused));
+      it('is refused without a listener', on(make, listening.isRefused));
       it('says that there is no way', on(make, listening.isUnreachable));
       it('can be given up before it stands', on(make, listening.isGivenUp));
     });

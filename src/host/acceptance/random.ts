@@ -29,7 +29,7 @@ export function randomAcceptance(name: string, make: () => Random): void {
       for (const count of buckets) expect(Math.abs(count - 2000)).toBeLessThan(400);
     });
 
-    it('gives as many bytes as asked for, in an array of the caller', () => {
+    it('gives as many bytes as requested, in an array of the caller', () => {
       const random = make();
       for (const count of [0, 1, 3, 16, 4095, 4096, 4097, 70_000]) {
         expect(random.bytes(count).byteLength).toBe(count);

@@ -1,4 +1,4 @@
-/** Where an acceptance suite plays: how it lets time pass, and how it clears up. */
+/** The environment of an acceptance suite: how time passes, and how it cleans up. */
 export interface Stage {
   /**
    * Lets the world go on until `condition` holds. The real host waits for it, the simulator runs virtual
@@ -10,7 +10,7 @@ export interface Stage {
 
 export type MakeStage<S extends Stage> = () => S | Promise<S>;
 
-/** Polls between events of the real world. */
+/** Polls a condition in real time, for at most 20 s. */
 export async function untilReal(condition: () => boolean, what: string): Promise<void> {
   const endMs = performance.now() + 20_000;
   while (!condition()) {

@@ -2,8 +2,8 @@ import { expect } from 'vitest';
 import type { Connection, ConnectionHandlers, NetworkFailure } from '../network.ts';
 
 /**
- * The handlers of one end of a connection that write down what happens, and hold the port to its promises
- * all the while: the order of the calls, `closed` once and last, nothing inside a call.
+ * Connection handlers that record events and check the port's contract: the order of the calls, `closed` once
+ * and last, and no callback inside a call.
  */
 export class Transcript implements ConnectionHandlers {
   /** In the order they came; a run of `received` is one. */

@@ -116,7 +116,7 @@ class NodeTimer implements Timer {
     return this.#fire !== undefined;
   }
 
-  /** The callback, once: from here on the timer is over. */
+  /** Returns the callback, once, and ends the timer. */
   take(): () => void {
     const fire = this.#fire as () => void;
     this.#fire = undefined;

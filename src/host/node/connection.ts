@@ -8,8 +8,8 @@ import type { Address, Connection, ConnectionHandlers } from '../network.ts';
 import { networkFailure } from './failure.ts';
 
 /**
- * One TCP connection. With no fault injected both lanes are passed by and bytes go straight between the
- * socket and the handlers.
+ * One TCP connection. With no fault injected both lanes are bypassed and bytes go straight between the socket
+ * and the handlers.
  */
 export class NodeConnection implements Connection {
   readonly remote: Address;
@@ -53,7 +53,7 @@ export class NodeConnection implements Connection {
       this.#pass(0, () => handlers.opened?.());
     });
     socket.on('data', (buffer: Buffer) => {
-      // Not a Buffer: the slice of one is no copy, which those who hold a Uint8Array rely on.
+      // Not a Buffer, whose `slice` does not copy as users of a Uint8Array expect.
       const bytes = new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength);
       this.#pass(bytes.byteLength, () => handlers.received(bytes));
       if (this.#inward.heldBytes > limits.connectionQueueBytesMax) socket.pause();

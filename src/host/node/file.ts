@@ -6,10 +6,10 @@ import { diskFailure } from './failure.ts';
 /** Whether an operation needs disk space. Those that do fail while a disk-full fault is active. */
 export type Need = 'room' | 'nothing';
 
-/** Lets an operation start, later, or at once fail, as the injected faults say. */
+/** Starts an operation, delays it or fails it at once, according to the injected faults. */
 export type Gate = (need: Need, start: () => void, refuse: (failure: DiskFailure) => void) => void;
 
-/** More than this in one system call is cut by some platforms without a word. */
+/** Some platforms silently truncate larger transfers in one system call. */
 const transferBytesMax = 1024 * 1024 * 1024;
 
 /**

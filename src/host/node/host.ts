@@ -14,7 +14,7 @@ export interface NodeHostOptions {
   readonly faultsAllowed: boolean;
 }
 
-/** The real world, for composition roots: the clock, randomness, network and disk of this machine. */
+/** Returns the real host, for composition roots: this machine's clock, randomness, network and disk. */
 export function nodeHost(options: NodeHostOptions): Host {
   const faults = new Faults({ allowed: options.faultsAllowed });
   const clock: Clock = new NodeClock(faults);

@@ -6,7 +6,7 @@ import type { Random } from '../random.ts';
  */
 const batchBytes = 4096;
 
-/** The operating system's randomness, fit for secrets. Bytes are handed out once and wiped behind. */
+/** The operating system's randomness, suitable for secrets. Bytes are returned once and then wiped. */
 export class NodeRandom implements Random {
   readonly #batch = new Uint8Array(batchBytes);
   readonly #view = new DataView(this.#batch.buffer);

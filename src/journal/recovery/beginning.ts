@@ -21,10 +21,10 @@ export type Beginning =
   | { readonly kind: 'newer'; readonly name: string };
 
 /**
- * The newest whole snapshot. One older than a damaged one, or the empty beginning, will do only if all
- * records in between are there. The empty one will not do for a snapshot at 0: that says what no record does,
- * such as a state that a peer has sent. While the records from 0 on are there it is not removed, so where
- * none is found beside them none was made.
+ * Chooses the newest intact snapshot. One older than a damaged one, or the empty state, is acceptable only if
+ * all records in between exist. The empty state cannot replace a snapshot at position 0, which holds data
+ * that no record does, such as a state received from a peer. Such a snapshot is kept as long as the records
+ * from 0 on, so if none is found beside them, none was made.
  */
 export function* chooseBeginning(
   place: Place,

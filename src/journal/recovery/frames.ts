@@ -51,9 +51,12 @@ interface Visited {
   readonly sequence: number;
   /** Total length of the complete frames. */
   readonly length: number;
-  /** Where the last of them that begins a write stands. */
+  /** The offset of the last frame that begins a write. */
   readonly lastWrite: number | undefined;
-  /** undefined: all that is wanted or all there is; cut: the bytes end within a frame; else a problem. */
+  /**
+   * Undefined if all wanted or available frames were read, `cut` if the bytes end within a frame, or else the
+   * problem.
+   */
   readonly end: 'cut' | string | undefined;
   /** Size of the truncated frame, as far as it is known. */
   readonly cutBytes: number;

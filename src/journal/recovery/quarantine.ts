@@ -3,7 +3,7 @@ import { asideName, type Listing, nextTurn, segmentName } from '../names.ts';
 import { type Place, withFile } from '../place.ts';
 import { ask, attempt, StepFailure, type Steps } from '../steps.ts';
 
-/** Keeps what is damaged for inspection, out of the way of every later recovery. */
+/** Keeps damaged bytes for inspection, where later recoveries ignore them. */
 export class Quarantine {
   readonly #place: Place;
   readonly #turn: number;
@@ -32,7 +32,7 @@ export class Quarantine {
     segments: readonly S[],
     offset: number,
   ): Steps<readonly S[]> {
-    // The first keeps what stands before the damage.
+    // The first segment keeps its records before the damage.
     const gone = segments.slice(offset === 0 ? 0 : 1);
     for (const segment of [...gone].reverse()) yield* this.file(segmentName(segment.number));
     const [first] = segments;

@@ -5,10 +5,10 @@ import { ask, attempt, StepFailure, type Steps } from '../steps.ts';
 import type { LastWrite } from './walk.ts';
 
 /**
- * Makes durable what a recovery is about to build on. The last write may be seen and not be on the medium:
- * its process was killed before it went through, or it failed and the system kept in memory what it could
- * not write (Rebello et al., "Can Applications Recover from fsync Failures?", 2020). A sync would not help in
- * the second case, so it is written again. All writes before it had gone through when it began.
+ * Makes the last write durable before recovery builds on it. It may be readable without being on the medium:
+ * its process was killed before it went through, or it failed and the system kept in memory what it could not
+ * write (Rebello et al., "Can Applications Recover from fsync Failures?", 2020). A sync would not help in the
+ * second case, so it is written again. All writes before it had gone through when it began.
  */
 export function* secure({ disk, folder }: Place, { number, from, to }: LastWrite): Steps<void> {
   const path = `${folder}/${segmentName(number)}`;

@@ -11,7 +11,7 @@ export type SnapshotVerdict =
   | { readonly kind: 'newer'; readonly version: number }
   | { readonly kind: 'damaged'; readonly damage: Damage };
 
-/** Reads all of a snapshot; hands out nothing. */
+/** Verifies a whole snapshot without replaying it. */
 export function* verifySnapshot(place: Place, position: number): Steps<SnapshotVerdict> {
   const name = snapshotName(position);
   return yield* withFile(place, name, (file) => verifyFile(file, name, position));

@@ -5,7 +5,7 @@ import { Subject } from './subject.ts';
 /** In one run: every recovery reads them all again. */
 const recordsMax = 1000;
 
-/** A replaced disk is another journal: what that means is for those who replicate to say. */
+/** A replaced disk is a different journal, which is a matter for the replication layer. */
 const kinds: readonly FaultKind[] = [
   'crash',
   'power-cut',

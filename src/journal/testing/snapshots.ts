@@ -169,7 +169,7 @@ export async function fallBackToBeginning(stage: JournalStage): Promise<void> {
   await next.close();
 }
 
-/** It says what no record does, as the state that a peer has sent. */
+/** The snapshot holds data that no record does, like a state received from a peer. */
 export async function beginning(stage: JournalStage): Promise<void> {
   let opened = await open(stage);
   await opened.snapshot(record('sent'));

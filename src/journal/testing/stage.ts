@@ -13,7 +13,7 @@ import {
 export interface JournalStage {
   readonly host: Pick<Host, 'disk' | 'clock' | 'faults'>;
   readonly folder: string;
-  /** Where every byte of a file should be tried: a disk that takes its time tries only every so many. */
+  /** The stride of tests that try every byte of a file. A slow disk uses a larger one. */
   readonly byteStep: number;
   until(condition: () => boolean, what: string): Promise<void>;
   close?(): void;

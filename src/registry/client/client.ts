@@ -46,10 +46,7 @@ export interface Announcement {
   withdraw(done: (confirmed: boolean) => void): void;
 }
 
-/**
- * A client of one or more registries. Throws `invalid_argument` for an address or a name that cannot be
- * one.
- */
+/** Creates a client of one or more registries. Throws `invalid_argument` for an invalid address or name. */
 export function createRegistryClient(options: RegistryClientOptions): RegistryClient {
   const registries = options.registries.map(registryAddress);
   if (registries.length === 0) throw new HoldfastError('invalid_argument', 'Name at least one registry.');

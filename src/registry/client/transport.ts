@@ -20,7 +20,7 @@ export interface WatchListener {
   opened(): void;
   /** Bytes of the stream: server-sent events. */
   received(chunk: Uint8Array): void;
-  /** There is no stream (any more). The last call. */
+  /** The stream has ended, or could not be opened. This is the last call. */
   ended(why: string): void;
 }
 

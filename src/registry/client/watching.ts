@@ -13,7 +13,7 @@ import type { RegistryTransport } from './transport.ts';
 type Listener = (view: DiscoveryView) => void;
 type ConnectEffect = Extract<ViewEffect, { type: 'connect' }>;
 
-/** Runs the view of one service: one stream to one registry at a time, shared by all who listen. */
+/** Runs the view of one service: one stream to one registry at a time, shared by all listeners. */
 export class ServiceWatch {
   readonly #service: string;
   readonly #host: Host;

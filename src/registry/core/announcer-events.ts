@@ -24,7 +24,7 @@ export type RegistrationResponse =
   /** Another incarnation has taken the place, or this one was removed. */
   | { readonly result: 'fenced'; readonly why: string }
   | { readonly result: 'key-refused' }
-  /** The registry does not take this announcement; repeating it soon is of no use. */
+  /** The registry rejects this registration, and a quick retry will not help. */
   | { readonly result: 'rejected'; readonly why: string }
   /** No response arrived, or a retryable error. */
   | { readonly result: 'failed'; readonly why: string };

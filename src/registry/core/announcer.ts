@@ -50,7 +50,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     this.#sequence = options.sequence;
   }
 
-  /** How it stands with this registry. */
+  /** The status of the registration with this registry. */
   get standing(): Standing {
     return this.#standing;
   }

@@ -1,6 +1,6 @@
 /**
- * Incarnations that are gone for good: none of them may come back, however late its renewal arrives.
- * Bounded; the oldest is forgotten first, long after anything of it can still be on its way.
+ * Incarnations that are gone for good: none of them may come back, however late its renewal arrives. Bounded;
+ * the oldest is forgotten first, long after anything of it can still be in flight.
  */
 export class Fences {
   readonly #sizeMax: number;

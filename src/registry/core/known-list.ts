@@ -17,7 +17,7 @@ export class KnownList {
   /** In the order of ids. Never changed, always replaced: callers hold on to it. */
   #shown: readonly Instance[] = [];
 
-  /** How many are shown on past word alone. */
+  /** The number of instances shown only because an earlier stream listed them. */
   get kept(): number {
     return this.#kept.size;
   }
@@ -53,7 +53,7 @@ export class KnownList {
     this.#show(id);
   }
 
-  /** From now on only the registry's word counts. */
+  /** Drops the instances that the registry has not confirmed. */
   settle(): void {
     if (this.#kept.size === 0) return;
     this.#kept.clear();

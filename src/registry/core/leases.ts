@@ -216,7 +216,10 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
     this.#effects.push({ type: 'broadcast', frame: { type: 'alive', position: this.position } });
   }
 
-  /** Leases run out one after the other, as they were renewed: silent is who has missed a renewal by now. */
+  /**
+   * Leases expire one by one, in the order of their renewals, so an instance counts as silent once it has
+   * missed a renewal.
+   */
   #expire(nowMs: number): void {
     const due: { readonly service: string; readonly id: string }[] = [];
     let silent = 0;

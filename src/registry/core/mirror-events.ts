@@ -8,7 +8,7 @@ export interface StoreStatus {
   readonly warming: boolean;
 }
 
-/** A change as it stands in the shared store's history. */
+/** A change as stored in the shared store's history. */
 export interface StoredChange {
   readonly epoch: string;
   readonly change: Change;
@@ -38,7 +38,7 @@ export type MirrorEvent =
       readonly from?: Position | undefined;
     }
   | { readonly type: 'unwatch'; readonly watcher: number }
-  /** Wants to know when the mirror shows what the store said. */
+  /** Requests a notification when the mirror has reached the store's status. */
   | { readonly type: 'await'; readonly request: number; readonly word: StoreStatus }
   | { readonly type: 'give-up'; readonly request: number };
 

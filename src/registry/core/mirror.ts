@@ -102,7 +102,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     this.#failing = undefined;
     const isBehind = this.#ahead !== undefined && nowMs - this.#ahead.sinceMs > limits.storeBehindMs;
     if (this.#position?.epoch !== word.position.epoch || isBehind || wasAway) this.#load();
-    // The earlier word is kept: who waited for the latest would wait for ever while changes go on.
+    // Keeps the earlier status: waiting for the latest would never end while changes continue.
     this.#ahead ??= { word, sinceMs: nowMs };
     this.#catchUp(nowMs);
   }
@@ -130,7 +130,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     this.#catchUp(nowMs);
   }
 
-  /** The changes from where the mirror stands to `to`; undefined when some are not kept. */
+  /** The changes from the mirror's position to `to`, or undefined if some are no longer kept. */
   #missedIn(to: Position, changes: readonly Change[]): readonly Change[] | undefined {
     if (this.#position?.epoch !== to.epoch) return undefined;
     const { revision } = this.#position;
@@ -184,7 +184,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     if (listed?.size === 0) this.#services.delete(service);
   }
 
-  /** Says what the store has confirmed, once the mirror stands where the store stood then. */
+  /** Reports the status that the store confirmed, once the mirror has reached its position. */
   #catchUp(nowMs: number): void {
     this.#answerAwaiting();
     if (this.#ahead === undefined || this.#position === undefined) return;

@@ -8,8 +8,8 @@ export interface Sighting {
 }
 
 /**
- * Most instances do not die within one moment; a registry that is cut off sees just that. When more than half
- * of those listed fail together, and at least `limits.massExpiryMin`, nothing that is due is dropped for
+ * Instances rarely all die at once, but that is what a partitioned registry sees. When more than half of
+ * those listed fail together, and at least `limits.massExpiryMin`, nothing that is due is dropped for
  * `limits.massExpiryHoldMs`. Once most are back the others have `limits.massExpiryRecoverMs`.
  *
  * Invariants: a hold never lasts longer than it was first given; it ends when nothing is due any more.

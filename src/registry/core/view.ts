@@ -10,7 +10,7 @@ import type { ViewEffect, ViewEvent } from './view-events.ts';
 
 /** Moments at which something is due; undefined when nothing is. */
 interface Due {
-  /** The stream must have been opened, or must have said something, by then. */
+  /** The stream must have opened, or delivered a frame, within this time. */
   silenceMs?: number | undefined;
   reconnectMs?: number | undefined;
   /** Knowing nothing until then means `unreachable`. */
@@ -57,7 +57,7 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
     readonly registries: readonly string[];
     readonly confirmBeats?: number | undefined;
   }) {
-    assert(options.registries.length > 0, 'a watcher has a registry to ask');
+    assert(options.registries.length > 0, 'a watcher has at least one registry');
     this.#service = options.service;
     this.#registries = options.registries;
     this.#confirmBeats = options.confirmBeats ?? limits.confirmBeats;
@@ -71,7 +71,7 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
     return this.#position;
   }
 
-  /** Whether a stream stands that has carried something. */
+  /** Whether a stream is open and has delivered a frame. */
   get connected(): boolean {
     return this.#reached === true;
   }
@@ -183,7 +183,10 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
     }
   }
 
-  /** Once all of them have, there is nothing to wait for. Silence is waited out: it may be our own fault. */
+  /**
+   * Once all registries have refused, there is nothing to wait for. Silence is waited out, because its cause
+   * may be local.
+   */
   #refused(why: string, nowMs: number, random: number): void {
     this.#lost(why);
     this.#failed(why, nowMs, random);

@@ -46,7 +46,7 @@ export class Watchers {
     watcher?.end(why);
   }
 
-  /** To all; a change only to those who watch its service. */
+  /** Sends a frame to all watchers, or a change to the watchers of its service. */
   broadcast(frame: WatchFrame): void {
     const only = frame.type === 'change' ? frame.change.service : undefined;
     for (const number of [...this.#begun]) {

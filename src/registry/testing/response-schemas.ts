@@ -21,9 +21,11 @@ export const serviceReply = z.object({
 export const servicesReply = z.object({
   revision: z.int(),
   warming: z.boolean(),
-  /** While expiry is held back: so many of so many fell silent together, and for how long at most. */
+  /**
+   * During self-preservation: how many of all instances fell silent together, and the longest remaining hold.
+   */
   held: z.object({ silent: z.int(), total: z.int(), remainingMs: z.number() }).optional(),
-  /** The same of instances that are probed: so many of so many fail together. */
+  /** The same for probed instances: how many of all fail together. */
   probesHeld: z.object({ failing: z.int(), total: z.int(), remainingMs: z.number() }).optional(),
   services: z.record(serviceName, z.array(instance)),
 });

@@ -27,7 +27,7 @@ export interface StoreStage {
   pass(ms: number): Promise<void>;
   /** Lets time pass until `condition` holds; rejects, saying `what`, when it does not within 20 s. */
   until(condition: () => boolean, what: string): Promise<void>;
-  /** Nothing of the store runs for so long. */
+  /** Pauses the whole store for `ms`. */
   stall(ms: number): Promise<void>;
   close(): Promise<void>;
 }
@@ -140,7 +140,7 @@ export class WatchSession {
     return told.map((frame) => frameLine(frame, epoch));
   }
 
-  /** The lines, once there are so many. */
+  /** Resolves to the lines once there are `count` of them. */
   async told(count: number): Promise<readonly string[]> {
     await this.#session.stage.until(() => this.lines.length >= count, `${count} frames`);
     return this.lines;

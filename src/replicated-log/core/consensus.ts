@@ -30,7 +30,7 @@ export class Consensus {
   #isLeaderLost = false;
   /** Up to here the log is known to be that of the term's leader. */
   #verified = 0;
-  /** A snapshot stands in the place of the log, and is not durable yet: nothing can be put behind it. */
+  /** A snapshot has replaced the log but is not durable yet, so nothing can be appended. */
   #isSaving = false;
   #refusing: 'full' | 'busy' | undefined;
 
@@ -50,7 +50,7 @@ export class Consensus {
     return this.#leader;
   }
 
-  /** The own disk takes nothing more for now. */
+  /** Whether the local disk refuses appends for now. */
   get isRefused(): boolean {
     return this.#refusing !== undefined;
   }
@@ -127,7 +127,7 @@ export class Consensus {
     const isPromised = message.kind === 'vote' && message.isPreVote && message.isGranted;
     if (message.term > state.term && !isPromised) this.follow(message.term, 'another has a later term');
     if (message.term < state.term) {
-      // A leader that was cut off would go on as such.
+      // A partitioned leader would otherwise continue to lead.
       const isLeader = message.kind === 'append' || message.kind === 'heartbeat';
       if (isLeader) outbox.promise(from, { kind: 'heard', term: state.term, round: 0 });
       return;
@@ -152,7 +152,7 @@ export class Consensus {
     }
   }
 
-  /** Takes the leader's state in the place of the own. False: there is nothing in it that is not here. */
+  /** Replaces the local state with the leader's snapshot. Returns false if the snapshot has nothing new. */
   install(from: Member, { term, head, chunks }: Received): boolean {
     const { state, applied, outbox } = this.#options;
     if (term < state.term || this.#isSaving) return false;
@@ -160,7 +160,7 @@ export class Consensus {
     this.#hearLeader(from);
     if (head.base.index <= applied.index) return false;
     if (state.log.termAt(head.base.index) === head.base.term) {
-      // The log has all of it already, and perhaps entries behind it that were promised (Raft, 7).
+      // The log already has all of it, and perhaps later entries that were acknowledged (Raft, 7).
       this.#verified = Math.max(this.#verified, head.base.index);
       this.#advance(head.base.index);
       return false;

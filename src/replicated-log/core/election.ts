@@ -86,7 +86,7 @@ export class Election {
     return vote === undefined || vote === candidate;
   }
 
-  /** Each rank in a span of its own, so that two rarely stand at once. */
+  /** Each rank has its own time slot, so that two replicas rarely become candidates at once. */
   #turnMs(stepMs: number): number {
     const { id, membership } = this.#state;
     const rank = membership.voters.filter((voter) => voter.id > id).length;

@@ -20,13 +20,13 @@ export interface Seat extends Member {
 }
 
 /**
- * One place of the log. command: for the state machine; members: the seats from here on (thesis, 4.1: in
- * force as soon as it is in a log, committed or not); empty: a new leader's first, which commits what its
- * predecessors have left (Raft, 5.4.2).
+ * One log entry. `command`: for the state machine. `members`: the membership from here on, which applies as
+ * soon as it is in a log, committed or not (thesis, 4.1). `empty`: a new leader's first entry, which commits
+ * its predecessors' entries (Raft, 5.4.2).
  */
 export type Entry = {
   readonly term: number;
-  /** How it stands in the journal and in messages; a command is the end of it. */
+  /** The entry's form in the journal and in messages. A command's bytes are at its end. */
   readonly encoded: Uint8Array;
 } & (
   | { readonly kind: 'command'; readonly request: string; readonly commandBytes: number }
@@ -34,13 +34,13 @@ export type Entry = {
   | { readonly kind: 'empty' }
 );
 
-/** The last entry of a log: who has the later one can lead (Raft, 5.4.1). */
+/** The position of a log's last entry. The replica with the later one can lead (Raft, 5.4.1). */
 export interface Position {
   readonly term: number;
   readonly index: number;
 }
 
-/** Above 0: the first is the more up-to-date; 0: equally so. */
+/** Positive if the first position is more up to date, and 0 if they are equal. */
 export function comparePositions(one: Position, other: Position): number {
   return one.term - other.term || one.index - other.index;
 }

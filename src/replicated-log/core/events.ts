@@ -13,7 +13,7 @@ export type Proposal = {
   readonly request: string;
 };
 
-/** A snapshot of another replica, whole. */
+/** A complete snapshot received from another replica. */
 export interface Received {
   /** The leader's term. */
   readonly term: number;
@@ -23,7 +23,7 @@ export interface Received {
 
 export type Event = { readonly nowMs: number } & (
   | { readonly type: 'start'; readonly condition: DiskCondition }
-  /** The time that `wakeAtMs` says has come. */
+  /** The time given by `wakeAtMs` has come. */
   | { readonly type: 'wake' }
   /** The end of a turn in which something was proposed. */
   | { readonly type: 'flush' }
@@ -36,7 +36,7 @@ export type Event = { readonly nowMs: number } & (
       /** The log takes ownership of these bytes: the caller must not use them again. */
       readonly payload: Uint8Array;
     }
-  /** This process did not run for so long. */
+  /** This process was paused for `pausedMs`. */
   | { readonly type: 'paused'; readonly pausedMs: number }
   /** This many further appended records are durable. */
   | { readonly type: 'durable'; readonly records: number }
@@ -55,7 +55,7 @@ export type Event = { readonly nowMs: number } & (
   | { readonly type: 'shortened'; readonly index: number }
 );
 
-/** A change of the members; one at a time. */
+/** A membership change. Only one is in progress at a time. */
 export type Change =
   | { readonly kind: 'add'; readonly id: number; readonly address: string }
   | { readonly kind: 'remove'; readonly id: number };
@@ -84,7 +84,7 @@ export type Effect =
   | { readonly type: 'save-snapshot' }
   /** Writes down that this disk has forgotten promises, then `doubt-noted`. */
   | { readonly type: 'note-doubt' }
-  /** There is nothing to doubt any more: what was written down can go. */
+  /** Recovery is complete, so the recovery marker can be removed. */
   | { readonly type: 'clear-doubt' }
   | { readonly type: 'answer'; readonly asker: RequestToken; readonly answer: ProposalResult }
   | { readonly type: 'read-answer'; readonly asker: RequestToken; readonly answer: ReadResult }
@@ -110,5 +110,5 @@ export type Report =
   | { readonly type: 'stranger' }
   | { readonly type: 'recollected'; readonly tookMs: number }
   | { readonly type: 'handover'; readonly to: number }
-  /** A peer has sent what is none of ours. */
+  /** A peer has sent invalid data. */
   | { readonly type: 'malformed'; readonly from: string; readonly what: string };

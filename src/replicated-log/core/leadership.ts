@@ -35,7 +35,7 @@ export class Leadership {
   #proposedBytes = 0;
   /** The first entry of this term. */
   readonly #first: number;
-  /** Up to here the log is on the own disk. */
+  /** The log is durable on the local disk up to this index. */
   #own = 0;
   #round = 0;
   #isRoundDue = false;
@@ -90,9 +90,7 @@ export class Leadership {
     this.#seat();
   }
 
-  /**
-   * Writes what was proposed, and sends to everybody what they lack, beside the own disk (thesis, 10.2.1).
-   */
+  /** Writes the proposed entries, and replicates them in parallel with the local write (thesis, 10.2.1). */
   flush(commit: number): void {
     const { state } = this.#options;
     if (state.hasUnwritten) {
@@ -175,7 +173,10 @@ export class Leadership {
     );
   }
 
-  /** The voters that have kept up for long enough, the highest id first; above the own unless any will do. */
+  /**
+   * The voters that have kept up for long enough, highest id first. Unless `isAny`, only those with an id
+   * above the local one.
+   */
   successors(steadySinceMs: number, isAny: boolean): readonly Seat[] {
     const { state, buffers } = this.#options;
     const closeEntries = buffers.messagesInFlightMax * 64;

@@ -6,9 +6,9 @@ const shiftEntriesMin = 1_024;
 const shiftBytesMin = 1024 * 1024;
 
 /**
- * The log in memory: entries from behind `base` on, which stands for everything before. Entries are put in at
- * the end, cut off there when a leader has others (Raft, 5.3), and dropped at the front when snapshots cover
- * them. It knows nothing of commitment or disks.
+ * The in-memory log: the entries after `base`, which summarises all earlier ones. Entries are appended at the
+ * end, truncated there when they conflict with a leader's (Raft, 5.3), and dropped at the front when
+ * snapshots cover them. It knows nothing of commitment or disks.
  */
 export class Log {
   #base: Position;
@@ -37,7 +37,7 @@ export class Log {
     return this.#base.index + this.#entries.length - this.#dropped;
   }
 
-  /** Undefined for an index that is not here, before the base or behind the end. */
+  /** Returns undefined for an index before the base or after the end. */
   termAt(index: number): number | undefined {
     if (index === this.#base.index) return this.#base.term;
     return this.entryAt(index)?.term;
@@ -56,13 +56,13 @@ export class Log {
     this.#bytes += entry.encoded.byteLength;
   }
 
-  /** Cuts off the entry at `index` and all behind it. */
+  /** Removes the entry at `index` and all later ones. */
   truncate(index: number): void {
     assert(index > this.#base.index, 'what a snapshot covers is not cut off');
     while (this.lastIndex >= index) this.#bytes -= this.#entries.pop()?.encoded.byteLength ?? 0;
   }
 
-  /** From `index` on, as many as fit into so many bytes, and one at least. */
+  /** Returns the entries from `index` on that fit into `bytesMax`, but at least one. */
   batch(index: number, bytesMax: number): Entry[] {
     const batch: Entry[] = [];
     let bytes = 0;
@@ -75,7 +75,7 @@ export class Log {
     return batch;
   }
 
-  /** All behind `index`, for a snapshot that is written while the log goes on. */
+  /** Returns all entries after `index`, for a snapshot that is written while the log grows. */
   tail(index: number): Entry[] {
     return this.#entries.slice(index - this.#base.index + this.#dropped);
   }
@@ -109,7 +109,7 @@ export class Log {
     this.#droppedBytes = 0;
   }
 
-  /** Begins anew behind a snapshot that another replica has sent. */
+  /** Restarts the log after a snapshot received from another replica. */
   reset(base: Position): void {
     this.#base = base;
     this.#entries = [];

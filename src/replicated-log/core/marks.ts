@@ -1,7 +1,7 @@
 /**
- * How much each of the others has promised: a replica counts the votes and entries it has made durable and
- * says the count, its mark, with all that it sends. Who comes back with less than others remember of him has
- * got another disk, or an old copy of his own, and has forgotten promises.
+ * Tracks how much each peer has promised. A replica counts the votes and entries that it has made durable,
+ * and includes this count, its mark, in every message. A replica that returns with a lower mark than its
+ * peers remember has a new disk or an old copy, and has forgotten promises.
  */
 export class Marks {
   readonly #marks = new Map<number, number>();

@@ -66,7 +66,7 @@ export class Membership {
     this.#history.push({ index, seats: this.#whereTheyAre(seats) });
   }
 
-  /** Entries from `index` on are cut off. */
+  /** Forgets the configurations from `index` on, because the log is truncated there. */
   truncate(index: number): void {
     this.#history = this.#history.filter((each, at) => at === 0 || each.index < index);
   }

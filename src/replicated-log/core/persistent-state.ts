@@ -27,7 +27,7 @@ export class PersistentState {
   readonly #options: PersistentStateOptions;
   #ballot: Ballot = { term: 0, vote: undefined };
   #owner: number | undefined;
-  /** The last entry that was handed to the journal. */
+  /** The last entry passed to the journal. */
   #written = 0;
   /** Promises that are durable, ever. */
   #mark = 0;
@@ -103,7 +103,7 @@ export class PersistentState {
     if (entry.kind === 'members') this.membership.change(this.log.lastIndex, entry.seats);
   }
 
-  /** Cuts off what is there from `index` on. The next write says so to the disk. */
+  /** Truncates the log from `index` on. The next write records this on disk. */
   truncate(index: number): void {
     this.log.truncate(index);
     this.membership.truncate(index);
@@ -139,7 +139,7 @@ export class PersistentState {
     for (const { run } of this.#waiting.splice(0, first < 0 ? this.#waiting.length : first)) run();
   }
 
-  /** Another replica's snapshot stands in the place of the log. */
+  /** Replaces the log with another replica's snapshot. */
   reset(base: Position, seats: readonly Seat[]): void {
     this.log.reset(base);
     this.membership.reset(base.index, seats);
@@ -152,7 +152,7 @@ export class PersistentState {
     return {
       id,
       ballot,
-      // With all that is on its way: the snapshot counts only once that is durable.
+      // Includes the pending writes, because the snapshot counts only once they are durable.
       mark: this.#mark + this.#underWay.filter((isPromise) => isPromise).length,
       marks: marks.all(),
       base: { index, term: must(log.termAt(index), 'the term of what is applied') },

@@ -62,7 +62,7 @@ export class Progress {
     this.#isWaiting = false;
   }
 
-  /** A snapshot up to `index` is on its way. */
+  /** Records that a snapshot up to `index` is being sent. */
   sendingSnapshot(index: number): void {
     this.#probe(index + 1);
     this.state = 'snapshot';

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter } from '../../std/index.ts';
 import { limits } from '../limits.ts';
 
-/** Where a command took effect, and what came of it. One proposed again took effect where it first did. */
+/** The index at which a command was applied, and its result. A repeated proposal gets those of the first. */
 export interface Applied {
   readonly index: number;
   readonly result: Uint8Array;

@@ -55,7 +55,7 @@ export type OpenedLog =
   /** One sentence about what happened, and one about what to do. */
   | { readonly ok: false; readonly message: string };
 
-/** Opens a replica: reads its journal, then begins to live. `done` is called once, later. */
+/** Opens a replica: replays its journal, then starts it. `done` is called once, asynchronously. */
 export function openReplicatedLog(options: ReplicatedLogOptions, done: (opened: OpenedLog) => void): void {
   checkMembers(options);
   new Opening(options, done).start();
@@ -92,8 +92,8 @@ class Opening {
   }
 
   /**
-   * Damage is written down before it is repaired. What the disk has lost the others have; until they have
-   * said so the replica takes no part.
+   * Damage is recorded before it is repaired. The peers have what the disk has lost, and the replica does not
+   * participate until they have reported it.
    */
   #open(onDamage: 'stop' | 'truncate'): void {
     const { host, segmentBytes, fatal, observe = ignore } = this.#options;

@@ -88,10 +88,7 @@ export class Peers {
     }
   }
 
-  /**
-   * A link that takes nothing more is of no use: it is dialled anew, and the core finds out what is
-   * missing.
-   */
+  /** A link that refuses messages is unusable. It is dialled again, and the core detects what is missing. */
   send(to: string, kind: number, payload: Uint8Array): void {
     const link = this.#up.get(to);
     const { traces } = this.#options;

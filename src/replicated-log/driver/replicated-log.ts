@@ -67,7 +67,7 @@ export interface LogParts {
   readonly observe: Observe<LogEvent>;
 }
 
-/** One replica of the log, running: its core, with its journal, its links and its clock. */
+/** A running replica of the log: its core, journal, links and clock. */
 export class ReplicatedLog {
   readonly #parts: LogParts;
   readonly #replica: Replica;

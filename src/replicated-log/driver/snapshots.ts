@@ -19,9 +19,9 @@ export interface SnapshotsOptions {
 }
 
 /**
- * Snapshots in the own journal: when it has grown, so that a start does not have to read all there ever was
- * (Raft, 7); and at once when another replica's state has taken the place of the own. What fails is tried
- * again after a while.
+ * Takes snapshots of the local journal: when it has grown, so that a start need not replay the whole history
+ * (Raft, 7), and at once when another replica's state has replaced the local one. A failure is retried after
+ * a delay.
  */
 export class Snapshots {
   readonly #options: SnapshotsOptions;

@@ -4,7 +4,7 @@ import type { LogBuffers } from '../limits.ts';
 import { decodeRecord } from '../records.ts';
 import { SnapshotReader, snapshotOf } from '../snapshot.ts';
 
-/** The journal of a core, as the test keeps it: a snapshot, and the records behind it. */
+/** A core's journal, as the test keeps it: a snapshot, and the records after it. */
 export class CoreDisk {
   snapshot: readonly Uint8Array[] = [];
   records: Uint8Array[] = [];

@@ -20,7 +20,7 @@ import { ListMachine } from './list-machine.ts';
 
 export type WithoutTime<E> = E extends Event ? Omit<E, 'nowMs'> : never;
 
-/** On its way from one replica to another. */
+/** A message in flight between two replicas. */
 export type Parcel = { readonly from: string; readonly to: string } & (
   | { readonly type: 'message'; readonly kind: number; readonly payload: Uint8Array }
   | { readonly type: 'snapshot'; readonly received: Received }
@@ -28,7 +28,7 @@ export type Parcel = { readonly from: string; readonly to: string } & (
 
 export interface CoreNetworkOptions {
   readonly buffers?: Partial<LogBuffers>;
-  /** By address: what stands in its journal at first. */
+  /** The initial contents of each replica's journal, by address. */
   readonly journals?: Readonly<Record<string, readonly LogRecord[]>>;
   readonly recallPatienceMs?: number;
 }
@@ -41,8 +41,8 @@ interface Incarnation {
 }
 
 /**
- * Cores of replicas without drivers: time, the disks and the network are the test's own. Nothing becomes
- * durable and nothing arrives until it says so. Ids are given in the order of the addresses, from 1 on.
+ * Replica cores without drivers. The test controls time, the disks and the network: nothing becomes durable
+ * or arrives until it says so. Ids follow the order of the addresses, from 1.
  */
 export class CoreNetwork {
   nowMs = 0;
@@ -103,7 +103,10 @@ export class CoreNetwork {
     return disk;
   }
 
-  /** Reads its journal, and is linked to all others that are up. Who joins later knows those before it. */
+  /**
+   * Replays a replica's journal, and links it to all running replicas. A replica that joins later knows the
+   * earlier ones.
+   */
   start(address: string): void {
     const { recallPatienceMs = limits.recallPatienceMs } = this.#options;
     if (!this.addresses.includes(address)) this.addresses.push(address);
@@ -222,7 +225,7 @@ export class CoreNetwork {
     throw new Error('The replicas do not come to rest.');
   }
 
-  /** Time goes on to when this replica wants to be woken, and it alone is. */
+  /** Advances time to this replica's next wake-up, and wakes only it. */
   wake(address: string): void {
     this.nowMs = Math.max(this.nowMs, this.replica(address).wakeAtMs);
     this.do(address, { type: 'wake' });
@@ -246,14 +249,19 @@ export class CoreNetwork {
     throw new Error(`Time stands still at ${this.nowMs} ms: somebody wants to be woken again and again.`);
   }
 
-  /** Time goes on until this one wants to lead. It may wake before for other reasons, or never stand. */
+  /**
+   * Advances time until this replica becomes a candidate. It may wake earlier for other reasons, or never
+   * become one.
+   */
   stand(address: string): void {
     const { length } = this.reports;
     const hasStood = (): boolean => this.reports.slice(length).some(({ type }) => type === 'election');
     for (let times = 0; times < 5 && !hasStood(); times++) this.wake(address);
   }
 
-  /** This one stands before the others do. If they elect it, its first entry is still on its way. */
+  /**
+   * Makes this replica a candidate before the others. If it is elected, its first entry is still in flight.
+   */
   elect(address: string, delivered: (parcel: Parcel) => void = () => {}): void {
     this.stand(address);
     for (let votes = 0; votes < 1_000; votes++) {

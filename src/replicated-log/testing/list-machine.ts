@@ -1,6 +1,6 @@
 import type { StateMachine } from '../machine.ts';
 
-/** A list that commands add their text to. Who adds gets the place, from 0 on. */
+/** A list to which each command appends its text. The result is the text's index, from 0. */
 export class ListMachine implements StateMachine {
   texts: string[] = [];
 

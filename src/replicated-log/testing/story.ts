@@ -17,7 +17,7 @@ export class Story {
     this.#lines = lines;
   }
 
-  /** Goes on with other replicas. */
+  /** Continues the story with other replicas. */
   next(network: CoreNetwork): Story {
     return new Story(network, '', this.#lines);
   }

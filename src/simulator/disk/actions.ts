@@ -11,7 +11,7 @@ import type { Medium, Outcome } from './medium.ts';
 export interface DiskOptions {
   readonly medium: Medium;
   readonly timeline: Timeline;
-  /** The machine's: an operation goes on when the process that began it is gone. */
+  /** The machine's lifetime: an operation continues after the process that began it has ended. */
   readonly system: Lifetime;
   readonly process: Lifetime;
   readonly post: Post;
@@ -27,7 +27,7 @@ export interface DiskOptions {
  */
 export type OperationKind = 'read' | 'change' | 'room' | 'sync';
 
-/** Lets operations take their time and effect, fail, and report: what files and the disk have in common. */
+/** Simulates the latency, effect, failure and completion of operations, for both files and the disk. */
 export class DiskActions implements Holder {
   readonly medium: Medium;
   readonly prng: Prng;
@@ -52,7 +52,10 @@ export class DiskActions implements Holder {
     return Math.max(0, Math.floor(roomBytes / limits.blockBytes) - this.medium.usedBlocks);
   }
 
-  /** As the holder of a lock: an operation goes on when its process has ended, unless the power went too. */
+  /**
+   * The state as a lock holder. An operation continues after its process has ended, unless the power failed
+   * too.
+   */
   get state(): Holder['state'] {
     if (this.#options.process.alive) return 'alive';
     return this.#underWay > 0 && this.#options.system.alive ? 'dying' : 'gone';

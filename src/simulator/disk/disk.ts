@@ -75,7 +75,7 @@ export class SimulatedDisk implements Disk {
       unlock();
       return { ok: true, value: undefined };
     };
-    // It is let go whatever is said: a process holds it no more, and no disk is needed for that.
+    // The lock is released whatever the outcome, because releasing it needs no disk.
     return { release: (done) => this.#actions.act(`unlock ${path}`, 'read', release, done, unlock) };
   }
 

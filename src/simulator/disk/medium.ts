@@ -140,7 +140,9 @@ export class Medium {
     this.#root.powerCut(prng);
   }
 
-  /** Flips a few bits in one sector of one file. Says where; undefined when no file holds a byte. */
+  /**
+   * Flips a few bits in one sector of one file. Returns the location, or undefined if all files are empty.
+   */
   corrupt(prng: Prng): { readonly path: string; readonly sector: number } | undefined {
     const files = filesUnder(this.#root, '').filter(([, file]) => file.cached.length > 0);
     const chosen = files[prng.below(files.length)];

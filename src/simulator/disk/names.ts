@@ -104,7 +104,8 @@ function apply(change: NameChange): void {
 }
 
 /**
- * Removes the name if it still, or on the medium, stands for that file: a later one must not go with it.
+ * Removes the name only if it still refers to that file, in memory or on the medium, so that a later file of
+ * that name survives.
  */
 function forget(directory: DirectoryNode, name: string, node: Inode | undefined): void {
   if (directory.durable.get(name) === node) directory.durable.delete(name);

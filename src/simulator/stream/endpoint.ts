@@ -7,11 +7,11 @@ import { SendQueue } from './send-queue.ts';
 import type { Post, Wire } from './wire.ts';
 
 /**
- * One end of a reliable byte stream over packets: TCP in small (RFC 9293), kept by the operating system's
- * side of a simulated machine. A three-way opening, so that a replayed `open` never shows as a connection;
- * positions and cumulative acknowledgements; a receive window with probes; retransmission with doubling
- * waits and on three equal acknowledgements (RFC 5681, 6582); reset when a peer it waits for is silent too
- * long. Invariant: after `closed` was posted, nothing else is.
+ * One end of a reliable byte stream over packets: a small TCP (RFC 9293), kept by the operating system's side
+ * of a simulated machine. A three-way handshake, so that a replayed `open` never shows as a connection;
+ * positions and cumulative acknowledgements; a receive window with probes; retransmission with exponential
+ * backoff and on three duplicate acknowledgements (RFC 5681, 6582); reset when a peer it waits for is silent
+ * too long. Invariant: after `closed` was posted, nothing else is.
  */
 export class Endpoint {
   readonly connection: number;
@@ -75,7 +75,7 @@ export class Endpoint {
     else this.#deliver();
   }
 
-  /** The program is gone; the operating system says goodbye for it. */
+  /** The program has exited, so the operating system closes the connection for it. */
   orphan(abruptly: boolean): void {
     if (this.#state === 'closed') return;
     this.#user = undefined;
@@ -220,7 +220,7 @@ export class Endpoint {
       acknowledged,
       Math.min(limits.segmentBytesMax, sent - acknowledged),
     );
-    // The end counts only if it was sent: it may have been said since.
+    // The end counts only if it was sent: it may have been written since.
     this.#send('data', acknowledged, bytes, end && acknowledged + bytes.byteLength < sent);
   }
 

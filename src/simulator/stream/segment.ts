@@ -14,7 +14,7 @@ export interface Segment {
   readonly port: number;
   readonly position: number;
   readonly bytes: Uint8Array;
-  /** The stream ends behind these bytes. */
+  /** The stream ends after these bytes. */
   readonly end: boolean;
   /** Everything before this position has arrived. */
   readonly acknowledged: number;

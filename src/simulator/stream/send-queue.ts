@@ -42,7 +42,7 @@ export class SendQueue {
     return this.#ending;
   }
 
-  /** The end was said, and all of it is acknowledged. */
+  /** Whether the stream was ended and all of it is acknowledged. */
   get finished(): boolean {
     return this.#ending && this.#acknowledged === this.#end;
   }
@@ -86,7 +86,7 @@ export class SendQueue {
     assert(this.#sent <= this.#end, 'no more is sent than was written');
   }
 
-  /** False when it says nothing new. */
+  /** Returns false if the acknowledgement covers nothing new. */
   acknowledge(position: number): boolean {
     if (position <= this.#acknowledged || position > this.#sent) return false;
     this.#acknowledged = position;

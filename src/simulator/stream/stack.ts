@@ -121,7 +121,7 @@ export class Stack {
       endpoint.orphan(this.#internet.prng.chance(0.5));
   }
 
-  /** The power is cut: nothing is said to anybody. */
+  /** Cuts the power, without notifying any peer. */
   powerCut(): void {
     this.#bound.clear();
     this.#endpoints.clear();

@@ -6,11 +6,11 @@ export interface Wire {
   readonly nowMs: () => number;
   readonly silenceMsMax: () => number;
   readonly send: (segment: Omit<Segment, 'connection' | 'toAcceptor' | 'port'>) => void;
-  /** The operating system's own timer: it goes on while the process is paused. */
+  /** Sets a timer of the operating system, which runs even while the process is paused. */
   readonly after: (delayMs: number, run: () => void) => Event;
   /** How many of `length` bytes go into the next packet. */
   readonly cut: (length: number) => number;
-  /** An accepted connection stands. */
+  /** Called when an accepted connection is established. */
   readonly accepted: () => void;
   /** Nothing more arrives for it: forget it, or, when it ended in peace, linger for its peer's sake. */
   readonly leave: (linger: boolean) => void;

@@ -3,7 +3,7 @@ import { Prng } from '../prng.ts';
 /** The variable of the environment that names the only seed to be tried. */
 const variable = 'HOLDFAST_SEED';
 
-/** Tries a check with many seeds. The error of the first that fails says how to try that one alone. */
+/** Runs a check with many seeds. The first failure's error says how to replay that seed alone. */
 export function forSeeds(count: number, check: (prng: Prng) => void): void {
   const chosen = process.env[variable];
   const first = chosen === undefined ? 1 : Number(chosen);

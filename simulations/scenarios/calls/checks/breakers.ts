@@ -32,9 +32,9 @@ export class BreakersCheck implements Check {
       const count = probes.get(endpoint) ?? 0;
       const { isProbing, state } = endpoint.breaker;
       const say = (what: string): void => this.#violations.broken('probe', `${idOf(endpoint)} ${what}`);
-      if (count > 1) say(`has ${count} probes under way`);
-      if (isProbing && count === 0) say('waits for a probe that is not under way');
-      if (!isProbing && count > 0) say('has a probe under way and may get another');
+      if (count > 1) say(`has ${count} probes in flight`);
+      if (isProbing && count === 0) say('waits for a probe that is not in flight');
+      if (!isProbing && count > 0) say('has a probe in flight and may get another');
       if (isProbing && state !== 'half-open') say(`is probed while ${state}`);
     }
   }

@@ -28,7 +28,8 @@ export class EndingsCheck implements Check {
       const isDelivered = effects.some(
         (effect) => effect.type === 'deliver' && effect.call.answered === attempt,
       );
-      if (!isDelivered) this.#violations.broken('ending', 'a good answer does not reach its caller');
+      if (!isDelivered)
+        this.#violations.broken('ending', 'a successful response does not reach its caller');
     }
   }
 

@@ -34,9 +34,9 @@ export class PlacesCheck implements Check {
 
   #look(endpoint: Endpoint, calls = 0, streams = 0): void {
     const say = (what: string): void => this.#violations.broken('places', `${idOf(endpoint)} ${what}`);
-    if (endpoint.inFlight !== calls) say(`counts ${endpoint.inFlight} calls under way, there are ${calls}`);
+    if (endpoint.inFlight !== calls) say(`counts ${endpoint.inFlight} calls in flight, there are ${calls}`);
     if (endpoint.streams !== streams) say(`counts ${endpoint.streams} streams, there are ${streams}`);
-    if (calls > this.#inFlightMax) say(`has ${calls} calls under way, more than ${this.#inFlightMax}`);
+    if (calls > this.#inFlightMax) say(`has ${calls} calls in flight, more than ${this.#inFlightMax}`);
     if (calls + streams === 0) this.#seen.delete(endpoint);
   }
 }

@@ -67,13 +67,13 @@ export class RepeatsCheck implements Check {
     const earlier = sent.slice(0, -1);
     const rivals = earlier.filter((other) => step.underWay.has(other)).length;
     const isHedge = rivals > 0;
-    if (rivals > (terms.hedge === true ? 1 : 0)) say(`${rivals + 1} attempts of a call are under way`);
+    if (rivals > (terms.hedge === true ? 1 : 0)) say(`${rivals + 1} attempts of a call are in flight`);
     if (sent.length > 3) say(`attempt ${sent.length} of a call is sent`);
     if (attempt.number !== sent.length) say(`attempt ${sent.length} of a call counts as ${attempt.number}`);
     if (earlier.some(({ endpoint }) => idOf(endpoint) === idOf(attempt.endpoint))) {
       say(`a call is sent to ${idOf(attempt.endpoint)} twice`);
     }
-    if (isCommitted) say('a call is sent again although its answer has begun');
+    if (isCommitted) say('a call is sent again although its response has begun');
     if (!neverLeft || isHedge) {
       if (!terms.idempotent) say('a call that is not idempotent, and may have been sent, is sent again');
       if (terms.isWithinRetry)

@@ -8,7 +8,7 @@ import type { Recorded } from './recorded.ts';
 export interface Mutation {
   readonly name: string;
   readonly kind: ViolationKind;
-  /** The history changed in each way there is. */
+  /** Yields every variant of the history with this mutation. */
   changed(operations: readonly Recorded[]): Iterable<readonly Recorded[]>;
   /** Whether it is the one thing wrong with a changed history, where that is not certain. */
   isFit?(operations: readonly Recorded[]): boolean;

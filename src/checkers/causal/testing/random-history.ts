@@ -3,7 +3,7 @@ import type { CausalHistory, CausalOperation } from '../history.ts';
 import { ModelStore } from './model-store.ts';
 import { historyOf, type Recorded } from './recorded.ts';
 
-/** A history of a store in miniature, short unless said, most often with something in it changed. */
+/** A history of the model store, short by default and usually mutated. */
 export function randomHistory(seed: number, operationsMax = 14): CausalHistory {
   const prng = new Prng(seed);
   const keys = 1 + prng.below(3);

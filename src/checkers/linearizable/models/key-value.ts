@@ -5,13 +5,16 @@ export type KeyValueInput = { readonly key: string } & (
   | { readonly type: 'get' }
   | { readonly type: 'put'; readonly value: RegisterValue }
   | { readonly type: 'delete' }
-  /** Compare-and-swap; what is not there is null. */
+  /** Compare-and-swap. A missing key counts as null. */
   | { readonly type: 'cas'; readonly expected: RegisterValue; readonly value: RegisterValue }
 );
 
 const register = registerModel();
 
-/** A store of keys, each a register of its own that holds nothing at first. Each key is a part. */
+/**
+ * A key-value store in which each key is a separate, initially empty register, and is checked as its own
+ * part.
+ */
 export const keyValueModel: Model<RegisterValue, KeyValueInput, RegisterOutput> = {
   ...register,
   step: (state, input, answered) => register.step(state, ofRegister(input), answered),

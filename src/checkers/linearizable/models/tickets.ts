@@ -1,6 +1,6 @@
 import type { Model } from '../model.ts';
 
-/** The number that was given, or that none was: then nothing has happened. */
+/** The number that was assigned, or `refused`, in which case nothing has happened. */
 export type TicketOutput = number | 'refused';
 
 /** A counter that gives each request the next number, or refuses it. The input is only a label. */

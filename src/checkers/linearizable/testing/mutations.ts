@@ -6,7 +6,7 @@ import type { TimedOperation } from '../operation.ts';
 /** A way in which an object can go wrong, as a change of a history that was right. */
 export interface Mutation<Input, Output> {
   readonly name: string;
-  /** The history changed in each way there is; some of them are right all the same. */
+  /** Yields every variant of the history with this mutation. Some of them are still correct. */
   changed(
     history: readonly TimedOperation<Input, Output>[],
   ): Iterable<readonly TimedOperation<Input, Output>[]>;

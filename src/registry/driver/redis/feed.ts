@@ -15,7 +15,7 @@ export interface FeedOptions {
   readonly onChanges: (changes: readonly StoredChange[]) => void;
 }
 
-/** Reads the store's changes as they come, on a connection of its own because its questions wait in Redis. */
+/** Follows the store's changes on a separate connection, because its reads block in Redis. */
 export class Feed {
   readonly #options: FeedOptions;
   readonly #link: RedisLink;

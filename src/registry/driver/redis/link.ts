@@ -13,7 +13,7 @@ export interface LinkOptions {
   readonly onDown?: (failure: RedisFailure) => void;
 }
 
-/** Keeps one connection to Redis: when it is lost, a new one is tried for, ever less often. */
+/** Keeps one connection to Redis, and reconnects with backoff when it is lost. */
 export class RedisLink {
   readonly #options: LinkOptions;
   #connection: RedisConnection | undefined;

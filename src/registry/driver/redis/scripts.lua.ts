@@ -106,7 +106,7 @@ return word(redis.call('HGETALL', instances),
 
 export type ScriptName = 'put' | 'remove' | 'tick' | 'status' | 'load';
 
-/** The scripts, each whole in itself. */
+/** The store's scripts, each self-contained. */
 export function scriptsFor(settings: ScriptSettings): Readonly<Record<ScriptName, string>> {
   const opening = prologue(settings);
   return {
