@@ -80,8 +80,8 @@ export const mutants: readonly Mutant[] = [
     'slot-not-freed',
     'a probe that is abandoned keeps its slot',
     'outcome-recorder.ts',
-    'if (attempt.isProbe) endpoint.breaker.freeProbe(nowMs);\n    // It',
-    '// It',
+    'if (attempt.isProbe) endpoint.breaker.freeProbe(nowMs);\n    // The wait',
+    '// The wait',
   ),
   mutant(
     'ejection',
