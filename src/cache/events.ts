@@ -12,7 +12,7 @@ export type SourceEvent =
   | { readonly type: 'link'; readonly event: LinkEvent }
   /** A subscriber vanished, so publications waited until its lease expired. */
   | { readonly type: 'lapsed'; readonly subscriber: string }
-  /** It gets no lease, so its cache is by-passed: there are `subscribersMax` others. */
+  /** The subscriber gets no lease, because there are `subscribersMax` others. Its cache is bypassed. */
   | { readonly type: 'refused'; readonly subscriber: string }
   /** A subscriber sent a malformed message, which was ignored. */
   | { readonly type: 'garbage'; readonly address: string };

@@ -7,13 +7,13 @@ import { limits } from './limits.ts';
  * whole milliseconds.
  */
 export const messageKinds = {
-  /** To the source: a lease, please. Its sender's time, which the grant repeats. */
+  /** To the source: requests a lease. It carries the sender's time, which the grant echoes. */
   ask: 1,
-  /** From the source: that time, how long the lease is, and the number of what was published last. */
+  /** From the source: that time, the lease's length, and the number of the last publication. */
   grant: 2,
-  /** From the source: a number, and what has changed. */
+  /** From the source: a publication's number, and the changed keys. */
   told: 3,
-  /** To the source: all up to that number is dropped. */
+  /** To the source: all invalidations up to that number are applied. */
   confirm: 4,
   /** To the source: everything is dropped, and nothing will be kept. */
   leave: 5,

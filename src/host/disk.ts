@@ -5,7 +5,10 @@
  * Concurrent operations take effect in any order.
  */
 export interface Disk {
-  /** With the folders above it that are missing. Succeeds when it is there already; `exists`: a file is. */
+  /**
+   * Creates a folder and its missing parents. Succeeds if it exists already, and fails with `exists` if a
+   * file has the name.
+   */
   makeDirectory(path: string, done: Done<void>): void;
   /** Names in the folder, without order. */
   list(path: string, done: Done<readonly string[]>): void;
@@ -46,12 +49,12 @@ export interface DiskLock {
 }
 
 export interface DiskFile {
-  /** In bytes. */
+  /** Reports the file's size in bytes. */
   size(done: Done<number>): void;
   /** Up to `length` bytes; fewer only at the end of the file. The array is the caller's to keep. */
   read(position: number, length: number, done: Done<Uint8Array>): void;
   /**
-   * All bytes or a failure; after a failure any part may have been written. A gap between the file's end
+   * Writes all bytes or fails. After a failure any part may have been written. A gap between the file's end
    * and `position` reads as zeros. The bytes must not change before the completion.
    */
   write(position: number, bytes: Uint8Array, done: Done<void>): void;

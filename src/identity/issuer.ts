@@ -32,7 +32,7 @@ export class TokenIssuer {
         .setIssuer(this.#name)
         .setSubject(user)
         .setAudience(audience)
-        // With its fraction: what is revoked and what is issued anew may lie in one second.
+        // Keeps the fraction, because a revocation and a new token may fall within the same second.
         .setIssuedAt(nowMs / 1_000)
         .setExpirationTime(new Date(nowMs + lifetimeMs))
         .sign(privateKey)

@@ -107,7 +107,7 @@ export class TokenVerifier {
     }
   }
 
-  /** No token of this user counts any more that was issued until now, or until the given time. */
+  /** Revokes all of the user's tokens issued until now, or until the given time. */
   revoke(user: string, untilMs: number = this.#options.clock.wallMs()): void {
     this.#revoked.delete(user);
     this.#revoked.set(user, Math.max(untilMs, this.#revoked.get(user) ?? 0));

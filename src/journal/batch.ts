@@ -23,7 +23,7 @@ export class Batch {
   readonly segment: Segment;
   /** Position of its first record. */
   readonly first: number;
-  /** Where in the segment it goes. */
+  /** The batch's offset in its segment. */
   readonly offset: number;
   readonly durables: (() => void)[] = [];
   /** Called when the batch is durable, and also when it is abandoned. */

@@ -121,7 +121,7 @@ export class GroupCommit {
     return batch;
   }
 
-  /** At the end of this turn, so that all that is appended in it shares the write. */
+  /** Writes at the end of this turn, so that all of the turn's appends share the write. */
   #writeSoon(): void {
     if (this.#due !== undefined || this.#current !== undefined || this.#waiting.length === 0) return;
     this.#due = this.#options.clock.setTimer(0, () => {

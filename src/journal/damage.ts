@@ -1,8 +1,8 @@
 /** Bytes of a journal that are corrupted or missing. */
 export interface Damage {
-  /** Its name in the journal's folder. */
+  /** The file's name in the journal's folder. */
   readonly file: string;
-  /** In bytes, from where on the file cannot be used. */
+  /** The byte offset from which the file is unusable. */
   readonly offset: number;
   /** A phrase that describes the damage. */
   readonly what: string;

@@ -3,7 +3,7 @@ import type { Damage } from './damage.ts';
 
 /** What a journal reports to its observer. */
 export type JournalEvent =
-  /** One write, with what waited for it. */
+  /** A completed write, with the records that waited for it. */
   | {
       readonly type: 'committed';
       readonly records: number;

@@ -41,7 +41,7 @@ export type Recovered = Pick<Past, 'position' | 'snapshotPosition' | 'records' |
 
 /** `message` says what happened and what to do. */
 export type OpenFailure =
-  /** It is open already, here or in another process. */
+  /** The journal is already open, in this process or another. */
   | { readonly kind: 'in-use'; readonly message: string }
   | { readonly kind: 'damaged'; readonly message: string; readonly damage: Damage }
   | { readonly kind: 'newer'; readonly message: string }
@@ -93,14 +93,14 @@ function* openAfter(options: JournalOptions, lock: DiskLock, past: Past): Steps<
   return { ok: true, journal, recovered: { position, snapshotPosition, records, damage } };
 }
 
-/** With all folders above it, durably: some may be new, and not durable since a crash. */
+/** Creates the folder and its parents durably. Some may exist without being durable, after a crash. */
 function* makeFolder(disk: Disk, folder: string): Steps<void> {
   const listed = yield* attempt<readonly string[]>((done) => disk.list(folder, done));
   if (!listed.ok) yield* ask<void>((done) => disk.makeDirectory(folder, done));
   for (let child = folder; dirname(child) !== child; child = dirname(child)) {
     const parent = dirname(child);
     const synced = yield* attempt<void>((done) => disk.syncDirectory(parent, done));
-    // Where we may not even look we have made nothing.
+    // A folder that this process may not even read contains nothing that it created.
     if (!synced.ok && synced.failure.kind !== 'denied') throw new StepFailure(synced.failure);
   }
 }

@@ -21,7 +21,7 @@ export interface SupplyOptions extends Place {
 export class SegmentPreallocator {
   readonly #options: SupplyOptions;
   #nextNumber: number;
-  /** Not taken yet; ready, or being made. */
+  /** The next segment, which is ready or being created. */
   #next: Segment | undefined;
   /** Taken or not. */
   #making: Segment | undefined;
@@ -82,7 +82,7 @@ export class SegmentPreallocator {
     const next = this.#next;
     if (next === undefined) return undefined;
     if (next.leftBytes < bytes) {
-      // One that is being made is made to its end first.
+      // A segment that is being created is finished first.
       if (this.#making !== undefined) return undefined;
       next.planFor(bytes);
       this.#make(next);
@@ -103,7 +103,7 @@ export class SegmentPreallocator {
     this.#retry = undefined;
   }
 
-  /** After `stop` and when settled. */
+  /** Must be called after `stop`, once the preallocator has settled. */
   *close(): Steps<void> {
     if (this.#next !== undefined) yield* this.#next.close();
   }
@@ -159,7 +159,7 @@ export class SegmentPreallocator {
   }
 }
 
-/** It passes, and has spoilt nothing: no record has been written to what is being made. */
+/** A shortage is temporary and harmless: no record has been written to the segment being created. */
 function isShortage({ kind }: DiskFailure): boolean {
   return kind === 'full' || kind === 'too-many-open';
 }

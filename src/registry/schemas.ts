@@ -17,7 +17,10 @@ export const incarnation = text(limits.incarnationCharsMax).regex(
   'must be letters, digits and . _ : -',
 );
 
-/** It becomes part of addresses, so it has to be one there; a zone id (`%eth0`) means nothing elsewhere. */
+/**
+ * The host becomes part of addresses, so it must be valid in one. A zone id (`%eth0`) has no meaning on other
+ * machines.
+ */
 const host = text(limits.hostCharsMax)
   .regex(/^[A-Za-z0-9._:-]+$/, 'must be a host name or an address')
   .refine((name) => URL.canParse(name.includes(':') ? `http://[${name}]` : `http://${name}`), {

@@ -83,7 +83,7 @@ export interface Listing {
   readonly position: Position;
   readonly warming: boolean;
   readonly instances: readonly Registered[];
-  /** While expiry is held back because most leases ran out together. */
+  /** Set during self-preservation, when most leases have expired together. */
   readonly held?: Held | undefined;
 }
 

@@ -37,5 +37,5 @@ export type WatchFrame =
   | { readonly type: 'change'; readonly position: Position; readonly change: Change }
   /** The registry is not warming (any more). */
   | { readonly type: 'settled'; readonly position: Position }
-  /** Nothing new up to here. */
+  /** A keep-alive: there are no changes up to this position. */
   | { readonly type: 'alive'; readonly position: Position };

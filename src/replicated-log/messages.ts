@@ -51,7 +51,7 @@ export type Message =
       readonly kind: 'recalled';
       readonly term: number;
       readonly last: Position;
-      /** It has never held anything. */
+      /** Whether the sender's disk has never held anything. */
       readonly isBlank: boolean;
       /** The number of the requester's promises that the responder remembers. */
       readonly mark: number;

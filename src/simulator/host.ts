@@ -96,12 +96,15 @@ export class SimulatedHost implements Host, Node {
     return this.#program !== undefined;
   }
 
-  /** In the order in which it struck. */
+  /** The damages in the order in which they occurred. */
   get damages(): readonly DiskDamage[] {
     return this.#damages;
   }
 
-  /** When it last was down or stopped, or its disk was full or failed an operation: now, while that is so. */
+  /**
+   * When the host was last down or paused, or its disk was full or failed an operation. It is the current
+   * time while that lasts.
+   */
   get ailedMs(): number {
     if (!this.up || this.paused || this.#medium.full) return this.#nowMs;
     return Math.max(this.#recoveredUs, this.#medium.failedUs) / 1000;
@@ -162,7 +165,7 @@ export class SimulatedHost implements Host, Node {
     this.#machineClock.jump(byMs);
   }
 
-  /** Its milliseconds in a true one from now on. */
+  /** Sets how many milliseconds the host's clock advances in one true millisecond. */
   setClockRate(rate: number): void {
     this.#world.recorder.record(this.name, 'clock', `rate ${rate}`);
     this.#machineClock.setRate(rate);

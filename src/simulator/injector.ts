@@ -50,7 +50,7 @@ export class Injector {
     if (schedule.restoreChance > 0) this.#repeat(imageEveryMs, () => this.#copyDisk());
   }
 
-  /** Nothing of it happens any more, the ends of faults included. */
+  /** Cancels all scheduled faults, and the scheduled ends of faults. */
   stop(): void {
     for (const timer of this.#timers) timer.cancel();
     this.#timers = new Set();

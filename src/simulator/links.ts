@@ -1,6 +1,6 @@
 /** One direction between two hosts. The reverse direction is a separate link. */
 export interface Link {
-  /** How many partitions cut it: they may overlap. */
+  /** The number of partitions that cut the link, since they may overlap. */
   cuts: number;
   cloggedUntilUs: number;
   /** Packets that keep their order do not arrive before this. */

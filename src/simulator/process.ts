@@ -61,12 +61,12 @@ export class Process implements Host {
     });
   }
 
-  /** As an event of its own, at this moment or, if it is paused, when it is resumed. */
+  /** Runs a callback as its own event: now or, if the process is paused, when it resumes. */
   post(run: () => void): void {
     this.#world.timeline.at(this.life, 0, run);
   }
 
-  /** At once, unless it is paused. */
+  /** Runs a callback at once, unless the process is paused. */
   run(run: () => void): void {
     if (this.life.paused) this.post(run);
     else if (this.life.alive) run();

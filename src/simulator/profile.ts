@@ -42,9 +42,9 @@ export interface DiskProfile {
 
 /** Drawn once for each machine. */
 export interface ClockProfile {
-  /** How far a wall clock is off at the start, either way. */
+  /** The maximum initial offset of a wall clock, in either direction. */
   readonly offsetMsMax: number;
-  /** How much a clock runs fast or slow: 0.001 is a millisecond in a second. */
+  /** The maximum drift of a clock: 0.001 is one millisecond per second. */
   readonly driftMax: number;
 }
 
@@ -71,9 +71,9 @@ export interface FaultSchedule {
   readonly corruptEveryMs: number;
   /** Hosts that corruption, wipe and restore may strike in one run, all together. */
   readonly damagedHostsMax: number;
-  /** At a power cut the disk is replaced by an empty one. */
+  /** The chance that a power cut replaces the disk with an empty one. */
   readonly wipeChance: number;
-  /** At a power cut the disk is replaced by an earlier copy of itself. */
+  /** The chance that a power cut replaces the disk with an earlier copy of itself. */
   readonly restoreChance: number;
 }
 

@@ -43,7 +43,7 @@ export interface SwarmOptions {
  */
 export function swarm(prng: Prng, options: SwarmOptions = {}): FaultProfile {
   const allowed = new Set<FaultKind>(options.kinds ?? faultKinds);
-  // All kinds are drawn for, allowed or not: leaving one out does not change the others.
+  // Every kind is drawn, allowed or not, so that excluding one does not change the others.
   const chosen = new Set(faultKinds.filter((kind) => prng.chance(0.5) && allowed.has(kind)));
   const pick = (kind: FaultKind, least: number, most: number): number => {
     const drawn = least + (most - least) * prng.fraction();

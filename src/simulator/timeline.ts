@@ -66,7 +66,7 @@ export class Event {
     run?.();
   }
 
-  /** After this it does not happen. Cancelling twice, or after it happened, does nothing. */
+  /** Cancels the event. Cancelling twice, or after it ran, does nothing. */
   cancel(): void {
     if (this.#run === undefined) return;
     this.#run = undefined;

@@ -177,7 +177,7 @@ export class ByteReader {
     return this.#bytes.subarray(start, start + length);
   }
 
-  /** All that is left, not copied. */
+  /** Returns all remaining bytes, without copying. */
   rest(): Uint8Array {
     return this.view(this.#bytes.length - this.#at);
   }

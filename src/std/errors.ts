@@ -78,7 +78,7 @@ export interface ErrorOptions {
   readonly retryable?: boolean;
   /** True if the peer sent this error in a response; otherwise the transport failed. */
   readonly answered?: boolean;
-  /** When to come back, for `unavailable` and `resource_exhausted`. */
+  /** The delay before a retry, for `unavailable` and `resource_exhausted`. */
   readonly retryAfterMs?: number;
 }
 

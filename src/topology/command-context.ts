@@ -3,15 +3,15 @@ export interface CommandContext {
   readonly args: readonly string[];
   /** The address of a service's first instance, such as `http://127.0.0.1:8080`, preferring a running one. */
   addressOf(service: string): string;
-  /** Where all its instances are: those that run, or those that would. */
+  /** The addresses of all of a service's instances: the running ones, or else the configured ones. */
   addressesOf(service: string): readonly string[];
-  /** Those of a service that run; none when the topology does not. */
+  /** The running instances of a service; none if the topology is not running. */
   instancesOf(service: string): readonly RunningInstance[];
   /** Base addresses of the registries; empty when the topology has none. */
   readonly registries: readonly string[];
   /** The cluster key, when one was made. A secret: never print it. */
   readonly clusterKey: string | undefined;
-  /** Where logs, keys and data of this topology are; it may not be there yet. */
+  /** The folder for this topology's logs, keys and data. It may not exist yet. */
   readonly dataFolder: string;
   /** Whether the topology runs now. */
   readonly running: boolean;

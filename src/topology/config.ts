@@ -13,7 +13,7 @@ export interface System<Name extends string = string> {
   /** One line for `holdfast --help`. */
   readonly summary?: string | undefined;
   readonly services: Readonly<Record<Name, Service>>;
-  /** Which paths of the gateway lead to which service. */
+  /** Maps paths of the gateway to services. */
   readonly routes?: readonly Route<NoInfer<Name>>[] | undefined;
   /** Web pages that the gateway has for the system. */
   readonly pages?: readonly Page[] | undefined;
@@ -51,7 +51,7 @@ export interface Service {
   readonly instances?: number | undefined;
   /** The share of the traffic that each instance gets, 0 to 1000; 1 by default, 0 takes none. */
   readonly weight?: number | undefined;
-  /** Where the instances run; callers prefer what is in their own zone. */
+  /** The instances' zone. Callers prefer instances in their own zone. */
   readonly zone?: string | undefined;
   /** One zone for each instance, when they differ. There may be more of them than instances. */
   readonly zones?: readonly string[] | undefined;
@@ -95,7 +95,7 @@ export interface SystemCommand {
 }
 
 export interface DemoContext {
-  /** Where the first instance of a service is, or the gateway: `http://127.0.0.1:8000`. */
+  /** The address of a service's first instance, or of the gateway: `http://127.0.0.1:8000`. */
   addressOf(service: string): string;
   /** The key for internal endpoints. It is a secret: never print it. */
   readonly clusterKey?: string | undefined;
@@ -106,7 +106,7 @@ export interface DemoContext {
 /** A load test that checks whether a system keeps its guarantees. */
 export interface SystemLoad {
   readonly summary: string;
-  /** Each with its meaning: `['--clients <count>', 'how many at the same time (5)']`. */
+  /** The options and their help texts: `['--clients <count>', 'how many at the same time (5)']`. */
   readonly options?: readonly (readonly [flags: string, meaning: string])[] | undefined;
   /**
    * Resolves to the exit code: 0 when all was well. An error it throws is printed in one line, exit code 1;
@@ -116,7 +116,7 @@ export interface SystemLoad {
 }
 
 export interface LoadContext extends CommandContext {
-  /** By name, without the dashes: a text, or true for those that take no value. */
+  /** The given options by name, without dashes: a string, or true for an option without a value. */
   readonly options: Readonly<Record<string, string | true>>;
   /** Aborted by Ctrl-C: stop soon, and report the results so far. */
   readonly interrupted: AbortSignal;
@@ -140,7 +140,7 @@ export interface GatewayOptions<Name extends string = string>
   extends ServerConfig,
     GatewayNetwork,
     GatewaySettings<Name> {
-  /** Where it runs: it prefers instances of the same zone. */
+  /** The gateway's zone. It prefers instances in the same zone. */
   readonly zone?: string | undefined;
   /** Addresses and CIDRs of proxies in front of it, whose forwarded headers are believed. */
   readonly trustedPeers?: readonly string[] | undefined;

@@ -37,7 +37,7 @@ export interface ClientOperation {
   readonly client: string;
   /** When the first request was sent, by `performance.now()`. */
   readonly startMs: number;
-  /** Why it did not get it, in a few words; undefined when it did. */
+  /** A short reason for the failure, or undefined on success. */
   readonly error?: string | undefined;
 }
 
@@ -72,7 +72,7 @@ interface Judged {
 
 interface NotJudged {
   readonly name: string;
-  /** Why not, in one sentence. */
+  /** One sentence on why the check was not judged. */
   readonly notJudged: string;
   readonly counterExample?: undefined;
 }

@@ -6,7 +6,10 @@ import type { UpstreamPolicy } from '../calls/index.ts';
 export type Route<Name extends string = string> = RoutePlace &
   RouteTarget<Name> &
   RouteTerms & {
-    /** Only these; `GET` allows HEAD too. All by default. The same place may lead others elsewhere. */
+    /**
+     * The allowed methods; all by default. `GET` allows HEAD too. Another route may take other methods of the
+     * same path.
+     */
     readonly methods?: readonly string[] | undefined;
     /** Whether its requests may be sent twice. By default so for the methods RFC 9110 9.2.2 names. */
     readonly idempotent?: boolean | undefined;
@@ -31,7 +34,7 @@ export type RoutePlace =
       readonly prefix: string;
       /** Leaves the prefix on. */
       readonly keepPrefix?: boolean | undefined;
-      /** Not all below the prefix but only what is like this: `/chat/:identifier`. */
+      /** Restricts the route to paths below the prefix that match this pattern: `/chat/:identifier`. */
       readonly path?: string | undefined;
     }
   | {
@@ -67,7 +70,7 @@ export interface RouteTerms {
   readonly attemptsMax?: number | undefined;
   readonly rateLimit?: RateLimit | false | undefined;
   readonly bodyBytesMax?: number | undefined;
-  /** How the gateway's own errors look: `{"error":{"code","message","requestId"}}` or `{"detail"}`. */
+  /** The format of the gateway's own errors: `{"error":{"code","message","requestId"}}` or `{"detail"}`. */
   readonly errors?: 'envelope' | 'detail' | undefined;
   readonly cors?: Cors | false | undefined;
   /** When a service is at capacity, sheddable requests are refused first and critical ones last. */
@@ -86,7 +89,7 @@ export interface RouteTerms {
 export interface RateLimit {
   /** Requests a second in the long run. */
   readonly perS: number;
-  /** How many may come at once; as many as `perS` by default. */
+  /** The burst size; `perS` by default. */
   readonly burst?: number | undefined;
   /**
    * The key of the rate limit: an address, the value of a header, or a user, which is the default. Requests

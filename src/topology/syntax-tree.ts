@@ -35,9 +35,9 @@ function quietly<T>(run: () => T): T {
 }
 
 export interface Position {
-  /** From 1. */
+  /** The line number, from 1. */
   readonly line: number;
-  /** From 1. */
+  /** The line number, from 1. */
   readonly column: number;
 }
 

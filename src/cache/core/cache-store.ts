@@ -8,7 +8,7 @@ export type Loaded<Value> =
 
 export interface Kept<Value> {
   readonly value: Value | undefined;
-  /** That of the fill it came with. */
+  /** The version of the fill that loaded it. */
   readonly version: number;
 }
 
@@ -55,7 +55,7 @@ export class CacheStore<Value, Each extends Reader> {
     this.#absent = new Lru(entriesMax);
   }
 
-  /** That of the latest fill; later ones have higher ones. */
+  /** The version of the latest fill. Later fills have higher versions. */
   get version(): number {
     return this.#version;
   }
@@ -74,7 +74,10 @@ export class CacheStore<Value, Each extends Reader> {
     return nowMs < this.#trustedUntilMs;
   }
 
-  /** After a lapse, when changes may have been missed, what was there before goes. Returns how much. */
+  /**
+   * Extends the cache's validity. After a lapse, changes may have been missed, so all entries are dropped.
+   * Returns how many.
+   */
   trust(untilMs: number, nowMs: number): number {
     const dropped = this.isTrusted(nowMs) ? 0 : this.clear();
     this.#trustedUntilMs = untilMs;

@@ -64,7 +64,7 @@ export class Follower implements Core<FollowerEvent, FollowerEffect> {
     nowMs,
   }: Extract<FollowerEvent, { type: 'granted' }>): readonly FollowerEffect[] {
     const untilMs = askedMs + leaseMs * limits.leaseShareUsed;
-    // It took too long to come, or belongs to no question of ours.
+    // The grant arrived too late, or matches no request of this follower.
     if (untilMs <= nowMs || askedMs > nowMs) return [];
     this.#untilMs = Math.max(untilMs, this.#untilMs);
     return [{ type: 'trust', untilMs: this.#untilMs }];

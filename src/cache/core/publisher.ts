@@ -8,9 +8,9 @@ export type Done = () => void;
 export type PublisherEvent =
   /** A subscriber requests or renews a lease. */
   | { readonly type: 'asked'; readonly from: string; readonly askedMs: number; readonly nowMs: number }
-  /** It has dropped all that was published up to that number. */
+  /** The subscriber has applied all invalidations up to that number. */
   | { readonly type: 'confirmed'; readonly from: string; readonly number: number; readonly nowMs: number }
-  /** It has dropped all it had, and keeps nothing from here on. */
+  /** The subscriber has dropped all entries, and caches nothing from now on. */
   | { readonly type: 'left'; readonly from: string; readonly nowMs: number }
   | { readonly type: 'down'; readonly from: string }
   /** Without keys nothing is sent, and the publication only waits for earlier ones. */
@@ -20,7 +20,7 @@ export type PublisherEvent =
       readonly done: Done;
       readonly nowMs: number;
     }
-  /** It is `dueMs`. */
+  /** The time given by `dueMs` has come. */
   | { readonly type: 'woken'; readonly nowMs: number };
 
 export type PublisherEffect =
@@ -32,7 +32,7 @@ export type PublisherEffect =
       readonly keys: readonly string[];
     }
   | { readonly type: 'done'; readonly done: Done }
-  /** Its lease has run out; or it gets none. */
+  /** The subscriber's lease has expired, or was refused. */
   | { readonly type: 'lapsed' | 'refused'; readonly subscriber: string };
 
 interface Subscriber {
@@ -121,7 +121,7 @@ export class Publisher implements Core<PublisherEvent, PublisherEffect> {
       if (this.#subscribers.size >= limits.subscribersMax) effects.push(...this.#lapsed(nowMs));
       if (this.#subscribers.size >= limits.subscribersMax)
         return [...effects, { type: 'refused', subscriber: from }];
-      // With its first lease it drops all it may still have.
+      // With its first lease, a subscriber drops all entries that it may still have.
       subscriber = { name: from, isUp: true, confirmed: this.#number, leaseUntilMs: 0 };
       this.#subscribers.set(from, subscriber);
     }

@@ -16,7 +16,7 @@ export interface InvalidationFeedOptions {
   /** Unique for this incarnation of the process, in printable ASCII. */
   readonly session: string;
   readonly clusterKey?: string | undefined;
-  /** It has no other feed. */
+  /** The cache, which must have no other feed. */
   readonly cache: Pick<Cache<unknown>, 'invalidate' | 'clear' | 'trustUntil'>;
   /** Called when these keys have changed and were evicted. `all` means that any key may have changed. */
   readonly onInvalidated?: ((keys: Changed) => void) | undefined;

@@ -118,7 +118,7 @@ export class InvalidationSource {
     }
   }
 
-  /** One timer for all: what was published later is not due earlier. */
+  /** One timer suffices, because a later publication is never due earlier. */
   #arm(): void {
     if (this.#timer !== undefined || this.#publisher.isIdle) return;
     this.#timer = this.#clock.setTimer(this.#publisher.dueMs - this.#clock.nowMs(), () => {

@@ -57,7 +57,7 @@ export class Admission {
   onVerdict(peer: Peer, verdict: Verdict, nowMs: number): void {
     const { ledger, exchange } = this.#options;
     const { judgement } = verdict;
-    // It goes by a greeting older than what it has heard of this replica since.
+    // The peer judged by a greeting that is older than what it has since heard of this replica.
     const isOutOfDate = judgement === 'restored' && !isTrueOf(ledger.state, verdict);
     if (isOutOfDate && !peer.isGreetedAgain) {
       peer.isGreetedAgain = true;
@@ -172,7 +172,7 @@ export class Admission {
     }
   }
 
-  /** It broke off. What was staged of it is left where it is; nothing refers to it. */
+  /** Handles a broken transfer. The staged chunks are left in place, and nothing refers to them. */
   lost(incoming: Incoming): void {
     const { ledger, exchange } = this.#options;
     if (!this.isIncoming(incoming) || ledger.isPublishing) return;

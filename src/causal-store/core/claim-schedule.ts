@@ -60,7 +60,7 @@ export class ClaimSchedule {
     return this.#lastMs + limits.claimEveryMs;
   }
 
-  /** Nothing can be written now. */
+  /** Postpones the claim, because nothing can be written now. */
   postpone(nowMs: number): void {
     if (nowMs >= this.dueMs) this.#lastMs = nowMs;
   }

@@ -36,7 +36,7 @@ export class Clients {
   readonly #leaping = new WaitingRequests(limits.durableWaitMs);
   /** Requests whose record is not durable yet, by sequence. */
   readonly #writing = new Map<number, Writing>();
-  /** By sequence, too: changes of the members. */
+  /** Pending membership changes, also by sequence. */
   readonly #viewChanges = new Map<number, ViewChanging>();
   readonly #confirmations = new Confirmations();
 

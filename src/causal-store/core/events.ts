@@ -23,7 +23,7 @@ export type RequestResult =
        */
       readonly isReplicated: boolean;
     }
-  /** Not all of what the token depends on arrived in time. */
+  /** Some of the token's dependencies did not arrive in time. */
   | { readonly kind: 'uncovered' }
   /** The write is queued for a stalled disk, and may still take effect. */
   | { readonly kind: 'unsettled' }
@@ -88,7 +88,7 @@ export type Event = Time &
       }
     /** The transfer broke off or was aborted. */
     | { readonly type: 'snapshot-lost'; readonly incoming: Incoming }
-    /** One of ours went out whole, or did not. */
+    /** An outgoing snapshot transfer has completed or failed. */
     | { readonly type: 'snapshot-sent'; readonly to: string; readonly scan: Scan }
     /** The scan for the snapshot that replaces the journal has finished or was aborted. */
     | { readonly type: 'journal-scanned' }
@@ -134,7 +134,7 @@ export type Report =
   | { readonly type: 'cut'; readonly peer: string }
   | { readonly type: 'exchange'; readonly peer: string; readonly isFirstAfterCut: boolean }
   | { readonly type: 'rejoining'; readonly through: string; readonly because: string }
-  /** There are as many members as there can be. */
+  /** The maximum number of members is reached. */
   | { readonly type: 'join-refused'; readonly peer: string; readonly membersMax: number }
   | { readonly type: 'fenced'; readonly by: string }
   | { readonly type: 'snapshot-taken'; readonly from: string; readonly keys: number }

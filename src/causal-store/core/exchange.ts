@@ -116,7 +116,7 @@ export class Exchange {
     this.#contact(this.known(address), nowMs);
   }
 
-  /** This process stood still: its peers have not heard it, so its links were as good as cut. */
+  /** This process was paused. Its peers have not heard from it, so its links count as cut. */
   onPaused(pausedMs: number, nowMs: number): void {
     if (pausedMs < limits.cutMs) return;
     for (const peer of this.#peers.values()) {
@@ -339,7 +339,7 @@ export class Exchange {
     }
     if (!wantsAck) return;
     peer.wantsAck = true;
-    // When all of it was known already, no more becomes durable that would bring the acknowledgement.
+    // If all records were known already, no later write would trigger the acknowledgement.
     if (ledger.intake.undurable === 0) this.#ack(peer);
   }
 

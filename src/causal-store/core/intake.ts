@@ -125,7 +125,7 @@ export class Intake {
       this.#held.set(origin, held);
     }
     if (held.has(sequence)) return 'known';
-    // Else it would keep the whole message it came in.
+    // Copies the bytes, which would otherwise retain the whole message.
     held.set(sequence, { record: encoded.record, bytes: new Uint8Array(encoded.bytes) });
     this.#heldRecords++;
     this.#heldBytes += size;

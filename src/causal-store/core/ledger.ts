@@ -14,7 +14,7 @@ import { sequenceOf, type Vector } from './vector.ts';
 /** An entry that has become durable and was applied. */
 export type Settled =
   | { readonly kind: 'record'; readonly record: StoreRecord; readonly applied: Applied }
-  /** With a quarantine, be it empty, when the replica has come back under another identity. */
+  /** Has a quarantine, possibly empty, if the replica has rejoined under another identity. */
   | {
       readonly kind: 'published';
       readonly keys: number;
@@ -230,7 +230,7 @@ export class Ledger {
     for (const { record } of tail) this.#replayRecord(record);
   }
 
-  /** All is replayed. */
+  /** Called when the whole journal has been replayed. */
   recovered(): void {
     this.#staged = emptyStage();
     this.#intake = new Intake(this.#state, this.buffers);

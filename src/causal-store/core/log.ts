@@ -86,7 +86,7 @@ export class Log {
     return position;
   }
 
-  /** Nothing before this moment is here any more: it came another way. */
+  /** Drops all records so far, because the state has advanced by another route. */
   clear(): void {
     while (this.#records.size > 0) this.#drop();
   }

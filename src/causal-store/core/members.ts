@@ -51,12 +51,12 @@ export class Members {
     return this.#members.get(address);
   }
 
-  /** All that was ever heard of, members and former ones. */
+  /** All current and former members. */
   all(): IterableIterator<Member> {
     return this.#members.values();
   }
 
-  /** Those that are members, in the order in which they joined. */
+  /** The current members, in the order in which they joined. */
   present(): Member[] {
     return [...this.#members.values()].filter(isPresent).sort(inJoiningOrder);
   }
@@ -66,7 +66,7 @@ export class Members {
     return member !== undefined && isPresent(member);
   }
 
-  /** Those that speak for an address. */
+  /** The nodes that are bound to an address. */
   boundNodes(): Set<string> {
     const bound = new Set<string>();
     for (const { binding } of this.#members.values())

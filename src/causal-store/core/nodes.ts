@@ -50,7 +50,7 @@ export class Nodes {
     this.#add(origin, { upTo: Number.POSITIVE_INFINITY, by, isAbandoned: true });
   }
 
-  /** It may go on, and is in effect up to there. */
+  /** Records that the origin, which may still continue, counts as applied up to the given sequence. */
   vouch(origin: string, vouch: Vouch): void {
     this.#add(origin, { ...vouch, isAbandoned: false });
   }
@@ -58,7 +58,7 @@ export class Nodes {
   #add(origin: string, standIn: StandIn): void {
     const known = this.#standIns.get(origin) ?? [];
     if (known.some((each) => compare(each, standIn) === 0)) return;
-    // In the same order everywhere, in whatever order they came.
+    // Sorted, so that all replicas have the same order regardless of arrival.
     const all = [...known, standIn].sort((one, other) => compare(other, one));
     this.#standIns.set(origin, all.slice(0, limits.standInsMax));
   }

@@ -24,7 +24,7 @@ export interface Identity {
 }
 
 export interface Rejoining extends Identity {
-  /** That of its opening. */
+  /** The stamp of the incarnation's opening record. */
   readonly stamp: number;
   /** The disk's address before it moved, if no replica is there any more. */
   readonly leaves: string | undefined;

@@ -14,9 +14,14 @@ export class Peer {
   greeting: Omit<Greeting, 'applied'> | undefined;
   /** The incarnation that greeted last, in this connection or an earlier one. */
   lastOrigin: string | undefined;
-  /** It greeted with less than it once claimed to have, with this for one: its disk is an old copy. */
+  /**
+   * A record that the peer once claimed but lacked when it greeted, which shows that its disk is an old copy.
+   */
   forgotten: Dot | undefined;
-  /** It judged this replica by a greeting that was out of date, and was sent another; once a connection. */
+  /**
+   * The peer judged this replica by an outdated greeting, and was sent another. This happens once per
+   * connection.
+   */
   isGreetedAgain = false;
   /** This replica's judgement of the peer, and the peer's of this replica. */
   judgement: Judgement | undefined;
@@ -42,7 +47,7 @@ export class Peer {
   /** A snapshot is being sent to the peer. */
   isSentSnapshot = false;
 
-  /** When each of what is reported of it now and then was reported last. */
+  /** When each periodic warning about the peer was last reported. */
   readonly #reportedMs = new Map<string, number>();
 
   constructor(address: string) {
@@ -56,7 +61,7 @@ export class Peer {
     return isDue;
   }
 
-  /** Nothing that it sent before counts any more. */
+  /** Ignores everything that the peer has sent so far. */
   stopTaking(): void {
     this.epoch++;
     this.takes = false;

@@ -5,7 +5,7 @@
 export interface Dot {
   /** An incarnation: 16 hexadecimal digits, drawn at random at every start. */
   readonly origin: string;
-  /** From 1. */
+  /** Starts at 1. */
   readonly sequence: number;
 }
 
@@ -52,9 +52,9 @@ export interface Opening extends RecordHead {
   readonly node: string;
   /** Counts the starts of the node. */
   readonly start: number;
-  /** Where the others find it. */
+  /** The node's address. */
   readonly address: string;
-  /** Where they found it before, if that has changed: the node leaves that place. */
+  /** The node's previous address, if it has moved. The node gives that address up. */
   readonly leaves: string | undefined;
   /**
    * Incarnations of this node that ended before all their records were accepted. The next `handsIn` records

@@ -13,9 +13,9 @@ import type { MemberChange, StoreRecord } from './record.ts';
 import { dotsOf } from './vector.ts';
 
 export interface ReplicaOptions {
-  /** Where the others find this replica, `host:port`. */
+  /** This replica's address, `host:port`. */
   readonly address: string;
-  /** All replicas, itself included: the first list of members, for a disk that knows none. */
+  /** The initial member list, including this replica. It is used by a disk that knows no members. */
   readonly list: readonly string[];
   readonly group: number;
   readonly causalWaitMs: number;
@@ -102,7 +102,7 @@ export class Replica implements Core<Event, Effect> {
     return this.#admission.isIncoming(incoming);
   }
 
-  /** When it wants to be woken, in monotonic time. */
+  /** The time of the next wake-up, on the monotonic clock. */
   get wakeAtMs(): number {
     return Math.min(this.#clients.dueMs, this.#exchange.dueMs, this.#claims.dueMs);
   }
@@ -350,7 +350,7 @@ export class Replica implements Core<Event, Effect> {
   #onDisk(refusing: 'full' | 'busy' | undefined, nowMs: number): void {
     this.#refusing = refusing;
     this.#exchange.isDiskFull = refusing !== undefined;
-    // One that is only busy gets to a snapshot: that is sent no faster than the disk takes it.
+    // A merely busy journal can take a snapshot, which is sent no faster than the disk accepts it.
     this.#admission.isDiskFull = refusing === 'full';
     if (refusing !== undefined) return;
     this.#exchange.pullSoon(nowMs);

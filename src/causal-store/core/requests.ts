@@ -77,7 +77,9 @@ interface Confirming {
 
 /** Writes that are durable here and wait for other disks. */
 export class Confirmations {
-  /** By the number of disks they wait for, in the order of their sequence, and so of their time. */
+  /**
+   * Waiting writes by the number of disks they need, each queue in order of sequence and thus of deadline.
+   */
   readonly #waiting = new Map<number, Confirming[]>();
   #size = 0;
 

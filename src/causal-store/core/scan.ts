@@ -139,7 +139,7 @@ export interface Staged {
   readonly writes: Write[];
   /** The pieces of the trailer received so far. */
   readonly pieces: Uint8Array[];
-  /** All of them together. */
+  /** The total size of the pieces. */
   endBytes: number;
   header: Header | undefined;
   /** Records after the header's vector, in the order they were accepted. */

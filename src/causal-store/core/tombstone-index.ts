@@ -21,7 +21,7 @@ export class TombstoneIndex {
     this.#isCurrent = isCurrent;
   }
 
-  /** All that are kept, whether they still decide or not. */
+  /** The number of tombstones kept, including superseded ones. */
   get size(): number {
     let size = 0;
     for (const { tombstones } of this.#rows.values()) size += tombstones.length;

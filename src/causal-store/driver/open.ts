@@ -16,11 +16,11 @@ import { CausalStore, type StoreEvent } from './store.ts';
 
 export interface CausalStoreOptions {
   readonly host: Host;
-  /** Where the others find this replica: `host:port`. */
+  /** This replica's address, `host:port`. */
   readonly address: string;
   /** All replicas, this one included, in any order; none for a store of its own that has no peers. */
   readonly members?: readonly string[] | undefined;
-  /** Where its journal is kept; undefined keeps nothing beyond the process. */
+  /** The journal's folder. If undefined, nothing outlives the process. */
   readonly folder: string | undefined;
   /** Authenticates peers. Without it, any process that can connect is trusted. */
   readonly clusterKey?: string | undefined;

@@ -47,7 +47,7 @@ export interface PeersOptions {
   readonly address: string;
   readonly session: string;
   readonly clusterKey: string | undefined;
-  /** No records are put in while more than this waits to leave. */
+  /** No records are queued while more than this waits to be sent. */
   readonly queueBytesMax: number;
   readonly listener: PeerListener;
   readonly traces: MessageTraces;
@@ -145,7 +145,7 @@ export class Peers {
     for (const receiver of this.#receivers) receiver.resume();
   }
 
-  /** There may be records to be sent: at the end of this turn, together. */
+  /** Sends any pending records together at the end of this turn. */
   flushSoon(): void {
     if (this.#isFlushDue || this.#up.size === 0) return;
     this.#isFlushDue = true;
@@ -180,7 +180,7 @@ export class Peers {
       hasRoom: () => listener.canStage(),
       closed: () => {
         this.#receivers.delete(receiver);
-        // After the last chunk this means nothing any more.
+        // After the last chunk this has no effect.
         listener.snapshotLost(incoming);
       },
     });

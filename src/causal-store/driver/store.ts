@@ -25,7 +25,7 @@ import { writeQuarantine } from './quarantine-file.ts';
 export type StoreEvent =
   | Report
   | { readonly type: 'link'; readonly event: LinkEvent }
-  /** All replicas together have been started so often; after `startsMax` starts none can be any more. */
+  /** The total number of starts of all replicas. After `startsMax`, no replica can start. */
   | { readonly type: 'many-starts'; readonly starts: number; readonly startsMax: number }
   | { readonly type: 'quarantine-failed'; readonly message: string }
   | { readonly type: 'journal-snapshot-failed'; readonly message: string };
@@ -65,9 +65,9 @@ type KeyRequest = {
   readonly token: string;
 };
 
-/** How a write is to be kept. */
+/** The durability options of a write. */
 type Keeping = {
-  /** On how many disks, this one included, before it is confirmed. */
+  /** The number of disks, including this one, that must have the write before it is confirmed. */
   readonly copies?: number | undefined;
   /** The trace in which those show that get a copy, by W3C Trace Context. */
   readonly traceparent?: string | undefined;
@@ -213,7 +213,10 @@ export class CausalStore {
     return this.#replica.ledger.state.table.page(prefix, after, Math.min(most, limits.pageKeysMax));
   }
 
-  /** Whatever clients have seen; undefined where no write is known here, or the delete is forgotten. */
+  /**
+   * Returns a key's local version, regardless of any token. Undefined if no write is known, or its tombstone
+   * was collected.
+   */
   version(key: string): KeyVersion | undefined {
     const write = this.#replica.ledger.state.table.get(key);
     if (write === undefined) return undefined;
@@ -226,7 +229,7 @@ export class CausalStore {
     return this.#replica.view(this.#parts.host.clock.nowMs());
   }
 
-  /** How many replicas there are, alive or not: as many copies of a write there can be. */
+  /** The number of members, alive or not, which is the maximum number of copies of a write. */
   get members(): number {
     return this.#replica.ledger.state.members.present().length;
   }
@@ -357,7 +360,7 @@ function checkSizes(key: string, value: string): void {
     throw new HoldfastError('invalid_argument', text);
   }
   if (key.isWellFormed() && value.isWellFormed()) return;
-  // As UTF-8, on the disk and at the others, it would be another text.
+  // Encoding it as UTF-8, for the disk and the peers, would change the text.
   throw new HoldfastError('invalid_argument', 'A key or a value has half a character (a lone surrogate).');
 }
 

@@ -3,7 +3,7 @@ import { limits } from './limits.ts';
 
 /** The response that the client received, and when. */
 export interface Completion<Output> {
-  /** Not before the call. */
+  /** The time of the response, which must not precede the call. */
   readonly returnMs: number;
   readonly output: Output;
 }

@@ -29,7 +29,7 @@ export interface FinalLog {
 export interface LogHistory {
   readonly appends: readonly Append[];
   readonly reads: readonly NumberRead[];
-  /** Without any, the clients' words are only held against each other. */
+  /** Without final logs, the clients' observations are only compared with each other. */
   readonly finals: readonly FinalLog[];
 }
 

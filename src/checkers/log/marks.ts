@@ -6,9 +6,9 @@ export interface Mark {
   readonly number: number;
   /** Null where the operation found nothing yet. */
   readonly content: string | null;
-  /** It came there at this time or later. */
+  /** The earliest time at which the entry can have been appended. */
   readonly notBeforeMs: number;
-  /** It was there by then. */
+  /** The time by which the entry must have been appended. */
   readonly notAfterMs: number;
   readonly operation: Shown;
 }

@@ -21,7 +21,7 @@ export interface Version extends Dot {
 
 export interface AppliedRecord extends Dot {
   readonly dependencies: readonly Dot[];
-  /** All of the record: two records with one dot must not differ in it. */
+  /** The record's whole content. Two records with the same dot must not differ in it. */
   readonly content: string;
 }
 

@@ -8,7 +8,7 @@ export interface FramesEnd {
   readonly sequence: number;
   /** Where it begins, or would. */
   readonly offset: number;
-  /** Where the write began that the last frame read came with. */
+  /** The offset of the write that contained the last frame read. */
   readonly lastWrite: number;
   /** Why no more can be read, a phrase; undefined at `until`, at zeros and at the end of the file. */
   readonly problem: string | undefined;

@@ -25,8 +25,8 @@ export class Quarantine {
   }
 
   /**
-   * All records of these segments from `offset` in the first of them on. From the last to the first: after a
-   * crash on the way the same damage is found again. Returns the segments that are gone as a whole.
+   * Quarantines all records of these segments, from `offset` in the first. It works from last to first, so
+   * that after a crash the same damage is found again. Returns the segments that were removed entirely.
    */
   *records<S extends { readonly number: number }>(
     segments: readonly S[],
@@ -47,7 +47,7 @@ export class Quarantine {
     yield* withFile(this.#place, name, function* (file) {
       const size = yield* ask<number>((done) => file.size(done));
       const bytes = yield* ask<Uint8Array>((done) => file.read(offset, size - offset, done));
-      // On a full disk it is done without: what was durable can be read all the same.
+      // On a full disk the copy is skipped, so that the durable records can still be read.
       yield* keep(disk, to, withoutZeros(bytes));
       yield* ask<void>((done) => disk.syncDirectory(folder, done));
       yield* ask<void>((done) => file.truncate(offset, done));
@@ -78,7 +78,7 @@ function* keep(disk: Disk, to: string, bytes: Uint8Array): Steps<void> {
   yield* attempt<void>((done) => disk.remove(to, done));
 }
 
-/** Without those at the end. */
+/** Removes trailing zeros. */
 function withoutZeros(bytes: Uint8Array): Uint8Array {
   let length = bytes.byteLength;
   while (length > 0 && bytes[length - 1] === 0) length--;

@@ -21,7 +21,7 @@ export interface Past {
   readonly position: number;
   /** Position of the snapshot that was replayed. */
   readonly snapshotPosition: number | undefined;
-  /** How many were replayed. */
+  /** The number of replayed records. */
   readonly records: number;
   /** Total size of the replayed records. */
   readonly bytes: number;
@@ -122,7 +122,7 @@ function* surveyAll(place: Place, numbers: readonly number[]): Steps<SurveyedAll
     if (found.kind === 'unused') unused.push(segmentName(number));
     else segments.push(found);
   }
-  // Not used again: whether its zeros are durable is not known.
+  // Unused segments are not reused, because their zeros may not be durable.
   for (const name of unused) yield* discard(place, name);
   return { kind: 'surveyed', segments };
 }

@@ -12,7 +12,7 @@ export type Surveyed =
 
 export type Survey =
   | Surveyed
-  /** Nothing but zeros: it was made for records that never came. */
+  /** The segment has only zeros: it was preallocated but never written. */
   | { readonly kind: 'unused'; readonly number: number }
   | { readonly kind: 'newer'; readonly number: number; readonly version: number };
 

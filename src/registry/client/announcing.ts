@@ -12,7 +12,7 @@ export interface AnnouncingOptions {
   readonly transport: RegistryTransport;
   readonly registry: string;
   readonly service: string;
-  /** One for all announcers of the instance. */
+  /** Shared by all announcers of the instance. */
   readonly sequence: Sequence;
   readonly leaseMs: number | undefined;
   readonly observe: Observe<RegistryEvent>;

@@ -23,7 +23,7 @@ export interface RegistryClientOptions {
 }
 
 export interface RegistryClient {
-  /** One stream a watched service. */
+  /** Opens one stream for each watched service. */
   readonly discovery: Discovery;
   /** Keeps `instance` listed as one of `service` until it is withdrawn. */
   announce(instance: Instance, service: string, options?: AnnounceOptions): Announcement;

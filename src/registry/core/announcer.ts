@@ -42,7 +42,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
   constructor(options: {
     readonly registry: string;
     readonly service: string;
-    /** One for all announcers of the instance. */
+    /** Shared by all announcers of the instance. */
     readonly sequence: Sequence;
   }) {
     this.#registry = options.registry;

@@ -14,7 +14,7 @@ import type { Change } from '../watch-frame.ts';
 export class KnownList {
   #listed = new Map<string, Instance>();
   #kept = new Map<string, Instance>();
-  /** In the order of ids. Never changed, always replaced: callers hold on to it. */
+  /** Sorted by id. The array is replaced, never changed, because callers keep it. */
   #shown: readonly Instance[] = [];
 
   /** The number of instances shown only because an earlier stream listed them. */

@@ -59,7 +59,7 @@ export interface RemoveDecision {
 export interface Held {
   readonly silent: number;
   readonly total: number;
-  /** How much longer at the most. */
+  /** The longest remaining time of the hold. */
   readonly remainingMs: number;
 }
 
@@ -67,9 +67,9 @@ export interface Held {
 export type LeasesEffect =
   | { readonly type: 'put-done'; readonly request: number; readonly outcome: PutDecision }
   | { readonly type: 'remove-done'; readonly request: number; readonly outcome: RemoveDecision }
-  /** To one watcher that just began. */
+  /** Sends a frame to one watcher that has just begun. */
   | { readonly type: 'send'; readonly watcher: number; readonly frame: WatchFrame }
-  /** To every watcher; a change only to those of its service. */
+  /** Sends a frame to every watcher, or a change to the watchers of its service. */
   | { readonly type: 'broadcast'; readonly frame: WatchFrame }
   | { readonly type: 'report'; readonly report: LeasesReport };
 

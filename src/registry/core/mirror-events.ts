@@ -46,7 +46,7 @@ export type MirrorEffect =
   /** Requests the whole list. The driver responds with `loaded` or `failed`. */
   | { readonly type: 'load' }
   | { readonly type: 'send'; readonly watcher: number; readonly frame: WatchFrame }
-  /** To every watcher that has begun; a change only to those of its service. */
+  /** Sends a frame to every watcher that has begun, or a change to the watchers of its service. */
   | { readonly type: 'broadcast'; readonly frame: WatchFrame }
   /** Ends the watcher's stream. */
   | { readonly type: 'end'; readonly watcher: number; readonly why: string }

@@ -35,11 +35,11 @@ export type ProbingEffect =
   | { readonly type: 'cancel'; readonly id: string; readonly probe: number }
   /** The instance is healthy: list it, or renew its lease. */
   | { readonly type: 'put'; readonly id: string }
-  /** It fails and is held: renew its lease, and list nothing that is not listed. */
+  /** The instance fails but is held: renew its lease, but do not list it if it is not listed. */
   | { readonly type: 'keep'; readonly id: string }
-  /** It failed too often in a row: take it off the list. */
+  /** The instance has failed too many consecutive probes: remove it from the list. */
   | { readonly type: 'unlist'; readonly id: string; readonly failures: number; readonly why: string }
-  /** It has failed for so long that it is probed no more. The last effect about it. */
+  /** The instance has failed for so long that it is no longer probed. This is the last effect about it. */
   | { readonly type: 'forget'; readonly id: string; readonly failingMs: number; readonly why: string }
   | { readonly type: 'report'; readonly report: ProbingReport }
   /** Send `woken` at this moment; replaces the one before. Undefined: none is needed. */
@@ -49,7 +49,7 @@ export type ProbingEffect =
 export interface ProbesHeld {
   readonly failing: number;
   readonly total: number;
-  /** How much longer at the most. */
+  /** The longest remaining time of the hold. */
   readonly remainingMs: number;
 }
 

@@ -12,7 +12,7 @@ import { SelfPreservation } from './self-preservation.ts';
 interface Probed {
   readonly id: string;
   listed: boolean;
-  /** In a row. */
+  /** Consecutive failures. */
   failures: number;
   /** When the first of them was seen. */
   failingSinceMs: number;
@@ -204,7 +204,7 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
     }
   }
 
-  /** While all places are taken, a probe that is due waits for one to end, not for a moment. */
+  /** While all probe slots are taken, a due probe waits for a slot, not for a timer. */
   #planWake(): void {
     const isFull = this.#underWay >= limits.probesUnderWayMax;
     let nextMs = this.#hold.untilMs ?? Number.POSITIVE_INFINITY;

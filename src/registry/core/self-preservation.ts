@@ -17,7 +17,7 @@ export interface Sighting {
 export class SelfPreservation {
   #held: { failing: number; total: number; untilMs: number; isRecovering: boolean } | undefined;
 
-  /** When it ends at the latest; undefined while nothing is held. */
+  /** The latest end of the hold, or undefined while nothing is held. */
   get untilMs(): number | undefined {
     return this.#held?.untilMs;
   }

@@ -248,7 +248,7 @@ export class Consensus {
     election.postpone(outbox.nowMs);
   }
 
-  /** Only what is known to be the same as the leader's takes effect. */
+  /** Applies only entries that are known to match the leader's. */
   #advance(commit: number): void {
     const { state, applied } = this.#options;
     applied.advance(state.log, Math.min(commit, this.#verified), () => {});
@@ -274,7 +274,7 @@ export class Consensus {
     }
     const request = election.stand(this.#isPreVote, isHandover);
     for (const seat of state.membership.voters) if (seat.id !== state.id) outbox.promise(seat, request);
-    // Its own vote is one once it is durable.
+    // The candidate's own vote counts once it is durable.
     const { term } = state;
     state.whenDurable(() => {
       if (this.#role === 'candidate' && state.term === term) this.#countVotes(isHandover);

@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 export interface Member {
   /** Unique, never given to another; among those that keep up the highest is preferred as leader. */
   readonly id: number;
-  /** Where its links are dialled, `host:port`. */
+  /** The member's address for links, `host:port`. */
   readonly address: string;
 }
 

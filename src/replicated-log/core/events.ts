@@ -49,7 +49,7 @@ export type Event = { readonly nowMs: number } & (
   | { readonly type: 'snapshot-received'; readonly from: string; readonly received: Received }
   /** The received snapshot is on the local disk. */
   | { readonly type: 'snapshot-saved' }
-  /** It is written down that this disk has forgotten promises. */
+  /** The recovery marker, which records that this disk has forgotten promises, is durable. */
   | { readonly type: 'doubt-noted' }
   /** A journal's snapshot covers everything up to `index`. */
   | { readonly type: 'shortened'; readonly index: number }

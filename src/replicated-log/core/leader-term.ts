@@ -152,7 +152,7 @@ export class LeaderTerm {
     return state.membership.isVoter(state.id) || applied.index < state.membership.index;
   }
 
-  /** It leads no more: what is in its log may be committed by the next leader, or not. */
+  /** Ends the leadership. The next leader may or may not commit the remaining entries. */
   end(leader: Member | undefined): void {
     const { outbox } = this.#options;
     const { proposals, reads } = this.#leadership.left();

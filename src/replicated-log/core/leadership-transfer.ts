@@ -36,7 +36,7 @@ export class LeadershipTransfer {
     return this.#to !== undefined;
   }
 
-  /** Nothing has been done with these yet. */
+  /** The proposals held back during the transfer, which are not in the log yet. */
   get held(): readonly Proposal[] {
     return this.#held;
   }

@@ -115,7 +115,7 @@ export class Leadership {
       const index = progress.next - 1;
       const term = log.termAt(index);
       if (term === undefined) {
-        // That of what has taken effect, which is all that is committed.
+        // The snapshot is of the applied state, which includes all committed entries.
         progress.sendingSnapshot(commit);
         outbox.push({ type: 'send-snapshot', to: seat.address, term: this.term });
         return;
@@ -153,7 +153,7 @@ export class Leadership {
     this.#reads.push({ asker, round: this.#round + 1 });
   }
 
-  /** Those that nothing acknowledged before can be missing from any more. */
+  /** Returns the reads that are now certain to see every write acknowledged before them. */
   confirmed(commit: number): RequestToken[] {
     if (this.#reads.length === 0 || commit < this.#first) return [];
     const { id, membership } = this.#options.state;

@@ -30,7 +30,7 @@ export class Marks {
     return new Map(this.#marks);
   }
 
-  /** To be written down now. */
+  /** Returns the marks to persist now. */
   take(): ReadonlyMap<number, number> {
     this.#isChanged = false;
     return this.all();

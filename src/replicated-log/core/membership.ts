@@ -23,7 +23,7 @@ export class Membership {
     return this.#latest.seats;
   }
 
-  /** Where they were put into the log. */
+  /** The index of the entry that set the current membership. */
   get index(): number {
     return this.#latest.index;
   }

@@ -8,7 +8,7 @@ import { Membership } from './membership.ts';
 
 export interface PersistentStateOptions {
   readonly id: number;
-  /** At the first start. */
+  /** The membership at the first start. */
   readonly seats: readonly Seat[];
   readonly append: (record: Uint8Array) => void;
   /** Maximum size of the entries in one record. */
@@ -60,7 +60,7 @@ export class PersistentState {
     return this.#owner;
   }
 
-  /** It has never held a vote or an entry. */
+  /** Whether the disk has never held a vote or an entry. */
   get isBlank(): boolean {
     return this.#ballot.term === 0 && this.log.lastIndex === 0;
   }
@@ -69,7 +69,7 @@ export class PersistentState {
     return this.#written < this.log.lastIndex;
   }
 
-  /** How much waits for the disk with `whenDurable`. */
+  /** The number of `whenDurable` callbacks that wait for the disk. */
   get waiting(): number {
     return this.#waiting.length;
   }

@@ -50,7 +50,7 @@ export class Progress {
     this.#inFlight.splice(0, first < 0 ? this.#inFlight.length : first);
   }
 
-  /** It lacks the entry before `next`, or has another there. */
+  /** The follower lacks the entry before `next`, or has a different one. */
   rejected(next: number): void {
     if (this.state === 'snapshot') return;
     this.#probe(Math.max(this.match + 1, next));

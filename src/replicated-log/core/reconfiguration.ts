@@ -63,7 +63,7 @@ export class Reconfiguration {
     return (pending === undefined || isGivenUp) && this.#isSettled(commit);
   }
 
-  /** Or why not, in a sentence. */
+  /** Returns the membership after the change, or a sentence that says why it is refused. */
   #seatsAfter(change: Change): readonly Seat[] | string {
     const { seats } = this.#state.membership;
     if (change.kind === 'remove') {

@@ -13,11 +13,11 @@ export type DiskCondition = 'whole' | 'doubted' | 'blank';
 
 export type Verdict =
   | 'waiting'
-  /** It has forgotten promises: that has to be written down before anything new is promised. */
+  /** The replica has forgotten promises, which must be recorded before it makes new ones. */
   | 'forgotten'
   /** The others keep a log that they began without this one: the two must not be mixed. */
   | 'stranger'
-  /** It takes part again. */
+  /** The replica participates again. */
   | 'done';
 
 /**
@@ -39,7 +39,7 @@ export class Recovery {
   #condition: DiskCondition;
   #sinceMs = 0;
   #askAtMs = 0;
-  /** When it was last judged what is known. */
+  /** When the responses were last evaluated. */
   #judgedMs = 0;
   #floor: Position | undefined;
   /** The result of the recovery is being written to disk. */

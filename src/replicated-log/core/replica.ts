@@ -13,7 +13,7 @@ import { type DiskCondition, Recovery } from './recovery.ts';
 
 export interface ReplicaOptions {
   readonly id: number;
-  /** All of them, at the first start. */
+  /** All members at the first start. */
   readonly seats: readonly Seat[];
   readonly seed: number;
   readonly machine: StateMachine;
@@ -85,7 +85,7 @@ export class Replica implements Core<Event, Effect> {
     return match === undefined ? undefined : this.state.log.lastIndex - match;
   }
 
-  /** When it wants to be woken. */
+  /** The time of the next wake-up. */
   get wakeAtMs(): number {
     const recallAtMs = this.#recovery?.wakeAtMs ?? Number.POSITIVE_INFINITY;
     return Math.min(this.#consensus.wakeAtMs, recallAtMs, this.#marksAtMs);

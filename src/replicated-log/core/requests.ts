@@ -34,7 +34,7 @@ export class Requests {
     }
   }
 
-  /** As they are now, read chunk by chunk later on. */
+  /** Captures the remembered requests now, to be read in chunks later. */
   snapshot(): () => Uint8Array | undefined {
     const kept = [...this.#answered];
     const writer = new ByteWriter();

@@ -29,7 +29,7 @@ export interface ReplicatedLogOptions {
    * only updates their addresses.
    */
   readonly members: readonly Member[];
-  /** Where its journal is kept; undefined keeps nothing beyond the process. */
+  /** The journal's folder. If undefined, nothing outlives the process. */
   readonly folder: string | undefined;
   /** Authenticates peers. Without it, any process that can connect is trusted. */
   readonly clusterKey?: string | undefined;
@@ -40,7 +40,7 @@ export interface ReplicatedLogOptions {
   readonly onStatus?: ((status: LogStatus) => void) | undefined;
   readonly observe?: Observe<LogEvent | JournalEvent> | undefined;
   readonly segmentBytes?: number | undefined;
-  /** How much is kept and sent at a time; `limits` by default. */
+  /** Buffer and batch sizes; `limits` by default. */
   readonly buffers?: Partial<LogBuffers> | undefined;
   /** See `recallPatienceMs` in limits.ts. */
   readonly recallPatienceMs?: number | undefined;
@@ -228,7 +228,7 @@ class Replaying implements Replay {
     return `The journal cannot be read by this version: ${this.#problem} Start the version that wrote it.`;
   }
 
-  /** All chunks of the snapshot are there. */
+  /** Called when all chunks of the snapshot have been read. */
   #begin(): void {
     const snapshot = this.#snapshot;
     this.#snapshot = undefined;

@@ -23,7 +23,7 @@ import { Snapshots } from './snapshots.ts';
 /** The events that the log reports to its observer. */
 export type LogEvent =
   | Report
-  /** Once a second, where something has changed. */
+  /** Reported once a second, if something has changed. */
   | { readonly type: 'progress'; readonly status: LogStatus; readonly lags: readonly FollowerLag[] }
   | { readonly type: 'link'; readonly event: LinkEvent }
   | { readonly type: 'snapshot-failed'; readonly message: string }
@@ -251,7 +251,7 @@ export class ReplicatedLog {
     }
   }
 
-  /** All that was proposed in a turn shares a record and a message. */
+  /** All proposals of one turn share a record and a message. */
   #flushSoon(): void {
     if (this.#isFlushDue || this.#isClosed) return;
     this.#isFlushDue = true;

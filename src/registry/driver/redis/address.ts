@@ -3,7 +3,7 @@ import { limits } from '../../limits.ts';
 
 /** @internal Where a Redis is, and what the registry calls its keys there. */
 export interface RedisAddress {
-  /** As it was given, with the password in it: never log it. */
+  /** The URL as given. It may contain a password: never log it. */
   readonly url: string;
   /** The host, port and database, for messages. */
   readonly shown: string;

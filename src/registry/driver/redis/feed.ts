@@ -10,7 +10,7 @@ export interface FeedOptions {
   readonly host: Host;
   readonly address: RedisAddress;
   readonly leases: RedisLeases;
-  /** After which revision to read; undefined while there is no list to follow it from. */
+  /** The revision after which to read, or undefined while no list is loaded. */
   readonly revision: () => number | undefined;
   readonly onChanges: (changes: readonly StoredChange[]) => void;
 }
