@@ -36,10 +36,10 @@ export type RunCommand = (invocation: Invocation) => Promise<number>;
 
 export const exitCodes = {
   fine: 0,
-  /** It could not be done. */
+  /** The command failed. */
   failed: 1,
   /** The command line is invalid. */
   usage: 2,
-  /** Ctrl-C, for the second time: as a shell has it. */
+  /** A second Ctrl-C, with the exit code that a shell uses. */
   interrupted: 130,
 } as const;

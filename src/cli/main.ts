@@ -66,7 +66,7 @@ async function run(): Promise<number> {
       exitCode: shown,
     } = error as { name?: string; code?: string; exitCode?: number };
     if (name !== 'CommanderError') throw error;
-    // A system's name alone shows what it can do.
+    // A system's name without a subcommand prints its help.
     return shown === 0 || reason === 'commander.help' ? exitCodes.fine : exitCodes.usage;
   }
   return exitCode;

@@ -10,9 +10,9 @@ export type DrillEvent = Stamped &
     | { readonly type: 'begun'; readonly drill: string; readonly system: string }
     /** The last phase is repeated as a heartbeat while it lasts. */
     | { readonly type: 'phase'; readonly phase: Phase }
-    /** Something was broken, or healed: one sentence. */
+    /** A fault was injected or removed. The text is one sentence. */
     | { readonly type: 'broken' | 'healed'; readonly text: string }
-    /** None come while the clients check. */
+    /** No samples are sent during the checks. */
     | ({ readonly type: 'figures' } & ClientSample)
     | { readonly type: 'verdict'; readonly report: DrillReport }
     /**
@@ -30,9 +30,9 @@ export type Phase = 'warming-up' | 'breaking' | 'healing' | 'calming-down' | 'ch
 
 /** Client statistics for one sampling interval of a drill. */
 export interface ClientSample {
-  /** How long that part was. */
+  /** The length of the sampling interval. */
   readonly forMs: number;
-  /** Those that ended, errors among them. */
+  /** Completed operations, including errors. */
   readonly operations: number;
   readonly errors: number;
   /** Maximum latency of the completed operations, or 0 if none completed and the latency is not known yet. */
@@ -53,7 +53,7 @@ export interface DrillReport {
   readonly errors: number;
   /** The first few of them. */
   readonly firstErrors: readonly string[];
-  /** The longest that one client had to wait for something it wanted, failures on the way included. */
+  /** The longest wait of one client for a successful operation, including failed attempts. */
   readonly longestStallMs: number;
   readonly checks: readonly Check[];
   readonly steps: readonly Step[];

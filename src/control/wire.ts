@@ -50,7 +50,7 @@ export interface ProcessList {
   readonly pid: number;
   readonly startedAt: string;
   readonly config: string;
-  /** It stops everything. */
+  /** `up` is shutting down. */
   readonly draining: boolean;
   /** The address of the console, with its token; null without one. */
   readonly console: string | null;
@@ -106,7 +106,7 @@ export interface SystemRow {
 
 export interface SystemList {
   readonly systems: readonly SystemRow[];
-  /** Why nothing may be broken here on purpose; null when it may. */
+  /** Why faults may not be injected here, or null if they may. */
   readonly refusal: string | null;
 }
 
@@ -139,7 +139,9 @@ export const paths = {
   drill: '/v1/drill',
   /** POST: a DrillRequest. `up` runs it as `holdfast drill` does, and responds once it has begun. */
   drillStart: '/v1/drill/start',
-  /** POST: a DrillEvent, by who holds the drill. GET: all of the present or last drill, and what follows. */
+  /**
+   * POST: a DrillEvent from the drill's client. GET: all events of the current or last drill, then new ones.
+   */
   drillEvents: '/v1/drill/events',
   /** POST: an ActRequest, refused once the drill is over. */
   drillAct: '/v1/drill/act',

@@ -19,7 +19,7 @@ export default defineSystem({
     },
     toystore: { main: new URL('./front-end/main.ts', import.meta.url), port: 8100 },
   },
-  // A purchase may wait until the orders have a leader again.
+  // A purchase may wait for the order service to elect a leader.
   routes: [{ prefix: '/toystore', service: 'toystore', timeoutMs: 12_000 }],
   commands: [toys, buy, order],
   load,

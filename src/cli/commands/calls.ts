@@ -23,7 +23,7 @@ export const run: RunCommand = async (invocation) => {
   const callers = answers.flatMap((answer) => (answer?.upstreams.length ? [answer] : []));
   const silent = answers.filter((answer) => answer === undefined).length;
   const isKnown = processes.some((row) => row.service === service);
-  // One that was started by hand is in no list of `up`.
+  // An instance that was started manually is not in the process list of `up`.
   const places = isKnown || callers.length > 0 ? [] : await registeredAt(service, processes, key);
   const isUnknown = callers.length === 0 && silent > 0;
   if (isUnknown) {

@@ -7,7 +7,7 @@ import { commandContext } from './context.ts';
 import { notRunningText } from './not-running.ts';
 
 export interface LoadInvocation extends Invocation {
-  /** What its own options were set to. */
+  /** The values of the load generator's own options. */
   readonly given: LoadContext['options'];
 }
 

@@ -8,7 +8,7 @@ export class ClientStats {
   errors = 0;
   longestStallMs = 0;
   readonly firstErrors: string[] = [];
-  /** Since when clients wait whose last operation failed. */
+  /** When each client whose last operation failed began to wait. */
   readonly #waiting = new Map<string, number>();
   #sinceMs: number;
   #before = { operations: 0, errors: 0 };

@@ -4,7 +4,7 @@ import type { DrillTarget } from './target.ts';
 /** A scenario of deliberately injected faults. Any fault that it leaves is removed afterwards. */
 export interface Drill {
   readonly name: string;
-  /** What it does, for people. */
+  /** A description for users. */
   readonly summary: string;
   /** Some instance can serve requests at all times, so no client may see an error. */
   readonly isSpared: boolean;

@@ -53,7 +53,7 @@ const style = `
   .kept { color: light-dark(#1a7f37, #57c26b); }
   .broken { color: light-dark(#c62828, #ff8a80); font-weight: 600; }
   .not-judged { color: light-dark(#8c5400, #f0b657); font-weight: 600; }
-  /* Charts are drawn on white: their light is turned round, and their colours stay what they are. */
+  /* Charts are drawn on white, so dark mode inverts their lightness and keeps their hues. */
   @media (prefers-color-scheme: dark) { img { filter: invert(0.93) hue-rotate(180deg); } }
 `;
 

@@ -52,11 +52,11 @@ export async function runDrill(options: DrillOptions): Promise<DrillEnd> {
   const lost = await client.drills.hold({ drill: drill.name, system: system.name });
   const running = new RunningDrill(options, AbortSignal.any([lost, interrupted]));
   const [outcome] = await Promise.allSettled([running.run()]);
-  // Once it is lost another one may run, which is not ours to stop.
+  // Once the hold is lost, another client's drill may be running, which must not be stopped.
   const isLost = lost.aborted;
   const stopped = isLost ? undefined : await client.drills.stop().catch(() => undefined);
   if (outcome.status === 'fulfilled') return { kind: 'judged', report: outcome.value };
-  // They have nothing to leave where `up` ends.
+  // Clients have nothing to clean up if `up` is shutting down.
   const { draining } = await client.list().catch(() => ({ draining: true }));
   const leftBehind = draining ? undefined : await running.leave();
   if (isLost) return { kind: 'lost', leftBehind };
@@ -94,7 +94,7 @@ class RunningDrill {
     return report;
   }
 
-  /** Without a verdict as well, clients take away what they have brought along. */
+  /** Clients remove their test data even without a verdict. */
   async leave(): Promise<LeftBehind> {
     const leave = async (): Promise<LeftBehind> => {
       const clients = await this.#clients?.catch(() => undefined);
@@ -116,14 +116,14 @@ class RunningDrill {
     try {
       const judged = await this.#judge(clients);
       const left = await this.#cleanUp(clients);
-      // Last: clients may still be let down by what they had begun.
+      // This comes last, because operations in flight may still fail.
       return [...problems, ...this.#answered(), ...judged, ...left];
     } finally {
       clearInterval(reminder);
     }
   }
 
-  /** Resolves to the clients, still at work, or to none when they could not begin. */
+  /** Resolves to the running clients, or to none if they could not start. */
   async #useAndBreak(): Promise<{ readonly clients?: Clients; readonly problems: readonly Check[] }> {
     this.#phase('warming-up');
     let clients: Clients;
@@ -159,7 +159,7 @@ class RunningDrill {
     };
   }
 
-  /** Resolves to what went wrong with it: a system that does not come back has failed. */
+  /** Injects the faults and resolves to any problems. A system that does not recover has failed. */
   async #break(): Promise<readonly Check[]> {
     const { drill, system, client, context, rows, cut, stepMaxMs = limits.stepMaxMs } = this.#options;
     const { ending, renew } = this.#timeLimit(stepMaxMs);
@@ -212,7 +212,7 @@ class RunningDrill {
     }
   }
 
-  /** Resolves to what went wrong with it, which must not hide what was found before. */
+  /** Resolves to the clean-up's problems, so that they do not hide earlier findings. */
   async #cleanUp(clients: Clients): Promise<readonly Check[]> {
     try {
       const { ending } = this.#timeLimit(limits.cleanUpMaxMs);
@@ -280,7 +280,7 @@ class RunningDrill {
     this.#tell({ type, text });
   }
 
-  /** What an operator has done meanwhile, the system had to bear as well. */
+  /** Records operator actions during the drill, since the system had to withstand them too. */
   async #addStepsByHand(): Promise<void> {
     // A verdict without them is better than none.
     const { events } = await this.#options.client.list().catch(() => ({ events: [] }));

@@ -17,7 +17,7 @@ export interface DrillTargetOptions {
   readonly cut: readonly string[];
   /** Aborted when the drill has to end. */
   readonly ending: AbortSignal;
-  /** What is broken next, in a few words. */
+  /** Reports the next fault in a few words. */
   readonly say: (text: string) => void;
 }
 
@@ -56,7 +56,7 @@ export class DrillTarget {
     this.#options.say(text);
   }
 
-  /** Those that have others beside them, who can do their work; the one that leads comes first. */
+  /** Returns the instances that have a peer to fail over to, the leader first. */
   async spared(): Promise<readonly ProcessRow[]> {
     const spared = this.instances.filter((one) =>
       this.instances.some(({ service, instance }) => service === one.service && instance !== one.instance),
@@ -67,7 +67,7 @@ export class DrillTarget {
     );
   }
 
-  /** One of each service that has more of them: the one that leads, or the first. */
+  /** Returns one instance of each replicated service: the leader, or else the first. */
   async victims(services: readonly string[] = this.system.services): Promise<readonly ProcessRow[]> {
     const spared = await this.spared();
     return services.flatMap((name) => spared.find(({ service }) => service === name) ?? []);
@@ -82,7 +82,7 @@ export class DrillTarget {
     );
   }
 
-  /** The name of the instance that leads. Throws `unavailable` when none does for long. */
+  /** Returns the leader's name. Throws `unavailable` if none is elected in time. */
   async leader(): Promise<string> {
     const find = must(this.system.drill?.leader, 'a system with a leader');
     const lastMs = performance.now() + limits.leaderWaitMaxMs;
@@ -94,7 +94,7 @@ export class DrillTarget {
     throw new HoldfastError('unavailable', `${this.system.name} did not elect a leader in time.`);
   }
 
-  /** Does to services or instances what the command of that name does. Throws what went wrong. */
+  /** Applies an action to services or instances, as the command of that name does. Throws if it fails. */
   async act(action: Action, names: readonly string[]): Promise<void> {
     this.#options.ending.throwIfAborted();
     const { results } = await this.#options.client.drills.act({ action, names });
@@ -102,7 +102,7 @@ export class DrillTarget {
     if (failed !== undefined) throw new HoldfastError('failed_precondition', failed.text);
   }
 
-  /** These faults are in force from then on, and no others. */
+  /** Replaces all active faults with this plan. */
   async impose(plan: FaultPlan): Promise<void> {
     this.#options.ending.throwIfAborted();
     await this.#options.client.drills.impose(plan);
@@ -113,7 +113,7 @@ export class DrillTarget {
     await this.impose(Object.fromEntries(instances.map(({ instance }) => [instance, [fault]])));
   }
 
-  /** Everything runs and is ready again. */
+  /** Removes all faults and waits until every instance is ready. */
   async heal(): Promise<void> {
     const { healed } = await this.#options.client.drills.heal();
     if (!healed) throw new HoldfastError('unavailable', 'Not all are ready again. See: npx holdfast ps');
@@ -124,7 +124,9 @@ export class DrillTarget {
     await setTimeout(ms, undefined, { signal: this.#options.ending });
   }
 
-  /** Whatever goes between these instances and the rest of the system, either way, suffers this. */
+  /**
+   * Applies a fault to all traffic between these instances and the rest of the system, in both directions.
+   */
   between(group: readonly ProcessRow[], harm: { delayMs: number } | { drop: true }): FaultPlan {
     const rest = this.instances.filter((each) => !group.includes(each));
     const towards = (others: readonly ProcessRow[]): readonly Fault[] =>

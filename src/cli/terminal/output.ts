@@ -7,7 +7,10 @@ type Terminal = Writable & { readonly isTTY?: boolean; readonly columns?: number
 
 export interface OutputOptions {
   readonly colour: boolean;
-  /** A slow reader costs lines instead of memory: for `up`, whose processes do not wait for a terminal. */
+  /**
+   * Drops lines for a slow reader instead of buffering them. The processes of `up` do not wait for a
+   * terminal.
+   */
   readonly lossy?: boolean;
 }
 
@@ -31,7 +34,7 @@ export class Output {
     });
   }
 
-  /** Whether a person looks at it, and what is typed shows between the lines. */
+  /** Whether the stream is a terminal, where typed input is echoed between the lines. */
   get terminal(): boolean {
     return this.#stream.isTTY === true;
   }
@@ -46,8 +49,8 @@ export class Output {
   }
 
   /**
-   * May hold several lines, and what other programs said: nothing in it can change the terminal, which gets
-   * them no wider than it is.
+   * Prints one or more lines, which may quote other programs. Control sequences are removed, and lines are
+   * wrapped to the terminal's width.
    */
   line(text = ''): void {
     this.write(
@@ -64,7 +67,7 @@ export class Output {
     this.write(`${safe.join('\n')}\n`);
   }
 
-  /** One line, safe and no wider than the terminal, with who says it before each part. */
+  /** Prints one sanitized, wrapped line, with the prefix before each part. */
   beside(prefix: string, text: string): string {
     const safe = safeLine(text, this.colour);
     const room = Math.max(this.columns - widthOf(prefix), limits.lastColumnMin);
@@ -72,7 +75,7 @@ export class Output {
     return lines.map((line) => `${prefix}${line}\n`).join('');
   }
 
-  /** A text as it is: nothing that another program said goes here without `safeLine`. */
+  /** Writes text unchanged. Output of another program must pass through `safeLine` first. */
   write(text: string): void {
     if (!this.#open) return;
     if (this.#lossy && this.#stream.writableLength > limits.outputQueueBytesMax) {

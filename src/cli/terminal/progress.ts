@@ -31,7 +31,7 @@ export class Progress {
     this.#draw();
   }
 
-  /** Takes the bar away while something is printed, by whichever output. */
+  /** Hides the bar while any output prints. */
   above(print: () => void): void {
     this.#erase();
     print();

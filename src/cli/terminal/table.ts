@@ -4,7 +4,7 @@ import type { Output } from './output.ts';
 export interface Column {
   readonly title: string;
   readonly right?: boolean;
-  /** Left out where a terminal has no room for all; the first of them goes first. */
+  /** The column is dropped if the terminal is too narrow, leftmost first. */
   readonly spare?: boolean;
 }
 

@@ -7,7 +7,7 @@ export const loopback = '127.0.0.1';
 
 export interface UpOptions {
   readonly topology: Topology;
-  /** Whether fresh systems are filled with something to look at. */
+  /** Whether fresh systems get demo data. */
   readonly demo: boolean;
   /** `--watch`: services are restarted when their files change. */
   readonly watch?: boolean | undefined;
@@ -20,7 +20,7 @@ export interface UpOptions {
   readonly out: Output;
   readonly err: Output;
   readonly environment: NodeJS.ProcessEnv;
-  /** `--break`: its services are wrong on purpose. */
+  /** `--break`: the deliberate bug to enable in the services. */
   readonly broken?: Breakage | undefined;
 }
 

@@ -49,11 +49,11 @@ export class Run {
   #failed = false;
   /** The table has been printed, so every later change is logged. */
   #shown = false;
-  /** Not all were ready then: what to try is still owed. */
+  /** Not all were ready when the table was printed, so the suggested commands are still to be shown. */
   #owesTries = false;
   /** The console's access token. */
   readonly #token: string;
-  /** Where the services' telemetry goes, and so what is said here. */
+  /** The services' telemetry variables, which also apply to the log of `up`. */
   readonly #telemetry: Readonly<Record<string, string | undefined>>;
   readonly #clusterKey: string | undefined;
   #controlPort = 0;
@@ -90,7 +90,7 @@ export class Run {
       launch: (spec) => launch(spec, { ...settings, host: hostOf(spec, topology.network) }),
       heard: ({ spec }, lines) => this.#log.lines(spec.instance, lines),
       report: ({ spec }, report, reason) => {
-        // Of a process that dies again and again the first time is news.
+        // Only the first exit of a crash loop is recorded.
         if (report.kind === 'ended' && !report.exit.asked && report.againInMs === limits.backoffFirstMs)
           this.#remember('died', `${spec.instance} crashed and was restarted`);
         if (report.kind === 'ready' && !this.#shown && report.restarts === 0) return;
@@ -241,7 +241,7 @@ export class Run {
     return spec === undefined ? null : `http://localhost:${spec.port}/?token=${this.#token}`;
   }
 
-  /** Whether what is not ready needs time, and not help: a table that shows it would soon be wrong. */
+  /** Whether the remaining processes are slow and not failing, so that a table would soon be outdated. */
   #isOnlySlow(): boolean {
     const missing = this.#fleet.rows().filter(({ state }) => state !== 'ready');
     return missing.length > 0 && missing.every(({ state, problem }) => state === 'starting' && !problem);
@@ -277,7 +277,7 @@ export class Run {
     if (demo) void this.#runDemos();
   }
 
-  /** Where to go from here. */
+  /** Prints the next steps. */
   #showWays(): void {
     const { out } = this.#options;
     const address = this.#consoleAddress();

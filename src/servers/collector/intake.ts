@@ -18,9 +18,9 @@ export interface Tally {
   stored: number;
   /** Records, by what was wrong with them. */
   readonly refused: Partial<Record<Reason, number>>;
-  /** Whole requests that cannot be read, */
+  /** Malformed requests. */
   badRequests: number;
-  /** and those that were too much at the time, or for the disk: they come again. */
+  /** Requests shed for overload or a disk failure, which the sender retries. */
   busyRequests: number;
 }
 
@@ -55,12 +55,12 @@ export class Intake {
     this.#bytesMax = waitingBytesMax;
   }
 
-  /** Of requests that are not stored yet, as far as they have come. */
+  /** Bytes received so far of requests that are not yet stored. */
   get waitingBytes(): number {
     return this.#bytes;
   }
 
-  /** Throws `resource_exhausted` when there is no room for another request. */
+  /** Throws `resource_exhausted` if there is no capacity for another request. */
   admit(signal: Signal): void {
     if (this.#bytes < this.#bytesMax && this.#store.waiting < limits.waitingMax) return;
     this.tallies[signal].busyRequests += 1;
@@ -68,9 +68,9 @@ export class Intake {
   }
 
   /**
-   * Resolves once what the request brings is in the file. Throws when nothing of it is. With the `key`,
-   * signal and body of a request that was stored, or is being stored, it is that one; without a key each is
-   * its own.
+   * Resolves once the request's records are in the file, and throws if none are. A request with the same
+   * `key`, signal and body as one stored or in progress shares its result. Without a key there is no
+   * deduplication.
    */
   async take(head: Omit<RawRequest, 'body'>, request: IncomingMessage, key: string): Promise<Stored> {
     let bytes = 0;

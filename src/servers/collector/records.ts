@@ -62,7 +62,7 @@ export interface Series {
 export interface PointRecord {
   readonly series: Series;
   readonly timeMs: number;
-  /** Since when it counts; 0 when it does not say. */
+  /** The start time of the count, or 0 if it is not given. */
   readonly startMs: number;
   /** The value; of a histogram the sum. */
   readonly value: number;

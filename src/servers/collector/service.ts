@@ -61,7 +61,7 @@ export function collectorService({
           status.note(news);
           logNews(news, log);
           if (news.type === 'dropped') for (const shipper of shippers) shipper.dropped(news.endMs);
-          // The reader may still hold the removed file: until it lets go, its room is not free.
+          // The reader may still have the removed file open, and its space is not free until it is closed.
           if (news.type === 'dropped') void reader.ask({ name: 'refresh', query: undefined });
         },
         limits.storeHeap,

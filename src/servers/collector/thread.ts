@@ -62,7 +62,7 @@ export class Thread<Input, Notice = never> {
     return this.#waiting.size;
   }
 
-  /** `give`: memory that the thread gets instead of a copy. */
+  /** `give` lists buffers that are transferred to the thread instead of copied. */
   ask<Value>(ask: Input, give: ArrayBuffer[] = []): Promise<Value> {
     this.#questions += 1;
     const question: ThreadRequest<Input> = { id: this.#questions, ask };

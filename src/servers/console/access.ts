@@ -7,7 +7,7 @@ export interface AccessOptions {
   readonly token: string;
   /** Where the console listens: a name it may be called by, besides those of this machine. */
   readonly host: string;
-  /** Cookies know no ports: consoles beside each other have one each. */
+  /** Cookies are not scoped by port, so each console on a host needs its own. */
   readonly port: number | undefined;
 }
 

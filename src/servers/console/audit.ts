@@ -8,7 +8,7 @@ export interface AuditEntry {
   readonly action: string;
   /** One sentence, or why it was refused. */
   readonly outcome: string;
-  /** Where the browser was. */
+  /** The client's address. */
   readonly from: string;
 }
 

@@ -162,7 +162,7 @@ export class Poller {
     const ask = async (): Promise<void> => {
       for (let row = waiting.shift(); row !== undefined; row = waiting.shift()) await this.#look(row);
     };
-    // One that hangs holds the others up for no longer than the period.
+    // A hung instance delays the others by at most one period.
     const done = Promise.all(Array.from({ length: limits.looksAtOnceMax }, ask));
     await Promise.race([done, this.#pass(this.#periodMs)]);
     this.#publish();
@@ -195,7 +195,7 @@ export class Poller {
         upstreams: upstreamsIn(calls),
       });
     } catch {
-      // It hangs or has just died: its last look gets old, which shows.
+      // The instance hangs or has just died. Its last scrape becomes stale, which the page shows.
     } finally {
       this.#looking.delete(instance);
     }
@@ -227,7 +227,7 @@ export class Poller {
     if (!isEmpty(delta)) this.#history.add(atMs, tables);
     this.#tables = tables;
     this.#askedAtMs = atMs;
-    // An empty one says that all is as it was a moment ago.
+    // An empty delta serves as a heartbeat.
     this.#options.changed(delta);
   }
 }

@@ -35,7 +35,7 @@ export interface StreamEvents {
   readonly drill: { readonly isAll: boolean; readonly events: readonly DrillEvent[] };
   /** Whether `up` responds. If it does not, all data here is stale. */
   readonly platform: { readonly isThere: boolean };
-  /** As many pages as may be are open already: there is nothing else, and the stream ends. */
+  /** The limit of open pages is reached. No other event follows, and the stream ends. */
   readonly full: Readonly<Record<string, never>>;
 }
 
@@ -66,9 +66,9 @@ export interface InstanceRow extends ProcessRow {
   readonly inFlightMax: number;
   /** The highest latency estimate among its callers. */
   readonly latencyMs: number | null;
-  /** Callers that do not choose it as they would a healthy one. */
+  /** Callers that have ejected or skipped the instance. */
   readonly doubts: readonly CallerConcern[];
-  /** Share of a core, bytes, and how late its event loop is. */
+  /** CPU as a share of a core, memory in bytes, and event loop delay. */
   readonly cpu: number | null;
   readonly memoryBytes: number | null;
   readonly loopDelayMs: number | null;
@@ -82,7 +82,7 @@ export interface CallerConcern {
   readonly use: 'ejected' | 'avoided' | 'full' | 'not-ready';
   readonly breaker: 'closed' | 'open' | 'half-open';
   readonly why: string;
-  /** When its breaker lets a call through to see; null when it is closed. */
+  /** When its circuit breaker next allows a probe, or null if it is closed. */
   readonly probeAtMs: number | null;
 }
 

@@ -15,7 +15,7 @@ export class WatchStream {
   readonly #frames: FramesInFlight;
   /** In the order in which they were sent, which is that in which they are taken. */
   #unread: Unread[] = [];
-  /** What it begins with has to get through however long it is: it is not in here. */
+  /** Excludes the initial frames, which have to get through whatever their size. */
   #queuedBytes = 0;
   #hasBegun = false;
 
@@ -66,7 +66,7 @@ export class WatchStream {
     return this.#response.writableEnded;
   }
 
-  /** Lets go of all that lies unread. */
+  /** Releases all unread frames. */
   release(): void {
     for (const { frame } of this.#unread) this.#frames.release(frame);
     this.#unread = [];

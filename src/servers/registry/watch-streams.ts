@@ -10,7 +10,7 @@ export interface WatchStreamsOptions {
   readonly clock: Clock;
   /** `limits.watcherTakeMs` by default. */
   readonly takeMs?: number | undefined;
-  /** Hears of each watcher that was cut off because it did not read. */
+  /** Called for each watcher that is disconnected for not reading. */
   readonly onSlow: (service: string | undefined, why: string) => void;
 }
 

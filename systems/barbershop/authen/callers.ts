@@ -54,7 +54,7 @@ export class Callers {
     if (!this.isLab) await this.identify(headers);
   }
 
-  /** A row for admins, and for the user with the given id. */
+  /** Requires an admin, or the user with the given id. */
   async requireAdmin(headers: IncomingHttpHeaders, orUser?: number): Promise<void> {
     if (this.isLab) return;
     const { user } = await this.identify(headers);

@@ -21,8 +21,8 @@ export class Changes {
   }
 
   /**
-   * Belongs into the transaction that changes the user, an exclusive one: so a change that can be seen later
-   * has a higher time, whatever the clocks of instances say.
+   * Must run in the exclusive transaction that changes the user, so that a change that becomes visible later
+   * has a higher time, whatever the instances' clocks say.
    */
   async note(tx: Transaction<Tables>, userId: number): Promise<void> {
     const nowMs = Math.ceil(this.#clock.wallMs());

@@ -22,7 +22,7 @@ export interface Tables {
 /** Each entry takes the tables one version further. Released ones stay as they are. */
 export const migrations: Migrations<Tables> = [
   [
-    // `session`: tokens that name another one count no more.
+    // Tokens that name another `session` are invalid.
     `CREATE TABLE users (
       id {id},
       username TEXT NOT NULL UNIQUE,

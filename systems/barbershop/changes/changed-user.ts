@@ -5,6 +5,6 @@ export interface ChangedUser {
   readonly session: number | null;
   /** In ms since 1970, or ahead as a clock once was. No two have the same, and a later one has a higher. */
   readonly at: number;
-  /** Tokens issued until then count no more; in ms since 1970. */
+  /** Tokens issued up to this time are invalid. Milliseconds since 1970. */
   readonly untilMs: number;
 }

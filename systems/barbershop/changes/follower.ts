@@ -35,7 +35,7 @@ export class Follower {
     this.#over = this.#follow();
   }
 
-  /** Resolves when that change was taken, or at once while none can be. */
+  /** Resolves when that change has been delivered, or at once while delivery is failing. */
   async hasHeard(at: number): Promise<void> {
     while (this.#after < at && this.#failures === 0 && !this.#closing.signal.aborted)
       await this.#turn.promise;
@@ -69,7 +69,9 @@ export class Follower {
     }
   }
 
-  /** One failure is not worth a line: services that start together do not find each other at once. */
+  /**
+   * A single failure is not logged, because services that start together take a moment to find each other.
+   */
   #count(error: unknown): void {
     const { log } = this.#context;
     const { follower } = this.#following;

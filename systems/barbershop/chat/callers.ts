@@ -34,7 +34,7 @@ export class Callers {
     if (claimed !== undefined) return claimed;
     const { user, claims } = await identityOf(this.#credentials, headers);
     const id = idIn(user) ?? 0;
-    // A gateway hears at once of sessions that have ended; of a token that comes directly authen has to say.
+    // A gateway learns of ended sessions at once. A token sent directly has to be checked with authen.
     const isDirect = headers[identityHeader] === undefined;
     const person = await (isDirect
       ? this.#people.askOrFind(id)
@@ -43,7 +43,7 @@ export class Callers {
     return person;
   }
 
-  /** For a row that is for users. */
+  /** For a route that requires a user. */
   async requireUser(headers: IncomingHttpHeaders): Promise<Person> {
     try {
       return await this.identify(headers);

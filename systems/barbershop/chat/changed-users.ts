@@ -15,7 +15,7 @@ export class ChangedUsers {
     this.#database = database;
   }
 
-  /** The last change that was heard of; 0 before the first. */
+  /** Returns the last known change, or 0 before the first. */
   async last(): Promise<number> {
     const row = await this.#database
       .selectFrom('changed_users')
@@ -36,7 +36,7 @@ export class ChangedUsers {
 
   /** Remembers them, and removes the chats of those who are gone. Returns the ids of these chats. */
   async take(changed: readonly ChangedUser[]): Promise<readonly number[]> {
-    // All instances hear the same, and one has to write it down.
+    // All instances receive the same changes, and only one has to store them.
     if ((await this.last()) >= (changed.at(-1)?.at ?? 0)) return [];
     return this.#database.transaction().execute(async (tx) => {
       const removed: number[] = [];

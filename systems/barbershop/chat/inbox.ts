@@ -56,7 +56,7 @@ export class Inbox {
   async #storeAll(): Promise<void> {
     const gatherMs = this.#gathersUntilMs - this.#clock.nowMs();
     if (gatherMs > 0) await after(this.#clock, gatherMs);
-    // What else has come in this turn goes along.
+    // Posts that arrive in this turn of the event loop join the batch.
     else await nextTurn();
     while (this.#waiting.length > 0) await this.#store(this.#nextBatch());
     this.#gathersUntilMs = this.#clock.nowMs() + limits.gatherMs;

@@ -6,20 +6,20 @@ import { closeCode } from './wire.ts';
 
 export interface Connection {
   readonly socket: WebSocket;
-  /** What is beneath it: takes frames that are made already. */
+  /** The underlying socket, which takes pre-encoded frames. */
   readonly stream: { write(frames: Buffer, onTaken: () => void): boolean };
 }
 
 export interface MemberOptions extends Connection {
   readonly clock: Clock;
   readonly userId: number;
-  /** It wants to know more than messages and notices. */
+  /** The client wants live events besides messages and notices. */
   readonly isLive: boolean;
   /** Messages up to this one are not sent to it. */
   readonly seq: number;
-  /** It had too much to take, and can take more again. */
+  /** Called when its backlog has drained. */
   readonly onReady: () => void;
-  /** It took too little for too long, and is closed. */
+  /** Called when it is disconnected for reading too slowly. */
   readonly onTooSlow: () => void;
 }
 
@@ -59,8 +59,8 @@ export class Member {
   }
 
   /**
-   * Sends what comes after the last message it was sent. False when something before that is missing. While
-   * it takes too little nothing is missing: it is looked after once it is ready.
+   * Sends the messages after the last one it received. Returns false if there is a gap. Under backpressure it
+   * reports no gap, since the member is caught up once it is ready.
    */
   deliver(batch: Batch): boolean {
     if (!this.isReady) return true;
@@ -73,7 +73,7 @@ export class Member {
     return true;
   }
 
-  /** What is worth nothing later: dropped while it takes too little. */
+  /** Sends an ephemeral frame, which is dropped under backpressure. */
   say(frame: Buffer): void {
     if (!this.isReady) return;
     this.#options.socket.send(frame, { binary: false }, this.#taken);

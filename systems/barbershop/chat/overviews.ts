@@ -10,7 +10,7 @@ import type { Tables } from './schema.ts';
 /** A chat as one of its members sees it in a list. */
 export interface Overview {
   readonly chat: Chat;
-  /** The other member; undefined while authen cannot say. */
+  /** The other member, or undefined while authen is unavailable. */
   readonly other: Person | undefined;
   /** The newest message, its text cut to `previewLengthMax` characters. */
   readonly last: { readonly userId: number; readonly text: string; readonly atMs: number } | undefined;

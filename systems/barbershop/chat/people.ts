@@ -40,7 +40,7 @@ export class People {
     return (await this.#cache.get(String(id))) ?? this.ask(id);
   }
 
-  /** As authen says now. Rejects with `unavailable` when it cannot. */
+  /** Queries authen. Rejects with `unavailable` if that fails. */
   async ask(id: number): Promise<Person | undefined> {
     const person = await this.#check(id);
     if (person !== undefined) await this.#cache.set(String(id), person);

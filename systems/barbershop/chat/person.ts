@@ -4,6 +4,6 @@ export interface Person {
   readonly lastName: string;
   /** customer, employee or admin */
   readonly userType: string;
-  /** Tokens that name another one count no more. */
+  /** Tokens that name another session are invalid. */
   readonly session: number;
 }

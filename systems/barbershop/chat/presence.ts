@@ -11,7 +11,7 @@ export class Presence {
   readonly #rooms: Rooms;
   /** The users present at each reachable instance, by chat. */
   readonly #elsewhere = new Map<Link, Map<number, readonly number[]>>();
-  /** The chats of which they have to hear. */
+  /** The chats whose presence each link has yet to receive. */
   readonly #untold = new Map<Link, Set<number>>();
 
   constructor(rooms: Rooms) {
@@ -55,7 +55,7 @@ export class Presence {
     this.show(chatId);
   }
 
-  /** What it does not take now it hears once it has drained. */
+  /** Updates that the link cannot take now are sent once it has drained. */
   tell(link: Link): void {
     const untold = this.#untold.get(link);
     for (const chatId of untold ?? []) {

@@ -38,7 +38,7 @@ export class ReadMarks {
   }
 
   async #storeAll(): Promise<void> {
-    // What else comes in this turn goes along.
+    // Marks that arrive in this turn of the event loop join the batch.
     await new Promise((resolve) => setImmediate(resolve));
     await this.#present.catch(() => {});
     const marks = [...this.#waiting.values()];

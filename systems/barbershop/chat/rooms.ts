@@ -74,12 +74,12 @@ export class Rooms {
     }
   }
 
-  /** Something may have gone unheard: looks in all rooms, one after the other. */
+  /** Checks all rooms in turn, because a notification may have been lost. */
   async catchUp(): Promise<void> {
     this.#hasMissed = true;
     if (this.#isCatchingUp) return;
     this.#isCatchingUp = true;
-    // What goes unheard meanwhile may be in a room that was looked at already.
+    // A notification lost meanwhile may be for a room that was already checked.
     while (this.#hasMissed) {
       this.#hasMissed = false;
       for (const chatId of [...this.#rooms.keys()]) await this.#deliver(chatId, true);

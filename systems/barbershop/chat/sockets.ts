@@ -77,11 +77,11 @@ export class Sockets {
 
   async #open(connection: Connection, admit: () => Promise<Admitted>): Promise<void> {
     const { socket } = connection;
-    // What breaks the protocol closes the connection: ws sees to that.
+    // ws closes the connection on a protocol error.
     socket.on('error', () => {});
     socket.on('pong', () => this.#silent.delete(socket));
     socket.on('close', () => this.#silent.delete(socket));
-    // What comes before it is known from whom waits where it is.
+    // Frames that arrive before authentication stay in the socket.
     socket.pause();
     try {
       const admitted = await admit();
@@ -100,7 +100,7 @@ export class Sockets {
     socket.close(isTheirs ? closeCode.refused : closeCode.tryLater);
   }
 
-  /** A connection that is gone without a word is found out. */
+  /** Pings detect connections that died silently. */
   #pingNowAndThen(): void {
     this.#timer = this.#context.host.clock.setTimer(limits.pingMs, () => {
       for (const socket of this.#silent) socket.terminate();

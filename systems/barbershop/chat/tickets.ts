@@ -33,7 +33,7 @@ export class Tickets {
     return ticket;
   }
 
-  /** Whose it is, once. */
+  /** Returns the ticket's holder, only once. */
   async redeem(ticket: string): Promise<TicketHolder | undefined> {
     const row = await this.#database
       .deleteFrom('tickets')

@@ -26,7 +26,7 @@ export async function followUsers(
   const options = {
     dispatcher: calls.dispatcher('authen'),
     headers: env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey },
-    // An instance that says nothing for so long does not wait for changes: it is gone.
+    // An instance that is silent for this long is dead, not waiting for changes.
     bodyTimeout: limits.authenSilenceMs,
   };
   return new Follower(

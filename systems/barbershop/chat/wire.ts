@@ -6,7 +6,7 @@ export const closeCode = {
   refused: 1008,
   restarting: 1012,
   tryLater: 1013,
-  /** It took too little of what there was for it: come back with `after`. */
+  /** The client read too slowly, and should reconnect with `after`. */
   tooSlow: 4001,
   flood: 4002,
   chatDeleted: 4003,

@@ -78,7 +78,7 @@ export class Guest {
 
   /** Resolves with where the two talk: in the first chat that they have, or a new one. */
   talkTo(barber: Guest): Promise<string> {
-    // Not begun again without another look: it may have been in spite of an error.
+    // A retry looks the chat up first, because it may have been created despite an error.
     return persist(async () => {
       const chats = (await this.#askOnce('GET', '/chat/chats/list/my')) as readonly Chat[];
       const chat = chats.find(({ employee_id }) => employee_id === barber.id);
@@ -88,7 +88,7 @@ export class Guest {
     });
   }
 
-  /** Resolves when all of it is kept, in this order. What was said in this chat already is not said again. */
+  /** Resolves when all messages are stored, in order. Those already in this chat are not sent again. */
   say(chat: string, ...texts: string[]): Promise<void> {
     return persist(() => this.#say(chat, texts));
   }

@@ -54,7 +54,7 @@ export class Chatter {
     this.socket.send(JSON.stringify(frame));
   }
 
-  /** Resolves once something like this has been heard; rejects when the connection ends before. */
+  /** Resolves once a matching frame has arrived. Rejects if the connection closes first. */
   async hears(text: string, withinMs = 5_000): Promise<Heard> {
     const find = () => this.heard.find(({ message, detail }) => (message ?? detail)?.includes(text));
     return this.#until(find, `"${text}"`, withinMs);

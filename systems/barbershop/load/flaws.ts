@@ -1,8 +1,8 @@
 /** The violations found, with a message for each. */
 export interface Flaws {
-  /** Messages that were acknowledged, and not heard once and at their place. */
+  /** Acknowledged messages that were not received exactly once and at their position. */
   readonly lostOrDoubled: readonly string[];
-  /** Members who have not heard what the first one has, in the same order. */
+  /** Members that did not receive the same messages as the first, in the same order. */
   readonly unequal: readonly string[];
 }
 

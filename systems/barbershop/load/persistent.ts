@@ -28,7 +28,7 @@ export class Persistent {
     }
   }
 
-  /** Says `id` until it has come back: then it is kept, once. Resolves to its place in the chat. */
+  /** Resends `id` until it is acknowledged, and so stored once. Resolves to its position in the chat. */
   async sayOnce(id: string, patienceMs?: number): Promise<number> {
     for (;;) {
       const now = this.heard.at(-1) as Chatter;
@@ -43,7 +43,7 @@ export class Persistent {
     }
   }
 
-  /** Hears everything up to this message, whatever happens to its connection. */
+  /** Receives all messages up to this one, across reconnects. */
   async hearsUpTo(seq: number): Promise<void> {
     while ((this.messages.at(-1)?.seq ?? 0) < seq) {
       const now = this.heard.at(-1) as Chatter;

@@ -14,7 +14,7 @@ export interface TalkOptions {
   readonly connectionsEach: number;
   /** Between a receipt and the next message. */
   readonly restMs: number;
-  /** Without a receipt for so long it is said again, over another connection. */
+  /** Without a receipt by then, the message is resent on a new connection. */
   readonly receiptMs: number;
   readonly onSaid: (said: Said) => void;
 }

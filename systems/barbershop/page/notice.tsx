@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 import { Pole } from './pole.tsx';
 
 interface NoticeProps {
-  /** Something is on its way: said only when it takes a while. */
+  /** A loading state, which is shown only if it lasts. */
   readonly waits?: boolean;
   readonly children: ReactNode;
 }

@@ -10,7 +10,7 @@ import { encodeEntry } from './wire.ts';
 /** The result that the caller receives. */
 export type StockResult =
   | Decision['verdict']
-  /** full, busy: nothing has happened. late: it is on its way to the disk, and may still happen. */
+  /** `full` and `busy`: nothing was changed. `late`: the write is pending, and may still take effect. */
   | { readonly kind: 'unwritten'; readonly why: 'full' | 'busy' | 'late' };
 
 export interface CatalogParts {
@@ -69,7 +69,7 @@ export class Catalog {
     this.#settle(this.#parts.ledger.take(order), done);
   }
 
-  /** Gives back what a request has taken, and sees to it that it never takes any. */
+  /** Releases a request's stock, and prevents it from taking any later. */
   release(id: RequestId, done: (answer: StockResult) => void): void {
     this.#settle(this.#parts.ledger.release(id), done);
   }
@@ -102,7 +102,7 @@ export class Catalog {
     else this.#beImpatient();
   }
 
-  /** False: the journal does not take it, and nothing happens. */
+  /** Returns false, with no change, if the journal rejects the entry. */
   #enter(entry: Entry): boolean {
     const { journal, ledger } = this.#parts;
     const durable = (): void => {

@@ -139,7 +139,7 @@ function begin(
 /** Rebuilds the ledger from the journal. The bytes are intact, and their content is validated here. */
 class Replaying implements Replay {
   ledger = new Ledger();
-  /** What was wrong with the first bytes that made no sense; nothing behind them is looked at. */
+  /** The first decoding error. Nothing after it is read. */
   unreadable: string | undefined;
 
   snapshot(part: Uint8Array): void {

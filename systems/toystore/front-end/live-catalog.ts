@@ -42,7 +42,7 @@ export class LiveCatalog {
     this.#lookIn(0);
   }
 
-  /** Something was bought, or is there again. */
+  /** Called when the stock has changed. */
   changed(): void {
     if (this.#pages.size > 0) this.#lookIn(limits.pageRestMs);
   }

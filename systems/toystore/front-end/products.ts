@@ -74,7 +74,7 @@ export class Products {
     return { held: [...(this.#each?.entries() ?? [])].map(({ key }) => key), hits, misses };
   }
 
-  /** Hears of changes from the catalog at this address, and no longer from one that was elsewhere. */
+  /** Subscribes to the catalog at this address, and drops any subscription to another. */
   follow(source: string, subscriber: Subscriber): void {
     if (this.#each === undefined) return;
     this.#feed?.close(() => {});

@@ -31,7 +31,7 @@ export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
     name: 'toystore',
     errorBody: ({ status, message }) => ({ error: { code: status, message } }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
-    // There is one catalog: nothing is gained by leaving it alone for a while.
+    // The catalog has one instance, so ejecting it gains nothing.
     upstreams: { [catalogService]: { eject: false } },
     addresses: () => ({ [catalogService]: catalog === undefined ? undefined : `http://${catalog}` }),
     http(app, context) {

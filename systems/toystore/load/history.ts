@@ -54,7 +54,7 @@ export class ClientHistory {
       this.#served(asked);
       return;
     }
-    // What the contract says of these: it never happened.
+    // The contract guarantees that these requests had no effect.
     const isRefused = status === 400 || status === 404 || status === 503;
     this.appends.push(isRefused ? { ...request, answer: { returnMs, output: 'failed' } } : request);
     // Another client may have taken the last one.

@@ -24,9 +24,9 @@ export class Pacer {
   }
 
   /**
-   * Resolves when the next visit is due, with the moment its latency counts from; undefined when there is
-   * none. At a fixed rate a visit for which no client was free counts from when it was due, so a pause of the
-   * service shows in all that it held up.
+   * Resolves when the next visit is due, with the time that its latency counts from, or undefined if there is
+   * none. At a fixed rate, a visit without a free client counts from when it was due, which avoids
+   * coordinated omission.
    */
   async next(): Promise<number | undefined> {
     const { startMs, visitsMax, endMs = Number.POSITIVE_INFINITY, rate, interrupted } = this.#options;
@@ -37,7 +37,7 @@ export class Pacer {
     const aheadMs = dueMs - performance.now();
     if (aheadMs <= 0) return dueMs;
     await setTimeout(aheadMs, undefined, { signal: interrupted }).catch(() => {});
-    // That the timer is late is no fault of the service.
+    // A late timer is not the service's latency.
     return interrupted.aborted ? undefined : performance.now();
   }
 }

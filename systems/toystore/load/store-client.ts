@@ -18,7 +18,7 @@ export interface Reply<Data> {
   readonly status: number | undefined;
   /** Undefined unless the status is 200 and the body what the contract says. */
   readonly data: Data | undefined;
-  /** What was said instead, for people. */
+  /** The error message, for users. */
   readonly problem: string;
 }
 

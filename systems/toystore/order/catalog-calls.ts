@@ -39,7 +39,7 @@ export class CatalogCalls implements Catalog {
       .request(catalogService, {
         ...request,
         headers: clusterKey === undefined ? {} : { [keyHeader]: clusterKey },
-        // A request is known by its id: sent twice it does no more than once.
+        // A request is deduplicated by its id.
         idempotent: true,
         timeoutMs: limits.catalogTimeoutMs,
         attemptTimeoutMs: limits.catalogTimeoutMs,

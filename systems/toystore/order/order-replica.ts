@@ -93,7 +93,7 @@ export class OrderReplica {
     this.#tell({ type: leadsIn === undefined ? 'following' : 'leading', nowMs: this.#clock.nowMs() });
   }
 
-  /** `done` is called once; never after the function that is returned was: its caller has left. */
+  /** `done` is called once, and never after the returned function, which signals that the caller has left. */
   order(
     { name, quantity, key, timeoutMs = limits.patienceMs, traceparent }: Wish,
     done: (answer: OrderAnswer) => void,
@@ -203,8 +203,8 @@ export class OrderReplica {
   }
 
   /**
-   * Refused before anything was committed: that there is no such order is certain only from a leader that
-   * still is one. Another may have accepted it already.
+   * The request was refused before anything was committed. Only a confirmed leader can be sure that there is
+   * no such order, since another may have accepted it.
    */
   #answer(ticket: number, answer: OrderAnswer): void {
     const done = this.#waiting.get(ticket)?.done;

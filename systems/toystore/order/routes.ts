@@ -71,7 +71,7 @@ export function addOrderRoutes(
       });
     });
     app.get<Numbered>(`/orders/:number${end}`, guard, ({ params }, reply) => {
-      // Also of a number that no order can have only the leader may say that it has none.
+      // Only the leader may report an order as missing, even for an impossible number.
       const number = orderNumberIn(params.number) ?? Number.NaN;
       replica.find(number, (answer) => sendFound(reply, answer, log));
     });

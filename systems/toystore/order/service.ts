@@ -19,7 +19,7 @@ export function orderService(options: OrderServiceOptions): ServiceDefinition {
   return defineService({
     name: 'toystore-order',
     errorBody: ({ status, message }) => ({ error: { code: status, message } }),
-    // There is one catalog: nothing is gained by leaving it alone for a while.
+    // The catalog has one instance, so ejecting it gains nothing.
     upstreams: { [catalogService]: { eject: false, inFlightMax: limits.catalogAskedMax } },
     addresses: () => ({ [catalogService]: catalog === undefined ? undefined : `http://${catalog}` }),
     async http(app, context) {

@@ -16,8 +16,8 @@ export class CrashOutput {
   }
 
   /**
-   * The last line that names an error; without one the last of standard error, or the last at all. Without
-   * colours and other control characters: it becomes a part of our own sentences.
+   * Returns the last line that names an error, else the last of standard error, else the last of all. Colours
+   * and control characters are removed, because it is embedded in messages.
    */
   reason(): string | undefined {
     const plain = this.#lines.map(({ text, error }) => ({ text: safeLine(text, false), error }));

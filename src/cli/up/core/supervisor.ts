@@ -15,7 +15,7 @@ export type SupervisorEvent = { readonly atMs: number } & (
   | { readonly kind: Command }
   | { readonly kind: 'spawned'; readonly pid: number }
   | { readonly kind: 'spawn-failed' }
-  /** What the process said over its channel. */
+  /** The status that the process reported over its IPC channel. */
   | ({ readonly kind: 'said' } & StatusReport)
   | { readonly kind: 'exited'; readonly code: number | null; readonly signal: string | null }
   | { readonly kind: 'timer' }
@@ -37,7 +37,7 @@ export type SupervisorEffect =
   /** Replaces the timer that is set. */
   | { readonly kind: 'set-timer'; readonly delayMs: number }
   | { readonly kind: 'cancel-timer' }
-  /** The registry should forget this life now: it can no longer say so itself. */
+  /** Deregisters this incarnation, which can no longer do so itself. */
   | { readonly kind: 'deregister'; readonly incarnation: string }
   | { readonly kind: 'report'; readonly report: SupervisorReport };
 
@@ -82,20 +82,20 @@ interface Incarnation {
   draining: boolean;
   /** The exit was requested. */
   asked: boolean;
-  /** When it first said that it is ready. */
+  /** When it first reported ready. */
   readyMs: number | undefined;
-  /** It says that it is ready, but so did the one before it, which then crashed. */
+  /** It reports ready, but so did its predecessor, which then crashed. */
   onProbation: boolean;
 }
 
 export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
-  /** Whether it is to run once what happens now is over. */
+  /** Whether the process should run once the current transition is over. */
   #wanted = false;
   #life: Incarnation | undefined;
   #lives = 0;
   #failures = 0;
   #sinceMs = 0;
-  /** How long the next life has to stay ready before it is believed; 0 after no crash. */
+  /** How long the next incarnation must stay ready to pass probation, or 0 if there was no crash. */
   #probationMs = 0;
   #lastExit: Exit | undefined;
 
@@ -168,7 +168,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
 
   #start(atMs: number): SupervisorEffect[] {
     this.#wanted = true;
-    // A life that drains ends first; `#ended` starts the next.
+    // A draining incarnation exits first, and `#ended` starts the next.
     if (this.#life !== undefined) return [];
     this.#failures = 0;
     return [{ kind: 'cancel-timer' }, ...this.#spawn(atMs)];
@@ -202,7 +202,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
       { kind: 'signal', signal: 'SIGTERM' },
       { kind: 'set-timer', delayMs: limits.drainMaxMs },
     ];
-    // A stopped process takes SIGTERM only once it goes on.
+    // A paused process handles SIGTERM only after it is resumed.
     if (life.paused) effects.unshift({ kind: 'signal', signal: 'SIGCONT' });
     life.paused = false;
     return effects;

@@ -135,7 +135,7 @@ async function bodyOf(request: IncomingMessage): Promise<JsonObject> {
     const value: unknown = JSON.parse(Buffer.concat(chunks).toString('utf8'));
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as JsonObject;
   } catch {
-    // No JSON: as wrong as any other.
+    // Invalid JSON is treated like any other invalid body.
   }
   throw wrong('a JSON object');
 }

@@ -5,7 +5,7 @@ import type { DemoContext, Topology } from '../../../topology/index.ts';
 
 export interface DemoSurroundings extends DemoContext {
   readonly dataFolder: string;
-  /** Everything stops: what fails now is no news. */
+  /** Whether `up` is shutting down, in which case failures are not reported. */
   isStopping(): boolean;
 }
 

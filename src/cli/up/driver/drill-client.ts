@@ -19,16 +19,16 @@ import { actWaitMs } from './act-wait.ts';
 /** The drill operations of a running `up`. */
 export interface DrillClient {
   /**
-   * Begins one, which is this process's own until it is stopped or the process ends. The signal is aborted
-   * when that has happened. Rejects with `failed_precondition` when it cannot begin now.
+   * Starts a drill, which this process holds until it is stopped or the process exits. The signal is aborted
+   * then. Rejects with `failed_precondition` if the drill cannot start now.
    */
   hold(request: DrillRequest): Promise<AbortSignal>;
   tell(event: DrillEvent): Promise<unknown>;
   /** As `holdfast kill` and the others do it; refused once the drill is over. */
   act(request: ActRequest): Promise<ActResponse>;
-  /** These faults are in force from then on, and no others. */
+  /** Replaces all active faults with this plan. */
   impose(plan: FaultPlan): Promise<unknown>;
-  /** Undoes everything that a drill may have broken. */
+  /** Removes every fault that a drill may have injected. */
   heal(): Promise<HealResponse>;
   /** Stops the running drill, whichever client started it. Resolves when all faults are removed. */
   stop(): Promise<StopResponse>;

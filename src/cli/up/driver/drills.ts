@@ -15,7 +15,7 @@ import type { Injector } from './injector.ts';
 export interface DrillsOptions {
   readonly fleet: Fleet;
   readonly injector: Injector;
-  /** Why nothing may be broken here; undefined when it may. */
+  /** Why faults may not be injected here, or undefined if they may. */
   readonly refusal: string | undefined;
   readonly say: (text: string) => void;
   /** `limits.drillSilenceMaxMs` by default. */
@@ -26,7 +26,7 @@ interface Held {
   readonly request: DrillRequest;
   /** Stays open as long as a client runs the drill. */
   readonly response: ServerResponse;
-  /** Settles when nothing more is done for it, with whether all is healed. */
+  /** Resolves when the drill is over, to whether everything has recovered. */
   readonly over: PromiseWithResolvers<boolean>;
   hasVerdict: boolean;
   /** The client has released the drill, and its faults are being removed. */
@@ -50,7 +50,7 @@ export class Drills {
     this.#options = options;
   }
 
-  /** Why nothing may be broken here; undefined when it may. */
+  /** Why faults may not be injected here, or undefined if they may. */
   get refusal(): string | undefined {
     return this.#options.refusal;
   }
@@ -78,7 +78,7 @@ export class Drills {
     response.write('\n');
   }
 
-  /** Passes on what a drill says of itself. */
+  /** Forwards a drill's event to the subscribers. */
   tell(event: DrillEvent): void {
     const held = this.requireOne();
     this.#heard(held);
@@ -105,7 +105,7 @@ export class Drills {
     return { healed: await this.#heal() };
   }
 
-  /** Ends the drill, if there is one, and resolves when all is healed, or was not in time. */
+  /** Stops the drill, if any, and resolves when everything has recovered or the timeout expires. */
   async stop(): Promise<StopResponse> {
     const held = this.#held;
     if (held === undefined) return { stopped: null, healed: true };
@@ -113,7 +113,7 @@ export class Drills {
     return { stopped: held.request, healed: await held.over.promise };
   }
 
-  /** A drill says something twice a second. */
+  /** A healthy drill sends an event twice a second. */
   #heard(held: Held): void {
     clearTimeout(held.silence);
     const { silenceMaxMs = limits.drillSilenceMaxMs } = this.#options;
@@ -153,7 +153,7 @@ export class Drills {
     held.over.resolve(healed);
   }
 
-  /** What is paused cannot hear that it is healed: it goes on first. */
+  /** A paused process cannot receive the empty fault plan, so it is resumed first. */
   async #heal(): Promise<boolean> {
     const { fleet, injector } = this.#options;
     const revived = fleet.revive();

@@ -55,7 +55,7 @@ export class Ejector {
     return { instance, ok: true, text, undo: `npx holdfast restore ${instance}` };
   }
 
-  /** Resolves to why it was in vain, in a sentence. */
+  /** Resolves to an error message if the request failed. */
   async #tell({ spec: { port } }: Member, method: 'PUT' | 'DELETE'): Promise<string | undefined> {
     try {
       await ask({ port, key: this.#clusterKey, path, method, waitMs: limits.ejectionAnswerMaxMs });

@@ -18,8 +18,8 @@ export class Injector {
   }
 
   /**
-   * From then on these are in force, and no others. One plan after the other, so that what is healed last
-   * stays healed. Rejects with `unavailable` when a service does not hear of it.
+   * Replaces all active faults. Plans are applied in order, so that a late one cannot undo a recovery.
+   * Rejects with `unavailable` if a service does not receive the plan.
    */
   impose(plan: FaultPlan, members: readonly Member[]): Promise<void> {
     const done = this.#work.then(async () => {
@@ -41,7 +41,7 @@ export class Injector {
       await ask({ ...to, method: 'DELETE' });
       for (const fault of faults) await ask({ ...to, body: fault });
     } catch (error) {
-      // A process that is gone has taken its faults along.
+      // The faults of a process end with it.
       if (faults.length === 0 && (isRefused(error) || member.view.pid !== pid)) return;
       const text = `${instance} did not receive its fault plan: ${describeError(error)}`;
       throw new HoldfastError('unavailable', text, { cause: error });

@@ -24,7 +24,7 @@ export interface LaunchSettings {
   readonly console: () => ConsoleSettings | undefined;
   readonly clusterKey: string;
   readonly faults: boolean;
-  /** How the services are wrong on purpose. */
+  /** The deliberate bug to enable in the services. */
   readonly broken: Breakage | undefined;
   readonly dataFolder: string;
   readonly gateway: GatewayConfig;
@@ -42,7 +42,7 @@ export function environmentOf(
   const registries = spec.role === 'registry' ? [] : settings.registries;
   return {
     ...telemetryVariables(settings),
-    // Each request that brings some would make some.
+    // Every request that delivers telemetry would produce more telemetry.
     ...(spec.role === 'collector' ? { [endpointName]: undefined } : {}),
     ...spec.env,
     CLUSTER_KEY: settings.clusterKey,
@@ -58,7 +58,7 @@ export function environmentOf(
     HOLDFAST_REGISTRY: registries.length === 0 ? 'none' : registries.join(','),
     HOLDFAST_FAULTS: settings.faults ? 'on' : 'off',
     HOLDFAST_BREAK: spec.role === 'service' ? settings.broken : undefined,
-    // The console shows what the topology says to a service.
+    // The console shows the variables that the topology sets for a service.
     HOLDFAST_VARIABLES: Object.keys(spec.env).join(',') || undefined,
     HOLDFAST_DATA: data,
     DATA_DIR: data,

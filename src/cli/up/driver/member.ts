@@ -22,7 +22,7 @@ export interface MemberSurroundings {
   heard(member: Member, lines: readonly string[]): void;
   /** `reason`: the line of its output that says why it ended. */
   report(member: Member, report: SupervisorReport, reason: string | undefined): void;
-  /** A process exists from now on, and no longer. */
+  /** Called when a process is spawned, and when it has exited. */
   born(pid: number): void;
   gone(pid: number): void;
   deregister(member: Member, incarnation: string): void;
@@ -39,9 +39,9 @@ export class Member {
   #isRetired = false;
   #timer: NodeJS.Timeout | undefined;
   #words = new CrashOutput();
-  /** The words of the life that ended last. */
+  /** The output of the last incarnation that exited. */
   #crashOutput = this.#words;
-  /** Settles when the output of the life that ended last has arrived. */
+  /** Resolves when all output of the last exited incarnation has arrived. */
   #silence: Promise<void> = Promise.resolve();
   #reported: Promise<void> = Promise.resolve();
 
@@ -55,7 +55,7 @@ export class Member {
     return this.#core.view();
   }
 
-  /** Why it ended last, in its own words. */
+  /** The line of its output that explains its last exit. */
   get reason(): string | undefined {
     return this.#crashOutput.reason();
   }
@@ -157,7 +157,7 @@ export class Member {
       });
       return;
     }
-    // A failed signal or message is no news: the end of the process is.
+    // A failed signal or message is not reported. The exit of the process is.
     child.on('error', () => {});
     this.#surroundings.born(pid);
     child.once('exit', (code, signal) => this.#exited(child, pid, code, signal));

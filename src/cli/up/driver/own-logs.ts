@@ -19,7 +19,7 @@ const itself: About = { service: ownName, instance: ownName };
  */
 export class OwnLogs {
   readonly #opened = Promise.withResolvers<((resource: Attributes) => Exporter) | undefined>();
-  /** By instance: an exporter speaks for one. */
+  /** One exporter per instance, since an exporter has a single resource. */
   readonly #exporters = new Map<string, Exporter>();
   #isOpen = false;
 

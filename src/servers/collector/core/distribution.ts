@@ -29,7 +29,7 @@ export function subtract(later: Distribution, earlier: Distribution): Distributi
     }
     return { lower, upper, count: left };
   });
-  // Some bucket has lost some: these are other measurements.
+  // A bucket's count has fallen, so the histogram was reset.
   if (at < earlier.buckets.length || buckets.some(({ count }) => count < 0)) return undefined;
   return { count: later.count - earlier.count, sum: later.sum - earlier.sum, buckets };
 }

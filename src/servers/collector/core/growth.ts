@@ -5,7 +5,7 @@
  */
 export interface Reading<Value> {
   readonly timeMs: number;
-  /** Since when it counts; 0 when it does not say. */
+  /** The start time of the count, or 0 if it is not given. */
   readonly startMs: number;
   readonly value: Value;
 }

@@ -14,9 +14,9 @@ export interface ForwarderOptions extends ForwardSettings {
 /** Requests, since the start of the process. */
 export interface ForwardTally {
   sent: number;
-  /** Pushed out by newer ones: the backend was away, or too slow. */
+  /** Evicted by newer requests, because the backend was down or too slow. */
   dropped: number;
-  /** Refused for good by the backend. */
+  /** Permanently rejected by the backend. */
   refused: number;
 }
 
@@ -73,7 +73,7 @@ export class Forwarder {
     this.#send();
   }
 
-  /** The oldest goes: what is new matters more. */
+  /** Evicts the oldest requests, since new telemetry matters more. */
   #makeRoom(): void {
     while (this.#waitingBytes > limits.forwardBytesMax) {
       const oldest = this.#waiting.shift();

@@ -19,7 +19,7 @@ export class Reader extends BinaryReader {
     return this.pos + length;
   }
 
-  /** Goes to the end of a part. What in it says that it goes on behind that would be of others. */
+  /** Seeks to the end of a part. Content that claims to extend beyond it would belong to another part. */
   leave(end: number): void {
     if (this.pos > end) throw new RangeError('a part is longer than its whole');
     this.pos = end;
@@ -46,7 +46,7 @@ export class Reader extends BinaryReader {
     return part;
   }
 
-  /** What is no UTF-8 becomes U+FFFD: a line that is a little wrong is better than none. */
+  /** Invalid UTF-8 becomes U+FFFD, because a slightly wrong line is better than none. */
   text(): string {
     return this.until(this.enter(), 'utf8');
   }

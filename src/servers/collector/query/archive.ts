@@ -22,7 +22,7 @@ export class Archive {
     this.#onDamaged = onDamaged;
   }
 
-  /** Lets go of slices that were removed: until then their room is not free. */
+  /** Closes removed slices, which frees their disk space. */
   refresh(): readonly number[] {
     const starts = slicesIn(this.#folder);
     for (const [startMs, slice] of this.#slices) {
@@ -33,7 +33,7 @@ export class Archive {
     return starts;
   }
 
-  /** What each slice has to say, the latest first. One that cannot be read is left out, and reported once. */
+  /** Runs a query on each slice, latest first. An unreadable slice is skipped, and reported once. */
   *ask<T>(question: (slice: ReadableSlice) => T): Generator<T> {
     for (const startMs of this.refresh().toReversed()) {
       if (this.#damaged.has(startMs)) continue;
@@ -45,7 +45,7 @@ export class Archive {
       } catch (error) {
         const failure = sqliteFailure(error);
         if (failure === undefined) throw error;
-        // What is merely away may be there for the next question; what was removed while it was read is not.
+        // A transient failure may be over by the next query. A slice removed during the read is gone.
         if (failure !== 'damaged' || !slicesIn(this.#folder).includes(startMs)) continue;
         this.#damaged.add(startMs);
         this.#onDamaged(startMs, describeError(error));
@@ -96,7 +96,7 @@ export class ReadableSlice {
     return this.#sources.get(id) ?? { service: '', instance: '', resource: '{}' };
   }
 
-  /** Ids of those that are meant; undefined for all of them. */
+  /** Returns the ids of the matching sources, or undefined if all match. */
   sourcesOf(services: readonly string[], instances: readonly string[]): readonly number[] | undefined {
     if (services.length + instances.length === 0) return undefined;
     this.#readSources();

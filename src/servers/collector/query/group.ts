@@ -43,7 +43,7 @@ export class Group {
     }
   }
 
-  /** Of a series whose points stand for themselves. Each holds until the next one is due, and a half more. */
+  /** Adds a gauge series. Each point holds until the next one is due, plus half a period. */
   addValues(readings: readonly Reading<Distribution>[]): void {
     const { startMs, stepMs, count } = this.#steps;
     const gapMs = this.#note(readings);

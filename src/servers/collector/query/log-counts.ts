@@ -22,8 +22,8 @@ export interface LogCounts {
   /** Records of each level in each step. */
   readonly histogram: Readonly<Partial<Record<Level, readonly number[]>>>;
   /**
-   * Records for each value, the most first. A choice narrows all but its own list: the others can still be
-   * chosen.
+   * Counts per value, highest first. A selection filters all lists but its own, so that other values stay
+   * selectable.
    */
   readonly levels: Counted;
   readonly services: Counted;

@@ -6,7 +6,7 @@ export interface SeriesQuery {
   readonly services: readonly string[];
   readonly instances: readonly string[];
   readonly fields: readonly (readonly [name: string, value: string])[];
-  /** `service`, `instance`, or an attribute of the points or of who sent them. */
+  /** `service`, `instance`, or an attribute of the points or of their resource. */
   readonly by: readonly string[];
   /** From 0 to 1, for histograms. */
   readonly quantiles: readonly number[];

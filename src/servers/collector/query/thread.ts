@@ -17,7 +17,7 @@ export const queries = {
   metrics: (archive: Archive, _: undefined) => findMetrics(archive),
   instances: (archive: Archive, sinceMs: number) => findInstances(archive, sinceMs),
   unshipped: (archive: Archive, cursor: ShippingCursor) => findUnshipped(archive, cursor),
-  /** Lets go of removed slices. */
+  /** Closes removed slices. */
   refresh: (archive: Archive, _: undefined) => void archive.refresh(),
 } as const;
 

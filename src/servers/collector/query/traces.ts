@@ -45,7 +45,7 @@ export interface TraceSummary {
   readonly name: string;
   readonly spans: number;
   readonly errors: number;
-  /** The first span did: a step that failed may have been repeated since. */
+  /** The root span failed. Another failed span may have been retried successfully. */
   readonly isFailed: boolean;
   readonly services: readonly string[];
 }

@@ -23,7 +23,7 @@ export class Slice {
   /** The most recently used source: a request has many records from few sources. */
   #recent: { readonly source: Source; readonly id: number | Reason } | undefined;
 
-  /** Whom the present transaction has something of. */
+  /** The sources with records in the current transaction. */
   readonly #active = new Set<number>();
 
   /** Opens it, or begins it. Throws when the file is damaged or of another version. */
@@ -50,9 +50,9 @@ export class Slice {
   }
 
   /**
-   * Stores what the batches bring in one transaction: all of it, or nothing when it throws. Returns what it
-   * has no room for, batch by batch. A process that is killed later loses nothing of it; a power cut may cost
-   * the last seconds, never the file.
+   * Stores the batches in one transaction, or nothing if it throws. Returns what exceeded the limits, per
+   * batch. A later kill of the process loses nothing. A power cut may lose the last seconds, but never the
+   * file.
    */
   write(batches: readonly Batch[], nowMs: number): Refusals[] {
     this.#database.exec('BEGIN IMMEDIATE');
@@ -190,7 +190,7 @@ function idOf(
   const key = text.length > limits.knownKeyCharsMax ? hash('sha256', text, 'base64') : text;
   const found = known.get(key);
   if (found !== undefined) return found;
-  // Where there is no room for another one, it may still be one of those that are there.
+  // At the limit, the row may still be one that already exists.
   const row = (add.get(...values) ?? find.get(...values)) as { readonly id: number } | undefined;
   if (row === undefined) return tooMany;
   known.set(key, row.id);

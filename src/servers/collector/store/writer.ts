@@ -31,7 +31,7 @@ export class Writer {
   readonly #closed = new Map<number, number>();
   /** Undefined before the first write, and when the disk had no room for a new one. */
   #slice: Slice | undefined;
-  /** It knows as many instances or series as it can. */
+  /** The slice has reached its limit of instances or series. */
   #isCrowded = false;
 
   constructor(options: WriterOptions, nowMs: number, observe: (event: WriterEvent) => void) {
@@ -50,7 +50,7 @@ export class Writer {
    */
   write(batches: readonly Batch[], nowMs: number): Refusals[] {
     const slice = this.#slice;
-    // Once: what the disk has no room for would else begin another one with every try.
+    // Only once, or on a full disk every attempt would start another slice.
     if (slice !== undefined && !this.#suits(slice.startMs, slice.bytes, nowMs)) this.close();
     for (let isSecond = false; ; ) {
       try {

@@ -75,7 +75,7 @@ export class TailStreams {
     if (this.#open.delete(tail)) void this.#store.ask({ kind: 'tail', tail, filter: undefined });
   }
 
-  /** Proxies close what is silent, and a dead client is found by writing to it. */
+  /** Proxies close idle connections, and only a write detects a dead client. */
   #sayNothing(): void {
     for (const response of this.#open.values()) if (response.headersSent) response.write(':\n\n');
     this.#keepAlive =

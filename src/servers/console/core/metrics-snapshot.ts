@@ -95,7 +95,7 @@ export function parseSnapshot(text: string, atMs: number): MetricsSnapshot | und
 
 /** The series of one histogram, added up. */
 class Counting {
-  /** How many took no longer, by the upper bound. */
+  /** Cumulative bucket counts, by upper bound. */
   readonly #cumulative = new Map<number, number>();
   #errors = 0;
 

@@ -17,7 +17,7 @@ export interface Scrape {
   readonly atMs: number;
   /** Undefined where there are no metrics. */
   readonly told: MetricsSnapshot | undefined;
-  /** Undefined for the first look. */
+  /** Undefined for the first scrape. */
   readonly done: Activity | undefined;
   readonly upstreams: readonly UpstreamState[];
 }

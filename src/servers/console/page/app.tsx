@@ -31,7 +31,7 @@ const screens = [
 
 export function App() {
   const path = useCell(place).split('?', 1)[0] ?? '/';
-  // Many topologies keep nothing in common: they have one screen less.
+  // Many topologies have no replicated state, and then that screen is hidden.
   const instances = Object.values(useCell(now)?.tables.instances ?? {});
   const hasState = protocols.some((protocol) => groupsOf(instances, protocol).length > 0);
   const hidden = [

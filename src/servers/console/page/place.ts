@@ -1,6 +1,6 @@
 import { cell } from './live/cell.ts';
 
-// The token has done its work: the cookie has it now, and no link or screenshot shows it.
+// The token is in the cookie now. Removing it keeps it out of links and screenshots.
 if (new URLSearchParams(location.search).has('token')) history.replaceState(null, '', location.pathname);
 
 /** The current path and query: `/logs?service=toystore`. */

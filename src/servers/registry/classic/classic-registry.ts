@@ -91,7 +91,7 @@ export class ClassicRegistry {
     return classic;
   }
 
-  /** While most instances fail their probes together and stay listed for that. */
+  /** Set during self-preservation, while most instances fail their probes together and stay listed. */
   get held(): ProbesHeld | undefined {
     return this.#probing.held;
   }
@@ -214,7 +214,7 @@ export class ClassicRegistry {
     return !this.#isClosed && this.#enrolled.get(enrolled.enrolment.id) === enrolled;
   }
 
-  /** Says what has changed, once. */
+  /** Logs each change once. */
   #stands(enrolled: Enrolled, standing: 'listed' | 'refused', why?: string): void {
     if (enrolled.standing === standing) return;
     enrolled.standing = standing;

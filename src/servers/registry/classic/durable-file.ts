@@ -37,8 +37,9 @@ export class DurableFile {
   }
 
   /**
-   * Puts these bytes in the file's place: written aside, synced, renamed, the folder synced. Durable once it
-   * resolves. `replacing` is called when the new bytes are whole: from there on a reader may find either.
+   * Replaces the file: writes a temporary file, syncs it, renames it, and syncs the folder. The bytes are
+   * durable once it resolves. `replacing` is called when they are complete; from then on a reader may see
+   * either version.
    */
   async replace(bytes: Uint8Array, replacing: () => void): Promise<void> {
     await this.#makeFolder();

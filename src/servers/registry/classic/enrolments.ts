@@ -45,10 +45,10 @@ export type RemovalOutcome =
 
 export interface StorageFailure {
   readonly result: 'failed';
-  /** No room to store it; else a failure that may pass by itself. */
+  /** True if storage is full. Otherwise the failure may be transient. */
   readonly noRoom: boolean;
   /** The outcome is unknown: the request was sent, and no response arrived. */
   readonly isUnsure?: true;
-  /** One sentence for people, without the full stop: what failed, where. */
+  /** One sentence for users, without the full stop, that says what failed and where. */
   readonly why: string;
 }

@@ -23,7 +23,7 @@ export class OneAtATime {
     return mine;
   }
 
-  /** When all that was handed in has ended. */
+  /** Resolves when all queued tasks have finished. */
   async idle(): Promise<void> {
     await this.#last;
   }

@@ -55,7 +55,7 @@ export class RedisEnrolments implements Enrolments {
   /** What Redis is known to have had last. */
   #seen: ReadonlyMap<string, Enrolment> = new Map();
 
-  /** `onLost` hears how many were put back, when there were any. */
+  /** `onLost` receives the number of restored enrolments, if there were any. */
   constructor(store: Pick<RedisStore, 'run'>, onLost: (putBack: number) => void) {
     this.#store = store;
     this.#onLost = onLost;

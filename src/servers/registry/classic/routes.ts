@@ -48,7 +48,7 @@ export async function addClassicRegistration(
 /** What the registry's other routes need to know of it. */
 export interface ClassicForm {
   readonly endProbing: EndProbing;
-  /** While most instances fail their probes together and stay listed for that. */
+  /** Set during self-preservation, while most instances fail their probes together and stay listed. */
   readonly held: () => ProbesHeld | undefined;
 }
 

@@ -84,7 +84,7 @@ function textProblem(given: unknown, lengthMax: number): string | undefined {
   if (given === undefined || given === null) return 'This field is required.';
   if (typeof given !== 'string') return 'This must be a text.';
   if (given.trim() === '') return 'This field may not be blank.';
-  // A lone half of a character, or NUL, is text to no database.
+  // Databases cannot store a lone surrogate or NUL as text.
   if (!given.isWellFormed() || /\p{Cc}/u.test(given)) return 'Control characters are not allowed.';
   if ([...normalized(given)].length <= lengthMax) return undefined;
   return `Ensure this field has no more than ${lengthMax} characters.`;

@@ -65,7 +65,7 @@ export class Line {
 
   #connectLater(): void {
     clearTimeout(this.#timer);
-    // Not all at once after an instance has gone.
+    // Jitter keeps clients from reconnecting all at once after an instance fails.
     this.#timer = setTimeout(() => void this.#connect(), this.#delayMs * (0.5 + Math.random() / 2));
     this.#delayMs = Math.min(limits.reconnectMsMax, this.#delayMs * 2);
   }

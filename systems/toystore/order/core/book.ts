@@ -95,9 +95,9 @@ export class Book implements StateMachine {
   }
 
   /**
-   * A log that begins anew, because its disks were wiped, or that goes on from a copy must not name its
-   * requests as another one did: the catalog would take them for requests it knows, or has settled. So they
-   * are named by the time of the intent, its offset; where that stands still or goes back, by their place.
+   * A log that restarts on wiped disks, or continues from a copy, must not reuse request ids: the catalog
+   * would treat them as known or settled. So an id is based on the time of the intent, its offset, or on its
+   * log position where that time stalls or goes back.
    */
   #note(intent: Extract<Command, { key: Key }>, index: number): Standing {
     const number = this.#keys.find(intent.key);

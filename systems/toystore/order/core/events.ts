@@ -14,7 +14,7 @@ export type CoordinatorEvent =
       readonly key: Key;
       readonly name: string;
       readonly quantity: number;
-      /** The time it is: see `Book`. */
+      /** The current time. See `Book`. */
       readonly offset: number;
       /** After this the order is to be given up. */
       readonly untilMs: number;

@@ -28,7 +28,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
   /** Those that have no outcome yet. */
   readonly #byKey = new Map<Key, Purchase>();
   readonly #byTicket = new Map<number, Purchase>();
-  /** What is on its way, to the log and to the catalog. */
+  /** Requests in flight, to the log and to the catalog. */
   readonly #proposed = new Map<number, Purchase>();
   readonly #asked = new Map<number, Purchase>();
   #queue = new CatalogQueue();

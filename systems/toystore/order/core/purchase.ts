@@ -18,15 +18,15 @@ export class Purchase {
   readonly name: string;
   readonly quantity: number;
   stage: Stage;
-  /** What it is called in the log and at the catalog; 0 while its intent is on its way. */
+  /** Its id in the log and at the catalog, or 0 while its intent is in flight. */
   request: number;
-  /** The proposal or errand it waits for; what comes of earlier ones means nothing to it. */
+  /** The proposal or catalog request that it waits for. Results of earlier ones are ignored. */
   awaited = 0;
   /** The deadline of each waiting client, by ticket. */
   readonly waiting = new Map<number, number>();
   /** Since when no client has been waiting. */
   aloneSinceMs: number;
-  /** That it is accepted was proposed: that may take effect whatever is known of it here. */
+  /** Its acceptance was proposed, and may commit whatever this replica learns. */
   mayBeAccepted = false;
 
   constructor(options: {

@@ -13,7 +13,7 @@ export interface DrillProgress {
   readonly phase: Phase;
   readonly isOver: boolean;
   readonly report: DrillReport | undefined;
-  /** It was stopped, and not all came back. */
+  /** The drill was stopped, and not all instances recovered. */
   readonly isLeftBroken: boolean;
   readonly marks: readonly Mark[];
   readonly timesMs: readonly number[];

@@ -15,7 +15,7 @@ export function InstanceTable({
   readonly rows: readonly InstanceRow[];
   readonly atMs: number;
 }) {
-  // Everything that acts does so on what is there now.
+  // Actions apply to the live state only.
   const isLive = useCell(shownMs) === undefined;
   return (
     <div className="wide">

@@ -47,7 +47,7 @@ export async function loadPast(): Promise<void> {
 export function fillIn({ atMs: firstMs, tables, deltas }: Partial<Past>): void {
   if (firstMs === undefined || tables === undefined || deltas === undefined) return;
   const [since, sinceFigures] = [moments, figures];
-  // A console that has begun anew remembers less than the page.
+  // A restarted console has less history than the page.
   moments = moments.filter(({ atMs }) => atMs < firstMs);
   figures = figures.filter(({ atMs }) => atMs < firstMs);
   let moment: Now = { atMs: firstMs, tables };

@@ -35,7 +35,7 @@ function open(): EventSource {
     source.addEventListener(name, (event) => take(JSON.parse(event.data) as StreamEvents[Name]));
   };
   on('tables', ({ atMs, tables }) => {
-    // Before the first look at anything there is nothing to show.
+    // Before the first poll there is nothing to show.
     if (atMs > 0) take({ atMs, tables });
     void loadPast();
   });

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'react';
 import { request } from './request.ts';
 
 export interface Loaded<Body> {
-  /** The last one, also while the next is on its way. */
+  /** The last response, which is kept while the next is in flight. */
   readonly answer: Body | undefined;
   readonly trouble: string | undefined;
   readonly isAsking: boolean;

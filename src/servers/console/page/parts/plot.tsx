@@ -9,7 +9,7 @@ interface Look {
   /** One for each list of values. */
   readonly series: readonly uPlot.Series[];
   readonly show: (value: number) => string;
-  /** The scale never ends below it: what is small looks small. */
+  /** The minimum top of the scale, so that small values look small. */
   readonly topMin: number;
   /** Called with the index of the time under the cursor, on any plot. Without it there is no cursor. */
   readonly onPoint?: (index: number | undefined) => void;

@@ -45,7 +45,7 @@ function Latest({ path }: { readonly path: string }) {
   const showsAll = given.get('platform') !== null;
   if (service) filter.set('service', service);
   else if (!showsAll) filter.set('service', services.join());
-  // Services wait for news of others for seconds, which is not slow.
+  // Long polls between services take seconds, which is not slow.
   if (!showsAll) filter.set('served', 'true');
   if (failed) filter.set('failed', 'true');
   if (error) filter.set('error', 'true');
