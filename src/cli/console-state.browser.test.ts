@@ -35,7 +35,7 @@ it(
     });
     await page.getByRole('searchbox', { name: 'Key of kvs' }).fill('greeting');
     for (const replica of ['kvs-1', 'kvs-2', 'kvs-3']) {
-      await page.getByRole('row', { name: new RegExp(`^${replica}( \\d+){3} nothing$`) }).waitFor();
+      await page.getByRole('row', { name: new RegExp(`^${replica}( \\d+){3} none$`) }).waitFor();
       await page.getByRole('row', { name: new RegExp(`^${replica} "hello" \\d\\d:`) }).waitFor();
     }
     for (const scheme of ['light', 'dark'] as const) expect(await barriersOf(page, scheme)).toEqual([]);
@@ -49,7 +49,7 @@ it(
     await folder.run('pause', 'kvs-2');
     await page.getByRole('row', { name: 'kvs-2 – – – not responding' }).waitFor();
     await folder.run('resume', 'kvs-2');
-    await page.getByRole('row', { name: /^kvs-2( \d+){3} nothing$/ }).waitFor();
+    await page.getByRole('row', { name: /^kvs-2( \d+){3} none$/ }).waitFor();
   },
   startMs,
 );
