@@ -45,7 +45,7 @@ export async function benchGateway(): Promise<void> {
     const tables = new Map<string, ReadonlyMap<string, readonly Sample[]>>();
     for (const answer of answers) {
       for (const connections of connectionCounts) {
-        const title = `${answer.name} answers, ${connections} connections`;
+        const title = `${answer.name} responses, ${connections} connections`;
         console.log(title);
         const samples = await inRounds(Object.keys(running), rounds, async (name) =>
           load(running[name] as Child, user, { path: answer.path, connections, seconds }),

@@ -1,6 +1,7 @@
 import { report, table, target } from '../measure/report.ts';
 import { rows, type Sample } from '../measure/rounds.ts';
 import {
+  connectionCounts,
   loadShare,
   pacedConnections,
   pacedMeasuredMs,
@@ -20,28 +21,42 @@ export interface Added {
 
 type Samples = ReadonlyMap<string, readonly Sample[]>;
 
-/** The one that the targets are about. */
-const ours = 'holdfast, protected';
+const [plain, guarded] = ['holdfast', 'holdfast, protected'];
+const cpuRatioMax = 1.7;
 
 export function write(tables: ReadonlyMap<string, Samples>, added: readonly Added[]): void {
-  const [small = new Map()] = tables.values();
-  const cpuTo = (peer: string): number =>
-    rows(small, peer).find(({ name }) => name === ours)?.cpuRatio ?? Number.NaN;
-  const toFastify = cpuTo('@fastify/http-proxy');
-  const toNginx = cpuTo('nginx');
+  // The tables of small responses come first, one per connection count.
+  const small = [...tables.values()].slice(0, connectionCounts.length);
   report('gateway', [
     ...[...tables].map(([title, samples]) => ({ title, lines: table(rows(samples, 'nginx'), 'nginx') })),
-    { title: `Added latency at ${loadShare * 100} % load, small answers`, lines: latencyTable(added) },
+    { title: `Added latency at ${loadShare * 100} % load, small responses`, lines: latencyTable(added) },
     {
       title: 'Targets',
-      lines: [
-        target("at most 0.45 of @fastify/http-proxy's CPU", toFastify <= 0.45, toFastify.toFixed(2)),
-        target("at most 2x nginx's CPU", toNginx <= 2, toNginx.toFixed(2)),
-        target("at most 1.5x nginx's CPU", toNginx <= 1.5, toNginx.toFixed(2)),
-      ],
+      lines: [plain, guarded].flatMap((name) => [cpuTarget(name, small), p99Target(name, added)]),
     },
     { title: 'Method', lines: method },
   ]);
+}
+
+function cpuTarget(ours: string, small: readonly Samples[]): string {
+  const ratios = small.map(
+    (samples) => rows(samples, 'nginx').find(({ name }) => name === ours)?.cpuRatio ?? Number.NaN,
+  );
+  return target(
+    `${ours}: CPU per small request at most ${cpuRatioMax}x nginx's`,
+    ratios.every((ratio) => ratio <= cpuRatioMax),
+    ratios.map((ratio, at) => `${ratio.toFixed(2)} at ${connectionCounts[at]} connections`).join(', '),
+  );
+}
+
+function p99Target(ours: string, added: readonly Added[]): string {
+  const p99Us = (of: string): number => added.find(({ name }) => name === of)?.p99Us ?? Number.NaN;
+  const bestUs = Math.min(p99Us('nginx'), p99Us('HAProxy'));
+  return target(
+    `${ours}: added p99 at most twice that of the better of nginx and HAProxy`,
+    p99Us(ours) <= 2 * bestUs,
+    `${p99Us(ours).toFixed(0)} us against ${bestUs.toFixed(0)} us`,
+  );
 }
 
 function latencyTable(added: readonly Added[]): string[] {
@@ -56,18 +71,22 @@ function latencyTable(added: readonly Added[]): string[] {
 }
 
 const method = [
-  '`npm run bench -- gateway`. Each proxy is one process with one worker, all before the same nginx, which',
-  'answers with a constant of 40 bytes or 64 KB. Load from wrk, one thread, keep-alive connections;',
-  `${warmupSeconds} s to warm up, then for each table ${rounds} rounds of ${seconds} s a proxy, each round`,
-  'beginning with the next of them; medians, and ratios within a round. CPU is user and system time of the',
-  'proxy over the requests it answered; targets are about small answers and 32 connections.',
-  'Ours runs as users run it, its log on, and takes the prefix off each path; the others pass the path on as',
-  'it came. Protected, it knows the user by a signed token, has a rate limit for each user, a limit of the',
-  'requests that the service gets at once, and signs for it who asks. All get the same token, and the',
-  'others take no notice of it. nginx and HAProxy keep connections to the upstream, http-proxy-3 has an',
-  'agent that does, @fastify/http-proxy is as it comes.',
-  `For latency each proxy gets ${loadShare * 100} % of the requests that it answered in the first table, at`,
-  `that rate whatever it does, at random intervals, on ${pacedConnections} connections; then the upstream`,
-  'gets the same, without a proxy. Time runs from when a request was due. The difference of the percentiles',
-  `is what is added: medians of ${pacedRounds} rounds of ${pacedMeasuredMs / 1_000} s.`,
+  '`npm run bench -- gateway`. Each proxy is one process with one worker, in front of the same nginx, which',
+  'returns a constant 40 bytes or 64 KB. Load comes from wrk with one thread and keep-alive connections.',
+  `After ${warmupSeconds} s of warm-up, each table takes`,
+  `${rounds} rounds of ${seconds} s per proxy, and each`,
+  'round starts with the next proxy. The tables show medians; ratios are taken within a round. CPU is the',
+  "proxy's user and system time per request.",
+  'Holdfast runs as in production, with logging on, and strips the path prefix; the others forward the path',
+  'unchanged. The protected route verifies a signed token, applies a per-user rate limit and a concurrency',
+  "limit, and signs the caller's identity for the service. All proxies receive the token; the others ignore",
+  'it. nginx, HAProxy and http-proxy-3 keep upstream',
+  'connections alive; @fastify/http-proxy has its defaults.',
+  `For latency, each proxy receives ${loadShare * 100} % of`,
+  `its throughput in the first table, in an open loop`,
+  `with Poisson arrivals on ${pacedConnections} connections;`,
+  `the upstream then receives the same load directly.`,
+  'This load comes from paced.c, because neither wrk nor h2load measures latency from the time at which a',
+  'request was due. Added latency is the difference between the percentiles, as the median of',
+  `${pacedRounds} rounds of ${pacedMeasuredMs / 1_000} s.`,
 ];
