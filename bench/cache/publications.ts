@@ -16,7 +16,7 @@ interface Measured {
 export async function measurePublications(): Promise<string[]> {
   const pair = await startPair();
   const lines = [
-    '| under way | publications/s | median us | p99 us | CPU us, both sides |',
+    '| in flight | publications/s | median us | p99 us | CPU us, both sides |',
     '|---:|---:|---:|---:|---:|',
   ];
   for (const underWay of [1, 64]) {

@@ -106,6 +106,6 @@ const method = [
   'put beside the median.',
   'Histories are right ones: of a seeded causal store in miniature, 50 sessions that move between 5',
   'replicas, 1,000 keys of which some are hotter, 30 % puts, 5 % deletes, 65 % gets, 2 % of the writes',
-  'without an answer.',
+  'without a response.',
   'Memory is resident memory: of Node, the store in miniature, the history, and what the check needs.',
 ];

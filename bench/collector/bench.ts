@@ -53,7 +53,7 @@ function intake(figures: Figures): readonly string[] {
     `| on the disk, indexes included | ${number(bytesPerRecord)} bytes a record |`,
     `| requests that had to come again | ${refused} |`,
     `| acknowledged, and gone after kill -9 | ${lost} |`,
-    `| from kill -9 to the first answer of its successor | ${number(reopenedMs)} ms |`,
+    `| from kill -9 to the first response after restart | ${number(reopenedMs)} ms |`,
   ];
 }
 
@@ -91,6 +91,6 @@ const method = [
   'connections send it requests of 500 records, each as soon as the one before is acknowledged, which is',
   'when it is in the file. A record has a line of eleven words, three fields and a trace that it shares',
   'with four others; requests are made beforehand. Then the collector is killed with -9 and started',
-  'again, and each question is asked three times: the median. No peer is measured: none that stores and',
+  'again, and each query runs three times: the median. No peer is measured: none that stores and',
   'searches logs comes as a package for Node.',
 ];

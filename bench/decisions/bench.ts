@@ -24,7 +24,7 @@ export async function benchDecisions(): Promise<void> {
         '`npm run bench -- decisions`. One upstream core on virtual time, in one process: a call enters',
         '(budget, choice of an instance, attempt timeout), its outcome is taken (latency, breaker,',
         'quantiles), it ends.',
-        `${underWay} are under way at a time and end in the order they came; ${rounds} rounds of`,
+        `${underWay} are in flight at a time and end in the order they came; ${rounds} rounds of`,
         `${callsPerRound.toLocaleString('en')} calls, the median, in processor time.`,
         'With one ejected its probes go and fail.',
       ],

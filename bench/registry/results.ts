@@ -163,7 +163,7 @@ function method(hasPeer: boolean, loads: readonly number[]): string[] {
     ? [
         `The peer is etcd ${etcdVersion()}, one member with its defaults, over gRPC: a lease of 6 s for each`,
         'instance, kept alive every 2 s on a stream of its own, a key with the same JSON under it, 50',
-        'watches of the prefix. It does more: each write is on its disk before it is answered. Ours keeps',
+        'watches of the prefix. It does more: each write is on its disk before the response. Ours keeps',
         'leases in memory and has its clients announce themselves again. A renewal of etcd names a lease;',
         'ours says everything, so that a registry that knows nothing is whole again after one round of them.',
       ]

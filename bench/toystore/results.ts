@@ -69,7 +69,7 @@ function sharesTable(title: string, rows: readonly (readonly [string, number])[]
 function failoverLines(sortedMs: readonly number[]): readonly string[] {
   const shares = [0, 0.25, 0.5, 0.75, 0.9, 1];
   return [
-    'From `kill -9` of the order leader to the answer of an order that was sent at that moment.',
+    'From `kill -9` of the order leader to the response to an order that was sent at that moment.',
     '',
     '| | min | p25 | p50 | p75 | p90 | max |',
     '|---|---:|---:|---:|---:|---:|---:|',
@@ -137,9 +137,9 @@ function method(folder: string): readonly string[] {
     `The profile is from a run of its own with ${profiledClients} clients, the second half of`,
     `${profiledSeconds} s: shares of the time in which the main thread was busy.`,
     `Products: ${readers} connections, ${readRounds} rounds of ${readSeconds} s after one to warm up, each`,
-    'beginning with the next server; medians, and ratios within a round. Fastify answers the same JSON from',
+    'beginning with the next server; medians, and ratios within a round. Fastify returns the same JSON from',
     'an object that it has at hand, logging off.',
-    'Failover: nobody else orders meanwhile. Before the next leader is killed the last one is back and has',
+    'Failover: no other client orders meanwhile. Before the next leader is killed the last one is back and has',
     'all orders.',
   ];
 }
