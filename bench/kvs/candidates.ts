@@ -1,8 +1,8 @@
-import type { Target } from './load.ts';
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
 import { startRedis } from './stores/redis.ts';
 import type { Store } from './stores/store.ts';
+import type { Target } from './wire.ts';
 
 export type Operation = 'put' | 'get';
 
@@ -48,20 +48,20 @@ export const names = {
   kvsAlone: 'kvs, copies 1',
   etcdHttp: 'etcd, HTTP',
   etcdGrpc: 'etcd, gRPC',
-  etcdGrpcShared: 'etcd, gRPC, a connection a server',
+  etcdGrpcShared: 'etcd, gRPC, one connection per server',
   redis: 'Redis, appendfsync always',
 } as const;
 
 export function candidatesOf({ kvs, etcd, redis }: Stores): readonly Candidate[] {
-  const toKvs = (...options: readonly string[]): Target => ({
+  const toKvs = (options: Pick<Target, 'copies' | 'isCausal'> = {}): Target => ({
     protocol: 'kvs',
     addresses: kvs.addresses,
-    options,
+    ...options,
   });
   const toEtcd = (protocol: 'etcd-json' | 'etcd-grpc'): Target => ({ protocol, addresses: etcd.addresses });
   const both: readonly Operation[] = ['put', 'get'];
   return [
-    { name: names.kvsDurable, store: kvs, target: toKvs('--copies', '2'), operations: ['put'] },
+    { name: names.kvsDurable, store: kvs, target: toKvs({ copies: 2 }), operations: ['put'] },
     { name: names.kvs, store: kvs, target: toKvs(), operations: ['get'] },
     { name: names.etcdHttp, store: etcd, target: toEtcd('etcd-json'), operations: both },
     { name: names.etcdGrpc, store: etcd, target: toEtcd('etcd-grpc'), operations: both },
@@ -71,13 +71,13 @@ export function candidatesOf({ kvs, etcd, redis }: Stores): readonly Candidate[]
     },
     {
       ...{ name: names.kvsDurableCausal, store: kvs },
-      ...{ target: toKvs('--copies', '2', '--causal'), operations: ['put'] },
+      ...{ target: toKvs({ copies: 2, isCausal: true }), operations: ['put'] },
     },
-    { name: names.kvsCausal, store: kvs, target: toKvs('--causal'), operations: ['get'] },
-    { name: names.kvsAlone, store: kvs, target: toKvs('--copies', '1'), operations: ['put'] },
+    { name: names.kvsCausal, store: kvs, target: toKvs({ isCausal: true }), operations: ['get'] },
+    { name: names.kvsAlone, store: kvs, target: toKvs({ copies: 1 }), operations: ['put'] },
     {
       ...{ name: names.redis, store: redis, operations: both },
-      target: { protocol: 'redis', addresses: redis.addresses },
+      target: { protocol: 'redis', addresses: redis.addresses, keyDigits: 12 },
     },
   ];
 }

@@ -1,7 +1,8 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { median } from '../measure/rounds.ts';
-import type { LoadProgram, Target } from './load.ts';
+import { fill } from './client.ts';
 import type { Store } from './stores/store.ts';
+import type { Target } from './wire.ts';
 
 /** For what was written to be replicated, put away and collected. */
 const settleMs = 5_000;
@@ -14,21 +15,16 @@ export interface Footprint {
   readonly diskBytes: number;
 }
 
-export async function measureFootprint(
-  load: LoadProgram,
-  store: Store,
-  target: Target,
-  keys: number,
-): Promise<Footprint> {
+export async function measureFootprint(store: Store, target: Target, keys: number): Promise<Footprint> {
   const before = { memory: store.memoryMib(), disk: store.diskBytes() };
-  const filled = await load.run(target, 'fill', ['--keys', String(keys), '--connections', '256']);
-  if (Object.keys(filled.errors).length > 0)
-    throw new Error(`Filling failed: ${JSON.stringify(filled.errors)}`);
+  const fromMs = performance.now();
+  await fill(target, { keys, valueBytes: 100 }, 256);
+  const fillPerS = (1_000 * keys) / (performance.now() - fromMs);
   await pass(settleMs);
   const perKey = (after: readonly number[], from: readonly number[]): number =>
     median(after.map((value, at) => value - (from[at] as number))) / keys;
   return {
-    fillPerS: filled.operations / filled.seconds,
+    fillPerS,
     memoryBytes: perKey(store.memoryMib(), before.memory) * 2 ** 20,
     diskBytes: perKey(store.diskBytes(), before.disk),
   };

@@ -1,80 +1,197 @@
-import { execFileSync } from 'node:child_process';
-import { globSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Latencies, LoadResult } from '../measure/contest.ts';
-import { runLoad } from '../measure/load.ts';
+import { promisify } from 'node:util';
+import { must } from 'holdfast/std';
+import { type LoadResult, latenciesOf } from '../measure/contest.ts';
 import { requireProgram } from '../measure/programs.ts';
+import { requestJson } from './stores/request.ts';
+import {
+  type Dataset,
+  grpcHeaders,
+  grpcRequest,
+  httpRequest,
+  keyOf,
+  type Target,
+  valueFor,
+} from './wire.ts';
 
-const sources = path.join(import.meta.dirname, 'load');
-const flags = ['-O2', '-std=c11', '-D_GNU_SOURCE', '-Wall', '-Wextra', '-Werror'];
+const script = path.join(import.meta.dirname, 'load.lua');
+/** Fewer than the streams that etcd allows on a connection. */
+const streamsMax = 100;
+const pilotRequests = 10_000;
+const tickUs = 10_000;
 
-/** How the load program speaks, to whom, and with which options besides. */
-export interface Target {
-  readonly protocol: 'kvs' | 'etcd-json' | 'etcd-grpc' | 'redis';
-  /** `127.0.0.1:8090`; connections are spread evenly over them. */
-  readonly addresses: readonly string[];
-  /** `--copies 2`, `--causal`, `--lanes 8` */
-  readonly options?: readonly string[];
+export interface Load extends Dataset {
+  readonly operation: 'put' | 'get';
+  /** Rounded so that every server gets the same number. */
+  readonly inFlight: number;
+  /** A whole number, as wrk requires. */
+  readonly seconds: number;
+  /** gRPC only: requests share as few connections as possible, instead of having one each. */
+  readonly sharesConnections?: boolean;
 }
 
-export interface VisibilityResult {
-  readonly written: number;
-  /** Writes that were not made in time: no connection was free. */
-  readonly late: number;
-  /** Writes that nobody looked for: every reader was busy. */
-  readonly unwatched: number;
-  /** Writes that the second server did not serve within 5 s. */
-  readonly lost: number;
-  readonly reads: number;
-  readonly seen: number;
-  readonly errors: Readonly<Record<string, number>>;
-  readonly latencyUs: Latencies;
+/** A generator prepares its files in `folder`, and calls `start` just before the measured load. */
+type Generator = (
+  target: Target,
+  load: Load,
+  folder: string,
+  start: () => void,
+) => Promise<Omit<LoadResult, 'cpuUs'>>;
+
+/** Runs a closed loop with the stock generator for the protocol. `measuring` is called as it starts. */
+export async function generate(target: Target, load: Load, measuring?: () => void): Promise<LoadResult> {
+  using folder = mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-load-'));
+  const generator = { kvs: wrk, 'etcd-json': wrk, 'etcd-grpc': h2load, redis: redisBenchmark }[
+    target.protocol
+  ];
+  let beforeUs = 0;
+  const result = await generator(target, load, folder.path, () => {
+    beforeUs = childrenCpuUs();
+    measuring?.();
+  });
+  if (!(result.operations > 0)) throw new Error(`No request to ${target.addresses} completed.`);
+  return { ...result, cpuUs: childrenCpuUs() - beforeUs };
 }
 
-export interface CheckResult {
-  readonly checked: number;
-  readonly wrong: number;
-}
+const wrk: Generator = async (
+  target,
+  { operation, keys, valueBytes, inFlight, seconds },
+  folder,
+  start,
+) => {
+  requireProgram('wrk', 'wrk');
+  const { addresses, isCausal } = target;
+  const lines = Array.from({ length: keys }, (_, index) => {
+    const key = keyOf(target, index);
+    const request = httpRequest(target, key, operation === 'put' ? valueFor(key, valueBytes) : undefined);
+    return `${request.method} ${request.path} ${request.body}\n`;
+  });
+  const file = path.join(folder, 'requests');
+  writeFileSync(file, lines.join(''));
+  const connections = Math.round(inFlight / addresses.length) * addresses.length;
+  const args = [
+    ...[`-t${addresses.length}`, `-c${connections}`, `-d${seconds}s`, '--timeout', '20s', '-s', script],
+    ...[
+      `http://${addresses[0]}`,
+      '--',
+      file,
+      operation === 'get' ? valueBytes : 0,
+      isCausal ? 'causal' : 'plain',
+    ],
+  ];
+  start();
+  const output = await run(
+    'wrk',
+    args,
+    Object.fromEntries(addresses.map((to, at) => [`SERVER_${at + 1}`, to])),
+  );
+  return JSON.parse(output.slice(output.indexOf('{')));
+};
 
-interface Results {
-  readonly fill: LoadResult;
-  readonly put: LoadResult;
-  readonly get: LoadResult;
-  readonly check: CheckResult;
-  readonly visibility: VisibilityResult;
-}
-
-/** The load program, which is written in C, so that it takes little of the machine from the servers. */
-export class LoadProgram {
-  readonly #file: string;
-
-  private constructor(file: string) {
-    this.#file = file;
+/** h2load cannot see grpc-status, so etcd's revision confirms writes and the response bytes confirm reads. */
+const h2load: Generator = async (target, load, folder, start) => {
+  requireProgram('h2load', 'nghttp2-client');
+  const { addresses } = target;
+  const perServer = Math.round(load.inFlight / addresses.length);
+  const connections = load.sharesConnections ? Math.ceil(perServer / streamsMax) : perServer;
+  const loadOne = async (address: string, at: number) => {
+    const key = keyOf(target, randomInt(load.keys));
+    const request = grpcRequest(key, load.operation === 'put' ? valueFor(key, load.valueBytes) : undefined);
+    const [body, log] = [path.join(folder, `body-${at}`), path.join(folder, `log-${at}`)];
+    writeFileSync(body, request.body);
+    const output = await run('h2load', [
+      ...['-c', connections, '-m', Math.round(perServer / connections), '-D', load.seconds, '-d', body],
+      ...Object.entries(grpcHeaders).flatMap(([name, value]) => ['-H', `${name}: ${value}`]),
+      ...[`--log-file=${log}`, `http://${address}${request.path}`],
+    ]);
+    return { log, bytes: numberIn(output, /\((\d+)\) data/) };
+  };
+  const revision = async (): Promise<number> => {
+    const { header } = await requestJson(`http://${addresses[0]}/v3/kv/range`, { key: btoa('any') });
+    return Number((header as { readonly revision: string }).revision);
+  };
+  const before = await revision();
+  start();
+  const runs = await Promise.all(addresses.map(loadOne));
+  const errors: Record<string, number> = {};
+  const tookUs: number[] = [];
+  for (const { log } of runs) {
+    for (const [, status = '', us] of readFileSync(log, 'utf8').matchAll(/\t(\S+)\t(\d+)/g)) {
+      tookUs.push(Number(us));
+      if (status !== '200') errors[status] = (errors[status] ?? 0) + 1;
+    }
   }
+  const confirmed =
+    load.operation === 'put'
+      ? (await revision()) - before
+      : runs.reduce((sum, { bytes }) => sum + bytes, 0) / load.valueBytes;
+  const succeeded = Object.values(errors).reduce((rest, count) => rest - count, tookUs.length);
+  if (confirmed < succeeded) errors.unconfirmed = Math.ceil(succeeded - confirmed);
+  return { operations: tookUs.length, seconds: load.seconds, errors, latencyUs: latenciesOf(tookUs) };
+};
 
-  /** Compiles it into a folder. Throws an error that says what to install where that cannot be done. */
-  static compile(folder: string): LoadProgram {
-    if (process.platform !== 'linux') throw new Error('The load program of this bench runs on Linux only.');
-    requireProgram('gcc', 'gcc libc6-dev');
-    const file = path.join(folder, 'load');
-    execFileSync('gcc', [...flags, '-o', file, ...globSync(`${sources}/*.c`)], { stdio: 'inherit' });
-    return new LoadProgram(file);
-  }
+/** redis-benchmark takes a count, not a duration, so a pilot run finds the rate. An error reply ends it. */
+const redisBenchmark: Generator = async ({ addresses }, load, _, start) => {
+  requireProgram('redis-benchmark', 'redis-tools');
+  const { hostname, port } = new URL(`redis://${addresses[0]}`);
+  const key = 'key-__rand_int__';
+  const command = load.operation === 'put' ? ['SET', key, valueFor('any', load.valueBytes)] : ['GET', key];
+  const send = (count: number): Promise<string> =>
+    run('redis-benchmark', [
+      '-h',
+      hostname,
+      '-p',
+      port,
+      '-c',
+      load.inFlight,
+      '-r',
+      load.keys,
+      '-n',
+      count,
+      ...command,
+    ]);
+  const rate = /throughput summary: ([\d.]+)/;
+  const operations = Math.ceil(numberIn(await send(pilotRequests), rate) * load.seconds);
+  start();
+  const output = await send(operations);
+  const us = (pattern: RegExp): number => 1_000 * numberIn(output, pattern);
+  // The columns of the summary are avg, min, p50, p95, p99 and max.
+  const column = (at: number): number => us(new RegExp(`p99 +max\\s+(?:\\S+ +){${at}}(\\S+)`));
+  const latencyUs = {
+    p50: column(2),
+    p99: column(4),
+    p999: us(/(?:99\.9|100\.0)\d+% <= (\S+)/),
+    max: column(5),
+  };
+  return { operations, seconds: operations / numberIn(output, rate), errors: {}, latencyUs };
+};
 
-  /** `measuring` is called when it has warmed up and begins to count; what it says itself is on stderr. */
-  async run<Plan extends keyof Results>(
-    target: Target,
-    plan: Plan,
-    options: readonly string[] = [],
-    measuring?: () => void,
-  ): Promise<Results[Plan]> {
-    const words = [
-      target.protocol,
-      plan,
-      target.addresses.join(','),
-      ...(target.options ?? []),
-      ...options,
-    ];
-    return runLoad<Results[Plan]>(this.#file, words, measuring);
-  }
+async function run(program: string, args: readonly (string | number)[], env = {}): Promise<string> {
+  return (await promisify(execFile)(program, args.map(String), { env: { ...process.env, ...env } })).stdout;
 }
+
+function numberIn(output: string, pattern: RegExp): number {
+  return Number(must(pattern.exec(output)?.[1], `${pattern} matches the output:\n${output}`));
+}
+
+/** User and system time of the child processes that have ended: cutime and cstime in proc(5). */
+function childrenCpuUs(): number {
+  const stat = readFileSync('/proc/self/stat', 'utf8');
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return (Number(fields[13]) + Number(fields[14])) * tickUs;
+}
+
+/** The part of the method that every benchmark with these generators shares. */
+export const generatorsMethod = [
+  'Load is a closed loop over persistent connections, with the requests in flight rounded to the same',
+  'number per server. Opening the connections is part of the measured period. HTTP load comes from wrk,',
+  'with one thread per server and random keys. gRPC load comes from one h2load process per server. h2load',
+  'sends a fixed body, so each process uses a single key. It cannot see grpc-status, so the benchmark checks',
+  "that etcd's revision advanced by the number of writes, and that reads returned enough bytes. wrk adds",
+  'samples for the requests that a slow response held back and h2load does not, so percentiles are',
+  'comparable only between rows with the same generator.',
+];

@@ -1,12 +1,12 @@
 import { report, target } from '../measure/report.ts';
 import { type Footprint, measureFootprint } from './footprint.ts';
-import type { Target } from './load.ts';
 import { measureRecovery, type Recovery } from './recovery.ts';
 import { prepare, type Setting } from './setting.ts';
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
 import { startRedis } from './stores/redis.ts';
 import type { Store } from './stores/store.ts';
+import type { Target } from './wire.ts';
 
 const keys = 1_000_000;
 const recoveryMaxMs = 5_000;
@@ -33,14 +33,14 @@ export async function benchKvsMillion(): Promise<void> {
 
 /** One store at a time: a million keys of three of them would be much memory for one machine. */
 async function measureOne(
-  { load, folder }: Setting,
+  { folder }: Setting,
   start: (folder: string) => Promise<Store>,
   protocol: Target['protocol'],
 ): Promise<Figures> {
   const store = await start(folder);
   try {
     const empty = store.memoryMib()[0] as number;
-    const footprint = await measureFootprint(load, store, { protocol, addresses: store.addresses }, keys);
+    const footprint = await measureFootprint(store, { protocol, addresses: store.addresses }, keys);
     const recovery = await measureRecovery(store, knownKey);
     const memoryAfterStartBytes = (((store.memoryMib()[0] as number) - empty) * 2 ** 20) / keys;
     return { ...footprint, ...recovery, memoryAfterStartBytes };
@@ -57,7 +57,7 @@ function write(figures: ReadonlyMap<string, Figures>, setting: readonly string[]
       title: 'Targets',
       lines: [
         target(
-          `a replica that was killed with -9 answers within ${recoveryMaxMs / 1_000} s of its start`,
+          `a replica that was killed with -9 responds within ${recoveryMaxMs / 1_000} s of its start`,
           ours.oneMs < recoveryMaxMs && ours.allMs < recoveryMaxMs,
           `${ours.oneMs.toFixed(0)} ms alone, ${ours.allMs.toFixed(0)} ms all three at once`,
         ),
@@ -66,17 +66,16 @@ function write(figures: ReadonlyMap<string, Figures>, setting: readonly string[]
     {
       title: 'Method',
       lines: [
-        '`npm run bench -- kvs-million`. Three replicas of kvs, three members of etcd, one Redis that',
-        'answers a write when it is on disk; one store at a time, each with its defaults. The load',
-        'program writes each key once over 256 connections (kvs over HTTP, `copies` not asked for;',
-        'etcd over gRPC). 5 s later, resident memory and the blocks allocated in the data folder of',
-        'each server are read; what an empty one has is taken off, and the median of the servers is',
-        'shown. Memory after the fill holds what the collector of its runtime has not got to; memory',
-        'after the start is what the same data takes in a new process. Then the last server is killed',
-        'with -9 and started again: the time is from its start until it answers a read of a key with',
-        'the value of before, polled each 10 ms. Then all servers are killed at once and started at',
-        "once: until the last one answers. etcd's read is serializable, so it waits for no leader. The",
-        'machine does not go down: what was written is in its page cache.',
+        '`npm run bench -- kvs-million`. Three kvs replicas, three etcd members and one Redis that',
+        'acknowledges a write once it is on disk run one store at a time, with their defaults. A Node',
+        'client writes each key once with 256 requests in flight (kvs over HTTP without `copies`, etcd',
+        "over gRPC); the client may limit the fill rate. After 5 s, each server's resident memory and",
+        "allocated disk blocks are read. The table shows the median server, less an empty server's usage.",
+        'Memory after the fill includes uncollected garbage; memory after the start is the same data in',
+        'a new process. The last server is then killed with -9 and restarted. Recovery time runs from its',
+        'start until a read, polled every 10 ms, returns the earlier value. Then all servers are killed',
+        "and restarted at once, and the slowest counts. etcd's read is serializable, so it needs no",
+        'leader. The machine stays up, so the data is in the page cache.',
         ...setting,
       ],
     },

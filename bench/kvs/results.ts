@@ -2,14 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { contestTable, type References, ratioOf } from '../measure/contest.ts';
 import { report, target } from '../measure/report.ts';
 import { names } from './candidates.ts';
-import { type Contest, keys, measuredMs, rounds, warmupMs } from './throughput.ts';
+import { generatorsMethod } from './load.ts';
+import { type Contest, dataset, rounds, seconds, warmupSeconds } from './throughput.ts';
 
 /** What each table is held against. */
 const references: References = {
   throughput: {
     'etcd HTTP': names.etcdHttp,
     'etcd gRPC': names.etcdGrpc,
-    'etcd gRPC, a connection a server': names.etcdGrpcShared,
+    'etcd gRPC, one connection per server': names.etcdGrpcShared,
   },
   cpu: ['etcd gRPC', names.etcdGrpc],
 };
@@ -31,12 +32,11 @@ export function writeThroughput(
 }
 
 const comparison = [
-  "etcd's guarantee is the stronger one: its writes are linearizable, in one order for all, and on the disks",
-  'of a majority. kvs keeps causal order, answers from whichever replica is asked, also one that is cut off,',
-  'and writes on as many disks as a request asks for. Closest to each other are a PUT of kvs with',
-  "`copies: 2` and etcd's PUT, each durable on two of three; and a GET of kvs and etcd's *serializable*",
-  'range, which one replica answers from what it has. A PUT of kvs with `copies: 1` and Redis stand beside:',
-  'one disk each, and of Redis there is one server without replicas, not three.',
+  'etcd gives the stronger guarantee: its writes are linearizable and stored on the disks of a majority.',
+  'kvs keeps causal order, responds from any replica, even a partitioned one, and writes to as many disks',
+  'as the request specifies. The closest pairs are a kvs PUT with `copies: 2` and an etcd PUT, both durable',
+  "on two of three disks, and a kvs GET and etcd's *serializable* range, both served from local state. A kvs",
+  'PUT with `copies: 1` and Redis are for reference: each waits for one disk, and Redis has no replicas.',
 ];
 
 function targetLines(contests: readonly Contest[]): readonly string[] {
@@ -52,12 +52,12 @@ function targetLines(contests: readonly Contest[]): readonly string[] {
       shown.join(', '),
     );
   };
-  const overGrpc = "etcd's over gRPC, the quicker of both ways";
+  const overGrpc = "etcd's fastest gRPC";
   const grpc = [names.etcdGrpc, names.etcdGrpcShared];
   return [
-    goal('put', names.kvsDurable, 4, "etcd's over HTTP", [names.etcdHttp]),
-    goal('put', names.kvsDurable, 1.5, overGrpc, grpc),
-    goal('get', names.kvs, 3, "etcd's over HTTP", [names.etcdHttp]),
+    goal('put', names.kvsDurable, 4, "etcd's HTTP", [names.etcdHttp]),
+    goal('put', names.kvsDurable, 2, overGrpc, grpc),
+    goal('get', names.kvs, 3, "etcd's HTTP", [names.etcdHttp]),
     goal('get', names.kvs, 1.5, overGrpc, grpc),
   ];
 }
@@ -65,23 +65,22 @@ function targetLines(contests: readonly Contest[]): readonly string[] {
 function method(idle: Readonly<Record<string, number>>): readonly string[] {
   const idling = Object.entries(idle).map(([name, share]) => `${name} ${(share * 100).toFixed(1)} %`);
   return [
-    `\`npm run bench -- kvs\`. Three replicas of kvs, three members of ${versionOf('etcd')} (the`,
-    `version that the distribution ships, not the latest there is) and one ${versionOf('redis-server')},`,
-    'each a process of its own with its defaults (Redis: `appendonly yes`, `appendfsync always`), all on',
-    'loopback of this machine, all running the whole time; the load program runs beside them.',
-    `Idle they take, of one core: ${idling.join(', ')}.`,
-    `${keys.toLocaleString('en')} keys, random ones in turn, values of 100 random letters. The load program`,
-    'is one thread in C over epoll, in a closed loop; its connections stay and are spread evenly over the',
-    'servers.',
-    `${warmupMs / 1_000} s to warm up and ${measuredMs / 1_000} s measured, ${rounds} rounds, every`,
-    'candidate once a round, each round beginning with the next of them; medians, and ratios within a round.',
-    'Each connection has one request in flight, but for "a connection a server": there all requests share',
-    'one HTTP/2 connection to each etcd, as those of one client in Go do.',
-    'CPU is user and system time of all processes of the store over the operations of the measured seconds.',
-    'Operations that failed are not counted in operations/s; a status of 202 is a write of kvs that was not',
-    'known to be on both disks in time.',
-    'Before and after the rounds a thousand keys are read, written anew, and read back from the same server,',
-    'in each way that is measured; all must be right.',
+    `\`npm run bench -- kvs\`. Three kvs replicas, three members of ${versionOf('etcd')} (the`,
+    `distribution's version, not the latest) and one ${versionOf('redis-server')} run throughout on`,
+    'loopback, as separate processes with their defaults (Redis: `appendonly yes`, `appendfsync always`).',
+    `When idle they use this share of one core: ${idling.join(', ')}.`,
+    `There are ${dataset.keys.toLocaleString('en')} keys with values of ${dataset.valueBytes} characters.`,
+    ...generatorsMethod,
+    'Causal metadata is carried per wrk thread, not per connection. Redis load comes from redis-benchmark,',
+    'with random keys, one fixed value, and a request count that a pilot run fits to the measured period.',
+    'Each connection has one request in flight, except in the row with one connection per server, where',
+    'requests share an HTTP/2 connection as those of a Go client do.',
+    `Each candidate warms up for ${warmupSeconds} s per operation, then runs once in each of ${rounds}`,
+    `rounds of ${seconds} s. Each round starts with the next candidate. The tables show medians; ratios are`,
+    "taken within a round. CPU is the user and system time of all of a store's processes per operation.",
+    'Failed operations do not count towards operations/s. Status 202 is a kvs write that was not confirmed',
+    'on both disks in time. Before and after the rounds, 1,000 keys are read, rewritten and read back from',
+    'the same server over each protocol, and all must be correct.',
   ];
 }
 

@@ -1,8 +1,9 @@
 import { cpus, loadavg } from 'node:os';
 import { setTimeout as pass } from 'node:timers/promises';
+import { countWrong } from './client.ts';
 import { dataFolder, fileSystemOf, syncUs } from './disk.ts';
-import { LoadProgram, type Target } from './load.ts';
 import type { Store } from './stores/store.ts';
+import type { Target } from './wire.ts';
 
 const attemptsMax = 50;
 const betweenAttemptsMs = 200;
@@ -10,9 +11,8 @@ const checkedKeys = 1_000;
 const busy =
   '**Other work took most of the machine during this run**: all were slower; who has more threads got more.';
 
-/** What every part of this bench stands on: the load program, and where the servers keep their data. */
+/** The environment that the store benchmarks share. */
 export interface Setting {
-  readonly load: LoadProgram;
   readonly folder: string;
   /** For the method: the disk, and how busy the machine is. */
   readonly describe: () => readonly string[];
@@ -22,7 +22,6 @@ export function prepare(): Setting {
   // What was started ends with this process, and this process ends on Ctrl-C.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
   const folder = dataFolder();
-  const load = LoadProgram.compile(folder);
   const disk = fileSystemOf(folder);
   const atStart = loadavg()[0] as number;
   const beforeUs = syncUs(folder);
@@ -31,20 +30,19 @@ export function prepare(): Setting {
     `fdatasync, one after the other, took ${(beforeUs / 1_000).toFixed(2)} ms before and`,
     `${(syncUs(folder) / 1_000).toFixed(2)} ms after (medians). Load average over a minute, on`,
     `${cpus().length} processors: ${atStart.toFixed(1)} before and ${(loadavg()[0] as number).toFixed(1)} at`,
-    'the end, servers and load program included.',
+    'the end, servers and load generator included.',
     ...(atStart > cpus().length ? [busy] : []),
   ];
-  return { load, folder, describe };
+  return { folder, describe };
 }
 
 /**
- * Reads keys, writes them anew and reads them from the same server: what is measured does happen. A replica
- * that has not got everything yet is asked again.
+ * Verifies that the measured operations take effect: reads keys, rewrites them and reads them back from the
+ * same server. It retries, because a replica may still be catching up.
  */
-export async function mustBeRight(load: LoadProgram, target: Target): Promise<void> {
+export async function mustBeRight(target: Target, valueBytes: number): Promise<void> {
   for (let attempt = 1; ; attempt++) {
-    const options = ['--keys', String(checkedKeys), '--connections', '30'];
-    const { wrong } = await load.run(target, 'check', options);
+    const wrong = await countWrong(target, { keys: checkedKeys, valueBytes });
     if (wrong === 0) return;
     if (attempt === attemptsMax)
       throw new Error(`${wrong} of ${checkedKeys} keys are not as they were written (${target.protocol}).`);

@@ -1,15 +1,15 @@
 import { type Figures, figuresOf, type Results } from '../measure/contest.ts';
 import { inRounds } from '../measure/rounds.ts';
 import type { Candidate, Operation } from './candidates.ts';
-import type { LoadProgram } from './load.ts';
+import { generate } from './load.ts';
 
-export const rounds = 5;
+export const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 export const inFlightCounts = [32, 256] as const;
-export const keys = 10_000;
-export const warmupMs = 1_000;
-export const measuredMs = 4_000;
+export const dataset = { keys: 10_000, valueBytes: 100 };
+export const warmupSeconds = 1;
+export const seconds = 2;
 
-/** One table: who did how well at an operation, with so many requests in flight. */
+/** One table: the results for one operation and one number of requests in flight. */
 export interface Contest {
   readonly operation: Operation;
   readonly inFlight: number;
@@ -17,20 +17,25 @@ export interface Contest {
 }
 
 /** Every candidate once a round, for each operation and number of requests in flight. */
-export async function measureThroughput(
-  load: LoadProgram,
-  candidates: readonly Candidate[],
-): Promise<readonly Contest[]> {
+export async function measureThroughput(candidates: readonly Candidate[]): Promise<readonly Contest[]> {
   const contests: Contest[] = [];
   for (const operation of ['put', 'get'] as const) {
     const able = candidates.filter(({ operations }) => operations.includes(operation));
+    for (const { target, sharesConnections = false } of able) {
+      await generate(target, {
+        ...dataset,
+        operation,
+        inFlight: 32,
+        seconds: warmupSeconds,
+        sharesConnections,
+      });
+    }
     for (const inFlight of inFlightCounts) {
       console.log(`${operation}, ${inFlight} in flight`);
       const figures = await inRounds(
         able.map(({ name }) => name),
         rounds,
-        (name) =>
-          measureOne(load, able.find((each) => each.name === name) as Candidate, operation, inFlight),
+        (name) => measureOne(able.find((each) => each.name === name) as Candidate, operation, inFlight),
       );
       contests.push({ operation, inFlight, figures });
     }
@@ -38,27 +43,12 @@ export async function measureThroughput(
   return contests;
 }
 
-async function measureOne(
-  load: LoadProgram,
-  candidate: Candidate,
-  operation: Operation,
-  inFlight: number,
-): Promise<Figures> {
-  const { store, target } = candidate;
+async function measureOne(candidate: Candidate, operation: Operation, inFlight: number): Promise<Figures> {
+  const { store, target, sharesConnections = false } = candidate;
   let beforeUs = 0;
-  const options = [
-    ...connectionsFor(candidate, inFlight),
-    ...['--keys', String(keys), '--warmup-ms', String(warmupMs), '--measured-ms', String(measuredMs)],
-  ];
-  const result = await load.run(target, operation, options, () => {
+  const load = { ...dataset, operation, inFlight, seconds, sharesConnections };
+  const result = await generate(target, load, () => {
     beforeUs = store.cpuUs();
   });
   return figuresOf(result, store.cpuUs() - beforeUs);
-}
-
-function connectionsFor({ store, sharesConnections }: Candidate, inFlight: number): readonly string[] {
-  const servers = store.addresses.length;
-  return sharesConnections === true
-    ? ['--connections', String(servers), '--lanes', String(Math.round(inFlight / servers))]
-    : ['--connections', String(inFlight)];
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { VisibilityResult } from './load.ts';
+import type { VisibilityResult } from './probe.ts';
 import { targetLine } from './visibility.ts';
 
 const good: VisibilityResult = {

@@ -1,26 +1,27 @@
 import type { Latencies } from '../measure/contest.ts';
 import { report, target } from '../measure/report.ts';
 import { inOrderOf, median } from '../measure/rounds.ts';
-import type { Target, VisibilityResult } from './load.ts';
+import { fill } from './client.ts';
+import { inFlightMax, probeVisibility, type VisibilityResult } from './probe.ts';
 import { mustBeRight, prepare, stopAll } from './setting.ts';
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
+import type { Target } from './wire.ts';
 
 const rounds = 3;
 const writesPerS = 1_000;
-const connections = 256;
-const keys = 10_000;
+const dataset = { keys: 10_000, valueBytes: 100 };
 const warmupMs = 1_000;
 const measuredMs = 20_000;
 const p99MaxMs = 20;
-/** From here on the writes that were not made or not looked for would have changed the figures. */
+/** Above this share, skipped and unwatched writes would distort the results. */
 const missingShareMax = 0.001;
 
 const ours = 'kvs, copies 1';
 
-/** How long after one replica answered a write another one serves it. */
+/** How long after one replica acknowledged a write another one serves it. */
 export async function benchKvsVisibility(): Promise<void> {
-  const { load, folder, describe } = prepare();
+  const { folder, describe } = prepare();
   const kvs = await startKvs(folder);
   const etcd = await startEtcd(folder);
   try {
@@ -29,21 +30,21 @@ export async function benchKvsVisibility(): Promise<void> {
       'kvs, copies 2': {
         protocol: 'kvs',
         addresses: kvs.addresses.slice(0, 2),
-        options: ['--copies', '2'],
+        copies: 2,
       },
       'etcd, gRPC': { protocol: 'etcd-grpc', addresses: etcd.addresses.slice(0, 2) },
     };
-    const options = ['--connections', String(connections), '--keys', String(keys)];
-    const pace = ['--per-s', String(writesPerS), '--warmup-ms', String(warmupMs)];
     const results = new Map<string, VisibilityResult[]>(Object.keys(targets).map((name) => [name, []]));
     for (const to of Object.values(targets)) {
-      await load.run(to, 'fill', options);
-      await mustBeRight(load, to);
+      await fill(to, dataset);
+      await mustBeRight(to, dataset.valueBytes);
     }
     for (let round = 1; round <= rounds; round++) {
       for (const [name, to] of inOrderOf(round, Object.entries(targets))) {
-        const words = [...options, ...pace, '--measured-ms', String(measuredMs)];
-        const result = await load.run(to, 'visibility', words);
+        const probe = (durationMs: number) =>
+          probeVisibility(to, { ...dataset, perS: writesPerS, durationMs });
+        await probe(warmupMs);
+        const result = await probe(measuredMs);
         results.get(name)?.push(result);
         console.log(
           `round ${round} ${name.padEnd(16)} p99 ${(result.latencyUs.p99 / 1_000).toFixed(2)} ms`,
@@ -61,7 +62,10 @@ function write(
   setting: readonly string[],
 ): void {
   report('kvs-visibility', [
-    { title: `From an answer to a write until another replica serves it`, lines: tableOf(results) },
+    {
+      title: `From the acknowledgement of a write until another replica serves it`,
+      lines: tableOf(results),
+    },
     {
       title: 'Targets',
       lines: [targetLine(results.get(ours) ?? [])],
@@ -69,16 +73,17 @@ function write(
     {
       title: 'Method',
       lines: [
-        '`npm run bench -- kvs-visibility`. Three replicas of each store, all running. The load',
-        `program writes to the first at a fixed rate of ${writesPerS}/s, a unique value each time,`,
-        `${keys} keys in turn. When a write is answered, for every fourth one, it reads that key from`,
-        'the second replica at once and then each millisecond until it gets the value; the time is',
-        "from the one answer to the other, so it is up to a millisecond and a read too long. etcd's",
-        `reads are serializable: from what that member has. ${connections} connections, half of them`,
-        `to each; ${warmupMs / 1_000} s to warm up, ${measuredMs / 1_000} s measured, ${rounds}`,
-        'rounds, each beginning with another candidate; medians of the rounds, max of all. Late are',
-        'writes for which no connection was free at their time, unwatched those for which no reader was,',
-        'lost those that were not served within 5 s.',
+        '`npm run bench -- kvs-visibility`. Three replicas of each store run throughout. A Node client',
+        `writes unique values to the first at`,
+        `${writesPerS}/s, cycling through ${dataset.keys} keys. After every`,
+        'fourth acknowledgement it reads that key from the second replica, at once and then after pauses',
+        'of 1 ms, until it gets the value. The time between the two responses overstates the delay by up to',
+        "one pause and one read. etcd's reads are serializable, so the member serves its local state.",
+        `${rounds} rounds of ${warmupMs / 1_000} s warm-up`,
+        `and ${measuredMs / 1_000} s measurement each start`,
+        'with a different candidate; the table shows medians of the rounds and the overall maximum. A write',
+        `is late if ${inFlightMax} writes were in flight when it was due, unwatched if as many were being`,
+        'watched, and lost if it was not served within 5 s.',
         ...setting,
       ],
     },

@@ -1,22 +1,22 @@
 import path from 'node:path';
 import { must } from 'holdfast/std';
-import type { LoadProgram, Target } from '../kvs/load.ts';
-import { askJson } from '../kvs/stores/asking.ts';
+import { generate } from '../kvs/load.ts';
+import { requestJson } from '../kvs/stores/request.ts';
 import type { Store } from '../kvs/stores/store.ts';
+import type { Target } from '../kvs/wire.ts';
 import type { LoadResult } from '../measure/contest.ts';
 import { runLoad } from '../measure/load.ts';
 import type { LogStore } from './log-store.ts';
+import { keys, seconds, valueBytes } from './settings.ts';
 
 const linkLoad = path.join(import.meta.dirname, 'link-load.ts');
-/** Fewer than the streams that etcd allows on a connection. */
-const lanesMax = 64;
 
 /** A store, and a way to write to it. */
 export interface Candidate {
   readonly name: string;
   readonly store: Store;
   /** A closed loop with so many writes in flight. */
-  readonly put: (inFlight: number, pace: readonly string[], measuring: () => void) => Promise<LoadResult>;
+  readonly put: (inFlight: number, measuring: () => void) => Promise<LoadResult>;
 }
 
 export const names = {
@@ -27,37 +27,40 @@ export const names = {
 } as const;
 
 export async function candidatesOf(
-  load: LoadProgram,
   { store: log, linkAddresses }: LogStore,
   etcd: Store,
 ): Promise<readonly Candidate[]> {
   const etcdLeader = [await etcdLeaderOf(etcd)];
   const over =
-    (protocol: Target['protocol'], addresses: readonly string[], isShared = false): Candidate['put'] =>
-    (inFlight, pace, measuring) => {
-      const connections = isShared ? connectionsFor(inFlight, addresses.length) : inFlight;
-      const lanes = isShared ? ['--lanes', String(Math.round(inFlight / connections))] : [];
-      const words = ['--connections', String(connections), ...lanes, ...pace];
-      return load.run({ protocol, addresses }, 'put', words, measuring);
-    };
+    (
+      protocol: Target['protocol'],
+      addresses: readonly string[],
+      sharesConnections = false,
+    ): Candidate['put'] =>
+    (inFlight, measuring) =>
+      generate(
+        { protocol, addresses },
+        { operation: 'put', keys, valueBytes, inFlight, seconds, sharesConnections },
+        measuring,
+      );
   const [grpc, grpcShared, grpcLeader, grpcLeaderShared] = names.grpc;
   const [http, httpLeader] = names.etcdHttp;
   return [
     {
       name: names.link,
       store: log,
-      async put(inFlight, pace, measuring) {
+      async put(inFlight, measuring) {
         const to = must(linkAddresses[await leaderOf(log)], 'the link address of the leader');
-        const words = [linkLoad, '--to', to, '--in-flight', String(inFlight), ...pace];
+        const words = [linkLoad, '--to', to, '--in-flight', String(inFlight)];
         return runLoad<LoadResult>(process.execPath, words, measuring);
       },
     },
     {
       name: names.http,
       store: log,
-      async put(inFlight, pace, measuring) {
+      async put(inFlight, measuring) {
         const to = must(log.addresses[await leaderOf(log)], 'the address of the leader');
-        return over('kvs', [to])(inFlight, pace, measuring);
+        return over('kvs', [to])(inFlight, measuring);
       },
     },
     { name: grpc, store: etcd, put: over('etcd-grpc', etcd.addresses) },
@@ -69,11 +72,11 @@ export async function candidatesOf(
   ];
 }
 
-/** The replica that leads: it may change, so it is asked for before each run. */
+/** The replica that leads: it may change, so it is looked up before each run. */
 export async function leaderOf(log: Store): Promise<number> {
   let leader = -1;
   const isFound = async (): Promise<boolean> => {
-    const told = await Promise.all(log.addresses.map((address) => askJson(`http://${address}/leader`)));
+    const told = await Promise.all(log.addresses.map((address) => requestJson(`http://${address}/leader`)));
     leader = told.findIndex(({ isLeading }) => isLeading === true);
     return leader >= 0;
   };
@@ -83,13 +86,9 @@ export async function leaderOf(log: Store): Promise<number> {
 
 const leaderWithinMs = 30_000;
 
-function connectionsFor(inFlight: number, servers: number): number {
-  return servers * Math.ceil(inFlight / servers / lanesMax);
-}
-
 async function etcdLeaderOf(etcd: Store): Promise<string> {
   for (const address of etcd.addresses) {
-    const { leader, header } = await askJson(`http://${address}/v3/maintenance/status`, {});
+    const { leader, header } = await requestJson(`http://${address}/v3/maintenance/status`, {});
     if ((header as { readonly member_id: string }).member_id === leader) return address;
   }
   throw new Error('etcd has no leader.');

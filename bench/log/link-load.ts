@@ -6,11 +6,9 @@ import { type Link, Links, type RequestOutcome } from 'holdfast/link';
 import { must } from 'holdfast/std';
 import { requestKinds } from './replica/links.ts';
 import { commandOf } from './replica/values.ts';
+import { keys, linkWarmupMs, seconds as measuredSeconds, valueBytes } from './settings.ts';
 
-/**
- * What bench/kvs/load does over HTTP and gRPC, over link: a closed loop of writes, which says what it
- * measured as that program does.
- */
+// A closed loop of writes over link. Its last line of output is a LoadResult in JSON.
 const requestTimeoutMs = 10_000;
 /** Made before: what is measured is the way to the log. */
 const preparedCount = 4_096;
@@ -19,18 +17,10 @@ const { values: options } = parseArgs({
   options: {
     to: { type: 'string' },
     'in-flight': { type: 'string' },
-    keys: { type: 'string' },
-    'value-bytes': { type: 'string' },
-    'warmup-ms': { type: 'string' },
-    'measured-ms': { type: 'string' },
   },
 });
-const number = (name: Exclude<keyof typeof options, 'to'>): number => Number(must(options[name], name));
-
-const valueCharacters = number('value-bytes');
-const keys = number('keys');
 const commands = Array.from({ length: preparedCount }, (_, at) => {
-  const value = randomBytes(valueCharacters).toString('base64url').slice(0, valueCharacters);
+  const value = randomBytes(valueBytes).toString('base64url').slice(0, valueBytes);
   return commandOf(`link-${at % keys}`, Buffer.from(value));
 });
 
@@ -42,7 +32,7 @@ let next = 0;
 
 const links = new Links({
   host: nodeHost({ faultsAllowed: false }),
-  // Nobody dials it.
+  // No peer connects to this address.
   address: '127.0.0.1:1',
   session: randomUUID(),
   listener: {
@@ -54,16 +44,16 @@ const links = new Links({
 links.connect(must(options.to, 'to'));
 
 function start(link: Link): void {
-  for (let lane = 0; lane < number('in-flight'); lane++) ask(link);
-  setTimeout(measure, number('warmup-ms'));
+  for (let lane = 0; lane < Number(must(options['in-flight'], 'in-flight')); lane++) send(link);
+  setTimeout(measure, linkWarmupMs);
 }
 
-function ask(link: Link): void {
+function send(link: Link): void {
   const sentMs = performance.now();
   const command = commands[next++ % preparedCount] as Uint8Array;
   link.request(requestKinds.put, command, requestTimeoutMs, (outcome) => {
     if (isMeasuring) count(outcome, performance.now() - sentMs);
-    ask(link);
+    send(link);
   });
 }
 
@@ -87,7 +77,7 @@ function measure(): void {
     const latencyUs = { p50, p99, p999, max: latencies.max };
     console.log(JSON.stringify({ operations, seconds, cpuUs: user + system, errors, latencyUs }));
     process.exit(0);
-  }, number('measured-ms'));
+  }, measuredSeconds * 1_000);
 }
 
 function fail(message: string): never {

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { askJson } from '../kvs/stores/asking.ts';
+import { requestJson } from '../kvs/stores/request.ts';
 import { type Member, Store } from '../kvs/stores/store.ts';
 import { freePorts } from '../measure/ports.ts';
 
@@ -44,7 +44,7 @@ function member(at: number, members: readonly string[], linkAddresses: readonly 
         NODE_COMPILE_CACHE: compiled,
       },
     }),
-    isReady: async () => typeof (await askJson(`http://${address}/leader`)).id === 'number',
-    read: async (key) => (await askJson(`http://${address}/kvs/${key}`)).value as string | undefined,
+    isReady: async () => typeof (await requestJson(`http://${address}/leader`)).id === 'number',
+    read: async (key) => (await requestJson(`http://${address}/kvs/${key}`)).value as string | undefined,
   };
 }

@@ -1,6 +1,7 @@
 export const inFlightCounts = [32, 256] as const;
 export const valueBytes = 256;
 export const keys = 10_000;
-export const rounds = 4;
-export const warmupMs = 500;
-export const measuredMs = 2_500;
+export const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 4);
+export const seconds = 3;
+/** The link client is a new Node process in every run, so it warms up each time. */
+export const linkWarmupMs = 500;

@@ -1,3 +1,4 @@
+import { percentile } from './percentile.ts';
 import { median, rows, type Sample } from './rounds.ts';
 
 /** In microseconds. */
@@ -8,7 +9,12 @@ export interface Latencies {
   readonly max: number;
 }
 
-/** What a load program says of a run. */
+export function latenciesOf(tookUs: readonly number[]): Latencies {
+  const at = (share: number): number => percentile(tookUs, share);
+  return { p50: at(0.5), p99: at(0.99), p999: at(0.999), max: at(1) };
+}
+
+/** A load generator's report of one run. */
 export interface LoadResult {
   readonly operations: number;
   readonly seconds: number;

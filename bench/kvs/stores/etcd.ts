@@ -1,6 +1,6 @@
 import { freePorts } from '../../measure/ports.ts';
 import { requireProgram } from '../../measure/programs.ts';
-import { askJson } from './asking.ts';
+import { requestJson } from './request.ts';
 import { type Member, Store } from './store.ts';
 
 /** Three members of etcd with its defaults: each write is on the disks of two before it is answered. */
@@ -30,10 +30,10 @@ function member(name: string, clientUrl: string, peerUrl: string, cluster: strin
       ],
     }),
     // It says so only when it has a leader.
-    isReady: async () => (await askJson(`${clientUrl}/health`)).health === 'true',
+    isReady: async () => (await requestJson(`${clientUrl}/health`)).health === 'true',
     async read(key) {
       const range = { key: Buffer.from(key).toString('base64'), serializable: true };
-      const { kvs } = await askJson(`${clientUrl}/v3/kv/range`, range);
+      const { kvs } = await requestJson(`${clientUrl}/v3/kv/range`, range);
       const value = (kvs as readonly { readonly value: string }[] | undefined)?.[0]?.value;
       return value === undefined ? undefined : Buffer.from(value, 'base64').toString();
     },

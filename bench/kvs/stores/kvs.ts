@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { freePorts } from '../../measure/ports.ts';
-import { askJson, patienceMs } from './asking.ts';
+import { requestJson, timeoutMs } from './request.ts';
 import { type Member, Store } from './store.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
@@ -25,7 +25,7 @@ async function isWrittenOn(copies: number, url: string): Promise<boolean> {
     method: 'PUT',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ value: 'yes', copies }),
-    signal: AbortSignal.timeout(patienceMs),
+    signal: AbortSignal.timeout(timeoutMs),
   });
   await response.text();
   return response.status === 200 || response.status === 201;
@@ -51,7 +51,7 @@ function member(address: string, addresses: readonly string[]): Member {
     // Confirmed on every disk: all are there, and linked to each other.
     isReady: () => isWrittenOn(addresses.length, `http://${address}/kvs/is-ready`),
     async read(key) {
-      const { value } = await askJson(`http://${address}/kvs/${key}`);
+      const { value } = await requestJson(`http://${address}/kvs/${key}`);
       return value as string | undefined;
     },
   };

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { freePorts } from '../../measure/ports.ts';
 import { requireProgram } from '../../measure/programs.ts';
-import { patienceMs } from './asking.ts';
+import { timeoutMs } from './request.ts';
 import { type Member, Store } from './store.ts';
 
 /** One Redis that answers a write when it is on its disk. It has no replicas. */
@@ -30,7 +30,7 @@ function member(port: number): Member {
 
 /** One command on a connection of its own. While it loads its data it answers with an error: rejects. */
 async function ask(port: number, command: string): Promise<string | undefined> {
-  const socket = connect(port, '127.0.0.1').setTimeout(patienceMs, () => socket.destroy());
+  const socket = connect(port, '127.0.0.1').setTimeout(timeoutMs, () => socket.destroy());
   try {
     await once(socket, 'connect');
     socket.end(`${command}\r\nQUIT\r\n`);

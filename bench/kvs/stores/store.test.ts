@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { freePorts } from '../../measure/ports.ts';
-import { askJson } from './asking.ts';
+import { requestJson } from './request.ts';
 import { type Member, Store } from './store.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-store-test-'));
@@ -24,7 +24,7 @@ const counting = `
     .listen(Number(port), '127.0.0.1');`;
 
 function member(port: number, program: string): Member {
-  const ask = () => askJson(`http://127.0.0.1:${port}/`);
+  const ask = () => requestJson(`http://127.0.0.1:${port}/`);
   return {
     address: `127.0.0.1:${port}`,
     command: (data) => ({

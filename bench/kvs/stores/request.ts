@@ -1,9 +1,9 @@
-export const patienceMs = 2_000;
+export const timeoutMs = 2_000;
 
 /** The body of an answer with a status from 200 to 299 or 404; rejects otherwise. */
-export async function askJson(url: string, body?: object): Promise<Record<string, unknown>> {
+export async function requestJson(url: string, body?: object): Promise<Record<string, unknown>> {
   const request = body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) };
-  const response = await fetch(url, { ...request, signal: AbortSignal.timeout(patienceMs) });
+  const response = await fetch(url, { ...request, signal: AbortSignal.timeout(timeoutMs) });
   if (!response.ok && response.status !== 404) throw new Error(`${url} answered ${response.status}.`);
   return (await response.json()) as Record<string, unknown>;
 }
