@@ -139,7 +139,7 @@ function method(folder: string): readonly string[] {
     `Products: ${readers} connections, ${readRounds} rounds of ${readSeconds} s after one to warm up, each`,
     'beginning with the next server; medians, and ratios within a round. Fastify returns the same JSON from',
     'an object that it has at hand, logging off.',
-    'Failover: no other client orders meanwhile. Before the next leader is killed the last one is back and has',
+    'Failover: no other client orders. Before the next leader is killed, the last one is back and has',
     'all orders.',
   ];
 }
