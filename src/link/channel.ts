@@ -54,6 +54,7 @@ export class Channel implements ConnectionHandlers {
   #overflows = false;
   #reading = true;
   #held = false;
+  #framesSinceFlush = 0;
   #flushTimer: Timer | undefined;
   #closeTimer: Timer | undefined;
 
@@ -118,6 +119,7 @@ export class Channel implements ConnectionHandlers {
   /** Writes as much queued output as the connection accepts. */
   flush(): void {
     if (this.#state === 'gone' || this.out.bytes === 0) return;
+    this.#framesSinceFlush = 0;
     while (this.#hasRoom) {
       const bytes = this.out.take();
       if (bytes === undefined) break;
@@ -125,6 +127,11 @@ export class Channel implements ConnectionHandlers {
       else this.#write(bytes, false);
     }
     this.#endIfDone();
+  }
+
+  /** Counts a request or a response that was queued, and flushes at `flushFramesMax`. */
+  countFrame(): void {
+    if (++this.#framesSinceFlush >= this.#limits.flushFramesMax) this.flush();
   }
 
   /** Whether reading is paused for backpressure. */

@@ -43,6 +43,8 @@ export const limits = {
   queueBytesMax: 4 * 1024 * 1024,
   /** Responses and control frames may exceed that. A peer that leaves this much unread is disconnected. */
   queueBytesHardMax: 64 * 1024 * 1024,
+  /** So many requests and responses are written before the turn ends, so that the peer works meanwhile. */
+  flushFramesMax: Number.POSITIVE_INFINITY,
   /** Requests in flight, in each direction. */
   requestsMax: 1_024,
   requestsServedMax: 1_024,

@@ -22,7 +22,7 @@ export interface Link {
    * the peer supports it.
    */
   send(kind: number, payload: Uint8Array, traceparent?: string): boolean;
-  /** Sends a request. `done` is called once, asynchronously. */
+  /** Sends a request. `done` is called once, asynchronously. `timeoutMs` may be infinite. */
   request(
     kind: number,
     payload: Uint8Array,

@@ -16,7 +16,7 @@ const nothing: Uint8Array = new Uint8Array(0);
 
 interface Waiting {
   readonly done: (outcome: RequestOutcome) => void;
-  readonly timer: Timer;
+  readonly timer: Timer | undefined;
 }
 
 export interface SessionOptions {
@@ -97,15 +97,17 @@ export class Session implements ChannelUser {
     done: (outcome: RequestOutcome) => void,
   ): boolean {
     if (!this.#hasRoom || this.#requests.full) return false;
-    const { clock, limits } = this.#options;
     const id = this.#requests.nextId();
-    const timer = patientTimer(clock, limits, timeoutMs, () => {
-      this.#requests.take(id);
-      done({ kind: 'timeout' });
-    });
+    const timer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : this.#timeOut(id, timeoutMs);
     this.#put(frameType.request, kind, id, payload);
     this.#requests.add(id, { done: { done, timer }, position: this.#channel.out.totalBytes });
+    this.#channel.countFrame();
     return true;
+  }
+
+  #timeOut(id: number, timeoutMs: number): Timer {
+    const { clock, limits } = this.#options;
+    return patientTimer(clock, limits, timeoutMs, () => this.#requests.take(id)?.done.done({ kind: 'timeout' }));
   }
 
   openStream(kind: number, payload: Uint8Array, handlers: StreamHandlers): LinkStream | undefined {
@@ -138,7 +140,7 @@ export class Session implements ChannelUser {
   /** Ends all requests and streams, once it is over and its link is down. */
   settle(reason: DownReason): void {
     for (const { done, position } of this.#requests.takeAll()) {
-      done.timer.cancel();
+      done.timer?.cancel();
       done.done({ kind: 'down', mayHaveBeenDelivered: position <= this.#leftBytes });
     }
     this.#streams.drop(reason.message);
@@ -244,6 +246,7 @@ export class Session implements ChannelUser {
     this.#countServed(-1, -requestBytes);
     if (typeof answer === 'string') this.#reject(id, answer);
     else this.#put(frameType.answer, 0, id, answer);
+    this.#channel.countFrame();
   }
 
   #reject(id: number, reason: string): void {
@@ -253,7 +256,7 @@ export class Session implements ChannelUser {
   /** A response to a request that is no longer pending is ignored. */
   #answered(id: number, outcome: RequestOutcome): void {
     const pending = this.#requests.take(id);
-    pending?.done.timer.cancel();
+    pending?.done.timer?.cancel();
     pending?.done.done(outcome);
   }
 

@@ -79,7 +79,8 @@ class LinkAttempt implements Sending {
     const text =
       `${terms.route}\n${http.path}\n${timeoutMs}\n${attempt > 1 ? attempt : ''}\n` +
       `${formatTraceparent(trace, target.spanId)}\n${trace.state ?? ''}\n${terms.user ?? ''}\n${body}`;
-    connection.link.request(linkKinds.call, Buffer.from(text), timeoutMs + linkSlackMs, (outcome) => {
+    // The call has its own deadline. The link's slot is freed by the response, or when the link goes down.
+    connection.link.request(linkKinds.call, Buffer.from(text), Number.POSITIVE_INFINITY, (outcome) => {
       connections.release(connection);
       if (!this.#isAborted) this.#settle(outcome);
     });
@@ -103,7 +104,7 @@ class LinkAttempt implements Sending {
       const verdict = verdictOfStatus(status);
       const retryAfterMs = verdict === 'overloaded' ? readRetryAfterMs(headers) : undefined;
       target.settled({ type: 'answered', verdict, status, retryAfterMs });
-    } else if (outcome.kind === 'timeout' || (outcome.kind === 'down' && outcome.mayHaveBeenDelivered)) {
+    } else if (outcome.kind === 'down' && outcome.mayHaveBeenDelivered) {
       const text = `The link to ${target.instance.id} at ${authorityOf(target.instance)} gave no response.`;
       target.settled({ type: 'failed', error: new HoldfastError('unavailable', text) });
     } else {
@@ -112,6 +113,3 @@ class LinkAttempt implements Sending {
     }
   }
 }
-
-/** The call's own deadline must come first. The link's timeout only frees its slot. */
-const linkSlackMs = 1_000;

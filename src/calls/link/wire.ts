@@ -34,6 +34,7 @@ export const callLinkLimits = {
   silenceMs: 2_500,
   deadMs: 60_000,
   linksMax: 1_000,
+  flushFramesMax: 8,
   payloadBytesMax: 16 * 1024 * 1024 + 16,
   queueBytesHardMax: 256 * 1024 * 1024,
 } as const;

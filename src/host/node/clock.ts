@@ -11,6 +11,10 @@ const nodeDelayMsMax = 2 ** 31 - 1;
 /** Cancelled timers may stay in the queue up to this many, or up to as many as there are live ones. */
 const cancelledKeptMax = 1024;
 
+/** Timers of at least this delay are staged, up to this many. Most are timeouts, cancelled within moments. */
+const stagedDelayMsMin = 10;
+const stagedMax = 512;
+
 /**
  * Time of the operating system. All timers stand in one queue ordered by due time, then by setting, behind
  * a single Node timer. That keeps three promises Node's own timers do not: none fires early by the clock's
@@ -21,6 +25,9 @@ const cancelledKeptMax = 1024;
 export class NodeClock implements Clock {
   readonly #faults: Faults;
   #queue = new Heap<NodeTimer>(isBefore);
+  /** Timers that enter the queue only if they are still live later, and the earliest of their due times. */
+  #staged: NodeTimer[] = [];
+  #stagedDueMs = Number.POSITIVE_INFINITY;
   #sequence = 0;
   #live = 0;
   #wake: NodeJS.Timeout | NodeJS.Immediate | undefined;
@@ -46,7 +53,10 @@ export class NodeClock implements Clock {
     // `!(a > b)` also turns NaN into 0.
     const dueMs = delayMs > 0 ? nowMs + delayMs : nowMs;
     const timer = new NodeTimer(dueMs, this.#sequence++, fire, this.#onCancel);
-    this.#queue.push(timer);
+    if (delayMs >= stagedDelayMsMin) {
+      if (dueMs < this.#stagedDueMs) this.#stagedDueMs = dueMs;
+      if (this.#staged.push(timer) >= stagedMax) this.#enqueueStaged();
+    } else this.#queue.push(timer);
     if (this.#live++ === 0) this.#wake?.ref();
     if (dueMs < this.#wakeMs) this.#arm(dueMs, nowMs);
     return timer;
@@ -59,6 +69,12 @@ export class NodeClock implements Clock {
     const cancelled = this.#queue.size - this.#live;
     if (cancelled > cancelledKeptMax && cancelled > this.#live) this.#queue.retain(isLive);
   };
+
+  #enqueueStaged(): void {
+    for (const timer of this.#staged) if (timer.live) this.#queue.push(timer);
+    this.#staged = [];
+    this.#stagedDueMs = Number.POSITIVE_INFINITY;
+  }
 
   #arm(dueMs: number, nowMs: number): void {
     this.#disarm();
@@ -82,6 +98,7 @@ export class NodeClock implements Clock {
     this.#wakeMs = Number.NEGATIVE_INFINITY;
     // Read once: a timer that sets the next one at zero delay must let input and output have their turn.
     const nowMs = performance.now();
+    if (this.#stagedDueMs <= nowMs) this.#enqueueStaged();
     try {
       for (;;) {
         const timer = this.#queue.peek();
@@ -93,8 +110,8 @@ export class NodeClock implements Clock {
       }
     } finally {
       this.#wakeMs = Number.POSITIVE_INFINITY;
-      const next = this.#queue.peek();
-      if (next !== undefined && this.#live > 0) this.#arm(next.dueMs, performance.now());
+      const dueMs = Math.min(this.#queue.peek()?.dueMs ?? this.#stagedDueMs, this.#stagedDueMs);
+      if (this.#live > 0) this.#arm(dueMs, performance.now());
     }
   }
 }
