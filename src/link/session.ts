@@ -107,7 +107,9 @@ export class Session implements ChannelUser {
 
   #timeOut(id: number, timeoutMs: number): Timer {
     const { clock, limits } = this.#options;
-    return patientTimer(clock, limits, timeoutMs, () => this.#requests.take(id)?.done.done({ kind: 'timeout' }));
+    return patientTimer(clock, limits, timeoutMs, () =>
+      this.#requests.take(id)?.done.done({ kind: 'timeout' }),
+    );
   }
 
   openStream(kind: number, payload: Uint8Array, handlers: StreamHandlers): LinkStream | undefined {

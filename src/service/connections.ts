@@ -86,6 +86,12 @@ export class Connections {
     if (mine !== undefined) mine.isLent = true;
   }
 
+  /** Counts a request that node:http does not read. */
+  requested(socket: UsedSocket): void {
+    const mine = socket[use];
+    if (mine !== undefined) mine.read += 1;
+  }
+
   useOf(socket: UsedSocket): ConnectionUse | undefined {
     return socket[use];
   }

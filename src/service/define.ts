@@ -9,7 +9,7 @@ import type { Upstreams } from './calls.ts';
 import type { Endpoint } from './endpoints.ts';
 import type { ServiceEnvironment, Variables } from './environment.ts';
 import type { ErrorBody } from './errors.ts';
-import type { AcceptWebSocket, MakeFront } from './front.ts';
+import type { AcceptWebSocket, DirectRoute, MakeFront } from './front.ts';
 import type { ForwardGrpc } from './grpc.ts';
 import type { ServiceLimits } from './limits.ts';
 import type { Addresses } from './registration.ts';
@@ -60,6 +60,8 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   readonly handleMessage: HandleMessage;
   /** @internal Also serves these endpoints to typed clients over links. It uses `acceptConnections`. */
   serveOverLink?(endpoints: readonly Endpoint[]): Promise<void>;
+  /** @internal Serves ordinary requests for these routes without Fastify, and so without its hooks. */
+  serveDirectly?(routes: readonly DirectRoute[]): Promise<void>;
   /** Serves HTTP/1.1 from raw connections instead of the app. Call it at most once, during start-up. */
   serveWith(make: MakeFront): void;
 }

@@ -1,4 +1,4 @@
-import type { IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { RequestTelemetry } from './telemetry/requests.ts';
@@ -38,3 +38,38 @@ export type MakeFront = (port: FrontPort) => HttpFront;
 
 /** Receives a WebSocket upgrade: the request, its socket, and the bytes after the headers. */
 export type AcceptWebSocket = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
+
+/** @internal The part of Fastify's reply that a direct route may use. */
+export interface DirectReply {
+  code(status: number): this;
+  /** `name` is in lower case. Neither it nor `value` is validated, so they must not come from a client. */
+  header(name: string, value: string): this;
+  send(body: string): unknown;
+}
+
+/** @internal A route that is served without node:http and Fastify. The app must have the same route. */
+export interface DirectRoute {
+  readonly method: string;
+  /** Ends with its only parameter: `/kvs/:key`. */
+  readonly path: string;
+  /** Must reply within a bounded time, or throw. */
+  handle(
+    request: {
+      readonly params: Readonly<Record<string, string>>;
+      readonly headers: IncomingHttpHeaders;
+      readonly body: Buffer;
+    },
+    reply: DirectReply,
+  ): void;
+}
+
+/** What direct routes need of the port, which keeps track of their connections. */
+export interface DirectPort {
+  isDraining(): boolean;
+  isClosing(socket: Socket): boolean;
+  requested(socket: Socket): void;
+  /** During a drain, this closes the connection. */
+  responded(socket: Socket): void;
+  /** Hands the connection to the app for good, with the bytes of its next request. */
+  toApp(socket: Socket, bytes: Buffer): void;
+}

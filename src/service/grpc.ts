@@ -8,12 +8,9 @@ import type {
   HealthSwitch,
   ServerCall,
 } from '../grpc/index.ts';
-import type { Host } from '../host/index.ts';
 import { AssertionFailure, HoldfastError } from '../std/index.ts';
-import type { Logger } from '../telemetry/index.ts';
-import { type Intake, tooBusy } from './intake.ts';
-import type { ServiceLimits } from './limits.ts';
-import type { RequestTelemetry } from './telemetry/requests.ts';
+import { tooBusy } from './intake.ts';
+import type { Serving } from './serving.ts';
 
 /** @internal Takes a call to pass it on, with the bytes of its messages as they come. */
 export type ForwardGrpc = ((call: ServerCall) => void) & {
@@ -21,16 +18,9 @@ export type ForwardGrpc = ((call: ServerCall) => void) & {
   readonly routes?: ((path: string) => boolean) | undefined;
 };
 
-export interface GrpcOptions {
+export interface GrpcOptions extends Serving {
   readonly services: readonly GrpcService[];
   readonly forward?: ForwardGrpc | undefined;
-  readonly host: Host;
-  readonly intake: Intake;
-  /** Records each finished call, except those of the platform's own services. */
-  readonly requests?: RequestTelemetry | undefined;
-  readonly limits: ServiceLimits;
-  readonly log: Logger;
-  readonly onBug: (error: AssertionFailure) => void;
 }
 
 type GrpcLibrary = typeof import('../grpc/index.ts');

@@ -6,30 +6,20 @@ import {
   fastify,
   type onRequestHookHandler,
 } from 'fastify';
-import type { Clock } from '../host/index.ts';
 import { AssertionFailure } from '../std/index.ts';
-import type { Logger } from '../telemetry/index.ts';
 import { noteHandler } from './abandoned.ts';
 import { AllowedMethods } from './allow.ts';
 import { readBodiesAsJson } from './body.ts';
 import type { ClientErrors } from './client-errors.ts';
-import { type ErrorBody, type ErrorResponse, errorHeaders, refusal, toErrorResponse } from './errors.ts';
-import type { Intake } from './intake.ts';
-import type { ServiceLimits } from './limits.ts';
+import { type ErrorResponse, errorHeaders, refusal, toErrorResponse } from './errors.ts';
 import type { PortListener } from './listener.ts';
 import { lazyCompilers, markCompilersAsDefault } from './schema-compilers.ts';
+import type { Serving } from './serving.ts';
 import { servedBy } from './telemetry/served.ts';
 
-export interface HttpOptions {
+export interface HttpOptions extends Serving {
   readonly listener: PortListener;
-  readonly intake: Intake;
   readonly clientErrors: ClientErrors;
-  readonly limits: ServiceLimits;
-  readonly errorBody: ErrorBody;
-  readonly log: Logger;
-  readonly clock: Clock;
-  /** Called with a handler's failed assertion, after the response is sent. */
-  readonly onBug: (error: AssertionFailure) => void;
 }
 
 /** Creates a service's Fastify app, with limits, JSON bodies and error responses, but no routes. */
@@ -141,9 +131,9 @@ class ErrorResponder {
 
   #crashAfter(error: AssertionFailure, reply: FastifyReply): void {
     reply.header('connection', 'close');
-    const { clock, limits, onBug } = this.#options;
+    const { host, limits, onBug } = this.#options;
     // A caller that does not read its response must not keep a broken process alive.
-    const timer = clock.setTimer(limits.bugAnswerMs, () => onBug(error));
+    const timer = host.clock.setTimer(limits.bugAnswerMs, () => onBug(error));
     reply.raw.once('close', () => {
       timer.cancel();
       onBug(error);

@@ -20,7 +20,14 @@ export {
   toErrorResponse as answerTo,
 } from './errors.ts';
 export { EventStreams, formatEvent, startEventStream } from './event-stream.ts';
-export type { AcceptWebSocket, FrontPort, HttpFront, MakeFront } from './front.ts';
+export type {
+  AcceptWebSocket,
+  DirectReply,
+  DirectRoute,
+  FrontPort,
+  HttpFront,
+  MakeFront,
+} from './front.ts';
 export type { ForwardGrpc } from './grpc.ts';
 export { internalPrefix, isAlwaysAnswered } from './health.ts';
 export { keyCheck } from './key.ts';

@@ -11,24 +11,15 @@ import {
   runInContext,
   tooLargeStatus,
 } from '../calls/serving/index.ts';
-import type { Address, Connection, ConnectionHandlers, Host } from '../host/index.ts';
+import type { Address, Connection, ConnectionHandlers } from '../host/index.ts';
 import { Links, linkMagic, type Reply } from '../link/index.ts';
 import { AssertionFailure, authorityOf, ignore, keyHeader, readAddress, userHeader } from '../std/index.ts';
-import type { Logger } from '../telemetry/index.ts';
 import type { Endpoint, EndpointRequest } from './endpoints.ts';
 import { defaultErrorBody, toErrorResponse } from './errors.ts';
-import type { Intake } from './intake.ts';
-import type { ServiceLimits } from './limits.ts';
-import type { RequestTelemetry } from './telemetry/requests.ts';
+import type { Serving } from './serving.ts';
 
-export interface LinkEndpointsOptions {
-  readonly host: Host;
+export interface LinkEndpointsOptions extends Serving {
   readonly clusterKey: string | undefined;
-  readonly limits: ServiceLimits;
-  readonly intake: Intake;
-  readonly requests: RequestTelemetry | undefined;
-  readonly log: Logger;
-  readonly onBug: (error: AssertionFailure) => void;
 }
 
 /** The HTTP parser rejects keys that could reach a prototype. A body that may have one is left to it. */

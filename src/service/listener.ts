@@ -5,17 +5,17 @@ import type { Clock } from '../host/index.ts';
 import { assert, must } from '../std/index.ts';
 import type { ClientErrors } from './client-errors.ts';
 import { Connections } from './connections.ts';
+import { countedResponses } from './counted-responses.ts';
 import { refusal } from './errors.ts';
 import { FirstBytes, startsWith } from './first-bytes.ts';
-import type { AcceptWebSocket, HttpFront, MakeFront } from './front.ts';
+import type { AcceptWebSocket, DirectPort, HttpFront, MakeFront } from './front.ts';
 import type { ServiceLimits } from './limits.ts';
 import type { PortTls } from './port-tls.ts';
 import { hasOneHost } from './target.ts';
 import type { RequestTelemetry } from './telemetry/requests.ts';
-import { noteSent } from './telemetry/served.ts';
 
 // An import would evaluate every export, and so load Node's own WebSocket and fetch client.
-const { createServer, ServerResponse } = process.getBuiltinModule('node:http');
+const { createServer } = process.getBuiltinModule('node:http');
 
 /** The HTTP/2 preface with prior knowledge (RFC 9113, 3.4). No HTTP/1.1 request begins with it. */
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
@@ -54,6 +54,7 @@ export class PortListener {
   #second: Server | undefined;
   #ownProtocol: OwnProtocol | undefined;
   #front: HttpFront | undefined;
+  #acceptDirect: ((socket: Socket, bytes: Buffer) => void) | undefined;
   #acceptWebSocket: AcceptWebSocket | undefined;
   /** Connections whose protocol is not known yet. */
   #unsorted = 0;
@@ -136,6 +137,22 @@ export class PortListener {
       closeGently: (socket) => this.#options.clientErrors.closeGently(socket),
       requests: this.#options.requests,
     });
+  }
+
+  /** Offers a member's HTTP/1.1 connections to `accept` before the app. Call it before the port opens. */
+  serveDirectly(accept: (socket: Socket, bytes: Buffer, port: DirectPort) => void): void {
+    const { clientErrors } = this.#options;
+    const port: DirectPort = {
+      isDraining: () => this.#isDraining,
+      isClosing: (socket) => clientErrors.isClosing(socket),
+      requested: (socket) => this.#connections.requested(socket),
+      responded: (socket) => {
+        this.#connections.answered(socket);
+        if (this.#isDraining) clientErrors.closeGently(socket);
+      },
+      toApp: (socket, bytes) => this.#toApp(socket, bytes),
+    };
+    this.#acceptDirect = (socket, bytes) => accept(socket, bytes, port);
   }
 
   /** Returns a server for a second address, whose connections are treated like the first one's. */
@@ -262,7 +279,8 @@ export class PortListener {
       return;
     }
     if (this.#front === undefined) {
-      this.#toApp(socket, bytes);
+      if (this.#acceptDirect !== undefined && access === 'member') this.#acceptDirect(socket, bytes);
+      else this.#toApp(socket, bytes);
       return;
     }
     this.#connections.release(socket);
@@ -278,68 +296,3 @@ export class PortListener {
 }
 
 const neverUsed = { read: 0, answered: 0, last: 0 };
-
-type WriteHead = (status: number, ...rest: unknown[]) => http.ServerResponse;
-type End = (...args: unknown[]) => http.ServerResponse;
-
-/**
- * Returns a response class that knows its position on its connection. During a drain, the response to the
- * last request read has `Connection: close`. That includes requests from before the drain, because it is
- * decided when the headers are written.
- */
-function countedResponses(
-  connections: Connections,
-  { clientErrors, clock }: Pick<ListenerOptions, 'clientErrors' | 'clock'>,
-  isDraining: () => boolean,
-): typeof http.ServerResponse {
-  const writeHead = ServerResponse.prototype.writeHead as WriteHead;
-  class Response extends ServerResponse {
-    readonly number: number;
-
-    // node:http makes one for each request it has read, in their order.
-    constructor(...args: ConstructorParameters<typeof http.ServerResponse>) {
-      super(...args);
-      const use = connections.useOf(args[0].socket);
-      this.number = use === undefined ? 0 : ++use.read;
-    }
-
-    // Called by node:http when the whole response has been handed to the kernel.
-    override detachSocket(socket: Socket): void {
-      super.detachSocket(socket);
-      connections.answered(socket);
-    }
-  }
-  const override: WriteHead = function (this: http.ServerResponse, status, reason, headers) {
-    const { socket } = this.req;
-    const use = connections.useOf(socket);
-    if (isDraining() || use?.isLent === true) {
-      if (use !== undefined && (this as Response).number === use.read) {
-        this.shouldKeepAlive = false;
-        use.last = use.read;
-        // node:http calls this after the response; further input must not reset the connection.
-        socket.destroySoon = () => clientErrors.closeGently(socket);
-      }
-    }
-    const answer = writeHead.call(this, status, reason, headers);
-    // An event stream lasts as long as the client listens, so its latency ends at the headers.
-    if (isEventStream(this, typeof reason === 'object' ? reason : headers)) noteSent(this, clock.nowMs());
-    return answer;
-  };
-  Response.prototype.writeHead = override as typeof Response.prototype.writeHead;
-  const end = ServerResponse.prototype.end as End;
-  const timed: End = function (this: http.ServerResponse, ...args) {
-    // Read before the write, because the client may act on the response before this process runs again.
-    const atMs = clock.nowMs();
-    end.apply(this, args);
-    if (this.writableLength === 0) noteSent(this, atMs);
-    return this;
-  };
-  Response.prototype.end = timed as typeof Response.prototype.end;
-  return Response as typeof http.ServerResponse;
-}
-
-/** `headers`: what `writeHead` was given, in any of its forms. */
-function isEventStream(response: http.ServerResponse, headers: unknown): boolean {
-  const given = (headers as http.OutgoingHttpHeaders | undefined)?.['content-type'];
-  return String(given ?? response.getHeader('content-type')).startsWith('text/event-stream');
-}

@@ -14,6 +14,7 @@ import type { Endpoint } from './endpoints.ts';
 import { isLoopback, parseEnvironment, type ServiceEnvironment } from './environment.ts';
 import { defaultErrorBody } from './errors.ts';
 import { addFaultRoutes } from './faults.ts';
+import type { DirectRoute } from './front.ts';
 import type { GrpcSide } from './grpc.ts';
 import { addHealthRoutes } from './health.ts';
 import { createApp } from './http.ts';
@@ -29,6 +30,7 @@ import { plaintextWarning } from './plaintext.ts';
 import { PortTls } from './port-tls.ts';
 import { announcedHost, RegistrySide } from './registration.ts';
 import type { RunningService, StartOptions } from './running.ts';
+import type { Serving } from './serving.ts';
 import { addSettingsRoute, settingsOf } from './settings.ts';
 import { messageHandler } from './telemetry/messages.ts';
 import { ServiceTelemetry } from './telemetry/telemetry.ts';
@@ -72,6 +74,7 @@ class Service implements RunningService {
   readonly #registry: RegistrySide;
   #outbound = noOutbound;
   readonly #intake: Intake;
+  readonly #serving: Serving;
   readonly #clientErrors: ClientErrors;
   readonly #telemetry: ServiceTelemetry;
   readonly #database = new ServiceDatabase();
@@ -112,6 +115,8 @@ class Service implements RunningService {
     this.#clientErrors = new ClientErrors({ clock, limits, errorBody });
     const { requests } = this.#telemetry;
     this.#intake = new Intake({ host, limits, errorBody, clientErrors: this.#clientErrors, requests });
+    const onBug = (error: AssertionFailure): void => this.#onBug(error);
+    this.#serving = { host, limits, errorBody, log, requests, intake: this.#intake, onBug };
   }
 
   get instance(): string {
@@ -213,20 +218,12 @@ class Service implements RunningService {
         must(this.#listener, 'WebSockets are accepted by what `http` sets up').acceptWebSockets(accept),
       handleMessage: messageHandler(host, this.#telemetry.requests),
       serveOverLink: (endpoints) => this.#serveOverLink(endpoints),
+      serveDirectly: (routes) => this.#serveDirectly(routes),
       serveWith: (make) => must(this.#listener, 'a front is set up by `http`').serveWith(make),
     };
     const context = await this.#database.open(this.#definition, provided, this.#telemetry);
     const listener = await this.#createListener(context);
-    const app = createApp({
-      listener,
-      intake: this.#intake,
-      clientErrors: this.#clientErrors,
-      limits: this.#limits,
-      errorBody: this.#definition.errorBody ?? defaultErrorBody,
-      log: this.log,
-      clock: host.clock,
-      onBug: (error) => this.#onBug(error),
-    });
+    const app = createApp({ ...this.#serving, listener, clientErrors: this.#clientErrors });
     this.#app = app;
     addHealthRoutes(app, () => this.#state, this.#database);
     this.#database.addTo(app, context);
@@ -250,18 +247,16 @@ class Service implements RunningService {
     // The deliberate bugs are Fastify hooks.
     if (this.#env.broken !== undefined) return;
     const { LinkEndpoints } = await import('./link-endpoints.ts');
-    const served = new LinkEndpoints(endpoints, {
-      ...{
-        host: this.#options.host,
-        clusterKey: this.#env.clusterKey,
-        limits: this.#limits,
-        log: this.log,
-      },
-      ...{ intake: this.#intake, requests: this.#telemetry.requests, onBug: (error) => this.#onBug(error) },
-    });
+    const served = new LinkEndpoints(endpoints, { ...this.#serving, clusterKey: this.#env.clusterKey });
     this.#linkEndpoints = served;
     this.#acceptConnections(served.magic, (connection) => served.accept(connection));
     this.#enders.push(() => served.drain());
+  }
+
+  async #serveDirectly(routes: readonly DirectRoute[]): Promise<void> {
+    if (this.#env.broken !== undefined) return;
+    const direct = new (await import('./direct-routes.ts')).DirectRoutes(routes, this.#serving);
+    must(this.#listener, 'routes are set up by `http`').serveDirectly(direct.accept.bind(direct));
   }
 
   #acceptConnections(magic: Uint8Array, accept: Accept): void {
@@ -277,16 +272,7 @@ class Service implements RunningService {
     const forward = await this.#definition.forwardGrpc?.(context);
     if (services !== undefined || forward !== undefined) {
       const { GrpcSide } = await import('./grpc.ts');
-      this.#grpc = await GrpcSide.create({
-        services: services ?? [],
-        forward,
-        host,
-        intake: this.#intake,
-        requests: this.#telemetry.requests,
-        limits: this.#limits,
-        log: this.log,
-        onBug: (error) => this.#onBug(error),
-      });
+      this.#grpc = await GrpcSide.create({ ...this.#serving, services: services ?? [], forward });
     }
     this.#listener = new PortListener({
       clock: host.clock,

@@ -20,18 +20,17 @@ export function readStoreBodies(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (request, sent: Buffer, done: Done) => {
     const bytes = decompressBody(request, sent);
-    if (bytes instanceof Error) {
-      done(bytes);
-      return;
-    }
-    if (bytes.length === 0) {
-      done(null, undefined);
-      return;
-    }
-    const parsed = isUtf8(bytes) ? parseObject(bytes.toString('utf8').replace(/^\ufeff/, '')) : notUtf8;
-    if (typeof parsed === 'string') done(new HoldfastError('invalid_argument', parsed));
-    else done(null, parsed);
+    const body = bytes instanceof Error ? bytes : parseBody(bytes);
+    if (body instanceof Error) done(body);
+    else done(null, body);
   });
+}
+
+/** Returns undefined for an empty body, and an `invalid_argument` error for one that is not a JSON object. */
+export function parseBody(bytes: Buffer): StoreBody | HoldfastError | undefined {
+  if (bytes.length === 0) return undefined;
+  const parsed = isUtf8(bytes) ? parseObject(bytes.toString('utf8').replace(/^\ufeff/, '')) : notUtf8;
+  return typeof parsed === 'string' ? new HoldfastError('invalid_argument', parsed) : parsed;
 }
 
 const notUtf8 = 'The body is not JSON: it is not valid UTF-8.';

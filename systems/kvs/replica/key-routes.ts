@@ -1,12 +1,19 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { FastifyInstance } from 'fastify';
 import type { CausalStore } from 'holdfast/causal-store';
-import { currentTraceparent } from 'holdfast/service';
+import { currentTraceparent, type DirectReply, type DirectRoute } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { type StoreBody, valueIn } from './body.ts';
+import { parseBody, type StoreBody, valueIn } from './body.ts';
 import { limits } from './limits.ts';
 import { checkKey, copiesOf, tokenIn } from './requests.ts';
 import type { Responses } from './responses.ts';
+
+type KeyHandler = (
+  key: string,
+  body: StoreBody | undefined,
+  headers: IncomingHttpHeaders,
+  reply: DirectReply,
+) => void;
 
 interface KeyRoute {
   readonly Params: { readonly key: string };
@@ -21,37 +28,34 @@ interface ListRoute {
 /**
  * Adds the key routes. Handlers return nothing: the store calls back, synchronously for a covered read,
  * without a promise in between. Of several errors the first in this order is reported: the body is not a JSON
- * object; the key is invalid; the value is missing; `copies` is invalid.
+ * object; the key is invalid; the value is missing; `copies` is invalid. Returns the routes of single keys
+ * for `serveDirectly`.
  */
-export function addKeyRoutes(app: FastifyInstance, store: CausalStore, answers: Responses): void {
+export function addKeyRoutes(
+  app: FastifyInstance,
+  store: CausalStore,
+  responses: Responses,
+): DirectRoute[] {
   // Where there is one store only, metadata means nothing.
-  const tokenOf = answers.isReplicated ? tokenIn : () => '';
-  const keepingOf = (body: StoreBody | undefined, headers: IncomingHttpHeaders) => {
-    const copies = copiesOf(body, headers, store.members);
-    // A write that waits for copies shows its replication in its trace.
-    return { copies, traceparent: copies === undefined || copies < 2 ? undefined : currentTraceparent() };
+  const tokenOf = responses.isReplicated ? tokenIn : () => '';
+  // A write that waits for copies shows its replication in its trace.
+  const traceOf = (copies = 1): string | undefined => (copies < 2 ? undefined : currentTraceparent());
+  const handlers: Record<string, KeyHandler> = {
+    GET(key, body, headers, reply) {
+      store.get({ key, token: tokenOf(body, headers) }, (result) => responses.send(reply, result));
+    },
+    PUT(key, body, headers, reply) {
+      const value = valueIn(body);
+      const copies = copiesOf(body, headers, store.members);
+      const request = { key, value, copies, traceparent: traceOf(copies), token: tokenOf(body, headers) };
+      store.put(request, (result) => responses.send(reply, result));
+    },
+    DELETE(key, body, headers, reply) {
+      const copies = copiesOf(body, headers, store.members);
+      const request = { key, copies, traceparent: traceOf(copies), token: tokenOf(body, headers) };
+      store.delete(request, (result) => responses.send(reply, result));
+    },
   };
-  app.get<KeyRoute>('/kvs/:key', ({ params, body, headers }, reply) => {
-    const ask = { key: checkKey(params.key), token: tokenOf(body, headers) };
-    store.get(ask, (answer) => answers.send(reply, answer));
-  });
-  app.put<KeyRoute>('/kvs/:key', ({ params, body, headers }, reply) => {
-    const ask = {
-      key: checkKey(params.key),
-      value: valueIn(body),
-      ...keepingOf(body, headers),
-      token: tokenOf(body, headers),
-    };
-    store.put(ask, (answer) => answers.send(reply, answer));
-  });
-  app.delete<KeyRoute>('/kvs/:key', ({ params, body, headers }, reply) => {
-    const ask = {
-      key: checkKey(params.key),
-      ...keepingOf(body, headers),
-      token: tokenOf(body, headers),
-    };
-    store.delete(ask, (answer) => answers.send(reply, answer));
-  });
   app.get<ListRoute>('/kvs', ({ query, body, headers }, reply) => {
     const prefix = oneText(query.prefix, 'prefix') ?? '';
     const after = oneText(query.after, 'after');
@@ -59,13 +63,29 @@ export function addKeyRoutes(app: FastifyInstance, store: CausalStore, answers: 
     // No key is empty, so this only checks that the token is covered, and waits for that like any read.
     store.get({ key: '', token: tokenOf(body, headers) }, (answer) => {
       if (!('token' in answer)) {
-        answers.send(reply, answer);
+        responses.send(reply, answer);
         return;
       }
       const { keys, more } = store.page(prefix, after, limit);
-      answers.sendPage(reply, keys, more ? (keys.at(-1) ?? null) : null, answer.token);
+      responses.sendPage(reply, keys, more ? (keys.at(-1) ?? null) : null, answer.token);
     });
   });
+  return Object.entries(handlers).map(([method, handler]) => addKeyRoute(app, method, handler));
+}
+
+function addKeyRoute(app: FastifyInstance, method: string, handler: KeyHandler): DirectRoute {
+  const path = '/kvs/:key';
+  app.route<KeyRoute>({
+    method,
+    url: path,
+    handler: ({ params, body, headers }, reply) => handler(checkKey(params.key), body, headers, reply),
+  });
+  const handle: DirectRoute['handle'] = ({ params, body, headers }, reply) => {
+    const parsed = parseBody(body);
+    if (parsed instanceof Error) throw parsed;
+    handler(checkKey(params.key ?? ''), parsed, headers, reply);
+  };
+  return { method, path, handle };
 }
 
 function oneText(given: string | readonly string[] | undefined, name: string): string | undefined {

@@ -1,12 +1,12 @@
-import type { FastifyReply } from 'fastify';
 import type { StoreResult } from 'holdfast/causal-store';
+import type { DirectReply } from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
 import { limits } from './limits.ts';
 
 const jsonType = 'application/json; charset=utf-8';
 
 /** JSON that is text already. */
-export function sendJson(reply: FastifyReply, status: number, json: string): void {
+export function sendJson(reply: DirectReply, status: number, json: string): void {
   reply.code(status).header('content-type', jsonType).send(json);
 }
 
@@ -26,7 +26,7 @@ export class Responses {
     this.isReplicated = options.isReplicated;
   }
 
-  send(reply: FastifyReply, answer: StoreResult): void {
+  send(reply: DirectReply, answer: StoreResult): void {
     switch (answer.kind) {
       case 'found':
         this.#carry(reply, 200, `"result":"found","value":${answer.value}`, answer.token);
@@ -54,11 +54,11 @@ export class Responses {
   }
 
   /** `next`: where the next page begins, behind it. */
-  sendPage(reply: FastifyReply, keys: readonly string[], next: string | null, token: string): void {
+  sendPage(reply: DirectReply, keys: readonly string[], next: string | null, token: string): void {
     this.#carry(reply, 200, `"keys":${JSON.stringify(keys)},"next":${JSON.stringify(next)}`, token);
   }
 
-  #written(reply: FastifyReply, answer: Extract<StoreResult, { isReplicated: boolean }>): void {
+  #written(reply: DirectReply, answer: Extract<StoreResult, { isReplicated: boolean }>): void {
     const { kind, isReplicated, token } = answer;
     const result = `"result":"${kind}"`;
     if (isReplicated) this.#carry(reply, kind === 'created' ? 201 : 200, result, token);
@@ -66,7 +66,7 @@ export class Responses {
   }
 
   /** A token is of letters, digits, - and _: it needs no escaping. */
-  #carry(reply: FastifyReply, status: number, members: string, token: string): void {
+  #carry(reply: DirectReply, status: number, members: string, token: string): void {
     sendJson(
       reply,
       status,
@@ -76,17 +76,17 @@ export class Responses {
 }
 
 /** Nothing was changed. */
-export function sendRefusal(reply: FastifyReply, why: 'full' | 'busy'): void {
+export function sendRefusal(reply: DirectReply, why: 'full' | 'busy'): void {
   if (why === 'full') sendLater(reply, 507, limits.fullRetryAfterS, texts.full);
   else sendLater(reply, 503, limits.retryAfterS, texts.busy);
 }
 
 /** The write may still take effect, so the client cannot retry as if nothing had happened. */
-export function sendUnsettled(reply: FastifyReply): void {
+export function sendUnsettled(reply: DirectReply): void {
   sendJson(reply, 504, texts.unsettled);
 }
 
-function sendLater(reply: FastifyReply, status: number, retryAfterS: number, json: string): void {
+function sendLater(reply: DirectReply, status: number, retryAfterS: number, json: string): void {
   reply.header('retry-after', String(retryAfterS));
   sendJson(reply, status, json);
 }

@@ -55,7 +55,8 @@ async function addStore(
   const store = await openStore(app, context, { ...place, causalWaitMs, antiEntropyMs, onFatal: end });
   app.register(async (scope) => {
     readStoreBodies(scope);
-    addKeyRoutes(scope, store, new Responses({ isReplicated }));
+    const routes = addKeyRoutes(scope, store, new Responses({ isReplicated }));
+    await context.serveDirectly?.(routes);
     if (isReplicated) addViewRoutes(scope, store, context);
     addVersionRoute(scope, store, context);
   });
