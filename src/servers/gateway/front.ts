@@ -80,8 +80,12 @@ export class GatewayFront implements HttpFront, ClientConnections {
     if (this.#clients.size === 0) for (const done of this.#empty.splice(0)) done();
   }
 
+  /**
+   * With several workers, clients are told to close only once all have closed the port (see `#closeQuiet`).
+   * Otherwise they reconnect to a worker that is closing, and the kernel resets what it has not accepted.
+   */
   startDraining(): void {
-    this.isDraining = true;
+    if (this.#options.activeConfig.options.sharing.workers === 1) this.isDraining = true;
   }
 
   async close(quietMs: number, noneComes: Promise<void>): Promise<void> {
@@ -107,6 +111,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
   #closeQuiet(quietMs: number): void {
     const seen = new Map([...this.#clients].map((client) => [client, client.socket.bytesRead]));
     this.#closing = this.#clock.setTimer(quietMs, () => {
+      this.isDraining = true;
       // What has arrived while this process was busy is read before they are looked at.
       setImmediate(() => {
         for (const [client, bytesRead] of seen) {
