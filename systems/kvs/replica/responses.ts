@@ -14,7 +14,7 @@ const texts = {
   missing: '"error":"Key does not exist"',
   uncovered: '{"error":"Causal dependencies not satisfied; try again later"}',
   full: '{"error":"The disk is full: nothing was changed; reads go on. Free disk space, or try again later"}',
-  unsettled: '{"error":"The disk write timed out: it may still take effect"}',
+  unsettled: '{"error":"The disk write timed out: it is not known whether it takes effect"}',
   busy: '{"error":"Too many writes are pending: nothing was changed; try again later"}',
 } as const;
 
