@@ -20,10 +20,7 @@ export interface User {
   readonly claims: Readonly<Record<string, unknown>>;
 }
 
-export { userHeader } from '../std/index.ts';
-
-/** @internal `GET` returns `{ operations }`, for the console. */
-export const operationsPath = '/_holdfast/api';
+export { operationsPath, userHeader } from '../std/index.ts';
 
 /** @internal */
 export interface OperationSummary {

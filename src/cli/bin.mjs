@@ -18,6 +18,7 @@ const node = await chooseNode(packageFolder).catch((error) => {
 });
 if (node === process.execPath) {
   module.enableCompileCache?.(process.env.NODE_COMPILE_CACHE);
+  await import('./resolve.mjs');
   const source = new URL('./main.ts', import.meta.url);
   // An installed package holds compiled files: Node strips no types below node_modules.
   await import(existsSync(source) ? source.href : new URL('../../dist/cli/main.js', import.meta.url).href);

@@ -1,8 +1,6 @@
-/**
- * All endpoints of events are below this path, and need the cluster key. `GET` returns `EventsStatus`.
- * @internal
- */
-export const eventsPath = '/_holdfast/events';
+import { eventsPath } from '../std/index.ts';
+
+export { eventsPath };
 
 /** A consumer posts a `Pull` here, and the producer responds with a `Page`. */
 export const feedPath = `${eventsPath}/v1/feed`;

@@ -49,7 +49,10 @@ it.each([
   ['HTTP/1.0', 'PUT /notes/a HTTP/1.0\r\n\r\n'],
   ['a repeated header', `${head}A: 1\r\nA: 2\r\n\r\n`],
   ['chunks', `${head}Transfer-Encoding: chunked\r\n\r\n1\r\n1\r\n0\r\n\r\n`],
-  ['a compressed body', `${head}Content-Encoding: gzip\r\nContent-Length: 21\r\n\r\n${gzipSync('1').toString('latin1')}`],
+  [
+    'a compressed body',
+    `${head}Content-Encoding: gzip\r\nContent-Length: 21\r\n\r\n${gzipSync('1').toString('latin1')}`,
+  ],
 ])('leaves %s to the app', async (_, text) => {
   const connection = (await (await start()).connect()).send('PUT', '/notes/first');
   expect(await next(connection)).toMatchObject({ by: 'direct' });

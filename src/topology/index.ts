@@ -1,3 +1,4 @@
+export { didYouMean, nearest } from '../std/index.ts';
 export {
   type AppConfig,
   type AppService,
@@ -42,7 +43,6 @@ export type {
 export { gatewayJsonSchema, gatewayProblems } from './gateway-schema.ts';
 export { reservedServices, reservedSystems } from './limits.ts';
 export { type LoadedTopology, loadTopology } from './load.ts';
-export { didYouMean, nearest } from './nearest.ts';
 export type { NetworkConfig } from './network.ts';
 export {
   type EngineName,

@@ -1,10 +1,9 @@
-import { HoldfastError } from '../std/index.ts';
+import { didYouMean, HoldfastError } from '../std/index.ts';
 import { type AnyConfig, expandApp } from './app.ts';
 import type { Config } from './config.ts';
 import { apisOf } from './contracts.ts';
 import type { GatewayConfig, GatewaySettings, Route, ServicePolicy } from './gateway.ts';
 import { layOut, portClashes } from './layout.ts';
-import { didYouMean } from './nearest.ts';
 import { networkOf } from './network.ts';
 import { type DataPath, type Problem, pathText } from './problem.ts';
 import { authProblems, type PlacedRoute, pageProblems, routeProblems } from './route-problems.ts';

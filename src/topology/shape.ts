@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { didYouMean } from './nearest.ts';
+import { didYouMean } from '../std/index.ts';
 import { type DataPath, type Problem, show } from './problem.ts';
 
 /** Building blocks for config schemas: zod schemas with custom error messages and metadata for editors. */

@@ -1,13 +1,9 @@
 import * as z from 'zod';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
-import { HoldfastError, keyHeader } from '../std/index.ts';
+import { HoldfastError, keyHeader, transactionsPath } from '../std/index.ts';
 import type { Failure } from './core/record.ts';
 
-/**
- * `GET` lists a coordinator's transactions, and `/<id>` shows one. `POST /<id>/retry` and `/cancel` act.
- * @internal
- */
-export const transactionsPath = `${internalPrefix}transactions`;
+export { transactionsPath };
 
 /** The gateway passes on nothing below the internal prefix, and each endpoint needs the cluster key. */
 export const paths = {

@@ -10,4 +10,5 @@ export const Dispatcher: typeof Undici.Dispatcher = require('undici/lib/dispatch
 export const loadPool = (): typeof Undici.Pool => require('undici/lib/dispatcher/pool.js');
 
 /** Adds `request`, `stream` and `pipeline` to every `Dispatcher`. */
-export const loadDispatcherMethods = (): void => void require('undici');
+export const loadDispatcherMethods = (): void =>
+  void Object.assign(Dispatcher.prototype, require('undici/lib/api/index.js'));

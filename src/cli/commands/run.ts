@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { flushCompileCache } from 'node:module';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { HoldfastError } from '../../std/index.ts';
 import { didYouMean, type ProcessSpec } from '../../topology/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { deployedEnvironment } from '../run/environment.ts';
+import { nodeArguments } from '../up/driver/launch.ts';
 import { loadProject } from './project.ts';
 
 /** `holdfast run <service>`: one process of the topology in the foreground, as a container runs it. */
@@ -39,7 +39,7 @@ export const run: RunCommand = async (invocation) => {
 };
 
 async function become(spec: ProcessSpec, env: NodeJS.ProcessEnv): Promise<number> {
-  const args = [fileURLToPath(spec.main), ...spec.args];
+  const args = nodeArguments(spec);
   const isPosix = process.platform !== 'win32';
   flushCompileCache();
   // Replacing this process frees its memory. The runner of a command has to lead a process group instead.

@@ -1,6 +1,5 @@
 import type { ServiceContext } from 'holdfast/service';
 import { HoldfastError, keyHeader } from 'holdfast/std';
-import { request } from 'undici';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { Follower } from '../changes/follower.ts';
 import type { ChangedUsers } from './changed-users.ts';
@@ -23,8 +22,9 @@ export async function followUsers(
   context: Pick<ServiceContext, 'calls' | 'env' | 'host' | 'log'>,
 ): Promise<Follower> {
   const { calls, env } = context;
+  const authen = calls.dispatcher('authen');
   const options = {
-    dispatcher: calls.dispatcher('authen'),
+    method: 'GET',
     headers: env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey },
     // An instance that is silent for this long is dead, not waiting for changes.
     bodyTimeout: limits.authenSilenceMs,
@@ -34,8 +34,8 @@ export async function followUsers(
       follower: 'chat',
       after: await changedUsers.last(),
       async next(after, signal) {
-        const url = `http://authen/_holdfast/changes?after=${after}`;
-        const { statusCode, body } = await request(url, { ...options, signal });
+        const path = `/_holdfast/changes?after=${after}`;
+        const { statusCode, body } = await authen.request({ ...options, path, signal });
         if (statusCode === 200) return (await body.json()) as ChangedUser[];
         await body.dump();
         throw new HoldfastError('unavailable', `authen responded with status ${statusCode}.`);

@@ -83,6 +83,9 @@ export function telemetryVariables({
   return { ...environment, [endpointName]: environment[endpointName] || collector };
 }
 
+/** It is not compiled, so it lies in `src` in the package too. */
+const resolver = new URL('../../../../src/cli/resolve.mjs', import.meta.url).href;
+
 const endpointName = 'OTEL_EXPORTER_OTLP_ENDPOINT';
 
 function consoleVariables({ console, dataFolder }: LaunchSettings): Record<string, string> {
@@ -109,11 +112,15 @@ export function gatewayText(gateway: GatewayConfig): string {
  * order. The process detects the death of `up` through its IPC channel.
  */
 export function launch(spec: ProcessSpec, settings: LaunchSettings): ChildProcess {
-  return spawn(process.execPath, [fileURLToPath(spec.main), ...spec.args], {
+  return spawn(process.execPath, nodeArguments(spec), {
     cwd: settings.workingFolder,
     env: environmentOf(spec, settings),
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     detached: process.platform !== 'win32',
     windowsHide: true,
   });
+}
+
+export function nodeArguments({ main, args }: ProcessSpec): string[] {
+  return ['--import', resolver, fileURLToPath(main), ...args];
 }

@@ -1,5 +1,4 @@
-import { HoldfastError } from '../../../std/index.ts';
-import { didYouMean } from '../../../topology/index.ts';
+import { didYouMean, HoldfastError } from '../../../std/index.ts';
 import { limits } from '../limits.ts';
 
 /**

@@ -1,0 +1,16 @@
+// Platform routes that the console reads. They stand here so that it need not load what serves them.
+
+/** @internal `GET` returns `{ operations }`. */
+export const operationsPath = '/_holdfast/api';
+
+/**
+ * All endpoints of events are below this path, and need the cluster key. `GET` returns `EventsStatus`.
+ * @internal
+ */
+export const eventsPath = '/_holdfast/events';
+
+/**
+ * `GET` lists a coordinator's transactions, and `/<id>` shows one. `POST /<id>/retry` and `/cancel` act.
+ * @internal
+ */
+export const transactionsPath = '/_holdfast/transactions';
