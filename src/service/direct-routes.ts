@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { type CallContext, contextFromHeaders, runInContext } from '../calls/serving/index.ts';
 import { FieldNames, limits as http1Limits, RequestReader } from '../http1/index.ts';
 import { AssertionFailure } from '../std/index.ts';
+import { writeBatched } from './batched-writes.ts';
 import { errorHeaders, toErrorResponse } from './errors.ts';
 import type { DirectPort, DirectReply, DirectRoute } from './front.ts';
 import type { Serving } from './serving.ts';
@@ -88,7 +89,7 @@ export class DirectRoutes {
     const reply = new Reply((status, lines, body) => {
       const endedAtMs = host.clock.nowMs();
       const isHeard = socket.writable;
-      if (isHeard) socket.write(this.#textOf(status, lines, body, port.isDraining()));
+      if (isHeard) writeBatched(socket, this.#textOf(status, lines, body, port.isDraining()), 'utf8');
       requests?.ended({
         context,
         method,

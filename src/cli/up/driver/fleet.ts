@@ -57,8 +57,8 @@ export class Fleet {
   }
 
   /**
-   * Starts the engines, then the registry, then all services at once. The collector and the console start
-   * once they no longer slow the others. Resolves when all are ready, or at the timeout.
+   * Starts the engines, then the registry and the gateway, then all services at once. The collector and the
+   * console start once they no longer slow the others. Resolves when all are ready, or at the timeout.
    */
   async start(): Promise<void> {
     const engines = this.#of('engine');
@@ -70,9 +70,10 @@ export class Fleet {
     const others = this.members.filter(
       (member) => ![...engines, ...registry, ...watching].includes(member),
     );
-    for (const member of registry) if (!this.#ending) member.tell('start');
+    // The gateway takes longest to load, so it uses the cores that the registry leaves idle.
+    for (const member of [...registry, ...this.#of('gateway')]) if (!this.#ending) member.tell('start');
     await settled(registry, limits.registryWaitMaxMs);
-    for (const member of others) if (!this.#ending) member.tell('start');
+    for (const member of others) if (!this.#ending && member.spec.role !== 'gateway') member.tell('start');
     await settled(others, limits.watchersDelayMaxMs);
     for (const member of watching) if (!this.#ending) member.tell('start');
     await this.settled(limits.readyWaitMaxMs - (performance.now() - startedMs));

@@ -16,6 +16,7 @@ import type { InstanceConnection } from './connection.ts';
 import { droppedWithFraming } from './headers.ts';
 import type { ConnectionPool } from './pool.ts';
 import { Tunnel } from './tunnel.ts';
+import { writeBatched } from '../../../service/index.ts';
 
 /** What is sent to an instance, whichever it is. */
 export interface ForwardedRequest extends Translation {
@@ -195,7 +196,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     if (!hasWholeRequest) target.keptWaiting(true);
     const { socket } = connection;
     if (this.#body.length === 0) {
-      socket.write(text, 'latin1');
+      writeBatched(socket, text, 'latin1');
     } else {
       socket.cork();
       socket.write(text, 'latin1');

@@ -3,6 +3,7 @@ import { ChunkReader, chunked, limits as http1Limits, untilClose } from '../../.
 import { limits } from '../limits.ts';
 import type { ClientConnection } from './client.ts';
 import { droppedFromAnswers, droppedWithFraming, fieldNames } from './headers.ts';
+import { writeBatched } from '../../../service/index.ts';
 
 /**
  * Writes instances' responses to a client, in sequence. Bytes are forwarded unchanged unless the body must be
@@ -47,7 +48,7 @@ export class ResponseWriter {
     if (to === from) return socket.write(head, 'latin1');
     const isSame = !this.#isChunkedAnew && this.#unchunking === undefined;
     if (isSame && to - from <= limits.oneWriteBytesMax) {
-      return socket.write(head + bytes.toString('latin1', from, to), 'latin1');
+      return writeBatched(socket, head + bytes.toString('latin1', from, to), 'latin1');
     }
     socket.cork();
     socket.write(head, 'latin1');
