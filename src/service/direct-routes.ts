@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { type CallContext, contextFromHeaders, runInContext } from '../calls/serving/index.ts';
 import { FieldNames, limits as http1Limits, RequestReader } from '../http1/index.ts';
 import { AssertionFailure } from '../std/index.ts';
-import { writeBatched } from './batched-writes.ts';
+import { writeBatched } from './batching.ts';
 import { errorHeaders, toErrorResponse } from './errors.ts';
 import type { DirectPort, DirectReply, DirectRoute } from './front.ts';
 import type { Serving } from './serving.ts';

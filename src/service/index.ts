@@ -1,5 +1,5 @@
 export { currentTraceparent } from '../calls/serving/index.ts';
-export { writeBatched } from './batched-writes.ts';
+export { writeBatched } from './batching.ts';
 export { acceptBodies } from './body.ts';
 export { compressResponses, decompressBody } from './compression.ts';
 export { refuseCrossSite } from './cross-site.ts';

@@ -3,6 +3,7 @@ import { type CallContext, contextFromHeaders, runInContext } from '../calls/ser
 import type { Host } from '../host/index.ts';
 import { AbandonedHandlers } from './abandoned.ts';
 import { Admission } from './admission.ts';
+import { batched } from './batching.ts';
 import type { ClientErrors } from './client-errors.ts';
 import { type ErrorBody, type ErrorResponse, errorHeaders, refusal } from './errors.ts';
 import { PauseGate } from './faults.ts';
@@ -87,7 +88,7 @@ export class Intake {
     }
     response.on('close', this.#onEnd);
     if (isExempt && refused === undefined) {
-      this.#start(request, response, this.#contextOf(request, response));
+      this.#start([response, this.#contextOf(request, response)]);
       return;
     }
     if (refused === undefined) this.#options.requests?.shed();
@@ -120,13 +121,13 @@ export class Intake {
     }
     if (!this.#pause.isShut) {
       response.on('close', this.#onAdmittedClose);
-      this.#start(request, response, context);
+      this.#start([response, context]);
       return;
     }
     const drop = this.#pause.hold(() => {
       response.off('close', onLeft);
       response.on('close', this.#onAdmittedClose);
-      this.#start(request, response, context);
+      this.#start([response, context]);
     });
     const onLeft = (): void => {
       drop();
@@ -142,9 +143,9 @@ export class Intake {
     return context;
   }
 
-  #start(request: IncomingMessage, response: ServerResponse, context: CallContext): void {
-    runInContext(context, this.#handle as Handler, request, response);
-  }
+  readonly #start = batched(([response, context]: [ServerResponse, CallContext]) => {
+    runInContext(context, this.#handle as Handler, response.req, response);
+  });
 
   #count(response: ServerResponse): void {
     const served = servedBy(response);
