@@ -6,7 +6,7 @@ import { generate } from './load.ts';
 export const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 export const inFlightCounts = [32, 256] as const;
 export const dataset = { keys: 10_000, valueBytes: 100 };
-export const warmupSeconds = 1;
+export const warmupSeconds = 4;
 export const seconds = 2;
 
 /** One table: the results for one operation and one number of requests in flight. */

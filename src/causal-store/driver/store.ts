@@ -270,7 +270,7 @@ export class CausalStore {
   #do(event: EventWithoutTime): void {
     if (this.#isClosed) return;
     const { clock } = this.#parts.host;
-    this.#step({ ...event, nowMs: clock.nowMs(), wallMs: clock.wallMs() } as Event);
+    this.#step({ nowMs: clock.nowMs(), wallMs: clock.wallMs(), ...event } as Event);
     this.#peers?.flushSoon();
     this.#arm();
   }
