@@ -124,6 +124,9 @@ export const limits = {
   connectionsPerInstanceMax: 4_096,
   /** An idle connection is closed after this, sooner than a service closes it. Equal to that of `tls`. */
   connectionIdleMs: 4_000,
+  /** A gRPC connection with so many calls in flight is busy. The last one allowed takes more. */
+  grpcCallsPerConnection: 16,
+  grpcConnectionsPerInstanceMax: 4,
   /**
    * How often a request that may be repeated is sent again within one attempt because an idle connection was
    * closed while it was on its way: each time it may meet another such connection.

@@ -60,6 +60,10 @@ export class GrpcConnection implements Line {
     return this.#session.destroyed;
   }
 
+  get callsInFlight(): number {
+    return this.#calls.size;
+  }
+
   get bytesHeard(): number {
     return this.#socket.bytesRead;
   }

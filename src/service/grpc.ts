@@ -23,6 +23,10 @@ export interface GrpcOptions extends Serving {
   readonly forward?: ForwardGrpc | undefined;
 }
 
+/** The context of a call is kept on it: a WeakMap would burden every garbage collection. */
+const traced = Symbol('context');
+type TracedCall = GrpcCall & { [traced]?: CallContext };
+
 type GrpcLibrary = typeof import('../grpc/index.ts');
 
 /** The gRPC half of a service's port. Loaded only by services that have gRPC. */
@@ -33,7 +37,6 @@ export class GrpcSide {
   readonly #health: HealthSwitch;
   readonly #options: GrpcOptions;
   readonly #sessions = new Set<ServerHttp2Session>();
-  readonly #contexts = new WeakMap<GrpcCall, CallContext>();
   #isClosing = false;
 
   private constructor(options: GrpcOptions, library: GrpcLibrary, http2: Http2Server) {
@@ -143,7 +146,7 @@ export class GrpcSide {
     context.endsWith(call);
     if (requests !== undefined) {
       requests.begins(context);
-      this.#contexts.set(call, context);
+      (call as TracedCall)[traced] = context;
     }
     let isHeld = true;
     const drop = this.#options.intake.whenUnpaused(() => {
@@ -156,7 +159,7 @@ export class GrpcSide {
   #observe(event: GrpcEvent): void {
     if (event.type === 'call-ended') {
       const { call, procedure, status, latencyMs: durationMs } = event;
-      const context = this.#contexts.get(call);
+      const context = (call as TracedCall)[traced];
       if (!procedure.startsWith('grpc.')) {
         this.#options.requests?.procedureEnded({ context, procedure, status, durationMs });
       }

@@ -96,7 +96,7 @@ class Unary<I extends DescMessage, O extends DescMessage> implements UnaryRespon
   readonly stream = false;
   readonly method: DescMethodUnary<I, O>;
   readonly message: MessageShape<O>;
-  readonly header = new Headers();
+  #header: Headers | undefined;
   readonly #trailers: Readonly<Record<string, unknown>>;
 
   constructor(
@@ -107,6 +107,11 @@ class Unary<I extends DescMessage, O extends DescMessage> implements UnaryRespon
     this.method = method;
     this.message = message;
     this.#trailers = trailers;
+  }
+
+  get header(): Headers {
+    this.#header ??= new Headers();
+    return this.#header;
   }
 
   get service(): DescMethodUnary<I, O>['parent'] {
