@@ -1,5 +1,5 @@
 // A busy process takes a fifth to a third less CPU for each request if it works in phases: it reads all that
-// has arrived, and only then handles it or writes. Its code stays in the cache, and peers are woken less often.
+// has arrived, and only then handles it or writes. Its code stays in the cache, and it wakes peers less.
 
 import type { Socket } from 'node:net';
 // The global would be replaced by the fake timers of a user's test.

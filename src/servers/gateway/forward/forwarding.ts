@@ -7,6 +7,7 @@ import {
   type TraceContext,
   type Upstream,
 } from '../../../calls/index.ts';
+import { writeBatched } from '../../../service/index.ts';
 import type { HoldfastError } from '../../../std/index.ts';
 import { type Translation, translateHeaders } from '../core/public-addresses.ts';
 import { limits } from '../limits.ts';
@@ -16,7 +17,6 @@ import type { InstanceConnection } from './connection.ts';
 import { droppedWithFraming } from './headers.ts';
 import type { ConnectionPool } from './pool.ts';
 import { Tunnel } from './tunnel.ts';
-import { writeBatched } from '../../../service/index.ts';
 
 /** What is sent to an instance, whichever it is. */
 export interface ForwardedRequest extends Translation {

@@ -1,9 +1,9 @@
 import type { ResponseReader } from '../../../http1/index.ts';
 import { ChunkReader, chunked, limits as http1Limits, untilClose } from '../../../http1/index.ts';
+import { writeBatched } from '../../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ClientConnection } from './client.ts';
 import { droppedFromAnswers, droppedWithFraming, fieldNames } from './headers.ts';
-import { writeBatched } from '../../../service/index.ts';
 
 /**
  * Writes instances' responses to a client, in sequence. Bytes are forwarded unchanged unless the body must be
