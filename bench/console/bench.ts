@@ -102,7 +102,7 @@ function write(all: readonly Run[]): void {
         '| | median, ms | most, ms | first visit, ms |',
         '|---|---:|---:|---:|',
         row('first contentful paint', 'paintMs'),
-        row('figures and charts are there', 'figuresMs'),
+        row('metrics and charts are shown', 'figuresMs'),
         row('from a click on Kill to the change of the map', 'deathMs'),
       ],
     },

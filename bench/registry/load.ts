@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { must } from 'holdfast/std';
 import { type Child, measured } from '../measure/child.ts';
-import type { Listed, Moment, Order, SeenAnswer, Traffic } from './messages.ts';
+import type { Listed, Moment, Order, SeenResponse, Traffic } from './messages.ts';
 
 /** A process that makes load and takes orders. */
 class LoadProcess {
@@ -115,10 +115,10 @@ export class Load {
     return (answers as readonly (readonly Listed[])[]).flat();
   }
 
-  async seen(): Promise<readonly SeenAnswer[]> {
+  async seen(): Promise<readonly SeenResponse[]> {
     return (await Promise.all(
       this.#watching.map((each) => each.ask({ type: 'seen' })),
-    )) as readonly SeenAnswer[];
+    )) as readonly SeenResponse[];
   }
 
   async stop(): Promise<void> {

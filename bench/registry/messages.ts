@@ -54,7 +54,7 @@ export interface StreamCount {
   readonly unexplained: number;
 }
 
-export interface SeenAnswer {
+export interface SeenResponse {
   readonly watchers: readonly Seen[];
   /** Undefined where the wire is not looked at. */
   readonly streams: StreamCount | undefined;

@@ -47,7 +47,7 @@ export function answerOne(
   if (call.ended) return;
   const reply = (result: unknown): void => {
     const { output } = method;
-    const message = create(output, must(result, 'the answer') as Record<string, unknown>);
+    const message = create(output, must(result, 'the response') as Record<string, unknown>);
     call.finish(compressedFrameOf(toBinary(output, message), call.compression));
   };
   const fail = (error: unknown): void => call.fail(error);

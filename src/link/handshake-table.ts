@@ -9,7 +9,7 @@ import { patientTimer } from './patient-timer.ts';
 import { PendingConnection, type PendingConnectionOwner } from './pending-connection.ts';
 import { versionMax, versionMin } from './wire.ts';
 
-export interface ReceptionOptions {
+export interface HandshakeTableOptions {
   readonly host: LinkHost;
   readonly limits: LinkLimits;
   readonly address: string;
@@ -30,7 +30,7 @@ export interface ReceptionOptions {
  * at most `handshakesMax` accepted connections are not links.
  */
 export class HandshakeTable {
-  readonly #options: ReceptionOptions;
+  readonly #options: HandshakeTableOptions;
   readonly #channels = new Set<Channel>();
   readonly #greetings = new Set<PendingConnection>();
   /** Accepted connections that are not links yet, oldest first. */
@@ -38,7 +38,7 @@ export class HandshakeTable {
   readonly #unwatchFaults: () => void;
   #closed = false;
 
-  constructor(options: ReceptionOptions) {
+  constructor(options: HandshakeTableOptions) {
     this.#options = options;
     this.#unwatchFaults = options.host.faults.onChange(() => {
       for (const channel of this.#channels) channel.review();

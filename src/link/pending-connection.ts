@@ -16,7 +16,7 @@ export interface PendingConnectionOwner {
   failed(greeting: PendingConnection, reason: DownReason): void;
 }
 
-export interface GreetingOptions {
+export interface PendingConnectionOptions {
   readonly handshake: Handshake;
   readonly owner: PendingConnectionOwner;
   /** What was dialled; undefined for an accepted connection. */
@@ -31,14 +31,14 @@ export interface GreetingOptions {
  * called, once, unless it is given up.
  */
 export class PendingConnection implements ChannelUser {
-  readonly #options: GreetingOptions;
+  readonly #options: PendingConnectionOptions;
   #channel: Channel | undefined;
   #timer: Timer | undefined;
   #address: string | undefined;
   #stands = false;
   #over = false;
 
-  constructor(options: GreetingOptions) {
+  constructor(options: PendingConnectionOptions) {
     this.#options = options;
     this.#address = options.expected;
   }

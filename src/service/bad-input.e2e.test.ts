@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { refusal } from './errors.ts';
 import { limits } from './limits.ts';
-import type { RawAnswer, RawConnection } from './testing/raw-connection.ts';
+import type { RawResponse, RawConnection } from './testing/raw-connection.ts';
 import { type ServiceUnderTest, startUnderTest } from './testing/service-under-test.ts';
 
 let subject: ServiceUnderTest;
@@ -37,7 +37,7 @@ afterEach(async () => {
   await subject.stop();
 });
 
-function expectError(answer: RawAnswer, status: number, code: string, message: RegExp): void {
+function expectError(answer: RawResponse, status: number, code: string, message: RegExp): void {
   expect(answer.headers['content-type']).toBe('application/json; charset=utf-8');
   const body = JSON.parse(answer.body);
   expect({ status: answer.status, body }).toEqual({

@@ -11,7 +11,7 @@ export { type ExportSettings, readTelemetryEnvironment, type TelemetryEnvironmen
 export type { LogFields, LogLevel } from './fields.ts';
 export { limits as telemetryLimits } from './limits.ts';
 export { createLogger, type LogFormat, type Logger, type LoggerOptions } from './log.ts';
-export { durationBounds, Meter, type Reading, type Tell } from './metrics/meter.ts';
+export { durationBounds, Meter, type Reading, type ReportValue } from './metrics/meter.ts';
 export type { Attributes, Metric, MetricInfo } from './metrics/metric.ts';
 export { prometheusText, prometheusType } from './metrics/prometheus.ts';
 export { watchRuntime } from './metrics/runtime.ts';
@@ -27,3 +27,7 @@ export type { Span, SpanKind } from './traces/span.ts';
 
 /** Charts as SVG. Loaded where something is drawn: services, which only log, start without it. */
 export const loadCharts = (): Promise<typeof import('./charts/index.ts')> => import('./charts/index.ts');
+export type {
+  /** @deprecated Use `ReportValue`. */
+  ReportValue as Tell,
+} from './metrics/meter.ts';

@@ -1,4 +1,4 @@
-import { OtlpSink, ServiceProcess, type ToldSpan } from 'holdfast/service/testing';
+import { OtlpSink, ServiceProcess, type ExportedSpan } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Cluster } from './testing/cluster.ts';
 
@@ -31,9 +31,9 @@ describe('a request that is repeated on its way', () => {
       { 'x-holdfast-key': cluster.key },
     );
     // The balancer draws: soon one goes to the instance that is cut off.
-    const isFailed = ({ attributes }: ToldSpan): boolean =>
+    const isFailed = ({ attributes }: ExportedSpan): boolean =>
       attributes['holdfast.instance'] === 'echo-a-1' && attributes['holdfast.result'] === 'error';
-    let failed: ToldSpan | undefined;
+    let failed: ExportedSpan | undefined;
     for (let number = 0; failed === undefined; number++) {
       const answer = await fetch(`${gateway.url}/b/call-echo?msg=secret-${number}`);
       expect(answer.status).toBe(200);
@@ -46,7 +46,7 @@ describe('a request that is repeated on its way', () => {
       const found = spans.filter((span) => span.traceId === traceId);
       return found.length >= 7 ? found : undefined;
     });
-    const spanOf = (service: string, name: string, attempt?: number): ToldSpan => {
+    const spanOf = (service: string, name: string, attempt?: number): ExportedSpan => {
       const found = trace.find(
         (span) =>
           span.resource['service.name'] === service &&

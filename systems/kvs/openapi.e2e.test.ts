@@ -1,5 +1,5 @@
 import { fastify } from 'fastify';
-import { freePort, type Told, until } from 'holdfast/service/testing';
+import { freePort, type ServiceResponse, until } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { addKeyRoutes } from './replica/key-routes.ts';
@@ -30,7 +30,7 @@ async function ask(
   target: string,
   body?: unknown,
   headers: Readonly<Record<string, string>> = {},
-): Promise<Told> {
+): Promise<ServiceResponse> {
   const told = await at.ask(route.split(' ')[0] as string, target, body, {
     [keyHeader]: key,
     ...headers,

@@ -1,4 +1,4 @@
-import { type Told, until } from 'holdfast/service/testing';
+import { type ServiceResponse, until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Cluster, del, get, metadataOf, put } from './testing/cluster.ts';
 import { limits } from './testing/limits.ts';
@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => cluster?.stop());
 
 /** As clients do it: what is refused because something it depends on has not arrived yet is asked again. */
-async function covered(ask: () => Promise<Told>): Promise<Told> {
+async function covered(ask: () => Promise<ServiceResponse>): Promise<ServiceResponse> {
   let told = await ask();
   await until(async () => {
     if (told.status === 503) told = await ask();

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { OtlpSink, type ToldPoint } from 'holdfast/service/testing';
+import { OtlpSink, type ExportedPoint } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
 import { Toystore } from './testing/toystore.ts';
 
@@ -15,7 +15,7 @@ it('tells who leads, how far the others are, and what the cache spares; all is d
   sink = await OtlpSink.start();
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: sink.url, OTEL_METRIC_EXPORT_INTERVAL: '200' };
   store = await Toystore.start({ env });
-  const named = (name: string) => (point: ToldPoint) => point.name === `holdfast.${name}`;
+  const named = (name: string) => (point: ExportedPoint) => point.name === `holdfast.${name}`;
   const leading = await sink.find(({ points }) =>
     points.find((point) => named('log.leading')(point) && point.value === 1),
   );

@@ -1,4 +1,4 @@
-import { OtlpSink, ServiceProcess, type ToldSpan } from 'holdfast/service/testing';
+import { OtlpSink, ServiceProcess, type ExportedSpan } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
 import { Toystore } from './testing/toystore.ts';
@@ -49,10 +49,10 @@ it('an order is one trace, from the gateway to the catalog', { timeout: limits.t
   expect(copied.resource['service.instance.id']).not.toBe(way[4]?.resource['service.instance.id']);
 });
 
-const isOf = ({ resource }: ToldSpan, service: string): boolean => resource['service.name'] === service;
+const isOf = ({ resource }: ExportedSpan, service: string): boolean => resource['service.name'] === service;
 
 /** From the first of its ancestors that is there. */
-function wayTo(span: ToldSpan, spans: readonly ToldSpan[]): readonly ToldSpan[] {
+function wayTo(span: ExportedSpan, spans: readonly ExportedSpan[]): readonly ExportedSpan[] {
   const parent = spans.find(({ spanId }) => spanId === span.parentSpanId);
   return parent === undefined ? [span] : [...wayTo(parent, spans), span];
 }

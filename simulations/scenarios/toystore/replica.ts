@@ -2,8 +2,8 @@ import type { Host } from 'holdfast/host';
 import { type Member, openReplicatedLog, type ReplicatedLog } from 'holdfast/replicated-log';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 import type { Book } from '../../../systems/toystore/order/core/book.ts';
-import type { OrderAnswer } from '../../../systems/toystore/order/core/events.ts';
-import type { FindAnswer, OrderReplica, Wish } from '../../../systems/toystore/order/order-replica.ts';
+import type { OrderResult } from '../../../systems/toystore/order/core/events.ts';
+import type { FindResult, OrderReplica, PurchaseRequest } from '../../../systems/toystore/order/order-replica.ts';
 import { ReplicaWatch } from '../../../systems/toystore/order/testing/replica-watch.ts';
 import { CatalogLine } from './catalog-line.ts';
 import { serve } from './exchange.ts';
@@ -17,11 +17,11 @@ export const orderPort = 8211;
 const retryMs = 500;
 
 export type OrderQuestion =
-  | { readonly kind: 'order'; readonly wish: Wish }
+  | { readonly kind: 'order'; readonly wish: PurchaseRequest }
   | { readonly kind: 'find'; readonly number: number };
 
 export interface OrderReply {
-  readonly answer: OrderAnswer | FindAnswer;
+  readonly answer: OrderResult | FindResult;
   /** The leader, as far as this replica knows. */
   readonly leader: string | undefined;
 }
@@ -136,7 +136,7 @@ export class SimulatedReplica {
 
 function serveOrders(host: Host, log: ReplicatedLog, replica: OrderReplica, watch: ReplicaWatch): void {
   serve<OrderQuestion, OrderReply>(host, orderPort, (question, reply) => {
-    const tell = (answer: OrderAnswer | FindAnswer): void => {
+    const tell = (answer: OrderResult | FindResult): void => {
       const { leader } = log.status();
       reply({ answer, leader: leader && replicaName(leader.id) });
     };

@@ -7,7 +7,7 @@ import { Exchange, type Target } from '../driver/exchange.ts';
 import type { GrpcConnections } from './connections.ts';
 import { verdictOf } from './verdict.ts';
 
-export interface UnaryAnswer {
+export interface UnaryResult {
   readonly message: Buffer;
   readonly trailers: IncomingHttpHeaders;
 }
@@ -24,13 +24,13 @@ export interface UnaryRequest {
 export class UnaryExchange extends Exchange<UnaryAttempt> {
   readonly #connections: GrpcConnections;
   readonly #request: UnaryRequest;
-  readonly #resolve: (answer: UnaryAnswer) => void;
+  readonly #resolve: (answer: UnaryResult) => void;
   readonly #reject: (error: HoldfastError) => void;
 
   constructor(
     connections: GrpcConnections,
     request: UnaryRequest,
-    resolve: (answer: UnaryAnswer) => void,
+    resolve: (answer: UnaryResult) => void,
     reject: (error: HoldfastError) => void,
   ) {
     super();
@@ -63,7 +63,7 @@ export class UnaryExchange extends Exchange<UnaryAttempt> {
 }
 
 class UnaryAttempt implements Sending, CallSink {
-  answer: UnaryAnswer | undefined;
+  answer: UnaryResult | undefined;
   error: HoldfastError | undefined;
   readonly #target: Target;
   #call: ClientCall | undefined;

@@ -4,7 +4,7 @@ import type { Ledger } from './ledger.ts';
 import type { Peer } from './peer.ts';
 import { forgottenBy, judge, verdictOn } from './peer-admission.ts';
 
-export interface ReceptionOptions {
+export interface HandshakeOptions {
   readonly ledger: Ledger;
   readonly emit: (effect: Effect) => void;
   /** Whether a link to that address is up. */
@@ -17,7 +17,7 @@ export class PeerHandshake {
   readonly #emit: (effect: Effect) => void;
   readonly #isThere: (address: string) => boolean;
 
-  constructor({ ledger, emit, isUp }: ReceptionOptions) {
+  constructor({ ledger, emit, isUp }: HandshakeOptions) {
     this.#ledger = ledger;
     this.#emit = emit;
     this.#isThere = (address) => address === ledger.own.address || isUp(address);

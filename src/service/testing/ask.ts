@@ -2,7 +2,7 @@ import { type Dispatcher, request } from 'undici';
 import { limits } from './limits.ts';
 
 /** A response: its status, and its body if that is JSON. */
-export interface Told {
+export interface ServiceResponse {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
   readonly headers: Headers;
@@ -19,7 +19,7 @@ export async function ask(
   body: unknown,
   given: Readonly<Record<string, string>>,
   dispatcher?: Dispatcher,
-): Promise<Told> {
+): Promise<ServiceResponse> {
   const isRaw = typeof body === 'string' || body instanceof Uint8Array || body === undefined;
   const answer = await request(url, {
     method: method as 'GET',

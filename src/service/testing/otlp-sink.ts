@@ -5,12 +5,12 @@ import { limits } from './limits.ts';
 
 type Attributes = Readonly<Record<string, string | number | boolean>>;
 
-interface Told {
+interface Exported {
   readonly resource: Attributes;
   readonly attributes: Attributes;
 }
 
-export interface ToldSpan extends Told {
+export interface ExportedSpan extends Exported {
   readonly traceId: string;
   readonly spanId: string;
   readonly parentSpanId: string | undefined;
@@ -21,14 +21,14 @@ export interface ToldSpan extends Told {
   readonly status: { readonly code: number; readonly message: string } | undefined;
 }
 
-export interface ToldLog extends Told {
+export interface ExportedLog extends Exported {
   readonly severityText: string;
   readonly body: string;
   readonly traceId: string | undefined;
   readonly spanId: string | undefined;
 }
 
-export interface ToldPoint extends Told {
+export interface ExportedPoint extends Exported {
   readonly name: string;
   readonly unit: string;
   /** Of a histogram its count. */
@@ -37,9 +37,9 @@ export interface ToldPoint extends Told {
 
 /** Takes what services export over OTLP, in the published JSON form, and keeps it. */
 export class OtlpSink {
-  readonly spans: ToldSpan[] = [];
-  readonly logs: ToldLog[] = [];
-  readonly points: ToldPoint[] = [];
+  readonly spans: ExportedSpan[] = [];
+  readonly logs: ExportedLog[] = [];
+  readonly points: ExportedPoint[] = [];
   /** Headers of every request. */
   readonly asked: IncomingMessage['headers'][] = [];
   /** The status that it responds with. */
@@ -118,7 +118,7 @@ interface Attributed {
   readonly attributes: readonly { readonly key: string; readonly value: Record<string, string> }[];
 }
 
-function toldOf(resource: Attributed, record: Attributed): Told {
+function toldOf(resource: Attributed, record: Attributed): Exported {
   return { resource: plain(resource), attributes: plain(record) };
 }
 
@@ -137,7 +137,7 @@ interface Message {
   readonly resourceSpans?: readonly {
     readonly resource: Attributed;
     readonly scopeSpans: readonly {
-      readonly spans: readonly (Wired<ToldSpan> & {
+      readonly spans: readonly (Wired<ExportedSpan> & {
         readonly startTimeUnixNano: string;
         readonly endTimeUnixNano: string;
       })[];
@@ -146,7 +146,7 @@ interface Message {
   readonly resourceLogs?: readonly {
     readonly resource: Attributed;
     readonly scopeLogs: readonly {
-      readonly logRecords: readonly (Wired<ToldLog> & {
+      readonly logRecords: readonly (Wired<ExportedLog> & {
         readonly body: { readonly stringValue: string };
       })[];
     }[];

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
-export interface RawAnswer {
+export interface RawResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
@@ -71,7 +71,7 @@ export class RawConnection {
   }
 
   /** The next response. Rejects when the connection ends before it is whole. */
-  async answer(options: { readonly hasBody?: boolean } = {}): Promise<RawAnswer> {
+  async answer(options: { readonly hasBody?: boolean } = {}): Promise<RawResponse> {
     const headEnd = await this.#find('\r\n\r\n');
     const [statusLine = '', ...fields] = this.#received.slice(0, headEnd).split('\r\n');
     const headers = Object.fromEntries(

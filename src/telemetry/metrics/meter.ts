@@ -13,10 +13,10 @@ export const durationBounds: readonly number[] = [
 ];
 
 /** Reports one value, with the metric's attribute values in order. */
-export type Tell = (value: number, ...attributes: readonly Value[]) => void;
+export type ReportValue = (value: number, ...attributes: readonly Value[]) => void;
 
 /** Reads a value that is kept elsewhere, at each collection. */
-export type Reading = (tell: Tell) => void;
+export type Reading = (tell: ReportValue) => void;
 
 /** Threads that serve the same port. */
 export interface OtherThreads {
@@ -120,7 +120,7 @@ export class Meter {
 
 function pointsOf(readings: readonly Reading[], names: readonly string[]): ValuePoint[] {
   const points: ValuePoint[] = [];
-  const tell: Tell = (value, ...values) => {
+  const tell: ReportValue = (value, ...values) => {
     if (Number.isFinite(value) && points.length < limits.seriesMax) {
       points.push({ attributes: attributesOf(names, values), value });
     }

@@ -40,7 +40,7 @@ export async function requestJson(
     signal: AbortSignal.timeout(limits.requestMs),
   };
   const { status, text } = await answerTo(base + path, init).catch((cause: unknown) => {
-    throw new HoldfastError('unavailable', `${method} ${path} was not answered`, { cause });
+    throw new HoldfastError('unavailable', `${method} ${path} got no response`, { cause });
   });
   if (status >= 400)
     throw new HoldfastError(codeOf(status), `${method} ${path} returned status ${status} ${text}`);

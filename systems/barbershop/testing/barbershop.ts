@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { DatabasePlace } from 'holdfast/database';
-import { freePort, ServiceProcess, type Told } from 'holdfast/service/testing';
+import { freePort, ServiceProcess, type ServiceResponse } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 
 const cli = 'src/cli/bin.mjs';
@@ -43,7 +43,7 @@ export class Barbershop {
     return this.#up.lines.join('\n');
   }
 
-  async ask(method: string, target: string, body?: unknown, headers = {}): Promise<Told> {
+  async ask(method: string, target: string, body?: unknown, headers = {}): Promise<ServiceResponse> {
     const gateway = new ServiceProcess(cli, { port: this.#gatewayPort });
     return gateway.ask(method, target, body, headers);
   }

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { freePort, ServiceProcess, type Told } from 'holdfast/service/testing';
+import { freePort, ServiceProcess, type ServiceResponse } from 'holdfast/service/testing';
 import { keyHeader, must } from 'holdfast/std';
 import type { ProcessSpec } from 'holdfast/topology';
 import { expect } from 'vitest';
@@ -38,12 +38,12 @@ export class Rollout {
     return this.#process('gateway').address;
   }
 
-  ask(method: string, target: string, body?: unknown, headers = {}): Promise<Told> {
+  ask(method: string, target: string, body?: unknown, headers = {}): Promise<ServiceResponse> {
     return this.#process('gateway').ask(method, target, body, headers);
   }
 
   /** A request to an instance itself, with the cluster key. */
-  askInternal(instance: string, method: string, target: string): Promise<Told> {
+  askInternal(instance: string, method: string, target: string): Promise<ServiceResponse> {
     return this.#process(instance).ask(method, target, undefined, { [keyHeader]: this.#key });
   }
 

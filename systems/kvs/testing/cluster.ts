@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { freePort, type Told, until } from 'holdfast/service/testing';
+import { freePort, type ServiceResponse, until } from 'holdfast/service/testing';
 import { type Environment, Instance } from './instance.ts';
 
 /** Metadata that a client carries from response to request. */
@@ -118,15 +118,15 @@ export class Cluster {
   }
 }
 
-export function put(at: Instance, key: string, value: unknown, metadata: Metadata = null): Promise<Told> {
+export function put(at: Instance, key: string, value: unknown, metadata: Metadata = null): Promise<ServiceResponse> {
   return at.ask('PUT', pathOf(key), { value, 'causal-metadata': metadata });
 }
 
-export function get(at: Instance, key: string, metadata: Metadata = null): Promise<Told> {
+export function get(at: Instance, key: string, metadata: Metadata = null): Promise<ServiceResponse> {
   return at.ask('GET', pathOf(key), { 'causal-metadata': metadata });
 }
 
-export function del(at: Instance, key: string, metadata: Metadata = null): Promise<Told> {
+export function del(at: Instance, key: string, metadata: Metadata = null): Promise<ServiceResponse> {
   return at.ask('DELETE', pathOf(key), { 'causal-metadata': metadata });
 }
 
@@ -138,6 +138,6 @@ function pathOf(key: string): string {
   return `/kvs/${encodeURIComponent(key)}`;
 }
 
-export function metadataOf({ body }: Told): Metadata {
+export function metadataOf({ body }: ServiceResponse): Metadata {
   return body['causal-metadata'];
 }

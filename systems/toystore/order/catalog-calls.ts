@@ -2,7 +2,7 @@ import { CallContext, type CallResponse, type Calls, type RequestOptions } from 
 import type { Random } from 'holdfast/host';
 import { describeError, keyHeader } from 'holdfast/std';
 import type { Logger } from 'holdfast/telemetry';
-import type { CatalogAnswer } from './core/events.ts';
+import type { CatalogResult } from './core/events.ts';
 import { limits } from './limits.ts';
 import type { Catalog } from './order-replica.ts';
 
@@ -33,7 +33,7 @@ export class CatalogCalls implements Catalog {
     void this.#ask({ method: 'DELETE', path: `/orders/${request}` }).then(done);
   };
 
-  async #ask(request: RequestOptions, traceparent?: string): Promise<CatalogAnswer> {
+  async #ask(request: RequestOptions, traceparent?: string): Promise<CatalogResult> {
     const { calls, random, clusterKey } = this.#options;
     const answer = await calls
       .request(catalogService, {
@@ -62,7 +62,7 @@ export class CatalogCalls implements Catalog {
 }
 
 /** Returns undefined if the response is not a verdict, so that the call has to be retried. */
-function verdictOf({ status }: CallResponse, isRelease: boolean): CatalogAnswer | undefined {
+function verdictOf({ status }: CallResponse, isRelease: boolean): CatalogResult | undefined {
   if (isRelease) return status === 200 ? { kind: 'released' } : undefined;
   switch (status) {
     case 200:

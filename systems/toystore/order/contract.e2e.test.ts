@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ServiceProcess, type Told, until } from 'holdfast/service/testing';
+import { type ServiceProcess, type ServiceResponse, until } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { limits } from '../testing/limits.ts';
@@ -20,7 +20,7 @@ beforeAll(async () => {
 
 afterAll(() => store?.stop());
 
-function buy(body: unknown, headers: Readonly<Record<string, string>> = {}): Promise<Told> {
+function buy(body: unknown, headers: Readonly<Record<string, string>> = {}): Promise<ServiceResponse> {
   return store.askLeader('POST', '/orders', body, { ...key, ...headers });
 }
 

@@ -4,11 +4,11 @@ import { drive, unreachable } from 'holdfast/std';
 import type { Book } from './core/book.ts';
 import { decodeStanding, encodeCommand } from './core/commands.ts';
 import type {
-  CatalogAnswer,
+  CatalogResult,
   CatalogRequest,
   CoordinatorEffect,
   CoordinatorEvent,
-  OrderAnswer,
+  OrderResult,
   Proposal,
 } from './core/events.ts';
 import type { Order } from './core/orders.ts';
@@ -21,10 +21,10 @@ export interface Catalog {
   /** `traceparent`: the trace that it belongs to. */
   take(
     errand: Extract<CatalogRequest, { kind: 'take' }>,
-    done: (answer: CatalogAnswer) => void,
+    done: (answer: CatalogResult) => void,
     traceparent?: string,
   ): void;
-  release(request: number, done: (answer: CatalogAnswer) => void): void;
+  release(request: number, done: (answer: CatalogResult) => void): void;
 }
 
 type CatalogCall = Extract<CoordinatorEffect, { type: 'ask' }>;
@@ -40,7 +40,7 @@ export interface OrderReplicaOptions {
   readonly book: Book;
 }
 
-export interface Wish {
+export interface PurchaseRequest {
   readonly name: string;
   /** A whole number, 1 or more. */
   readonly quantity: number;
@@ -54,11 +54,11 @@ export interface Wish {
 
 /** A client that waits for its order. */
 interface Customer {
-  readonly done: (answer: OrderAnswer) => void;
+  readonly done: (answer: OrderResult) => void;
   readonly traceparent: string | undefined;
 }
 
-export type FindAnswer =
+export type FindResult =
   | { readonly kind: 'found'; readonly order: Order }
   | { readonly kind: 'unknown' }
   | { readonly kind: 'busy' }
@@ -95,8 +95,8 @@ export class OrderReplica {
 
   /** `done` is called once, and never after the returned function, which signals that the caller has left. */
   order(
-    { name, quantity, key, timeoutMs = limits.patienceMs, traceparent }: Wish,
-    done: (answer: OrderAnswer) => void,
+    { name, quantity, key, timeoutMs = limits.patienceMs, traceparent }: PurchaseRequest,
+    done: (answer: OrderResult) => void,
   ): () => void {
     const ticket = ++this.#lastTicket;
     const nowMs = this.#clock.nowMs();
@@ -133,7 +133,7 @@ export class OrderReplica {
   }
 
   /** Reads an order at the leader, linearizably: every order acknowledged earlier is found. */
-  find(number: number, done: (answer: FindAnswer) => void): void {
+  find(number: number, done: (answer: FindResult) => void): void {
     const { log, book } = this.#options;
     log.read((outcome) => {
       if (outcome !== 'ready') {
@@ -192,7 +192,7 @@ export class OrderReplica {
     }
   }
 
-  #ask({ errand, ticket }: CatalogCall, done: (answer: CatalogAnswer) => void): void {
+  #ask({ errand, ticket }: CatalogCall, done: (answer: CatalogResult) => void): void {
     const { catalog } = this.#options;
     if (errand.kind === 'take') catalog.take(errand, done, this.#traceOf(ticket));
     else catalog.release(errand.request, done);
@@ -206,7 +206,7 @@ export class OrderReplica {
    * The request was refused before anything was committed. Only a confirmed leader can be sure that there is
    * no such order, since another may have accepted it.
    */
-  #answer(ticket: number, answer: OrderAnswer): void {
+  #answer(ticket: number, answer: OrderResult): void {
     const done = this.#waiting.get(ticket)?.done;
     if (done === undefined) return;
     if (answer.kind !== 'failed' || answer.why === 'late') {

@@ -2,9 +2,9 @@ import type { FastifyReply } from 'fastify';
 import { unreachable } from 'holdfast/std';
 import { sendError, sendJson } from '../front-end/responses.ts';
 import type { Refusal } from './core/commands.ts';
-import type { OrderAnswer } from './core/events.ts';
+import type { OrderResult } from './core/events.ts';
 import { limits } from './limits.ts';
-import type { FindAnswer, OrderLog } from './order-replica.ts';
+import type { FindResult, OrderLog } from './order-replica.ts';
 
 const refusals: Readonly<Record<Refusal, readonly [status: number, message: string]>> = {
   'unknown-product': [404, 'product not found'],
@@ -17,7 +17,7 @@ const failures = {
   full: 'the disk is full: nothing was bought; free disk space, or try again later',
 } as const;
 
-export function sendAnswer(reply: FastifyReply, answer: OrderAnswer, log: OrderLog): void {
+export function sendAnswer(reply: FastifyReply, answer: OrderResult, log: OrderLog): void {
   switch (answer.kind) {
     case 'accepted':
       sendJson(reply, 200, `{"data":{"order_number":${answer.number}}}`);
@@ -40,7 +40,7 @@ export function sendAnswer(reply: FastifyReply, answer: OrderAnswer, log: OrderL
   }
 }
 
-export function sendFound(reply: FastifyReply, answer: FindAnswer, log: OrderLog): void {
+export function sendFound(reply: FastifyReply, answer: FindResult, log: OrderLog): void {
   switch (answer.kind) {
     case 'found':
       sendJson(reply, 200, JSON.stringify({ data: answer.order }));

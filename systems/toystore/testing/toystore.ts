@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { freePort, type Machine, ServiceProcess, type Told, until } from 'holdfast/service/testing';
+import { freePort, type Machine, ServiceProcess, type ServiceResponse, until } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import { CatalogProcess } from '../catalog/testing/catalog-process.ts';
 
@@ -94,8 +94,8 @@ export class Toystore {
     target: string,
     body?: unknown,
     headers: Readonly<Record<string, string>> = {},
-  ): Promise<Told> {
-    let answer: Told | undefined;
+  ): Promise<ServiceResponse> {
+    let answer: ServiceResponse | undefined;
     await until(async () => {
       for (const replica of this.replicas) {
         answer = await replica.ask(method, target, body, headers).catch(() => undefined);
@@ -106,7 +106,7 @@ export class Toystore {
     return must(answer, 'an answer');
   }
 
-  order(name: string, quantity = 1, headers: Readonly<Record<string, string>> = {}): Promise<Told> {
+  order(name: string, quantity = 1, headers: Readonly<Record<string, string>> = {}): Promise<ServiceResponse> {
     return this.frontEnd.ask('POST', '/orders', { name, quantity }, headers);
   }
 

@@ -6,7 +6,7 @@ import { startService } from '../../../service/index.ts';
 import { createLogger } from '../../../telemetry/index.ts';
 import { type CollectorOptions, collectorService } from '../service.ts';
 
-export interface Told {
+export interface CollectorResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly bytes: Buffer;
@@ -22,9 +22,9 @@ export interface CollectorUnderTest {
     signal: string,
     body: Uint8Array | string,
     headers?: Readonly<Record<string, string>>,
-  ): Promise<Told>;
+  ): Promise<CollectorResponse>;
   /** A query, with the cluster key. */
-  get(target: string): Promise<Told>;
+  get(target: string): Promise<CollectorResponse>;
   stop(): Promise<void>;
 }
 
@@ -59,7 +59,7 @@ export async function startCollector(
   };
 }
 
-async function ask(url: string, request: RequestInit): Promise<Told> {
+async function ask(url: string, request: RequestInit): Promise<CollectorResponse> {
   const answer = await fetch(url, request);
   const { status, headers } = answer;
   const bytes = Buffer.from(await answer.arrayBuffer());

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunningService } from '../../../service/index.ts';
-import type { RawAnswer, RawConnection } from '../../../service/testing/index.ts';
+import type { RawResponse, RawConnection } from '../../../service/testing/index.ts';
 import type { RouteTerms } from '../../../topology/index.ts';
 import { client, gatewayTo, rawInstance } from '../testing/stage.ts';
 
@@ -23,7 +23,7 @@ async function ask(
   service: RunningService,
   path: string,
   fields: readonly string[] = [],
-): Promise<{ connection: RawConnection; answer: RawAnswer }> {
+): Promise<{ connection: RawConnection; answer: RawResponse }> {
   const connection = await client(service);
   const answer = await connection.send('GET', path, [...upgrade, ...fields]).answer();
   return { connection, answer };

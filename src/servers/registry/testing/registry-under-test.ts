@@ -8,7 +8,7 @@ export const host = nodeHost({ faultsAllowed: true });
 
 type Variables = NonNullable<Parameters<typeof startService>[1]['env']>;
 
-export interface Answer {
+export interface RegistryResponse {
   readonly status: number;
   // biome-ignore lint/suspicious/noExplicitAny: tests look into bodies of any shape
   readonly body: any;
@@ -53,7 +53,7 @@ export class RegistryUnderTest {
     return this.#service.drain();
   }
 
-  ask(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> {
+  ask(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<RegistryResponse> {
     return new Promise((resolve, reject) => {
       const request = http.request(`${this.address}${path}`, { method, headers, agent: false });
       request.on('error', reject);
@@ -70,12 +70,12 @@ export class RegistryUnderTest {
     });
   }
 
-  put(id: string, fields: Record<string, unknown> = {}, service = 'a'): Promise<Answer> {
+  put(id: string, fields: Record<string, unknown> = {}, service = 'a'): Promise<RegistryResponse> {
     const body = { incarnation: 'i1', host: '127.0.0.1', port: 8080, state: 'ready', ...fields };
     return this.ask('PUT', `/v1/services/${service}/instances/${id}`, body);
   }
 
-  remove(id: string, incarnation = 'i1', service = 'a'): Promise<Answer> {
+  remove(id: string, incarnation = 'i1', service = 'a'): Promise<RegistryResponse> {
     return this.ask('DELETE', `/v1/services/${service}/instances/${id}?incarnation=${incarnation}`);
   }
 

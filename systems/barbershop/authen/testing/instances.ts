@@ -7,7 +7,7 @@ import { authenService } from '../service.ts';
 
 export const clusterKey = 'test-key-test-key-test-key-test-key';
 
-export interface Answer {
+export interface AuthenResponse {
   readonly status: number;
   /** As JSON; undefined for an empty one. */
   readonly body: unknown;
@@ -62,7 +62,7 @@ export class Instances {
     method: string,
     path: string,
     { body, headers = {} }: { body?: unknown; headers?: Readonly<Record<string, string>> } = {},
-  ): Promise<Answer> {
+  ): Promise<AuthenResponse> {
     const service = this.services[this.#next++ % this.services.length] as RunningService;
     const sent = body === undefined ? {} : { body: typeof body === 'string' ? body : JSON.stringify(body) };
     const answer = await fetch(service.address + path, { method, headers, ...sent });

@@ -9,7 +9,7 @@ import { Chatter } from '../../load/chatter.ts';
 import { readEnvironment } from '../environment.ts';
 import { chatService } from '../service.ts';
 
-export interface Told {
+export interface ChatResponse {
   readonly status: number;
   readonly body: unknown;
 }
@@ -87,7 +87,7 @@ export class ChatInstances {
   }
 
   /** Asks the instances in turn. */
-  async ask(method: string, path: string, headers: Readonly<Record<string, string>> = {}): Promise<Told> {
+  async ask(method: string, path: string, headers: Readonly<Record<string, string>> = {}): Promise<ChatResponse> {
     const service = this.services[this.#next++ % this.services.length] as RunningService;
     const answer = await fetch(service.address + path, { method, headers });
     const text = await answer.text();

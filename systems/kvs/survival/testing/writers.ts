@@ -1,6 +1,6 @@
 import net from 'node:net';
 import { setTimeout as pass } from 'node:timers/promises';
-import { type Told, until } from 'holdfast/service/testing';
+import { type ServiceResponse, until } from 'holdfast/service/testing';
 import type { Instance } from '../../testing/instance.ts';
 import { limits } from './limits.ts';
 
@@ -50,7 +50,7 @@ export class Writers {
     const missing = this.#acknowledged.filter((key) => !there.has(key));
     for (let at = 0; at < this.#acknowledged.length; at += readEvery) {
       const key = this.#acknowledged[at] as string;
-      const told: Told = await replica.ask('GET', `/kvs/${key}`);
+      const told: ServiceResponse = await replica.ask('GET', `/kvs/${key}`);
       if (told.body.value !== key) missing.push(`${key}: ${told.text}`);
     }
     return missing;
@@ -102,7 +102,7 @@ async function keysOf(replica: Instance): Promise<ReadonlySet<string>> {
   let after: string | null = null;
   do {
     const from: string = after === null ? '' : `&after=${encodeURIComponent(after)}`;
-    const { body }: Told = await replica.ask('GET', `/kvs?limit=${pageKeys}${from}`);
+    const { body }: ServiceResponse = await replica.ask('GET', `/kvs?limit=${pageKeys}${from}`);
     for (const key of body.keys as readonly string[]) keys.add(key);
     after = body.next as string | null;
   } while (after !== null);

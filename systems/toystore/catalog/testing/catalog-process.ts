@@ -6,7 +6,7 @@ import {
   type Machine,
   ServiceProcess,
   type ServiceProcessOptions,
-  type Told,
+  type ServiceResponse,
 } from 'holdfast/service/testing';
 
 /** What a product's pieces have come to, as GET /ledger says. */
@@ -50,11 +50,11 @@ export class CatalogProcess extends ServiceProcess {
     this.folder = folder;
   }
 
-  take(request_id: unknown, name: unknown, quantity: unknown, more: object = {}): Promise<Told> {
+  take(request_id: unknown, name: unknown, quantity: unknown, more: object = {}): Promise<ServiceResponse> {
     return this.ask('POST', '/orders', { request_id, name, quantity, ...more });
   }
 
-  release(id: number | string): Promise<Told> {
+  release(id: number | string): Promise<ServiceResponse> {
     return this.ask('DELETE', `/orders/${encodeURIComponent(id)}`);
   }
 

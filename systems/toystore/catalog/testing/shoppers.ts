@@ -1,4 +1,4 @@
-import type { Told } from 'holdfast/service/testing';
+import type { ServiceResponse } from 'holdfast/service/testing';
 import { must, Prng } from 'holdfast/std';
 import type { CatalogProcess } from './catalog-process.ts';
 
@@ -99,7 +99,7 @@ export class Shoppers {
 }
 
 /** A catalog that is away, or does not know, is asked again. */
-async function untilAnswered(ask: () => Promise<Told>): Promise<Told> {
+async function untilAnswered(ask: () => Promise<ServiceResponse>): Promise<ServiceResponse> {
   for (;;) {
     const told = await ask().catch(() => undefined);
     if (told !== undefined && told.status !== 503) return told;

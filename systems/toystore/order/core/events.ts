@@ -27,7 +27,7 @@ export type CoordinatorEvent =
       readonly type: 'answered';
       readonly nowMs: number;
       readonly id: number;
-      readonly answer: CatalogAnswer;
+      readonly answer: CatalogResult;
     }
   | { readonly type: 'tick'; readonly nowMs: number };
 
@@ -39,7 +39,7 @@ export type Proposal =
   | { readonly kind: 'lost' };
 
 /** The catalog's response to a reservation or a release. */
-export type CatalogAnswer =
+export type CatalogResult =
   | { readonly kind: 'taken' }
   | { readonly kind: 'refused'; readonly why: Refusal }
   /** It keeps no stock for the request, and will never give it any. */
@@ -61,7 +61,7 @@ export type CoordinatorEffect =
       readonly errand: CatalogRequest;
       readonly ticket: number | undefined;
     }
-  | { readonly type: 'tell'; readonly ticket: number; readonly answer: OrderAnswer };
+  | { readonly type: 'tell'; readonly ticket: number; readonly answer: OrderResult };
 
 /** An idempotent request to the catalog. */
 export type CatalogRequest =
@@ -76,7 +76,7 @@ export type CatalogRequest =
   | { readonly kind: 'release'; readonly request: number };
 
 /** The result that the client receives. All but `elsewhere` are final. */
-export type OrderAnswer =
+export type OrderResult =
   | { readonly kind: 'accepted'; readonly number: number }
   | { readonly kind: 'refused'; readonly why: Refusal }
   /** There is no order and never will be. */

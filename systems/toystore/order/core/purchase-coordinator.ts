@@ -4,11 +4,11 @@ import type { Book } from './book.ts';
 import { CatalogQueue } from './catalog-queue.ts';
 import type { Command, Key, Standing } from './commands.ts';
 import type {
-  CatalogAnswer,
+  CatalogResult,
   CatalogRequest,
   CoordinatorEffect,
   CoordinatorEvent,
-  OrderAnswer,
+  OrderResult,
   Proposal,
 } from './events.ts';
 import { Purchase, type Stage } from './purchase.ts';
@@ -186,7 +186,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     }
   }
 
-  #onAnswered(id: number, answer: CatalogAnswer, nowMs: number): void {
+  #onAnswered(id: number, answer: CatalogResult, nowMs: number): void {
     const purchase = this.#asked.get(id);
     if (purchase === undefined) return;
     this.#asked.delete(id);
@@ -235,19 +235,19 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     this.#effects.push({ type: 'propose', id, command, ticket: purchase.firstTicket });
   }
 
-  #end(purchase: Purchase, answer: OrderAnswer): void {
+  #end(purchase: Purchase, answer: OrderResult): void {
     this.#tellAll(purchase, answer);
     this.#purchases.delete(purchase);
     // An abandoned one has given its key free: another may have it.
     if (this.#byKey.get(purchase.key) === purchase) this.#byKey.delete(purchase.key);
   }
 
-  #tellAll(purchase: Purchase, answer: OrderAnswer): void {
+  #tellAll(purchase: Purchase, answer: OrderResult): void {
     for (const ticket of purchase.waiting.keys()) this.#tell(ticket, answer);
     purchase.waiting.clear();
   }
 
-  #tell(ticket: number, answer: OrderAnswer): void {
+  #tell(ticket: number, answer: OrderResult): void {
     this.#byTicket.delete(ticket);
     this.#effects.push({ type: 'tell', ticket, answer });
   }

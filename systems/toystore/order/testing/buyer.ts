@@ -1,4 +1,4 @@
-import type { OrderAnswer } from '../core/events.ts';
+import type { OrderResult } from '../core/events.ts';
 import type { Schedule } from './schedule.ts';
 
 const patienceMsMax = 10_000;
@@ -15,7 +15,7 @@ export class Buyer {
   readonly name: string;
   readonly quantity: number;
   /** What it was told in the end; undefined when nobody said anything final in time. */
-  told: Exclude<OrderAnswer, { kind: 'elsewhere' }> | undefined;
+  told: Exclude<OrderResult, { kind: 'elsewhere' }> | undefined;
   isWaiting = true;
   /** Somebody asked with its key later, or at the same time: the order that the key has may be theirs. */
   isFollowed = false;
@@ -67,7 +67,7 @@ export class Buyer {
     simulation.after(this.#schedule.fails(0.1) ? this.#schedule.delayMs(2_000) : attemptMs, again);
   }
 
-  #onAnswer(attempt: number, answer: OrderAnswer, again: () => void): void {
+  #onAnswer(attempt: number, answer: OrderResult, again: () => void): void {
     // The connection it would come over is gone.
     if (attempt !== this.#attempt) return;
     if (answer.kind === 'elsewhere') again();

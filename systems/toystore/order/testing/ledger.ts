@@ -1,25 +1,25 @@
-import type { CatalogAnswer, CatalogRequest } from '../core/events.ts';
+import type { CatalogResult, CatalogRequest } from '../core/events.ts';
 
 type Take = Extract<CatalogRequest, { kind: 'take' }>;
 
 /** The catalog as the order replicas know it: stock, and a verdict for each request. */
 export class Ledger {
   readonly stock: Map<string, number>;
-  readonly #verdicts = new Map<number, CatalogAnswer & { readonly take?: Take }>();
+  readonly #verdicts = new Map<number, CatalogResult & { readonly take?: Take }>();
   #settledBelow = 0;
 
   constructor(stock: Readonly<Record<string, number>>) {
     this.stock = new Map(Object.entries(stock));
   }
 
-  take(errand: Take): CatalogAnswer {
+  take(errand: Take): CatalogResult {
     const { request, name, quantity, settledBelow } = errand;
     if (settledBelow > this.#settledBelow) this.#settle(settledBelow);
     if (request < this.#settledBelow) return { kind: 'released' };
     const known = this.#verdicts.get(request);
     if (known !== undefined) return known;
     const left = this.stock.get(name);
-    const verdict: CatalogAnswer & { readonly take?: Take } =
+    const verdict: CatalogResult & { readonly take?: Take } =
       left === undefined
         ? { kind: 'refused', why: 'unknown-product' }
         : left < quantity
@@ -30,7 +30,7 @@ export class Ledger {
     return verdict;
   }
 
-  release(request: number): CatalogAnswer {
+  release(request: number): CatalogResult {
     const take = this.#verdicts.get(request)?.take;
     if (take !== undefined)
       this.stock.set(take.name, (this.stock.get(take.name) as number) + take.quantity);

@@ -1,7 +1,7 @@
 import type { Clock } from 'holdfast/host';
 import { Book } from '../core/book.ts';
-import type { OrderAnswer } from '../core/events.ts';
-import { OrderReplica, type Wish } from '../order-replica.ts';
+import type { OrderResult } from '../core/events.ts';
+import { OrderReplica, type PurchaseRequest } from '../order-replica.ts';
 import { MemoryLog } from './log-cluster.ts';
 import { ReplicaWatch } from './replica-watch.ts';
 import type { Schedule } from './schedule.ts';
@@ -44,7 +44,7 @@ export class Node {
   }
 
   /** `onBroken` is called when this life ends before there is an answer. The function returned leaves. */
-  order(wish: Wish, done: (answer: OrderAnswer) => void, onBroken: () => void): () => void {
+  order(wish: PurchaseRequest, done: (answer: OrderResult) => void, onBroken: () => void): () => void {
     if (!this.#isAlive) {
       onBroken();
       return () => {};

@@ -1,9 +1,9 @@
 import type { Clock } from 'holdfast/host';
 import type { Book } from '../core/book.ts';
 import { type Command, decodeCommand, type Key } from '../core/commands.ts';
-import type { OrderAnswer } from '../core/events.ts';
+import type { OrderResult } from '../core/events.ts';
 import { digestOf } from '../digest.ts';
-import type { OrderLog, Wish } from '../order-replica.ts';
+import type { OrderLog, PurchaseRequest } from '../order-replica.ts';
 
 /** Somebody who waits at a replica, as far as that replica can know. */
 interface Waiting {
@@ -39,7 +39,7 @@ export class ReplicaWatch {
   }
 
   /** Somebody asks: to be called before the replica hears of it. */
-  asks({ key, timeoutMs = 0 }: Wish): { told(answer: OrderAnswer): void; left(): void } {
+  asks({ key, timeoutMs = 0 }: PurchaseRequest): { told(answer: OrderResult): void; left(): void } {
     const waiting = { key: digestOf(key), untilMs: this.#options.clock.nowMs() + timeoutMs };
     this.#waiting.add(waiting);
     const left = (): void => {
@@ -55,7 +55,7 @@ export class ReplicaWatch {
   }
 
   /** Whoever is told that there is no order needs no leader to keep that promise. */
-  #checkAnswer(key: Key, answer: OrderAnswer): void {
+  #checkAnswer(key: Key, answer: OrderResult): void {
     if (answer.kind === 'accepted' || answer.kind === 'elsewhere') return;
     const { book, onBroken } = this.#options;
     const isOpen = [...book.open].some((open) => open.key === key && !open.isAbandoned);

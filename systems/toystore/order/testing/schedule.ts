@@ -1,6 +1,6 @@
 import { createSimulation, type Simulation } from 'holdfast/simulator';
 import { must, type Prng } from 'holdfast/std';
-import type { CatalogAnswer } from '../core/events.ts';
+import type { CatalogResult } from '../core/events.ts';
 import { Buyer } from './buyer.ts';
 import { Ledger } from './ledger.ts';
 import { LogCluster } from './log-cluster.ts';
@@ -67,7 +67,7 @@ export class Schedule {
   }
 
   /** One request to the catalog: lost, late, twice there, or its answer lost. */
-  askCatalog(ask: () => CatalogAnswer, done: (answer: CatalogAnswer) => void): void {
+  askCatalog(ask: () => CatalogResult, done: (answer: CatalogResult) => void): void {
     const { simulation } = this;
     const isLost = this.fails(this.#isCatalogAway ? 1 : 0.1);
     if (isLost) simulation.after(this.delayMs(5_000), () => done({ kind: 'unanswered' }));

@@ -44,7 +44,7 @@ export const otherwise: Readonly<Record<SubjectKind, ReadonlyMap<string, Differe
       ['length 005', 'length 00', 'length 010, which some take for 8'],
     ],
     [
-      'The parser of node:http takes it; the connection is closed behind its answer.',
+      'The parser of node:http takes it; the connection is closed after its response.',
       passesLast,
       ['no version', 'HTTP/2.0 without its preface', 'chunked in HTTP/1.0'],
     ],

@@ -1,7 +1,7 @@
 import { digestOf } from '../../digest.ts';
 import { Book } from '../book.ts';
 import { decodeStanding, encodeCommand } from '../commands.ts';
-import type { CatalogAnswer, CoordinatorEffect, CoordinatorEvent, OrderAnswer } from '../events.ts';
+import type { CatalogResult, CoordinatorEffect, CoordinatorEvent, OrderResult } from '../events.ts';
 import { PurchaseCoordinator } from '../purchase-coordinator.ts';
 
 type WithoutTime<Event> = Event extends CoordinatorEvent ? Omit<Event, 'nowMs'> : never;
@@ -53,9 +53,9 @@ export class Scene {
   }
 
   /** The catalog says the same to all it is asked for at the moment; to how many. */
-  answer(kind: CatalogAnswer['kind']): number {
+  answer(kind: CatalogResult['kind']): number {
     const asked = this.#asked.splice(0);
-    const answer: CatalogAnswer = kind === 'refused' ? { kind, why: 'not-enough-stock' } : { kind };
+    const answer: CatalogResult = kind === 'refused' ? { kind, why: 'not-enough-stock' } : { kind };
     for (const { id } of asked) this.step({ type: 'answered', id, answer });
     return asked.length;
   }
@@ -80,7 +80,7 @@ function wordsFor(effect: CoordinatorEffect): string {
   }
 }
 
-function answerIn(answer: OrderAnswer): string {
+function answerIn(answer: OrderResult): string {
   if (answer.kind === 'elsewhere') return answer.mayHaveExecuted ? 'elsewhere, perhaps made' : 'elsewhere';
   const more = 'number' in answer ? ` ${answer.number}` : ` ${answer.why}`;
   return answer.kind + more;
