@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { expectOutput, sectionOf, writeExample } from './example.ts';
 
 it.each([
+  ['guides/cache', 'Invalidation'],
   ['guides/calling', ''],
   ['guides/journal', ''],
   ['guides/link', ''],
