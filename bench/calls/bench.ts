@@ -84,7 +84,7 @@ function write(againstUndici: Row[], againstGrpcJs: Row[]): void {
         `${concurrency} at a time, 1.5 s to warm up and 4 s measured; ${rounds} rounds, each client`,
         'once a round, each round beginning with the next of them; medians, and ratios within a round. CPU',
         'is user and system time of the client process.',
-        'HTTP clients call an nginx with one worker that answers `{"echo":"hello"}`; every client parses',
+        'HTTP clients call an nginx with one worker that returns `{"echo":"hello"}`; every client parses',
         'and checks the JSON. Ours has everything on that is on by default: deadline, balancing, retry',
         'budget, trace headers. gRPC clients call a server of their own make in its own process, then each',
         "other's.",

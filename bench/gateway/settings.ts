@@ -6,7 +6,7 @@ export const answers = [
 
 /** `HOLDFAST_BENCH_ROUNDS=1` for a trial. */
 export const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
-export const warmupSeconds = 2;
+export const warmupSeconds = 3;
 export const seconds = 1;
 
 /** Latency is looked at with this share of what a proxy can do. */

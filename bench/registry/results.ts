@@ -145,7 +145,8 @@ function comebackLines(comeback: Comeback): string[] {
       `of the last change. The new process had used ${whole(cpuMs)} ms of CPU by then, its start included.`,
     `- Changes made from the kill until the last was back: ${spread(meanwhile)}. ` +
       `All others: ${spread(otherwise)}.`,
-    `- Overtaken: ${whole(verdict.overtaken)}. No watcher saw them, because the instance's next change was made ` +
+    `- Overtaken: ${whole(verdict.overtaken)}. No watcher saw them, because the instance's next change ` +
+      'was made ' +
       'before it and the watcher were both back. They count neither as seen nor as missed.',
   ];
 }

@@ -1,11 +1,14 @@
 import path from 'node:path';
 import { type Child, startChild } from '../measure/child.ts';
-import { requireProgram, wrk } from '../measure/programs.ts';
+import { roundsInTurns, turnMs } from '../measure/in-turns.ts';
+import { requireProgram } from '../measure/programs.ts';
 import { report, table, target } from '../measure/report.ts';
-import { inRounds, type Row, rows, type Sample } from '../measure/rounds.ts';
+import { type Row, rows } from '../measure/rounds.ts';
 
+const route = '/echo?msg=hello';
+const warmups = 3;
 const rounds = 7;
-const seconds = 4;
+const seconds = 2;
 const connections = 64;
 
 export async function benchService(): Promise<void> {
@@ -15,22 +18,12 @@ export async function benchService(): Promise<void> {
     holdfast: await startChild(path.join(import.meta.dirname, '../calls/servers/holdfast.ts')),
   };
   try {
-    for (const server of Object.values(servers)) await load(server, 3);
-    const samples = await inRounds(Object.keys(servers), rounds, (name) =>
-      load(servers[name] as Child, seconds),
-    );
+    await roundsInTurns(servers, warmups, route, { connections, seconds });
+    const samples = await roundsInTurns(servers, rounds, route, { connections, seconds });
     write(rows(samples, 'fastify'), servers);
   } finally {
     await Promise.all(Object.values(servers).map((server) => server.stop()));
   }
-}
-
-async function load(server: Child, forSeconds: number): Promise<Sample> {
-  const before = server.cpuUs();
-  const url = `http://127.0.0.1:${server.port}/echo?msg=hello`;
-  const result = wrk(url, { connections, seconds: forSeconds });
-  if (result.errors > 0) throw new Error(`${result.errors} requests failed.`);
-  return { perS: result.perS, cpuUs: (server.cpuUs() - before) / result.requests };
 }
 
 function write(all: Row[], servers: Readonly<Record<string, Child>>): void {
@@ -49,11 +42,11 @@ function write(all: Row[], servers: Readonly<Record<string, Child>>): void {
     {
       title: 'Method',
       lines: [
-        '`npm run bench -- service`. Each server is a process of its own, logging off in both; load from',
-        `wrk, one thread, ${connections} keep-alive connections; ${rounds} rounds of ${seconds} s, one`,
-        'or the other first in turn; medians, and ratios within a round. CPU is user and system time of the',
-        'server process over the requests it answered. Ours is service A of the `echo` system as it ships:',
-        'bounds, request context, one port for HTTP and gRPC.',
+        '`npm run bench -- service`. Each server is a process of its own, with logging off. wrk loads them',
+        `in turns of ${turnMs} ms over ${connections} connections, for ${seconds} s each in a round.`,
+        `Medians of ${rounds} rounds after ${warmups} of warm-up; ratios within a round. CPU is the`,
+        "server's user and system time per request. Holdfast is service A of the `echo` system as it ships,",
+        'with limits, request context, metrics, and one port for HTTP and gRPC.',
         `Resident memory after the load: ${memory.join(', ')}.`,
       ],
     },

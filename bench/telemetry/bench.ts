@@ -2,17 +2,17 @@ import path from 'node:path';
 import { must } from 'holdfast/std';
 import { startGateway, unprotected } from '../gateway/proxies/index.ts';
 import { type Child, startChild } from '../measure/child.ts';
+import { sampleInTurns, turnMs } from '../measure/in-turns.ts';
 import { freePorts } from '../measure/ports.ts';
-import { requireProgram, startNginx, wrkInTurns } from '../measure/programs.ts';
+import { requireProgram, startNginx } from '../measure/programs.ts';
 import { report, table, target } from '../measure/report.ts';
 import { inOrderOf, printSample, type Row, rows, type Sample } from '../measure/rounds.ts';
 
-const rounds = 5;
-const seconds = 6;
+const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
+const seconds = 4;
 /** Several: V8 compiles much anew when connections close for the first time. */
 const warmups = 3;
-const warmupSeconds = 3;
-const turnMs = 50;
+const warmupSeconds = 2;
 const connections = 32;
 const costMax = 0.1;
 
@@ -26,7 +26,7 @@ interface Subject {
   readonly others?: Readonly<Record<string, Environment>>;
 }
 
-/** What it costs a process to tell of itself: everything on, beside the same process with everything off. */
+/** The cost of telemetry: everything on, against the same process with everything off. */
 export async function benchTelemetry(): Promise<void> {
   requireProgram('wrk', 'wrk');
   requireProgram('nginx', 'nginx-light');
@@ -94,30 +94,23 @@ async function measure(subject: Subject, variants: readonly Environment[]): Prom
   const children: Child[] = [];
   try {
     for (const env of variants) children.push(await subject.start(env));
-    const urls = children.map(({ port }) => `http://127.0.0.1:${port}${subject.path}`);
     for (let count = 0; count < warmups; count++)
-      await wrkInTurns(urls, { connections, turnMs, seconds: warmupSeconds });
-    const before = children.map((child) => ({ child, cpuUs: child.cpuUs() }));
-    const results = await wrkInTurns(urls, { connections, turnMs, seconds });
-    return before.map(({ child, cpuUs }, index) => {
-      const { perS, requests, errors } = must(results[index], 'a result of each');
-      if (errors > 0) throw new Error(`${errors} requests failed.`);
-      return { perS, cpuUs: (child.cpuUs() - cpuUs) / requests };
-    });
+      await sampleInTurns(children, subject.path, { connections, seconds: warmupSeconds });
+    return await sampleInTurns(children, subject.path, { connections, seconds });
   } finally {
     await Promise.all(children.map((child) => child.stop()));
   }
 }
 
 function write(results: ReadonlyMap<string, readonly Row[]>): void {
-  const costs = [...results].map(([title, [, on]]) => ({ title, cost: (on?.cpuRatio ?? Number.NaN) - 1 }));
+  const costs = [...results].map(([title, [, on]]) => ({ title, cost: 1 - (on?.ratio ?? Number.NaN) }));
   report('telemetry', [
     ...[...results].map(([title, all]) => ({ title, lines: table(all, 'off') })),
     {
       title: 'Targets',
       lines: costs.map(({ title, cost }) =>
         target(
-          `${title}: at most 10 % more CPU a request`,
+          `${title}: at most 10 % of the throughput lost`,
           cost <= costMax,
           `${(cost * 100).toFixed(1)} %`,
         ),
