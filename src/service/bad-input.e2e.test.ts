@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { refusal } from './errors.ts';
 import { limits } from './limits.ts';
-import type { RawResponse, RawConnection } from './testing/raw-connection.ts';
+import type { RawConnection, RawResponse } from './testing/raw-connection.ts';
 import { type ServiceUnderTest, startUnderTest } from './testing/service-under-test.ts';
 
 let subject: ServiceUnderTest;

@@ -1,4 +1,4 @@
-import { OtlpSink, ServiceProcess, type ExportedSpan } from 'holdfast/service/testing';
+import { type ExportedSpan, OtlpSink, ServiceProcess } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Cluster } from './testing/cluster.ts';
 

@@ -19,8 +19,8 @@ it(
     onTestFinished(() => replica.kill());
     const loaded = replica.lines.filter((line) => line.startsWith('loads '));
     expect(loaded).toContainEqual(expect.stringContaining('/node_modules/fastify/'));
-    const unused =
-      /\/(undici|zod|ajv|kysely|pg|@bufbuild|calls\/core|registry\/core|grpc|http1|database)\//;
+    expect(loaded).toContainEqual(expect.stringContaining('/service/direct-routes.ts'));
+    const unused = /\/(undici|zod|ajv|kysely|pg|@bufbuild|calls\/core|registry\/core|grpc|database)\//;
     expect(loaded.filter((line) => unused.test(line))).toEqual([]);
   },
   limits.testMs,

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { OtlpSink, type ExportedPoint } from 'holdfast/service/testing';
+import { type ExportedPoint, OtlpSink } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
 import { Toystore } from './testing/toystore.ts';
 

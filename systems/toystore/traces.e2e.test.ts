@@ -1,4 +1,4 @@
-import { OtlpSink, ServiceProcess, type ExportedSpan } from 'holdfast/service/testing';
+import { type ExportedSpan, OtlpSink, ServiceProcess } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
 import { Toystore } from './testing/toystore.ts';

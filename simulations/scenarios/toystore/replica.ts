@@ -3,7 +3,11 @@ import { type Member, openReplicatedLog, type ReplicatedLog } from 'holdfast/rep
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 import type { Book } from '../../../systems/toystore/order/core/book.ts';
 import type { OrderResult } from '../../../systems/toystore/order/core/events.ts';
-import type { FindResult, OrderReplica, PurchaseRequest } from '../../../systems/toystore/order/order-replica.ts';
+import type {
+  FindResult,
+  OrderReplica,
+  PurchaseRequest,
+} from '../../../systems/toystore/order/order-replica.ts';
 import { ReplicaWatch } from '../../../systems/toystore/order/testing/replica-watch.ts';
 import { CatalogLine } from './catalog-line.ts';
 import { serve } from './exchange.ts';

@@ -99,6 +99,22 @@ describe('typed gRPC clients', () => {
     }
   });
 
+  it('use one connection until it is busy, and four at most', async () => {
+    const { port, server } = await serve((msg) => msg);
+    let sessions = 0;
+    server.on('session', () => sessions++);
+    const { client } = callsTo(port);
+    const burst = async (length) => {
+      const texts = Array.from({ length }, (_, index) => String(index));
+      const responses = await Promise.all(texts.map((text) => client.say({ text }, { timeoutMs: 10_000 })));
+      expect(responses.map(({ text }) => text)).toEqual(texts);
+    };
+    await burst(16);
+    expect(sessions).toBe(1);
+    await burst(100);
+    expect(sessions).toBe(4);
+  });
+
   it('speak to a server of another make', async () => {
     const server = new grpcJs.Server();
     const same = (bytes: Buffer): Buffer => bytes;

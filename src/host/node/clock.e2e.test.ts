@@ -23,6 +23,23 @@ function runAlone(body: string): { readonly output: string; readonly tookMs: num
 }
 
 describe('the clock of Node', () => {
+  it('fires long and short timers in order among thousands that are cancelled', async () => {
+    const { clock } = nodeHost({ faultsAllowed: false });
+    const fired = [];
+    const last = Promise.withResolvers();
+    const set = (name, delayMs) => clock.setTimer(delayMs, () => fired.push(name));
+    set('first', 12);
+    for (let count = 0; count < 2_000; count++) set('cancelled', 10).cancel();
+    set('second', 12);
+    clock.setTimer(20, () => {
+      set('short', 0);
+      set('long', 10);
+      clock.setTimer(10, last.resolve);
+    });
+    await last.promise;
+    expect(fired).toEqual(['first', 'second', 'short', 'long']);
+  });
+
   it('shows a wall time off by the injected faults, the monotonic one as it is', () => {
     const { clock, faults } = nodeHost({ faultsAllowed: true });
     const id = faults.inject({ kind: 'clock', offsetMs: 3_600_000 });

@@ -1,21 +1,10 @@
 /** Services as processes, for tests and benches. */
-export type { ServiceResponse } from './ask.ts';
-export type { Machine } from './netns.ts';
-export { OtlpSink, type ExportedLog, type ExportedPoint, type ExportedSpan } from './otlp-sink.ts';
-export { freePort } from './ports.ts';
-export { ServiceProcess, type ServiceProcessOptions } from './process.ts';
-export { type RawResponse, RawConnection } from './raw-connection.ts';
-export { type ServiceUnderTest, startUnderTest } from './service-under-test.ts';
-export { mayMount, SmallDisk } from './small-disk.ts';
-export { until } from './until.ts';
 export type {
+  ServiceResponse,
   /** @deprecated Use `ServiceResponse`. */
   ServiceResponse as Told,
 } from './ask.ts';
-export type {
-  /** @deprecated Use `RawResponse`. */
-  RawResponse as RawAnswer,
-} from './raw-connection.ts';
+export type { Machine } from './netns.ts';
 export type {
   /** @deprecated Use `ExportedLog`. */
   ExportedLog as ToldLog,
@@ -24,3 +13,14 @@ export type {
   /** @deprecated Use `ExportedSpan`. */
   ExportedSpan as ToldSpan,
 } from './otlp-sink.ts';
+export { type ExportedLog, type ExportedPoint, type ExportedSpan, OtlpSink } from './otlp-sink.ts';
+export { freePort } from './ports.ts';
+export { ServiceProcess, type ServiceProcessOptions } from './process.ts';
+export type {
+  /** @deprecated Use `RawResponse`. */
+  RawResponse as RawAnswer,
+} from './raw-connection.ts';
+export { RawConnection, type RawResponse } from './raw-connection.ts';
+export { type ServiceUnderTest, startUnderTest } from './service-under-test.ts';
+export { mayMount, SmallDisk } from './small-disk.ts';
+export { until } from './until.ts';

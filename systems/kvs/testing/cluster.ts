@@ -118,7 +118,12 @@ export class Cluster {
   }
 }
 
-export function put(at: Instance, key: string, value: unknown, metadata: Metadata = null): Promise<ServiceResponse> {
+export function put(
+  at: Instance,
+  key: string,
+  value: unknown,
+  metadata: Metadata = null,
+): Promise<ServiceResponse> {
   return at.ask('PUT', pathOf(key), { value, 'causal-metadata': metadata });
 }
 

@@ -4,8 +4,8 @@ import { drive, unreachable } from 'holdfast/std';
 import type { Book } from './core/book.ts';
 import { decodeStanding, encodeCommand } from './core/commands.ts';
 import type {
-  CatalogResult,
   CatalogRequest,
+  CatalogResult,
   CoordinatorEffect,
   CoordinatorEvent,
   OrderResult,

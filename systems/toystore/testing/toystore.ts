@@ -1,7 +1,13 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { freePort, type Machine, ServiceProcess, type ServiceResponse, until } from 'holdfast/service/testing';
+import {
+  freePort,
+  type Machine,
+  ServiceProcess,
+  type ServiceResponse,
+  until,
+} from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import { CatalogProcess } from '../catalog/testing/catalog-process.ts';
 
@@ -106,7 +112,11 @@ export class Toystore {
     return must(answer, 'an answer');
   }
 
-  order(name: string, quantity = 1, headers: Readonly<Record<string, string>> = {}): Promise<ServiceResponse> {
+  order(
+    name: string,
+    quantity = 1,
+    headers: Readonly<Record<string, string>> = {},
+  ): Promise<ServiceResponse> {
     return this.frontEnd.ask('POST', '/orders', { name, quantity }, headers);
   }
 

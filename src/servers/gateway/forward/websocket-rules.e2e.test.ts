@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunningService } from '../../../service/index.ts';
-import type { RawResponse, RawConnection } from '../../../service/testing/index.ts';
+import type { RawConnection, RawResponse } from '../../../service/testing/index.ts';
 import type { RouteTerms } from '../../../topology/index.ts';
 import { client, gatewayTo, rawInstance } from '../testing/stage.ts';
 

@@ -53,7 +53,12 @@ export class RegistryUnderTest {
     return this.#service.drain();
   }
 
-  ask(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<RegistryResponse> {
+  ask(
+    method: string,
+    path: string,
+    body?: unknown,
+    headers: Record<string, string> = {},
+  ): Promise<RegistryResponse> {
     return new Promise((resolve, reject) => {
       const request = http.request(`${this.address}${path}`, { method, headers, agent: false });
       request.on('error', reject);

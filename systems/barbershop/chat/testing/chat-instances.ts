@@ -87,7 +87,11 @@ export class ChatInstances {
   }
 
   /** Asks the instances in turn. */
-  async ask(method: string, path: string, headers: Readonly<Record<string, string>> = {}): Promise<ChatResponse> {
+  async ask(
+    method: string,
+    path: string,
+    headers: Readonly<Record<string, string>> = {},
+  ): Promise<ChatResponse> {
     const service = this.services[this.#next++ % this.services.length] as RunningService;
     const answer = await fetch(service.address + path, { method, headers });
     const text = await answer.text();

@@ -4,8 +4,8 @@ import type { Book } from './book.ts';
 import { CatalogQueue } from './catalog-queue.ts';
 import type { Command, Key, Standing } from './commands.ts';
 import type {
-  CatalogResult,
   CatalogRequest,
+  CatalogResult,
   CoordinatorEffect,
   CoordinatorEvent,
   OrderResult,

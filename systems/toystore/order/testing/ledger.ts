@@ -1,4 +1,4 @@
-import type { CatalogResult, CatalogRequest } from '../core/events.ts';
+import type { CatalogRequest, CatalogResult } from '../core/events.ts';
 
 type Take = Extract<CatalogRequest, { kind: 'take' }>;
 

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { startService, type Variables } from '../../../../service/index.ts';
 import { createLogger } from '../../../../telemetry/index.ts';
 import { registryService } from '../../service.ts';
-import { type RegistryResponse, host, RegistryUnderTest } from '../../testing/registry-under-test.ts';
+import { host, type RegistryResponse, RegistryUnderTest } from '../../testing/registry-under-test.ts';
 
 /** A registry in this process, started with the environment given, on a free port. */
 export async function startRegistry(env: Variables): Promise<RegistryUnderTest> {
