@@ -117,7 +117,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
     }`;
     const one = configText("'echo-a': { main, port: 0 }");
     folder = new TestFolder(one.replace('  load,', `  load, demo: ${demo},`));
-    const failed = /pair is not complete, the next start goes on with it: Too slow\./;
+    const failed = /pair is incomplete, and the next start resumes loading it: Too slow\./;
     for (const text of [failed, /start 2/, /start 3/, /Ctrl-C stops/]) {
       const up = await folder.up();
       await up.sees(text);
