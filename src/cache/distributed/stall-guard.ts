@@ -1,4 +1,4 @@
-import type { Clock } from '../../host/index.ts';
+import type { Clock, Timer } from '../../host/index.ts';
 import { HoldfastError } from '../../std/index.ts';
 
 /**
@@ -22,7 +22,7 @@ export class StallGuard {
     const response = request();
     return new Promise((resolve, reject) => {
       let isOverdue = false;
-      const timer = this.#clock.setTimer(this.#timeoutMs, () => {
+      const timer = setResponseTimer(this.#clock, this.#timeoutMs, () => {
         isOverdue = true;
         this.#overdue++;
         const text = `${this.#name} did not respond within ${this.#timeoutMs} ms.`;
@@ -36,4 +36,12 @@ export class StallGuard {
       response.then(resolve, reject);
     });
   }
+}
+
+/** A timeout that first reads what has arrived: a pause of this process is not a failure of the node. */
+export function setResponseTimer(clock: Clock, timeoutMs: number, fire: () => void): Timer {
+  let timer = clock.setTimer(timeoutMs, () => {
+    timer = clock.setTimer(0, fire);
+  });
+  return { cancel: () => timer.cancel() };
 }
