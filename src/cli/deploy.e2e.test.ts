@@ -57,6 +57,8 @@ it('run starts each process by itself; ps, logs and a read-only console work wit
     .toMatch(
       /legacy-1 +127\.0\.0\.1 +\d+ +ready.*\n.*orders-1 +127\.0\.0\.1 +\d+ +ready.*\n.*collector.*ready/,
     );
+  // The first export of an instance takes a second, and `logs` refuses a name that the collector lacks.
+  await expect.poll(() => output('logs', 'orders'), patiently).toMatch(/orders-1.*INFO listening/);
   const following = folder.start(['logs', 'orders', '-f'], env);
   await following.sees(/orders-1.*INFO listening/);
 
