@@ -122,7 +122,7 @@ class ProcessCalls implements Calls, Caller {
       },
     };
     const timeoutMs = this.timeoutMs(options.timeoutMs, context);
-    return { request, call: { ...terms, timeoutMs, signal: options.signal, context } };
+    return { request, call: { timeoutMs, signal: options.signal, context, ...terms } };
   }
 
   dispatcher(service?: string, preferences: CallPreferences = {}): Dispatcher {

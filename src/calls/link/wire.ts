@@ -34,7 +34,7 @@ export const callLinkLimits = {
   silenceMs: 2_500,
   deadMs: 60_000,
   linksMax: 1_000,
-  flushFramesMax: 8,
+  flushFramesMax: 16,
   payloadBytesMax: 16 * 1024 * 1024 + 16,
   queueBytesHardMax: 256 * 1024 * 1024,
 } as const;
@@ -48,18 +48,17 @@ export const encodeResponse = (status: number, body: string, retryAfterS?: numbe
 export interface LinkResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: Buffer;
+  readonly body: Uint8Array;
 }
 
 const noHeaders = {};
 
-export function decodeResponse({ buffer, byteOffset, byteLength }: Uint8Array): LinkResponse {
-  const bytes = Buffer.from(buffer, byteOffset, byteLength);
+export function decodeResponse(bytes: Uint8Array): LinkResponse {
   const digit = (index: number): number => (bytes[index] ?? 0) - 48;
   const end = bytes[3] === 10 ? 3 : bytes.indexOf(10);
   return {
     status: digit(0) * 100 + digit(1) * 10 + digit(2),
-    headers: end > 3 ? { 'retry-after': bytes.toString('latin1', 3, end) } : noHeaders,
+    headers: end > 3 ? { 'retry-after': Buffer.from(bytes.subarray(3, end)).toString() } : noHeaders,
     body: bytes.subarray(end + 1),
   };
 }
