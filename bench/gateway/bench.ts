@@ -2,10 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Child } from '../measure/child.ts';
-import { roundsInTurns } from '../measure/in-turns.ts';
 import { freePorts } from '../measure/ports.ts';
-import { requireProgram, startNginxWith } from '../measure/programs.ts';
-import { inOrderOf, median, type Sample } from '../measure/rounds.ts';
+import { requireProgram, startNginxWith, wrk } from '../measure/programs.ts';
+import { inOrderOf, inRounds, median, type Sample } from '../measure/rounds.ts';
 import { PacedLoad, type PacedResult } from './paced.ts';
 import { proxies } from './proxies/index.ts';
 import { type Added, write } from './results.ts';
@@ -40,17 +39,18 @@ export async function benchGateway(): Promise<void> {
       running[name] = await start(`127.0.0.1:${upstream.port}`);
     }
     // What runs on V8 has to be compiled first.
-    const headers = [user.authorization];
-    await roundsInTurns(running, warmupSeconds, answers[0].path, { connections: 32, seconds: 1, headers });
+    for (const proxy of Object.values(running)) {
+      load(proxy, user, { path: answers[0].path, connections: 32, seconds: warmupSeconds });
+    }
     const tables = new Map<string, ReadonlyMap<string, readonly Sample[]>>();
     for (const answer of answers) {
       for (const connections of connectionCounts) {
         const title = `${answer.name} responses, ${connections} connections`;
         console.log(title);
-        tables.set(
-          title,
-          await roundsInTurns(running, rounds, answer.path, { connections, seconds, headers }),
+        const samples = await inRounds(Object.keys(running), rounds, async (name) =>
+          load(running[name] as Child, user, { path: answer.path, connections, seconds }),
         );
+        tables.set(title, samples);
       }
     }
     const [small] = tables.values();
@@ -76,6 +76,18 @@ export async function startUpstream(publicKeys: string): Promise<Child> {
     location /.well-known/jwks.json { default_type application/json; return 200 '${publicKeys}'; }
     location /large { default_type text/plain; return 200 '${'$kilobyte'.repeat(64)}'; }`,
   );
+}
+
+function load(
+  proxy: Child,
+  { authorization }: User,
+  { path, connections, seconds }: { path: string; connections: number; seconds: number },
+): Sample {
+  const before = proxy.cpuUs();
+  const url = `http://127.0.0.1:${proxy.port}${path}`;
+  const result = wrk(url, { connections, seconds, headers: [authorization] });
+  if (result.errors > 0) throw new Error(`${result.errors} requests failed.`);
+  return { perS: result.perS, cpuUs: (proxy.cpuUs() - before) / result.requests };
 }
 
 /** Each at its own pace, and the upstream itself at the same one right after. */

@@ -1,4 +1,3 @@
-import { turnMs } from '../measure/in-turns.ts';
 import { report, table, target } from '../measure/report.ts';
 import { rows, type Sample } from '../measure/rounds.ts';
 import {
@@ -75,8 +74,8 @@ const method = [
   '`npm run bench -- gateway`. Each proxy is one process with one worker, in front of the same nginx, which',
   'returns a constant 40 bytes or 64 KB. Load comes from wrk with one thread and keep-alive connections.',
   `After ${warmupSeconds} s of warm-up, each table takes`,
-  `${rounds} rounds of ${seconds} s per proxy, in turns of ${turnMs} ms.`,
-  'The tables show medians; ratios are taken within a round. CPU is the',
+  `${rounds} rounds of ${seconds} s per proxy, and each`,
+  'round starts with the next proxy. The tables show medians; ratios are taken within a round. CPU is the',
   "proxy's user and system time per request.",
   'Holdfast runs as in production, with logging on, and strips the path prefix; the others forward the path',
   'unchanged. The protected route verifies a signed token, applies a per-user rate limit and a concurrency',
