@@ -43,7 +43,7 @@ export class ServiceDispatcher extends BaseDispatcher {
     return this.#state === 'destroyed';
   }
 
-  /** Returns true until closed. There is no backpressure: a call that finds no capacity in time fails. */
+  /** Returns true until closed. It applies no backpressure: a call fails if its queue times out. */
   override dispatch(options: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): boolean {
     if (typeof handler !== 'object' || typeof handler.onRequestStart !== 'function') {
       const text =

@@ -70,7 +70,7 @@ export function accountRoutes(app: FastifyInstance, authen: Authen, context: Ser
   );
 }
 
-/** Whether a value is text that a database can search for. No user has any other name. */
+/** Whether a value is text that a database can search for. Every username is such a text. */
 const isText = (given: unknown): given is string =>
   typeof given === 'string' && given.isWellFormed() && !given.includes('\0');
 

@@ -20,7 +20,7 @@ import { enrolmentShape } from './enrolments-text.ts';
 /** A hash: ids to enrolments as JSON, and one field without a name, so that it is there even when empty. */
 const key = 'enrolments';
 
-/** Every script but `begin` returns this, and does nothing, where there is no hash. */
+/** Every script but `begin` returns this, and changes nothing, if the Redis hash is missing. */
 const absent = "if redis.call('EXISTS', KEYS[1]) == 0 then return 'lost' end";
 
 /** ARGV: id, the enrolment, how many there may be. */

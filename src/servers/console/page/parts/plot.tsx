@@ -11,7 +11,7 @@ interface Look {
   readonly show: (value: number) => string;
   /** The minimum top of the scale, so that small values look small. */
   readonly topMin: number;
-  /** Called with the index of the time under the cursor, on any plot. Without it there is no cursor. */
+  /** Called with the index of the time under the cursor, on any plot. Omit it to hide the cursor. */
   readonly onPoint?: (index: number | undefined) => void;
 }
 
