@@ -1,4 +1,13 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 
@@ -26,8 +35,6 @@ export interface MutatedFolder {
   readonly folder: string;
   /** The file in it that is loaded. */
   readonly entry: string;
-  /** Folders beside it that it imports from: those stay as they are, the very same modules. */
-  readonly uses: readonly string[];
 }
 
 const root = path.resolve(import.meta.dirname, '..');
@@ -38,7 +45,7 @@ const leftOut = /\.test\.ts$|\/(testing|testdata)$/;
  * own.
  */
 export function loadMutant(
-  { within = 'src', folder, entry, uses }: MutatedFolder,
+  { within = 'src', folder, entry }: MutatedFolder,
   mutant: SourceMutant,
 ): unknown {
   const parent = path.join(root, '.holdfast', 'mutants');
@@ -48,9 +55,7 @@ export function loadMutant(
     const copy = path.join(top, within, folder);
     const filter = (file: string): boolean => !leftOut.test(file);
     cpSync(path.join(root, within, folder), copy, { recursive: true, filter });
-    for (const other of uses) {
-      symlinkSync(path.join(root, within, other), path.join(top, within, other), 'junction');
-    }
+    linkSiblings(path.join(within, folder), top);
     for (const each of [mutant, ...(mutant.besides ?? [])]) change(mutant.name, copy, each);
     // Not `import()`: scenarios are made without waiting.
     const load = createRequire(import.meta.url);
@@ -58,6 +63,18 @@ export function loadMutant(
   } finally {
     rmSync(top, { recursive: true, force: true });
   }
+}
+
+/** Links the folders around the copy to the originals, so that the copy imports the very same modules. */
+function linkSiblings(folder: string, top: string): void {
+  const parent = path.dirname(folder);
+  if (parent === '.') return;
+  for (const entry of readdirSync(path.join(root, parent), { withFileTypes: true })) {
+    const sibling = path.join(parent, entry.name);
+    if (entry.isDirectory() && sibling !== folder)
+      symlinkSync(path.join(root, sibling), path.join(top, sibling), 'junction');
+  }
+  linkSiblings(parent, top);
 }
 
 function change(name: string, folder: string, { file: inFolder, from, to }: SourceChange): void {

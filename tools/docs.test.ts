@@ -22,7 +22,7 @@ it('docs/reference/errors.md has the table of the code', () => {
 
 it('docs/reference/environment.md has every variable that services read', () => {
   const text = readFileSync(path.join(root, 'docs/reference/environment.md'), 'utf8');
-  const source = readFileSync(path.join(root, 'src/service/environment.ts'), 'utf8');
+  const source = readFileSync(path.join(root, 'src/application/service/environment.ts'), 'utf8');
   const variables = [...source.matchAll(/read\('([A-Z_]+)'/g)].map(([, name]) => name as string);
   expect(variables.length).toBeGreaterThan(5);
   for (const variable of variables) expect(text).toContain(`\`${variable}\``);
@@ -63,7 +63,7 @@ it('docs/reference/config.md shows a config and a system that are right', async 
   const examples = [...text.matchAll(/```ts\n\/\/ (\S+)\n(.+?)```/gs)];
   expect(examples).toHaveLength(2);
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-docs-'));
-  const topology = pathToFileURL(path.join(root, 'src/topology/index.ts')).href;
+  const topology = pathToFileURL(path.join(root, 'src/operations/topology/index.ts')).href;
   try {
     for (const [, file = '', source = ''] of examples) {
       mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { report, target } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 
-const program = path.resolve(import.meta.dirname, '../../src/checkers/causal/check.bench.ts');
+const program = path.resolve(import.meta.dirname, '../../src/verification/checkers/causal/check.bench.ts');
 const rounds = 5;
 const sizes = [10_000, 100_000, 1_000_000];
 const small = [1_000, 2_000, 4_000];

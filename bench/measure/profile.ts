@@ -17,9 +17,9 @@ interface ProfileNode {
 
 /** Shares of the time in which a thread was busy, the largest first. */
 export interface Profile {
-  /** `write, src/host/node/connection.ts` */
+  /** `write, src/foundation/host/node/connection.ts` */
   readonly functions: readonly (readonly [name: string, share: number])[];
-  /** `src/link`, `fastify`, `Node and V8`: what Node does belongs to who called it. */
+  /** `src/network/link`, `fastify`, `Node and V8`: what Node does belongs to who called it. */
   readonly parts: readonly (readonly [name: string, share: number])[];
 }
 
@@ -77,6 +77,6 @@ const fileOf = (url: string): string => url.replace(`file://${root}/`, '').repla
 function partOf({ callFrame: { url } }: ProfileNode): string {
   if (url === '' || url.startsWith('node:')) return runtime;
   const file = fileOf(url);
-  const depth = file.startsWith('systems/') ? 3 : file.startsWith('src/') || file.startsWith('@') ? 2 : 1;
+  const depth = /^(systems|src)\//.test(file) ? 3 : file.startsWith('@') ? 2 : 1;
   return file.split('/').slice(0, depth).join('/');
 }

@@ -1,5 +1,5 @@
-import type { Action } from '../control/index.ts';
-import { builtInBugs } from '../host/index.ts';
+import { builtInBugs } from '../foundation/host/index.ts';
+import type { Action } from '../operations/control/index.ts';
 import type { RunCommand } from './invocation.ts';
 
 /** A built-in command. Each is loaded on demand, so that help loads none. */

@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { barriersOf, openBrowser } from '../service/testing/browser/index.ts';
+import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
 import { startMs, TestFolder, waitMs } from './testing/harness.ts';
 
 it(
   "the State screen shows the role and the share of reads of a service's database",
   async () => {
     const folder = new TestFolder(`
-      import { defineConfig } from '${new URL('../topology/index.ts', import.meta.url)}';
+      import { defineConfig } from '${new URL('../operations/topology/index.ts', import.meta.url)}';
       export default defineConfig({
         services: { notes: { module: './notes.ts' } },
         registry: { port: 0 }, gateway: { port: 0 }, console: { port: 0 }, collector: false,

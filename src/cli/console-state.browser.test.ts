@@ -1,6 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { barriersOf, openBrowser } from '../service/testing/browser/index.ts';
+import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
 import { startMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
 
 /** What the console shows of three real replicas of a causal store. */

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { barriersOf, openBrowser } from '../service/testing/browser/index.ts';
+import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
 import { EventStream } from './testing/event-stream.ts';
 import { startMs, systemConfigText, TestFolder } from './testing/harness.ts';
 import { findRunning } from './up/driver/control-client.ts';

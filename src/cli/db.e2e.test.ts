@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemConfigText, TestFolder } from './testing/harness.ts';
 
-const urlOf = (folder: string) => new URL(`../${folder}/index.ts`, import.meta.url).href;
+const urlOf = (folder: string) => import.meta.resolve(`holdfast/${folder}`);
 
 function project() {
   const folder = new TestFolder(`

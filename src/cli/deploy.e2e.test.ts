@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { freePort } from '../service/testing/index.ts';
+import { freePort } from '../application/service/testing/index.ts';
 import { TestFolder, waitMs } from './testing/harness.ts';
 
 const patiently = { timeout: waitMs, interval: 200 };

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { DrillEvent } from '../control/index.ts';
+import type { DrillEvent } from '../operations/control/index.ts';
 import { configText, TestFolder, twoServices, waitMs } from './testing/harness.ts';
 
 const testMs = 2 * waitMs;

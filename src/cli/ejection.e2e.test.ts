@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { UpstreamState } from '../calls/index.ts';
-import { keyHeader } from '../std/index.ts';
+import { keyHeader } from '../foundation/std/index.ts';
+import type { UpstreamState } from '../network/calls/index.ts';
 import { startMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
 import { readClusterKey } from './up/driver/data-folder.ts';
 

@@ -4,7 +4,7 @@ import { afterEach, expect, it } from 'vitest';
 import { gone, TestFolder, waitMs } from './testing/harness.ts';
 import { postmasterPid, settledPrimary } from './testing/patroni.ts';
 
-const entry = (name: string) => new URL(`../${name}/index.ts`, import.meta.url).href;
+const entry = (name: string) => import.meta.resolve(`holdfast/${name}`);
 const config = `export default {
   services: { notes: { module: './notes.mts', env: { DATABASE_URL: '{postgres}', CACHE_URL: '{redis}' } } },
   registry: false, gateway: false, collector: false, console: false,

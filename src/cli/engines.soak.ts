@@ -2,7 +2,7 @@ import { chmodSync, globSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { withPostgres } from '../engines/index.ts';
+import { withPostgres } from '../operations/engines/index.ts';
 import { systemConfigText, TestFolder } from './testing/harness.ts';
 import { postgresData, postmasterPid, settledPrimary } from './testing/patroni.ts';
 

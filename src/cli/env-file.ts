@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { decodeTextFile } from '../std/index.ts';
+import { decodeTextFile } from '../foundation/std/index.ts';
 import { findWorkspace, shown, type WorkspaceOptions } from './workspace.ts';
 
 /** A `.env` that cannot be used. The message names the file and the line. */

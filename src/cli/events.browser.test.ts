@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { barriersOf, openBrowser } from '../service/testing/browser/index.ts';
+import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
 import { startMs, TestFolder, waitMs } from './testing/harness.ts';
 
-const from = (name: string): string => `from '${new URL(`../${name}/index.ts`, import.meta.url)}';`;
+const from = (name: string): string => `from '${import.meta.resolve(`holdfast/${name}`)}';`;
 
 const contracts = `
   import { defineApi } ${from('api')}

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
-import { reservedSystems } from '../topology/index.ts';
+import { reservedSystems } from '../operations/topology/index.ts';
 import { builtins } from './builtins.ts';
 import { configText, TestFolder, twoServices, waitMs } from './testing/harness.ts';
 

@@ -86,7 +86,7 @@ async function noLoadText(
 }
 
 async function unknownCommand(name: string, { topology, trouble }: LoadedSystems): Promise<number> {
-  const { didYouMean } = await import('../topology/index.ts');
+  const { didYouMean } = await import('../operations/topology/index.ts');
   const names = [
     ...builtins.map((each) => each.name),
     loadCommand,

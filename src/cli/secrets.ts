@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeError } from '../std/index.ts';
+import { describeError } from '../foundation/std/index.ts';
 import { EnvFileError } from './env-file.ts';
 
 /** Replaces `{secret:name}` in variables with the file of that name in the folder `HOLDFAST_SECRETS`. */

@@ -1,4 +1,4 @@
-import { loadTopology, type Topology } from '../topology/index.ts';
+import { loadTopology, type Topology } from '../operations/topology/index.ts';
 import { loadEnvFile } from './env-file.ts';
 import { limits } from './limits.ts';
 import { findWorkspace, type WorkspaceOptions } from './workspace.ts';

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { type Machine, ServiceProcess } from '../service/testing/index.ts';
-import { Network } from '../service/testing/netns/index.ts';
-import { clusterServerName } from '../tls/index.ts';
-import { TestAuthority } from '../tls/testing/index.ts';
-import { type AnyConfig, fillVariables, resolveTopology } from '../topology/index.ts';
+import { type Machine, ServiceProcess } from '../application/service/testing/index.ts';
+import { Network } from '../application/service/testing/netns/index.ts';
+import { clusterServerName } from '../foundation/tls/index.ts';
+import { TestAuthority } from '../foundation/tls/testing/index.ts';
+import { type AnyConfig, fillVariables, resolveTopology } from '../operations/topology/index.ts';
 
 const startMs = 120_000;
 /** The load runs this long on each version of the certificates; a reload takes at most a second. */

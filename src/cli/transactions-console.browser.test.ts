@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
-import { barriersOf, openBrowser } from '../service/testing/browser/index.ts';
+import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
 import { startMs } from './testing/harness.ts';
 import { startExample } from './testing/transactions-example.ts';
 

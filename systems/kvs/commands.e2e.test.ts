@@ -39,7 +39,7 @@ async function folderFor(ports: readonly number[]): Promise<string> {
   const url = (file: string): string => JSON.stringify(pathToFileURL(path.join(root, file)).href);
   const own = { instances: ports.length, ports };
   const config = `
-    import { defineConfig } from ${url('src/topology/index.ts')};
+    import { defineConfig } from ${url('src/operations/topology/index.ts')};
     import kvs from ${url('systems/kvs/system.ts')};
     export default defineConfig({ systems: [kvs], services: { kvs: ${JSON.stringify(own)} } });`;
   await writeFile(path.join(made, 'holdfast.config.ts'), config);

@@ -1,57 +1,72 @@
 /** The order of src: a folder may import from earlier rows only, never from its own row or a later one. */
 export const ranks: readonly (readonly string[])[] = [
-  ['std'],
-  ['tls'],
-  ['host', 'schema'],
-  ['http1', 'link', 'journal', 'checkers', 'simulator', 'grpc'],
-  ['causal-store', 'replicated-log', 'cache', 'identity'],
-  ['telemetry'],
-  ['calls'],
-  ['registry', 'database'],
-  ['service'],
-  ['events', 'replicas'],
-  ['transactions'],
-  ['api'],
-  ['topology', 'simulate'],
-  ['control', 'engines', 'deploy'],
+  ['foundation/std'],
+  ['foundation/tls'],
+  ['foundation/host', 'foundation/schema'],
+  ['foundation/telemetry'],
+  ['network/http1', 'network/link', 'network/grpc'],
+  ['network/identity'],
+  ['network/calls'],
+  ['network/registry'],
+  ['storage/journal', 'storage/database'],
+  ['storage/causal-store', 'storage/replicated-log', 'storage/cache'],
+  ['storage/metrics'],
+  ['application/service'],
+  ['application/events', 'application/replicas'],
+  ['application/transactions'],
+  ['application/api'],
+  ['verification/simulator', 'verification/checkers'],
+  ['verification/simulate'],
+  ['operations/topology'],
+  ['operations/control', 'operations/engines', 'operations/deploy'],
   ['servers'],
-  ['cli'],
+  ['cli', 'entries/telemetry'],
 ];
 
 /** Places inside a folder of src, besides its own index, where others may enter. */
 export const subEntries: readonly string[] = [
-  'src/api/testing',
-  'src/host/node',
-  'src/tls/issue',
-  'src/tls/testing',
-  'src/calls/serving',
-  'src/registry/client',
-  'src/registry/incarnation',
-  'src/host/acceptance',
+  'src/application/api/testing',
+  'src/foundation/host/node',
+  'src/foundation/tls/issue',
+  'src/foundation/tls/testing',
+  'src/network/calls/serving',
+  'src/network/registry/client',
+  'src/network/registry/incarnation',
+  'src/foundation/host/acceptance',
   'src/servers/gateway/config',
-  'src/database/engines',
-  'src/database/testing/postgres',
-  'src/database/testing',
-  'src/grpc/testing',
-  'src/http1/testing',
-  'src/registry/testing',
-  'src/std/testing',
-  'src/service/testing/browser',
-  'src/service/testing/netns',
-  'src/service/testing',
+  'src/storage/database/engines',
+  'src/storage/database/testing/postgres',
+  'src/storage/database/testing',
+  'src/network/grpc/testing',
+  'src/network/http1/testing',
+  'src/network/registry/testing',
+  'src/foundation/std/testing',
+  'src/application/service/testing/browser',
+  'src/application/service/testing/netns',
+  'src/application/service/testing',
 ];
 
 /** Folders that only tests and simulations use. They are not part of a running system. */
-export const proofFolders: readonly string[] = ['simulator', 'checkers', 'simulate'];
+export const proofFolders: readonly string[] = [
+  'verification/simulator',
+  'verification/checkers',
+  'verification/simulate',
+];
 
 export function rankOf(folder: string): number | undefined {
   const rank = ranks.findIndex((row) => row.includes(folder));
   return rank < 0 ? undefined : rank;
 }
 
-/** `std` for `src/std/heap.ts`; undefined outside src and for files right in it. */
+/** The folders of src that hold other folders. */
+const groups = ['foundation', 'network', 'storage', 'application', 'verification', 'operations', 'entries'];
+
+/** `foundation/std` for a file in it, and `cli` for one in `src/cli`; otherwise undefined. */
 export function srcFolderOf(file: string): string | undefined {
-  return /^src\/([^/]+)\//.exec(file)?.[1];
+  const [top, first = '', second, ...rest] = file.split('/');
+  if (top !== 'src' || second === undefined) return undefined;
+  if (!groups.includes(first)) return first;
+  return rest.length > 0 ? `${first}/${second}` : undefined;
 }
 
 /** `echo` for `systems/echo/system.ts`. */
@@ -59,9 +74,10 @@ export function systemOf(file: string): string | undefined {
   return /^systems\/([^/]+)\//.exec(file)?.[1];
 }
 
-/** `src/std` or `systems/echo`: what a file belongs to. */
+/** `src/foundation/std` or `systems/echo`: what a file belongs to. */
 export function areaOf(file: string): string | undefined {
-  return /^(?:src|systems)\/[^/]+(?=\/)/.exec(file)?.[0];
+  const folder = srcFolderOf(file);
+  return folder === undefined ? /^systems\/[^/]+(?=\/)/.exec(file)?.[0] : `src/${folder}`;
 }
 
 /** A test, or what only tests use: a folder called testing. */

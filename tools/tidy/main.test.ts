@@ -21,11 +21,12 @@ describe('node tools/tidy/main.ts', () => {
 
   it('prints each finding with its place, and fails', () => {
     const { status, stdout } = tidy({
-      'src/std/utils.ts': '\nDate.now();',
-      'ARCHITECTURE.md': '`src/std`',
+      'src/foundation/std/utils.ts': '\nDate.now();',
+      'ARCHITECTURE.md': '`src/foundation`',
+      'src/foundation/README.md': '`std`',
     });
     expect(stdout).toMatch(
-      /^src\/std\/utils\.ts:2 pure: .*\nsrc\/std\/utils\.ts:1 names: .*\ntidy: .* 2 found \(.* s\)\n$/,
+      /^src\/foundation\/std\/utils\.ts:2 pure: .*\n\S+\/utils\.ts:1 names: .*\ntidy: .* 2 found \(.* s\)\n$/,
     );
     expect(status).toBe(1);
   });

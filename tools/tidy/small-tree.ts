@@ -24,8 +24,10 @@ export function inSmallTree<T>(files: Readonly<Record<string, string>>, use: (ro
   }
 }
 
-/** A package.json that exports these folders of src. */
+/** A package.json that exports these folders of src, each without the name of its group. */
 export function manifest(...exported: string[]): string {
-  const exports = Object.fromEntries(exported.map((folder) => [`./${folder}`, `./src/${folder}/index.ts`]));
+  const exports = Object.fromEntries(
+    exported.map((folder) => [folder.replace(/^([^/]+\/)?/, './'), `./src/${folder}/index.ts`]),
+  );
   return JSON.stringify({ name: 'holdfast', exports });
 }

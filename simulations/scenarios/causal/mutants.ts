@@ -29,9 +29,8 @@ export interface Mutant extends SourceMutant {
 }
 
 const causalStore = {
-  folder: 'causal-store',
+  folder: 'storage/causal-store',
   entry: 'driver/open.ts',
-  uses: ['std', 'host', 'link', 'journal'],
 } as const;
 
 export function loadOpenCausalStore(mutant: Mutant): typeof openCausalStore {

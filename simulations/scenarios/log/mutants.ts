@@ -28,9 +28,8 @@ export interface Mutant extends SourceMutant {
 }
 
 const replicatedLog = {
-  folder: 'replicated-log',
+  folder: 'storage/replicated-log',
   entry: 'driver/open.ts',
-  uses: ['std', 'host', 'link', 'journal'],
 } as const;
 
 export function loadOpenReplicatedLog(mutant: Mutant): typeof openReplicatedLog {

@@ -19,7 +19,7 @@ export interface Mutant extends SourceMutant {
 export function loadCode(mutant: Mutant): Code {
   const { service } = mutant;
   const load = <Part>(entry: string): Part =>
-    loadMutant({ within: 'systems', folder: `toystore/${service}`, entry, uses: [] }, mutant) as Part;
+    loadMutant({ within: 'systems', folder: `toystore/${service}`, entry }, mutant) as Part;
   if (service === 'catalog') return { ...code, ...load<Pick<Code, 'openCatalog'>>('open.ts') };
   return {
     ...code,

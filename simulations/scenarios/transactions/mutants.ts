@@ -57,7 +57,5 @@ export const mutants: readonly Mutant[] = [
   },
 ];
 
-const uses = ['std', 'host', 'calls', 'database', 'service', 'schema'];
-
 export const libraryWith = (mutant: Mutant): Library =>
-  loadMutant({ folder: 'transactions', entry: 'index.ts', uses }, mutant) as Library;
+  loadMutant({ folder: 'application/transactions', entry: 'index.ts' }, mutant) as Library;

@@ -1,5 +1,5 @@
-import type { Action } from '../../control/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Action } from '../../operations/control/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { forewarnings } from '../up/core/action-warnings.ts';
 import { withUndo } from '../up/core/describe.ts';

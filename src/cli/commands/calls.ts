@@ -1,5 +1,5 @@
-import { isRunning, type ProcessRow } from '../../control/index.ts';
-import { didYouMean } from '../../topology/index.ts';
+import { isRunning, type ProcessRow } from '../../operations/control/index.ts';
+import { didYouMean } from '../../operations/topology/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { upstreamLines } from '../terminal/upstream-table.ts';
 import { findCluster } from './cluster.ts';

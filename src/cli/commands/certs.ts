@@ -2,9 +2,9 @@ import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
-import { describeError, HoldfastError } from '../../std/index.ts';
-import { clusterServerName, describeCertificate } from '../../tls/index.ts';
-import { issueCertificate, type KeyPair } from '../../tls/issue/index.ts';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { clusterServerName, describeCertificate } from '../../foundation/tls/index.ts';
+import { issueCertificate, type KeyPair } from '../../foundation/tls/issue/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { findWorkspace, shown } from '../workspace.ts';
 

@@ -1,6 +1,6 @@
-import { type ClusterPlace, type ProcessRow, registeredProcesses } from '../../control/index.ts';
-import { describeError } from '../../std/index.ts';
-import { clusterTls, secureConnectionsTo } from '../../tls/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
+import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
+import { type ClusterPlace, type ProcessRow, registeredProcesses } from '../../operations/control/index.ts';
 import type { Invocation } from '../invocation.ts';
 import { findRunning } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
@@ -40,7 +40,7 @@ export async function findCluster(invocation: Invocation): Promise<Cluster | und
 /** The deployment that the environment names, if any. Rejects with `invalid_argument` for a bad variable. */
 export async function deployedAt(environment: NodeJS.ProcessEnv): Promise<ClusterPlace | undefined> {
   if (!environment.HOLDFAST_REGISTRY?.trim()) return undefined;
-  const { parseEnvironment } = await import('../../service/index.ts');
+  const { parseEnvironment } = await import('../../application/service/index.ts');
   const { registries, clusterKey: key = '' } = parseEnvironment(environment);
   const collector = environment.HOLDFAST_COLLECTOR || undefined;
   if (registries.length === 0) return undefined;

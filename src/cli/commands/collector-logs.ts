@@ -1,7 +1,7 @@
 import { EventSourceParserStream } from 'eventsource-parser/stream';
-import { failureOf, type WireError } from '../../control/index.ts';
-import { describeError, keyHeader } from '../../std/index.ts';
-import { didYouMean } from '../../topology/index.ts';
+import { describeError, keyHeader } from '../../foundation/std/index.ts';
+import { failureOf, type WireError } from '../../operations/control/index.ts';
+import { didYouMean } from '../../operations/topology/index.ts';
 import { exitCodes, type Invocation } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import type { LogLine } from './log-reader.ts';

@@ -1,4 +1,4 @@
-import { consoleTokenOf } from '../../control/index.ts';
+import { consoleTokenOf } from '../../operations/control/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { findRunning } from '../up/driver/control-client.ts';
 import { findWorkspace } from '../workspace.ts';

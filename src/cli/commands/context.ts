@@ -1,5 +1,5 @@
-import { HoldfastError, must } from '../../std/index.ts';
-import type { CommandContext, Topology } from '../../topology/index.ts';
+import { HoldfastError, must } from '../../foundation/std/index.ts';
+import type { CommandContext, Topology } from '../../operations/topology/index.ts';
 import type { Invocation } from '../invocation.ts';
 import { Progress } from '../terminal/progress.ts';
 import { type Found, findRunning } from '../up/driver/control-client.ts';

@@ -1,6 +1,6 @@
-import type { DrillEvent, DrillReport } from '../../control/index.ts';
-import { describeError, HoldfastError } from '../../std/index.ts';
-import { type CommandContext, loadTopology, type Topology } from '../../topology/index.ts';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import type { DrillEvent, DrillReport } from '../../operations/control/index.ts';
+import { type CommandContext, loadTopology, type Topology } from '../../operations/topology/index.ts';
 import { choose, type Planned, planAll, readCut, running } from '../drill/plan.ts';
 import { writeReport } from '../drill/report.ts';
 import { type DrillEnd, runDrill } from '../drill/run.ts';

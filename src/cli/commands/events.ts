@@ -1,6 +1,6 @@
-import { ask, type ProcessRow } from '../../control/index.ts';
-import { type EventsStatus, eventsPath } from '../../events/index.ts';
-import { describeError, HoldfastError } from '../../std/index.ts';
+import { type EventsStatus, eventsPath } from '../../application/events/index.ts';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { ask, type ProcessRow } from '../../operations/control/index.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
 import { tableLines } from '../terminal/table.ts';
 import { findCluster } from './cluster.ts';

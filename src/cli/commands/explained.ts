@@ -1,6 +1,6 @@
-import type { UpstreamState } from '../../calls/index.ts';
-import { type ProcessRow, urlOf } from '../../control/index.ts';
-import { describeError, keyHeader } from '../../std/index.ts';
+import { describeError, keyHeader } from '../../foundation/std/index.ts';
+import type { UpstreamState } from '../../network/calls/index.ts';
+import { type ProcessRow, urlOf } from '../../operations/control/index.ts';
 import type { Invocation } from '../invocation.ts';
 import { limits } from '../limits.ts';
 

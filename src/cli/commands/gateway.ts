@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { decodeTextFile, describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { type GatewayConfig, gatewayJsonSchema, loadTopology } from '../../operations/topology/index.ts';
 import {
   explainRoute,
   fileVariable,
@@ -8,8 +10,6 @@ import {
   parseGatewayConfig,
   problemLine,
 } from '../../servers/gateway/config/index.ts';
-import { decodeTextFile, describeError, HoldfastError } from '../../std/index.ts';
-import { type GatewayConfig, gatewayJsonSchema, loadTopology } from '../../topology/index.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
 import { upstreamLines } from '../terminal/upstream-table.ts';
 import { findRunning } from '../up/driver/control-client.ts';

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { describeError } from '../../std/index.ts';
-import { didYouMean } from '../../topology/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
+import { didYouMean } from '../../operations/topology/index.ts';
 import { type Manifest, manifestFor } from '../init/manifest.ts';
 import { exampleNames, type Files, projectFiles } from '../init/project.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';

@@ -1,5 +1,5 @@
-import { describeError, HoldfastError } from '../../std/index.ts';
-import type { LoadContext, SystemLoad, Topology } from '../../topology/index.ts';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import type { LoadContext, SystemLoad, Topology } from '../../operations/topology/index.ts';
 import { exitCodes, type Invocation } from '../invocation.ts';
 import type { Found } from '../up/driver/control-client.ts';
 import { onStopSignals } from '../up/driver/signals.ts';

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { clusterTls, secureConnectionsTo } from '../../tls/index.ts';
-import { didYouMean } from '../../topology/index.ts';
+import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
+import { didYouMean } from '../../operations/topology/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import type { Output } from '../terminal/output.ts';

@@ -1,4 +1,4 @@
-import { describeError } from '../../std/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
 import type { Found } from '../up/driver/control-client.ts';
 import { runFileOf } from '../up/driver/run-file.ts';
 

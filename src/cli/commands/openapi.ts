@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path';
-import { openApi } from '../../api/index.ts';
-import { HoldfastError } from '../../std/index.ts';
-import { loadTopology } from '../../topology/index.ts';
+import { openApi } from '../../application/api/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { loadTopology } from '../../operations/topology/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { findWorkspace, noConfigText } from '../workspace.ts';
 

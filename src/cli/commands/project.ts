@@ -1,4 +1,4 @@
-import { loadTopology, type Topology } from '../../topology/index.ts';
+import { loadTopology, type Topology } from '../../operations/topology/index.ts';
 import type { Invocation } from '../invocation.ts';
 import { findWorkspace, noConfigText } from '../workspace.ts';
 

@@ -1,8 +1,13 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { planDeployment, renderCompose, renderKubernetes, unknownStorage } from '../../deploy/index.ts';
-import { describeError, HoldfastError } from '../../std/index.ts';
-import { fillPlaceholders } from '../../topology/index.ts';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import {
+  planDeployment,
+  renderCompose,
+  renderKubernetes,
+  unknownStorage,
+} from '../../operations/deploy/index.ts';
+import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { packageFolder } from '../init/project.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
 import { loopback } from '../up/options.ts';

@@ -1,5 +1,5 @@
-import { describeError } from '../../std/index.ts';
-import type { SystemCommand, Topology } from '../../topology/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
+import type { SystemCommand, Topology } from '../../operations/topology/index.ts';
 import { exitCodes, type Invocation } from '../invocation.ts';
 import { commandContext } from './context.ts';
 

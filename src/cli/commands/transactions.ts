@@ -1,6 +1,10 @@
-import { ask, type ProcessRow } from '../../control/index.ts';
-import { describeError, HoldfastError } from '../../std/index.ts';
-import { type TransactionDetails, transactionStates, transactionsPath } from '../../transactions/index.ts';
+import {
+  type TransactionDetails,
+  transactionStates,
+  transactionsPath,
+} from '../../application/transactions/index.ts';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { ask, type ProcessRow } from '../../operations/control/index.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
 import { tableLines } from '../terminal/table.ts';
 import { findCluster } from './cluster.ts';

@@ -1,6 +1,6 @@
-import { breakages, builtInBugs } from '../../host/index.ts';
-import { HoldfastError } from '../../std/index.ts';
-import { loadTopology } from '../../topology/index.ts';
+import { breakages, builtInBugs } from '../../foundation/host/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { loadTopology } from '../../operations/topology/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { up } from '../up/up.ts';
 import { findWorkspace, noConfigText } from '../workspace.ts';

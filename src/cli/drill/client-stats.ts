@@ -1,5 +1,5 @@
-import type { ClientSample } from '../../control/index.ts';
-import type { ClientOperation } from '../../topology/index.ts';
+import type { ClientSample } from '../../operations/control/index.ts';
+import type { ClientOperation } from '../../operations/topology/index.ts';
 import { limits } from './limits.ts';
 
 /** Latency and errors of a drill's clients, in total and since the last sample. */

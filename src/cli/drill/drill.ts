@@ -1,4 +1,4 @@
-import type { EngineName, ResolvedSystem, Topology } from '../../topology/index.ts';
+import type { EngineName, ResolvedSystem, Topology } from '../../operations/topology/index.ts';
 import type { DrillTarget } from './target.ts';
 
 /** A scenario of deliberately injected faults. Any fault that it leaves is removed afterwards. */

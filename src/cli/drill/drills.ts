@@ -1,5 +1,5 @@
-import type { ProcessRow } from '../../control/index.ts';
-import type { ResolvedSystem, Topology } from '../../topology/index.ts';
+import type { ProcessRow } from '../../operations/control/index.ts';
+import type { ResolvedSystem, Topology } from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
 import { engineDrills } from './engine-drills.ts';
 import { limits } from './limits.ts';

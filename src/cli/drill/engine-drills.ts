@@ -1,6 +1,6 @@
-import { nodesInRole, pauseReplay } from '../../engines/index.ts';
-import { HoldfastError } from '../../std/index.ts';
-import { type EngineName, usesEngine } from '../../topology/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { nodesInRole, pauseReplay } from '../../operations/engines/index.ts';
+import { type EngineName, usesEngine } from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
 import { limits } from './limits.ts';
 import type { DrillTarget } from './target.ts';

@@ -1,6 +1,6 @@
-import type { ProcessRow, SystemList } from '../../control/index.ts';
-import { HoldfastError } from '../../std/index.ts';
-import { didYouMean, type ResolvedSystem, type Topology } from '../../topology/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { ProcessRow, SystemList } from '../../operations/control/index.ts';
+import { didYouMean, type ResolvedSystem, type Topology } from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
 import { drillsFor } from './drills.ts';
 

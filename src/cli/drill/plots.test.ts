@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { DrillReport } from '../../control/index.ts';
+import type { DrillReport } from '../../operations/control/index.ts';
 import { plotsOf } from './plots.ts';
 
 const report: DrillReport = {

@@ -1,5 +1,5 @@
-import type { DrillReport, Step } from '../../control/index.ts';
-import type { Timeline, TimelineSeries } from '../../telemetry/index.ts';
+import type { Timeline, TimelineSeries } from '../../foundation/telemetry/index.ts';
+import type { DrillReport, Step } from '../../operations/control/index.ts';
 
 /** Plots client latency and throughput up to the start of the checks, with marks for faults and recovery. */
 export function plotsOf(report: DrillReport): readonly Timeline[] {

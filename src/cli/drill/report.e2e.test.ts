@@ -1,8 +1,8 @@
 import { appendFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { DrillReport } from '../../control/index.ts';
-import { mayMount, SmallDisk } from '../../service/testing/index.ts';
+import { mayMount, SmallDisk } from '../../application/service/testing/index.ts';
+import type { DrillReport } from '../../operations/control/index.ts';
 import { writeReport } from './report.ts';
 
 const report: DrillReport = {

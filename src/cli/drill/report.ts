@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DrillReport } from '../../control/index.ts';
-import { loadCharts } from '../../telemetry/index.ts';
+import { loadCharts } from '../../foundation/telemetry/index.ts';
+import type { DrillReport } from '../../operations/control/index.ts';
 import { plotsOf } from './plots.ts';
 import { type Outcome, outcomeOf, statsText } from './verdict.ts';
 

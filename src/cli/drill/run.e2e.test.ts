@@ -1,7 +1,7 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { DrillEvent, ProcessRow } from '../../control/index.ts';
-import type { Check, Clients, DrillContext, ResolvedSystem } from '../../topology/index.ts';
+import type { DrillEvent, ProcessRow } from '../../operations/control/index.ts';
+import type { Check, Clients, DrillContext, ResolvedSystem } from '../../operations/topology/index.ts';
 import { type DrillControl, startDrillControl } from '../testing/drill-control.ts';
 import type { ControlClient } from '../up/driver/control-client.ts';
 import { limits } from './limits.ts';

@@ -1,4 +1,5 @@
 import { setTimeout as pass } from 'node:timers/promises';
+import { describeError, HoldfastError, must } from '../../foundation/std/index.ts';
 import type {
   ClientSample,
   DrillEvent,
@@ -6,9 +7,8 @@ import type {
   Phase,
   ProcessRow,
   Step,
-} from '../../control/index.ts';
-import { describeError, HoldfastError, must } from '../../std/index.ts';
-import type { Check, Clients, CommandContext, ResolvedSystem } from '../../topology/index.ts';
+} from '../../operations/control/index.ts';
+import type { Check, Clients, CommandContext, ResolvedSystem } from '../../operations/topology/index.ts';
 import type { ControlClient } from '../up/driver/control-client.ts';
 import { ClientStats } from './client-stats.ts';
 import type { Drill } from './drill.ts';

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
-import type { Action, FaultPlan, ProcessRow } from '../../control/index.ts';
-import type { Fault } from '../../host/index.ts';
-import { HoldfastError, keyHeader, must } from '../../std/index.ts';
-import type { CommandContext, ResolvedSystem } from '../../topology/index.ts';
+import type { Fault } from '../../foundation/host/index.ts';
+import { HoldfastError, keyHeader, must } from '../../foundation/std/index.ts';
+import type { Action, FaultPlan, ProcessRow } from '../../operations/control/index.ts';
+import type { CommandContext, ResolvedSystem } from '../../operations/topology/index.ts';
 import type { ControlClient } from '../up/driver/control-client.ts';
 import { loopback } from '../up/options.ts';
 import { limits } from './limits.ts';

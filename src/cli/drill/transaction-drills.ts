@@ -1,5 +1,5 @@
-import { HoldfastError, must } from '../../std/index.ts';
-import type { ResolvedSystem } from '../../topology/index.ts';
+import { HoldfastError, must } from '../../foundation/std/index.ts';
+import type { ResolvedSystem } from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
 import { needs, waitFor } from './engine-drills.ts';
 import { limits } from './limits.ts';

@@ -1,5 +1,5 @@
-import type { DrillReport } from '../../control/index.ts';
-import type { Check } from '../../topology/index.ts';
+import type { DrillReport } from '../../operations/control/index.ts';
+import type { Check } from '../../operations/topology/index.ts';
 import type { Output } from '../terminal/output.ts';
 import { duration } from '../up/core/describe.ts';
 import { limits } from './limits.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { resolveTopology } from '../../topology/index.ts';
+import { resolveTopology } from '../../operations/topology/index.ts';
 import { deployedEnvironment } from './environment.ts';
 
 function environmentOf(options: object, given: NodeJS.ProcessEnv, config = {}) {

@@ -1,8 +1,8 @@
 import { hostname, networkInterfaces } from 'node:os';
-import { consoleTokenOf } from '../../control/index.ts';
-import { parseEnvironment, plaintextWarning } from '../../service/index.ts';
-import { authorityOf, HoldfastError, keyHeader } from '../../std/index.ts';
-import { fillVariables, type ProcessSpec, type Topology } from '../../topology/index.ts';
+import { parseEnvironment, plaintextWarning } from '../../application/service/index.ts';
+import { authorityOf, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import { consoleTokenOf } from '../../operations/control/index.ts';
+import { fillVariables, type ProcessSpec, type Topology } from '../../operations/topology/index.ts';
 import { gatewayText, programVariables } from '../up/driver/launch.ts';
 import { loopback } from '../up/options.ts';
 

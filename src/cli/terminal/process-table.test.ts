@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
-import type { ProcessRow } from '../../control/index.ts';
+import type { ProcessRow } from '../../operations/control/index.ts';
 import { Output } from './output.ts';
 import { processTable } from './process-table.ts';
 

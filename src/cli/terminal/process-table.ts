@@ -1,4 +1,4 @@
-import type { ProcessRow, ProcessState } from '../../control/index.ts';
+import type { ProcessRow, ProcessState } from '../../operations/control/index.ts';
 import type { Output } from './output.ts';
 import { type Cell, tableLines } from './table.ts';
 

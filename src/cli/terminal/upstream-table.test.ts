@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import type { EndpointState, UpstreamState } from '../../calls/index.ts';
+import type { EndpointState, UpstreamState } from '../../network/calls/index.ts';
 import { Output } from './output.ts';
 import { upstreamLines } from './upstream-table.ts';
 

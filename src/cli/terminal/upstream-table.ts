@@ -1,4 +1,4 @@
-import type { EndpointState, UpstreamState } from '../../calls/index.ts';
+import type { EndpointState, UpstreamState } from '../../network/calls/index.ts';
 import type { Output } from './output.ts';
 import { type Cell, tableLines } from './table.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import type { Clients, DrillContext } from '../../topology/index.ts';
+import type { Clients, DrillContext } from '../../operations/topology/index.ts';
 
 /**
  * One client that asks whoever answers. At the end it complains of `VERDICT`, or tells why `NOT_JUDGED`, and

@@ -1,6 +1,6 @@
 import { setInterval } from 'node:timers/promises';
-import { HoldfastError } from '../../std/index.ts';
-import type { SystemLoad } from '../../topology/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { SystemLoad } from '../../operations/topology/index.ts';
 
 /** A load that shows what it gets; the exit code is 7 when it was interrupted. */
 export const load: SystemLoad = {

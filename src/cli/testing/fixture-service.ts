@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { createServer } from 'node:http';
-import type { ReportedState } from '../../control/index.ts';
+import type { ReportedState } from '../../operations/control/index.ts';
 
 /**
  * The smallest service that `up` can run, for the tests of the command line: it speaks the IPC protocol and

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
-import type { ProcessRow } from '../../control/index.ts';
+import type { ProcessRow } from '../../operations/control/index.ts';
 import { runs } from '../up/driver/processes.ts';
 
 /** Real `holdfast` commands over real processes, in a folder of their own with a config of fixtures. */
 
 const bin = fileURLToPath(new URL('../bin.mjs', import.meta.url));
-const topology = new URL('../../topology/index.ts', import.meta.url).href;
+const topology = new URL('../../operations/topology/index.ts', import.meta.url).href;
 const load = new URL('./fixture-load.ts', import.meta.url).href;
 const drill = new URL('./fixture-drill.ts', import.meta.url).href;
 export const fixture = new URL('./fixture-service.ts', import.meta.url).href;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { enginesFolder, nodesInRole } from '../../engines/index.ts';
+import { enginesFolder, nodesInRole } from '../../operations/engines/index.ts';
 import type { TestFolder } from './harness.ts';
 
 /** Waits for a primary and two streaming replicas, and returns the primary's name. */

@@ -5,9 +5,9 @@ import { get } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { WebSocket } from 'ws';
-import { describeError, keyHeader } from '../../std/index.ts';
-import { dial, secureConnectionsTo } from '../../tls/index.ts';
-import type { Clients, DrillContext } from '../../topology/index.ts';
+import { describeError, keyHeader } from '../../foundation/std/index.ts';
+import { dial, secureConnectionsTo } from '../../foundation/tls/index.ts';
+import type { Clients, DrillContext } from '../../operations/topology/index.ts';
 
 const { PLACES = '', GATEWAY = '', CLUSTER_KEY = '', TEXT = '' } = process.env;
 const places = JSON.parse(PLACES) as { service: string; name: string; host: string; port: number }[];

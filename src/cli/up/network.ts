@@ -1,7 +1,12 @@
 import { dirname, resolve } from 'node:path';
-import { HoldfastError } from '../../std/index.ts';
-import { CertificateFiles, clusterTls, secureConnectionsTo, tlsVariables } from '../../tls/index.ts';
-import type { NetworkConfig, ProcessSpec } from '../../topology/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import {
+  CertificateFiles,
+  clusterTls,
+  secureConnectionsTo,
+  tlsVariables,
+} from '../../foundation/tls/index.ts';
+import type { NetworkConfig, ProcessSpec } from '../../operations/topology/index.ts';
 import { loopback, type UpOptions } from './options.ts';
 
 type Variables = Record<string, string>;

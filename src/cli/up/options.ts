@@ -1,5 +1,5 @@
-import type { Breakage } from '../../host/index.ts';
-import type { Topology } from '../../topology/index.ts';
+import type { Breakage } from '../../foundation/host/index.ts';
+import type { Topology } from '../../operations/topology/index.ts';
 import type { Output } from '../terminal/output.ts';
 
 /** Where everything listens unless the config names a `host`, and where `up` reaches its processes. */

@@ -1,15 +1,15 @@
 import { flushCompileCache } from 'node:module';
 import { dirname } from 'node:path';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import {
   type Action,
   consoleTokenOf,
   type DownResponse,
   type ProcessEvent,
   type ProcessList,
-} from '../../control/index.ts';
-import { enginesFolder } from '../../engines/index.ts';
-import { describeError, HoldfastError } from '../../std/index.ts';
-import type { ProcessSpec } from '../../topology/index.ts';
+} from '../../operations/control/index.ts';
+import { enginesFolder } from '../../operations/engines/index.ts';
+import type { ProcessSpec } from '../../operations/topology/index.ts';
 import { systemList } from '../drill/plan.ts';
 import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';

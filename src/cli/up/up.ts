@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { planEngines } from '../../engines/index.ts';
-import { HoldfastError } from '../../std/index.ts';
-import { fillPlaceholders } from '../../topology/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { planEngines } from '../../operations/engines/index.ts';
+import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { notRunningText } from '../commands/not-running.ts';
 import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';

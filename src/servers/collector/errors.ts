@@ -1,4 +1,4 @@
-import { type ErrorCode, HoldfastError } from '../../std/index.ts';
+import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
 /** An error with an HTTP status that none of the sixteen error codes maps to. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import type { Clock } from '../../host/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+import type { Clock } from '../../foundation/host/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import { busy, tooLarge } from './errors.ts';
 import type { Forwarder } from './forward/forwarder.ts';
 import { limits } from './limits.ts';

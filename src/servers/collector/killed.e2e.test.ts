@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { ServiceProcess } from '../../service/testing/index.ts';
+import { ServiceProcess } from '../../application/service/testing/index.ts';
 import { logs } from './testing/messages.ts';
 
 it('what was acknowledged is there after kill -9, and what was not may be sent again', async () => {

@@ -1,5 +1,5 @@
-import { faultsAllowedBy, nodeHost } from '../../host/node/index.ts';
-import { runService } from '../../service/index.ts';
+import { runService } from '../../application/service/index.ts';
+import { faultsAllowedBy, nodeHost } from '../../foundation/host/node/index.ts';
 import { collectorService } from './service.ts';
 
 await runService(collectorService(), {

@@ -1,4 +1,4 @@
-import type { Meter } from '../../telemetry/index.ts';
+import type { Meter } from '../../foundation/telemetry/index.ts';
 import type { Forwarder } from './forward/forwarder.ts';
 import type { Intake } from './intake.ts';
 import { signals } from './otlp/decode.ts';

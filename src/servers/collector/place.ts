@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Disk, DiskLock, DiskOutcome } from '../../host/index.ts';
-import type { ServiceContext } from '../../service/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+import type { ServiceContext } from '../../application/service/index.ts';
+import type { Disk, DiskLock, DiskOutcome } from '../../foundation/host/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import { makeFolder } from './store/folder.ts';
 
 /** A telemetry folder that this collector holds exclusively. */

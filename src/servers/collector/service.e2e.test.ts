@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { RawConnection } from '../../service/testing/index.ts';
+import { RawConnection } from '../../application/service/testing/index.ts';
 import { type CollectorUnderTest, clusterKey, startCollector } from './testing/collector.ts';
 import { logs, nanoseconds, traces } from './testing/messages.ts';
 

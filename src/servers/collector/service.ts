@@ -1,5 +1,5 @@
-import { defineService, type ServiceDefinition } from '../../service/index.ts';
-import type { Logger } from '../../telemetry/index.ts';
+import { defineService, type ServiceDefinition } from '../../application/service/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
 import { Forwarder } from './forward/forwarder.ts';
 import { Intake } from './intake.ts';
 import { limits } from './limits.ts';

@@ -1,5 +1,5 @@
-import type { Variables } from '../../service/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+import type { Variables } from '../../application/service/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import { type ShippingSettings, shippingSettings } from './shipping/settings.ts';
 
 export interface CollectorSettings {

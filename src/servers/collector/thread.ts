@@ -1,5 +1,5 @@
 import { type ResourceLimits, Worker } from 'node:worker_threads';
-import { type ErrorCode, HoldfastError } from '../../std/index.ts';
+import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
 import { HttpProblem } from './errors.ts';
 
 /** A request to a thread. Requests and replies are plain data, and a `Notice` is sent unrequested. */

@@ -1,6 +1,6 @@
 import { request } from 'node:http';
-import { describeError } from '../../std/index.ts';
-import { dial } from '../../tls/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
+import { dial } from '../../foundation/tls/index.ts';
 import { limits } from './limits.ts';
 
 /**

@@ -4,10 +4,10 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
-import type { InstanceState } from '../../calls/index.ts';
-import { nodeHost } from '../../host/node/index.ts';
-import { type Announcement, createRegistryClient, newIncarnation } from '../../registry/index.ts';
-import { announcedHost, parseEnvironment } from '../../service/index.ts';
+import { announcedHost, parseEnvironment } from '../../application/service/index.ts';
+import { nodeHost } from '../../foundation/host/node/index.ts';
+import type { InstanceState } from '../../network/calls/index.ts';
+import { type Announcement, createRegistryClient, newIncarnation } from '../../network/registry/index.ts';
 import { checkHealth } from './health.ts';
 import { limits } from './limits.ts';
 

@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { isAlwaysAnswered, isLoopback } from '../../service/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+import { isAlwaysAnswered, isLoopback } from '../../application/service/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 
 export interface AccessOptions {
   readonly token: string;

@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync, renameSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { Logger } from '../../telemetry/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
 import { limits } from './limits.ts';
 
 export interface AuditEntry {

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
-import type { OperationSummary } from '../../api/index.ts';
-import type { EventsStatus } from '../../events/index.ts';
-import { eventsPath, operationsPath } from '../../std/index.ts';
+import type { OperationSummary } from '../../application/api/index.ts';
+import type { EventsStatus } from '../../application/events/index.ts';
+import { eventsPath, operationsPath } from '../../foundation/std/index.ts';
 import type { InstanceClient } from './instance-client.ts';
 
 /** A service's operations and events. Each is absent if no instance reports any. */

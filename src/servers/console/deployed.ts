@@ -1,11 +1,11 @@
+import type { Clock } from '../../foundation/host/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import {
   type ClusterPlace,
   type ProcessList,
   registeredProcesses,
   type SystemList,
-} from '../../control/index.ts';
-import type { Clock } from '../../host/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+} from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
 import type { Platform } from './platform.ts';
 

@@ -1,6 +1,6 @@
 import type { Locator } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { must } from '../../std/index.ts';
+import { must } from '../../foundation/std/index.ts';
 import { type Watched, watchSynthetic } from './testing/watched.ts';
 
 /** The map and the charts, with more services than a window has room for. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
-import { nodeHost } from '../../host/node/index.ts';
+import { nodeHost } from '../../foundation/host/node/index.ts';
 import { DrillFeed } from './drill-feed.ts';
 import { UpPlatform } from './platform.ts';
 

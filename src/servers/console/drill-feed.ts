@@ -1,5 +1,5 @@
-import type { DrillEvent } from '../../control/index.ts';
-import type { Clock, Timer } from '../../host/index.ts';
+import type { Clock, Timer } from '../../foundation/host/index.ts';
+import type { DrillEvent } from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
 import type { Platform } from './platform.ts';
 import type { StreamEvents } from './wire.ts';

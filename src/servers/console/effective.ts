@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import type { Settings } from '../../service/index.ts';
+import type { Settings } from '../../application/service/index.ts';
 import type { GatewayState } from '../gateway/state.ts';
 import type { InstanceClient, InstanceResponses } from './instance-client.ts';
 

@@ -1,5 +1,5 @@
-import { ask, isRunning, type ProcessRow } from '../../control/index.ts';
-import { describeError, HoldfastError } from '../../std/index.ts';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { ask, isRunning, type ProcessRow } from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
 
 export interface InstanceClientOptions {

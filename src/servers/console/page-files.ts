@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import type { FastifyInstance } from 'fastify';
-import { HoldfastError } from '../../std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import { hasPage, serveFile } from '../files/index.ts';
 
 const built = fileURLToPath(new URL('./page/dist', import.meta.url));

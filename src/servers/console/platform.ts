@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline';
+import { describeError, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
 import {
   type ActRequest,
   type ActResponse,
@@ -10,8 +11,7 @@ import {
   paths,
   type StopResponse,
   type SystemList,
-} from '../../control/index.ts';
-import { describeError, HoldfastError, keyHeader } from '../../std/index.ts';
+} from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
 import type { Control } from './settings.ts';
 

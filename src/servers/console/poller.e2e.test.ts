@@ -1,8 +1,8 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
-import type { ProcessList } from '../../control/index.ts';
-import { nodeHost } from '../../host/node/index.ts';
+import { nodeHost } from '../../foundation/host/node/index.ts';
+import type { ProcessList } from '../../operations/control/index.ts';
 import { UpPlatform } from './platform.ts';
 import { Poller } from './poller.ts';
 import type { Tables } from './wire.ts';

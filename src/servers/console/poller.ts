@@ -1,13 +1,13 @@
-import type { UpstreamState } from '../../calls/index.ts';
+import type { Clock, Timer } from '../../foundation/host/index.ts';
+import { keyHeader } from '../../foundation/std/index.ts';
+import type { UpstreamState } from '../../network/calls/index.ts';
 import {
   type DrillEvent,
   isRunning,
   type ProcessList,
   type ProcessRow,
   urlOf,
-} from '../../control/index.ts';
-import type { Clock, Timer } from '../../host/index.ts';
-import { keyHeader } from '../../std/index.ts';
+} from '../../operations/control/index.ts';
 import { differenceOf, isEmpty, noTables } from './core/difference.ts';
 import { History } from './core/history.ts';
 import { activityBetween, parseSnapshot } from './core/metrics-snapshot.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { DrillReport } from '../../control/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { DrillReport } from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
 
 /** A report as a list shows it. */

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { actions } from '../../control/index.ts';
-import { describeError, HoldfastError } from '../../std/index.ts';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { actions } from '../../operations/control/index.ts';
 import type { Audit } from './audit.ts';
 import type { DrillFeed } from './drill-feed.ts';
 import type { Platform } from './platform.ts';

@@ -1,5 +1,5 @@
-import { defineService, type ServiceDefinition } from '../../service/index.ts';
-import { clusterTls, secureConnectionsTo } from '../../tls/index.ts';
+import { defineService, type ServiceDefinition } from '../../application/service/index.ts';
+import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
 import { guard } from './access.ts';
 import { Audit } from './audit.ts';
 import { addContracts } from './contracts.ts';

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
-import { startEventStream } from '../../service/index.ts';
-import { HoldfastError, keyHeader } from '../../std/index.ts';
+import { startEventStream } from '../../application/service/index.ts';
+import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
 export interface TelemetryOptions {

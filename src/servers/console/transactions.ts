@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
-import { ask, type ProcessRow } from '../../control/index.ts';
-import { describeError, HoldfastError, transactionsPath } from '../../std/index.ts';
-import type { TransactionDetails } from '../../transactions/index.ts';
+import type { TransactionDetails } from '../../application/transactions/index.ts';
+import { describeError, HoldfastError, transactionsPath } from '../../foundation/std/index.ts';
+import { ask, type ProcessRow } from '../../operations/control/index.ts';
 import type { Audit } from './audit.ts';
 import { readOnlyText } from './deployed.ts';
 import { limits } from './limits.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import type { KeyVersion } from '../../causal-store/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { KeyVersion } from '../../storage/causal-store/index.ts';
 import type { InstanceClient, InstanceResponses } from './instance-client.ts';
 
 /** What each replica of a causal store has under a key; null where it knows of no write to it. */

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { EventStreams, formatEvent, startEventStream } from '../../service/index.ts';
+import { EventStreams, formatEvent, startEventStream } from '../../application/service/index.ts';
 import { limits } from './limits.ts';
 import type { StreamEvents } from './wire.ts';
 

@@ -1,4 +1,4 @@
-import type { DrillEvent, ProcessRow } from '../../control/index.ts';
+import type { DrillEvent, ProcessRow } from '../../operations/control/index.ts';
 
 /**
  * The data that the console sends to its page: first all rows, then those that change. Times are milliseconds

@@ -1,8 +1,8 @@
-import type { Calls, Instance, UpstreamPolicy } from '../../calls/index.ts';
-import type { Host } from '../../host/index.ts';
-import type { KeySet } from '../../identity/index.ts';
-import { authorityOf, must } from '../../std/index.ts';
-import type { Logger } from '../../telemetry/index.ts';
+import type { Host } from '../../foundation/host/index.ts';
+import { authorityOf, must } from '../../foundation/std/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
+import type { Calls, Instance, UpstreamPolicy } from '../../network/calls/index.ts';
+import type { KeySet } from '../../network/identity/index.ts';
 import {
   coordinatorName,
   type GatewayRules,

@@ -1,9 +1,9 @@
 import type { RequestListener } from 'node:http';
 import { describe, expect, it } from 'vitest';
-import { nodeHost } from '../../host/node/index.ts';
-import { type RunningService, startService } from '../../service/index.ts';
-import { createLogger } from '../../telemetry/index.ts';
-import type { GatewayConfig } from '../../topology/index.ts';
+import { type RunningService, startService } from '../../application/service/index.ts';
+import { nodeHost } from '../../foundation/host/node/index.ts';
+import { createLogger } from '../../foundation/telemetry/index.ts';
+import type { GatewayConfig } from '../../operations/topology/index.ts';
 import { fixedSource } from './config/index.ts';
 import { gateway } from './service.ts';
 import { afterwards, instance, registryOf } from './testing/stage.ts';

@@ -1,4 +1,4 @@
-import { HoldfastError } from '../../std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 
 /** A response that cannot be forwarded: status 502 (RFC 9110, 15.6.3), with the code of what is wrong. */
 class BadGateway extends HoldfastError {

@@ -1,5 +1,5 @@
-import type { HeadReader } from '../../http1/index.ts';
-import { isHttpsClient } from '../../tls/index.ts';
+import { isHttpsClient } from '../../foundation/tls/index.ts';
+import type { HeadReader } from '../../network/http1/index.ts';
 import type { ClientConnection } from './forward/client.ts';
 import { gatewayField } from './forward/headers.ts';
 

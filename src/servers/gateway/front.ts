@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
-import { newTraceId } from '../../calls/index.ts';
-import type { Clock, Timer } from '../../host/index.ts';
-import type { Problem } from '../../http1/index.ts';
-import { type FrontPort, type HttpFront, isAlwaysAnswered } from '../../service/index.ts';
+import { type FrontPort, type HttpFront, isAlwaysAnswered } from '../../application/service/index.ts';
+import type { Clock, Timer } from '../../foundation/host/index.ts';
+import { newTraceId } from '../../network/calls/index.ts';
+import type { Problem } from '../../network/http1/index.ts';
 import type { ActiveConfig } from './active-config.ts';
 import { ClientConnection, type ClientConnections } from './forward/client.ts';
 import type { OwnResponse } from './forward/own-response.ts';

@@ -1,5 +1,5 @@
-import { faultsAllowedBy, nodeHost } from '../../host/node/index.ts';
-import { exitOnBadUsage, runService } from '../../service/index.ts';
+import { exitOnBadUsage, runService } from '../../application/service/index.ts';
+import { faultsAllowedBy, nodeHost } from '../../foundation/host/node/index.ts';
 import { openGatewaySource } from './config/index.ts';
 import { gateway } from './service.ts';
 import { readPortSharing } from './workers/port-sharing.ts';

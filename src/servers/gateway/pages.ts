@@ -1,5 +1,5 @@
-import { describeError } from '../../std/index.ts';
-import type { Logger } from '../../telemetry/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
 import { type FileResponse, hasPage, serveFile } from '../files/index.ts';
 import type { PageRules } from './config/index.ts';
 import type { FoundRoute } from './core/route-table.ts';

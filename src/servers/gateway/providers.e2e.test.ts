@@ -1,10 +1,10 @@
 import * as http2 from 'node:http2';
 import { decodeJwt, exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { describe, expect, it } from 'vitest';
-import { frameOf, grpcService } from '../../grpc/index.ts';
-import { textService } from '../../grpc/testing/index.ts';
-import { identityHeader } from '../../identity/index.ts';
-import { startUnderTest } from '../../service/testing/index.ts';
+import { startUnderTest } from '../../application/service/testing/index.ts';
+import { frameOf, grpcService } from '../../network/grpc/index.ts';
+import { textService } from '../../network/grpc/testing/index.ts';
+import { identityHeader } from '../../network/identity/index.ts';
 import { fixedSource } from './config/index.ts';
 import { post } from './grpc/testing/stage.ts';
 import { gateway } from './service.ts';

@@ -1,8 +1,14 @@
-import { CallContext, type Instance, runInContext } from '../../calls/index.ts';
-import { identityHeader } from '../../identity/index.ts';
-import type { RequestTelemetry } from '../../service/index.ts';
-import { addressKey, allowedOriginHeader, authorityOf, type HoldfastError, must } from '../../std/index.ts';
-import type { Logger } from '../../telemetry/index.ts';
+import type { RequestTelemetry } from '../../application/service/index.ts';
+import {
+  addressKey,
+  allowedOriginHeader,
+  authorityOf,
+  type HoldfastError,
+  must,
+} from '../../foundation/std/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
+import { CallContext, type Instance, runInContext } from '../../network/calls/index.ts';
+import { identityHeader } from '../../network/identity/index.ts';
 import type { ActiveConfig } from './active-config.ts';
 import { admit } from './admission.ts';
 import type { RouteRules } from './config/index.ts';

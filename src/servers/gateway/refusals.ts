@@ -1,6 +1,6 @@
-import type { Instance } from '../../calls/index.ts';
-import { refusal, toErrorResponse } from '../../service/index.ts';
-import { authorityOf, type HoldfastError } from '../../std/index.ts';
+import { refusal, toErrorResponse } from '../../application/service/index.ts';
+import { authorityOf, type HoldfastError } from '../../foundation/std/index.ts';
+import type { Instance } from '../../network/calls/index.ts';
 import { asGatewayError } from './errors.ts';
 import type { OwnResponse } from './forward/own-response.ts';
 

@@ -1,5 +1,5 @@
-import { newTraceId } from '../../calls/index.ts';
-import { internalPrefix, type RequestTelemetry } from '../../service/index.ts';
+import { internalPrefix, type RequestTelemetry } from '../../application/service/index.ts';
+import { newTraceId } from '../../network/calls/index.ts';
 import { type ActiveConfig, leadsToService } from './active-config.ts';
 import { preflightFields } from './core/cors.ts';
 import type { ClientConnection } from './forward/client.ts';

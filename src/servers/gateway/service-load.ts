@@ -1,4 +1,4 @@
-import type { Instance, Upstream } from '../../calls/index.ts';
+import type { Instance, Upstream } from '../../network/calls/index.ts';
 import type { ServiceRules } from './config/index.ts';
 import { ConcurrencyLimit, hasRoom } from './core/concurrency-limit.ts';
 import { LoadMeter } from './core/load-meter.ts';

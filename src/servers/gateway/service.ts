@@ -1,10 +1,10 @@
 import type { FastifyRequest } from 'fastify';
-import type { ServerCall } from '../../grpc/index.ts';
-import type { Clock } from '../../host/index.ts';
-import { KeySet } from '../../identity/index.ts';
-import { defineService, isLabMode, type ServiceDefinition } from '../../service/index.ts';
-import { HoldfastError, must } from '../../std/index.ts';
-import type { Logger } from '../../telemetry/index.ts';
+import { defineService, isLabMode, type ServiceDefinition } from '../../application/service/index.ts';
+import type { Clock } from '../../foundation/host/index.ts';
+import { HoldfastError, must } from '../../foundation/std/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
+import type { ServerCall } from '../../network/grpc/index.ts';
+import { KeySet } from '../../network/identity/index.ts';
 import { ActiveConfig, leadsToService } from './active-config.ts';
 import type { GatewayRules, GatewaySource } from './config/index.ts';
 import { CoordinatorThread } from './coordinator/thread.ts';

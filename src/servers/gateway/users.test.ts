@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { describe, expect, it } from 'vitest';
-import { nodeHost } from '../../host/node/index.ts';
+import { type RunningService, startService } from '../../application/service/index.ts';
+import { nodeHost } from '../../foundation/host/node/index.ts';
 import {
   createSigningKey,
   identityHeader,
@@ -9,9 +10,8 @@ import {
   type PublicKeys,
   TokenIssuer,
   TokenVerifier,
-} from '../../identity/index.ts';
-import { type RunningService, startService } from '../../service/index.ts';
-import type { GatewayConfig } from '../../topology/index.ts';
+} from '../../network/identity/index.ts';
+import type { GatewayConfig } from '../../operations/topology/index.ts';
 import { fixedSource } from './config/index.ts';
 import { gateway } from './service.ts';
 import { afterwards, instance } from './testing/stage.ts';

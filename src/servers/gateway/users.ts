@@ -1,6 +1,8 @@
-import type { Calls } from '../../calls/index.ts';
-import type { Clock } from '../../host/index.ts';
-import type { HeadReader } from '../../http1/index.ts';
+import type { Clock } from '../../foundation/host/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
+import type { Calls } from '../../network/calls/index.ts';
+import type { HeadReader } from '../../network/http1/index.ts';
 import {
   type Identity,
   IdentityTokenCache,
@@ -10,9 +12,7 @@ import {
   type Rejection,
   TokenIssuer,
   TokenVerifier,
-} from '../../identity/index.ts';
-import { HoldfastError } from '../../std/index.ts';
-import type { Logger } from '../../telemetry/index.ts';
+} from '../../network/identity/index.ts';
 import type { AuthRules, RouteRules } from './config/index.ts';
 import { gatewayField } from './forward/headers.ts';
 import { limits } from './limits.ts';

@@ -1,8 +1,8 @@
 // Runs a service that a config lists as `{ module: './orders.ts' }`, in place of a main.ts of its own.
 
 import { pathToFileURL } from 'node:url';
-import { faultsAllowedBy, nodeHost } from '../../host/node/index.ts';
-import { runService, type ServiceDefinition } from '../../service/index.ts';
+import { runService, type ServiceDefinition } from '../../application/service/index.ts';
+import { faultsAllowedBy, nodeHost } from '../../foundation/host/node/index.ts';
 
 const { HOLDFAST_MODULE: file = '', HOLDFAST_SERVICE: name } = process.env;
 const { default: definition } = (await import(pathToFileURL(file).href)) as { default?: ServiceDefinition };

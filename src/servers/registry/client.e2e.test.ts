@@ -1,6 +1,6 @@
 import * as net from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { newIncarnation } from '../../registry/index.ts';
+import { newIncarnation } from '../../network/registry/index.ts';
 import { ClientUnderTest, instance } from './testing/client-under-test.ts';
 import { host, RegistryUnderTest } from './testing/registry-under-test.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { ServiceProcess } from '../../service/testing/index.ts';
+import { ServiceProcess } from '../../application/service/testing/index.ts';
 
 it('has left its compiled code for others by the time it listens', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-compiled-'));

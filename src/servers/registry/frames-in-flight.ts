@@ -1,4 +1,4 @@
-import { encodeFrame, formatPosition, type WatchFrame } from '../../registry/index.ts';
+import { encodeFrame, formatPosition, type WatchFrame } from '../../network/registry/index.ts';
 
 /** A frame as it goes to every watcher that gets it. */
 export interface EncodedFrame {

@@ -1,6 +1,6 @@
 import { flushCompileCache } from 'node:module';
-import { faultsAllowedBy, nodeHost } from '../../host/node/index.ts';
-import { runService } from '../../service/index.ts';
+import { runService } from '../../application/service/index.ts';
+import { faultsAllowedBy, nodeHost } from '../../foundation/host/node/index.ts';
 import { registryService } from './service.ts';
 
 // `up` starts the others once this is ready. At the very first start they find most of their code compiled

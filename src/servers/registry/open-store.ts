@@ -1,12 +1,12 @@
+import type { ServiceContext } from '../../application/service/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
 import {
   EmbeddedStore,
   RedisStore,
   type RegistryStore,
   redisAddress,
   type StoreEvent,
-} from '../../registry/index.ts';
-import type { ServiceContext } from '../../service/index.ts';
-import type { Logger } from '../../telemetry/index.ts';
+} from '../../network/registry/index.ts';
 import type { Enrolments } from './classic/enrolments.ts';
 import { RedisEnrolments } from './classic/redis-enrolments.ts';
 

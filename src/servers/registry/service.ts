@@ -1,5 +1,11 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { Instance } from '../../calls/index.ts';
+import {
+  defineService,
+  type ServiceContext,
+  type ServiceDefinition,
+} from '../../application/service/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Instance } from '../../network/calls/index.ts';
 import {
   explain,
   incarnation,
@@ -9,9 +15,7 @@ import {
   putBody,
   type RegistryStore,
   serviceName,
-} from '../../registry/index.ts';
-import { defineService, type ServiceContext, type ServiceDefinition } from '../../service/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+} from '../../network/registry/index.ts';
 import { addClassicRegistration, type ClassicForm, type EndProbing } from './classic/routes.ts';
 import { openStore, type StoreSettings } from './open-store.ts';
 import { listOf, putInto, removeFrom } from './store-calls.ts';

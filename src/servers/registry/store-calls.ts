@@ -1,3 +1,4 @@
+import { HoldfastError } from '../../foundation/std/index.ts';
 import {
   type Listing,
   limits,
@@ -6,8 +7,7 @@ import {
   type RegistryStore,
   type RemoveRequest,
   type Unavailable,
-} from '../../registry/index.ts';
-import { HoldfastError } from '../../std/index.ts';
+} from '../../network/registry/index.ts';
 
 /**
  * Adapts the store's results for the route handlers. Each throws `unavailable` if the store is unavailable.

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
-import { limits } from '../../registry/index.ts';
-import { startEventStream } from '../../service/index.ts';
+import { startEventStream } from '../../application/service/index.ts';
+import { limits } from '../../network/registry/index.ts';
 import type { EncodedFrame, FramesInFlight } from './frames-in-flight.ts';
 
 interface Unread {

@@ -1,7 +1,12 @@
 import type { ServerResponse } from 'node:http';
-import type { Clock } from '../../host/index.ts';
-import { limits, type RegistryStore, type WatchFrame, type WatchRequest } from '../../registry/index.ts';
-import { HoldfastError, must } from '../../std/index.ts';
+import type { Clock } from '../../foundation/host/index.ts';
+import { HoldfastError, must } from '../../foundation/std/index.ts';
+import {
+  limits,
+  type RegistryStore,
+  type WatchFrame,
+  type WatchRequest,
+} from '../../network/registry/index.ts';
 import { FramesInFlight } from './frames-in-flight.ts';
 import { storeUnavailable } from './store-calls.ts';
 import { WatchStream } from './watch-stream.ts';

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Prng } from '../../std/index.ts';
+import { Prng } from '../../foundation/std/index.ts';
 import { type RawEvent, type RawWatch, RegistryUnderTest } from './testing/registry-under-test.ts';
 
 let registry: RegistryUnderTest;

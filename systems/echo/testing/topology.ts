@@ -99,7 +99,7 @@ export class RunningTopology {
 function configText(via: 'http' | 'grpc'): string {
   const url = (file: string): string => JSON.stringify(pathToFileURL(path.join(root, file)).href);
   return `
-    import { defineConfig } from ${url('src/topology/index.ts')};
+    import { defineConfig } from ${url('src/operations/topology/index.ts')};
     import echo from ${url('systems/echo/system.ts')};
     export default defineConfig({
       // All clients have one address, and together ask for more than the gateway allows one.

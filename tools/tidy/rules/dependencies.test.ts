@@ -11,14 +11,15 @@ describe('dependencies', () => {
   it('come with the package', () => {
     const files = {
       'package.json': packageJson,
-      'src/std/a.ts': "import 'zod';\nimport '@scope/a/deep';\nimport 'node:fs';\nimport 'fast-check';",
-      'src/std/b.ts': "import type { A } from 'fast-check';",
-      'src/std/a.test.ts': "import 'fast-check';",
+      'src/foundation/std/a.ts':
+        "import 'zod';\nimport '@scope/a/deep';\nimport 'node:fs';\nimport 'fast-check';",
+      'src/foundation/std/b.ts': "import type { A } from 'fast-check';",
+      'src/foundation/std/a.test.ts': "import 'fast-check';",
       'tools/a.ts': "import 'fast-check';",
       'systems/shop/page/a.ts': "import 'fast-check';",
     };
     expect(findingsOf(dependencies, files)).toEqual([
-      'src/std/a.ts:4 dependencies: "fast-check" is not among the dependencies users get.',
+      'src/foundation/std/a.ts:4 dependencies: "fast-check" is not among the dependencies users get.',
     ]);
   });
 

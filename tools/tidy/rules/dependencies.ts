@@ -9,7 +9,7 @@ export const dependencies: Rule = {
   *check(tree) {
     for (const { path: file, imports } of tree.sources) {
       const ships = isUnder(file, 'src') || isUnder(file, 'systems');
-      const isProof = isTest(file) || isUnder(file, 'src/host/acceptance');
+      const isProof = isTest(file) || isUnder(file, 'src/foundation/host/acceptance');
       const isHeld = ships && !isProof && !isPage(file);
       for (const { target, line, typeOnly, specifier } of imports) {
         if (target.kind === 'missing') {

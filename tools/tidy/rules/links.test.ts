@@ -14,7 +14,12 @@ const guide = `# The *first* guide: what \`up\` does
 
 /** The targets found wrong on a page in docs/. */
 function broken(page: string): string[] {
-  const files = { 'docs/page.md': page, 'docs/guide.md': guide, 'src/std/a.ts': '', 'docs/a b.png': '' };
+  const files = {
+    'docs/page.md': page,
+    'docs/guide.md': guide,
+    'src/foundation/std/a.ts': '',
+    'docs/a b.png': '',
+  };
   return findingsOf(links, files).map((finding) => /The link (.*)\.$/.exec(finding)?.[1] ?? finding);
 }
 
@@ -22,7 +27,7 @@ describe('links', () => {
   it('may lead to files, folders, headings, and anywhere outside', () => {
     const page = `# Page
 [a](guide.md) [b](./guide.md#the-first-guide-what-up-does "title") [c](guide.md#twice-1) [d](guide.md#by-hand)
-[e](../src/std/) [f](/src/std/a.ts) [g](#page) ![h](<a%20b.png>) [i](https://example.org/nothing#x)
+[e](../src/foundation/std/) [f](/src/foundation/std/a.ts) [g](#page) ![h](<a%20b.png>) [i](https://example.org/nothing#x)
 [over
 two lines](guide.md) <img src="a%20b.png"> [j]: not a definition
 

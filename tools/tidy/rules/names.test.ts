@@ -4,11 +4,15 @@ import { names } from './names.ts';
 
 describe('names', () => {
   it('finds empty words in files and folders', () => {
-    const files = { 'src/std/helpers.ts': '', 'src/shared/a.ts': '', 'src/calls/http-utils.test.ts': '' };
+    const files = {
+      'src/foundation/std/helpers.ts': '',
+      'src/shared/a.ts': '',
+      'src/network/calls/http-utils.test.ts': '',
+    };
     expect(findingsOf(names, files)).toEqual([
       'src/shared:1 names: "shared" says nothing: name what is in it.',
-      'src/calls/http-utils.test.ts:1 names: "utils" says nothing: name what is in it.',
-      'src/std/helpers.ts:1 names: "helpers" says nothing: name what is in it.',
+      'src/foundation/std/helpers.ts:1 names: "helpers" says nothing: name what is in it.',
+      'src/network/calls/http-utils.test.ts:1 names: "utils" says nothing: name what is in it.',
     ]);
   });
 
@@ -21,7 +25,7 @@ export function clockHelper() {}
 export class Common {}
 const a = 1;
 export { a as shared };`;
-    const found = findingsOf(names, { 'src/std/a.ts': text }).map((finding) =>
+    const found = findingsOf(names, { 'src/foundation/std/a.ts': text }).map((finding) =>
       /:(\d+) .*"(\w+)"/.exec(finding),
     );
     expect(found.map((match) => `${match?.[1]} ${match?.[2]}`).sort()).toEqual([
@@ -36,6 +40,6 @@ export const database = 1, baseAddress = 2, base64 = 3, implied = 4, management 
 class Manager {}
 // export class Helper {}
 export const text = 'export class Helper {}';`;
-    expect(findingsOf(names, { 'src/std/base64.ts': text })).toEqual([]);
+    expect(findingsOf(names, { 'src/foundation/std/base64.ts': text })).toEqual([]);
   });
 });

@@ -6,17 +6,17 @@ const text = "import { simulate } from 'holdfast/simulator';";
 
 describe('proof', () => {
   it('is for tests, simulations, benches and tools', () => {
-    const files = { 'src/calls/a.test.ts': text, 'simulations/a.ts': text, 'bench/a.ts': text };
+    const files = { 'src/network/calls/a.test.ts': text, 'simulations/a.ts': text, 'bench/a.ts': text };
     Object.assign(files, { 'systems/echo/load/a.ts': text });
-    expect(findingsOf(proof, { 'package.json': manifest('simulator'), ...files })).toEqual([]);
+    expect(findingsOf(proof, { 'package.json': manifest('verification/simulator'), ...files })).toEqual([]);
   });
 
   it('never ships', () => {
     const files = {
-      'package.json': manifest('simulator'),
+      'package.json': manifest('verification/simulator'),
       'holdfast.config.ts': text,
-      'src/calls/a.ts': "import { check } from '../checkers/index.ts';",
-      'src/simulator/a.ts': "import { check } from '../checkers/index.ts';",
+      'src/network/calls/a.ts': "import { check } from '../../verification/checkers/index.ts';",
+      'src/verification/simulator/a.ts': "import { check } from '../checkers/index.ts';",
       'systems/echo/service.ts': text,
       'systems/echo/wire.ts': "import { startEcho } from './testing/start.ts';",
     };

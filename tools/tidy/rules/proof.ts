@@ -6,7 +6,7 @@ export const proof = importRule('proof', ({ from, to }) => {
   const own = srcFolderOf(from);
   const other = srcFolderOf(to);
   const ships = own !== undefined || isUnder(from, 'systems') || !from.includes('/');
-  if (!ships || isTest(from) || own === 'simulate') return undefined;
+  if (!ships || isTest(from) || own === 'verification/simulate') return undefined;
   const isProof = other !== undefined && other !== own && proofFolders.includes(other) && !isLoad(from);
   return isProof || isTest(to)
     ? `What ships does not use ${to}: that is for tests and simulations.`

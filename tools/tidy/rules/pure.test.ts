@@ -4,9 +4,9 @@ import { pure } from './pure.ts';
 
 /** What is found in a core of this text, as `line what`. */
 function inCore(text: string): string[] {
-  return findingsOf(pure, { 'src/calls/core/a.ts': text }).map((finding) => {
+  return findingsOf(pure, { 'src/network/calls/core/a.ts': text }).map((finding) => {
     return finding
-      .replace('src/calls/core/a.ts:', '')
+      .replace('src/network/calls/core/a.ts:', '')
       .replace(' pure:', '')
       .replace(' is not for a pure file.', '');
   });
@@ -45,7 +45,7 @@ describe('pure', () => {
       // Date.now(), await, setTimeout
       /** Promise of a Date */
       import type { Clock } from '../../host/index.ts';
-      import { assert } from '../../std/index.ts';
+      import { assert } from '../../../foundation/std/index.ts';
       import { limits } from '../limits.ts';
       import { other } from './other.ts';
       const text = 'await setTimeout(Date)' + \`Math.random \${other.process.Date}\`;
@@ -56,13 +56,18 @@ describe('pure', () => {
   });
 
   it('holds all of std to it, but not the tests', () => {
-    const files = { 'src/std/a.ts': 'Date.now();', 'src/std/a.test.ts': 'Date.now();' };
-    expect(findingsOf(pure, files)).toEqual(['src/std/a.ts:1 pure: `Date` is not for a pure file.']);
+    const files = {
+      'src/foundation/std/a.ts': 'Date.now();',
+      'src/foundation/std/a.test.ts': 'Date.now();',
+    };
+    expect(findingsOf(pure, files)).toEqual([
+      'src/foundation/std/a.ts:1 pure: `Date` is not for a pure file.',
+    ]);
   });
 
   it('follows a core to what it loads, in systems too', () => {
     const files = {
-      'package.json': manifest('std'),
+      'package.json': manifest('foundation/std'),
       'systems/shop/core/a.ts': "import { b } from '../b.ts';\nimport { must } from 'holdfast/std';",
       'systems/shop/b.ts': "import { c } from './c.ts';\nimport type { D } from './d.ts';",
       'systems/shop/c.ts': 'export const c = Date.now();',

@@ -32,7 +32,7 @@ function pureSources(tree: Tree): Map<Source, string | undefined> {
   const byPath = new Map(tree.sources.map((source) => [source.path, source]));
   const found = new Map<Source, string | undefined>();
   for (const source of tree.sources) {
-    const isStd = isUnder(source.path, 'src/std') && !isTest(source.path);
+    const isStd = isUnder(source.path, 'src/foundation/std') && !isTest(source.path);
     if (isStd || isCore(source.path)) found.set(source, undefined);
   }
   // A Map visits what is added during the visit: this follows imports to the end.
@@ -78,7 +78,7 @@ function impureImports(source: Source): { line: number; what: string }[] {
 
 function isAllowed(source: Source, site: ImportSite): boolean {
   if (site.target.kind !== 'file') return false;
-  return isOwn(source, site) || site.target.path === 'src/std/index.ts';
+  return isOwn(source, site) || site.target.path === 'src/foundation/std/index.ts';
 }
 
 /**

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { importRule } from '../import-rule.ts';
 import { isTest, isUnder } from '../layout.ts';
 
-const folder = 'src/host/node';
+const folder = 'src/foundation/host/node';
 const composers = ['src/cli', 'tools', 'bench', 'simulations'];
 
 /** The real clock, network and disk are chosen where a process is put together, and nowhere else. */

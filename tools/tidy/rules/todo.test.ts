@@ -14,10 +14,10 @@ interface A {
 // TODO(#12): faster
 const text = 'TODO';
 const TODO = 1;`;
-    expect(findingsOf(todo, { 'src/std/a.ts': text })).toEqual([
-      'src/std/a.ts:2 todo: TODO without an issue number.',
-      'src/std/a.ts:4 todo: FIXME without an issue number.',
-      'src/std/a.ts:6 todo: TODO without an issue number.',
+    expect(findingsOf(todo, { 'src/foundation/std/a.ts': text })).toEqual([
+      'src/foundation/std/a.ts:2 todo: TODO without an issue number.',
+      'src/foundation/std/a.ts:4 todo: FIXME without an issue number.',
+      'src/foundation/std/a.ts:6 todo: TODO without an issue number.',
     ]);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Action, ProcessRow, ProcessState } from '../../../control/index.ts';
+import type { Action, ProcessRow, ProcessState } from '../../../operations/control/index.ts';
 import { forewarnings } from './action-warnings.ts';
 
 /** `echo-a-1 stopped`, `echo-b-1 ready 0` with a weight. */

@@ -1,4 +1,4 @@
-import type { Action, ActResult, ProcessRow, ProcessState } from '../../../control/index.ts';
+import type { Action, ActResult, ProcessRow, ProcessState } from '../../../operations/control/index.ts';
 import { withUndo } from './describe.ts';
 
 /** Returns warnings about an action's effect on callers, to be printed before it runs. */

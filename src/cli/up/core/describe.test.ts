@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { actions, type ProcessState } from '../../../control/index.ts';
+import { actions, type ProcessState } from '../../../operations/control/index.ts';
 import { duration, exitText, problemText, refusal, reportText, slowStartText } from './describe.ts';
 import type { Exit, SupervisorReport, SupervisorView } from './supervisor.ts';
 

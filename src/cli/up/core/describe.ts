@@ -1,4 +1,4 @@
-import type { Action, ActResult, ProcessRow } from '../../../control/index.ts';
+import type { Action, ActResult, ProcessRow } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import type { Exit, SupervisorReport, SupervisorView } from './supervisor.ts';
 

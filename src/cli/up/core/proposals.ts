@@ -1,4 +1,4 @@
-import type { ProcessSpec } from '../../../topology/index.ts';
+import type { ProcessSpec } from '../../../operations/topology/index.ts';
 
 /**
  * Returns a system's suggested commands, with `{echo-b}` or `{gateway}` replaced by the address of that

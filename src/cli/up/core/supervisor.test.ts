@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { assert } from '../../../std/index.ts';
+import { assert } from '../../../foundation/std/index.ts';
 import { Supervisor, type SupervisorEffect, type SupervisorEvent } from './supervisor.ts';
 
 /** One line a step: `<ms> <event> -> <effects> [<state>]`. */

@@ -1,5 +1,5 @@
-import type { ProcessState, ReportedState } from '../../../control/index.ts';
-import { type Core, must, unreachable } from '../../../std/index.ts';
+import { type Core, must, unreachable } from '../../../foundation/std/index.ts';
+import type { ProcessState, ReportedState } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { ActRequest } from '../../../control/index.ts';
+import type { ActRequest } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 
 /** Timeout for one start: the old process exits, the new one is ready, and the registry lists it. */

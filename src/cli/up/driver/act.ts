@@ -1,5 +1,5 @@
-import type { Action, ActResult } from '../../../control/index.ts';
-import { unreachable } from '../../../std/index.ts';
+import { unreachable } from '../../../foundation/std/index.ts';
+import type { Action, ActResult } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { absenceOf } from '../core/action-warnings.ts';
 import { exitText, problemText, refusal } from '../core/describe.ts';

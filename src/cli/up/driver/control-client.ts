@@ -1,3 +1,4 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   type ActRequest,
   type ActResponse,
@@ -6,8 +7,7 @@ import {
   isRefused,
   type ProcessList,
   paths,
-} from '../../../control/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
+} from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { joinCluster } from '../network.ts';
 import { actWaitMs } from './act-wait.ts';

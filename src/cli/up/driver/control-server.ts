@@ -1,6 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import {
   type ActRequest,
   type ActResponse,
@@ -12,8 +13,7 @@ import {
   type ProcessList,
   paths,
   type SystemList,
-} from '../../../control/index.ts';
-import { HoldfastError, keyHeader } from '../../../std/index.ts';
+} from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import type { Drills } from './drills.ts';
 

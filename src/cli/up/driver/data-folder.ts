@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { HoldfastError, must } from '../../../std/index.ts';
+import { HoldfastError, must } from '../../../foundation/std/index.ts';
 
 /** The folder that holds a topology's logs, cluster key, run file and service data. */
 export interface DataFolder {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describeError } from '../../../std/index.ts';
-import type { DemoContext, Topology } from '../../../topology/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
+import type { DemoContext, Topology } from '../../../operations/topology/index.ts';
 
 export interface DemoSurroundings extends DemoContext {
   readonly dataFolder: string;

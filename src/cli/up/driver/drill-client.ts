@@ -1,4 +1,5 @@
 import { request } from 'node:http';
+import { keyHeader } from '../../../foundation/std/index.ts';
 import {
   type ActRequest,
   type ActResponse,
@@ -11,8 +12,7 @@ import {
   paths,
   type StopResponse,
   type WireError,
-} from '../../../control/index.ts';
-import { keyHeader } from '../../../std/index.ts';
+} from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { actWaitMs } from './act-wait.ts';
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { DrillRequest } from '../../../control/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { DrillRequest } from '../../../operations/control/index.ts';
 import { Lines } from './lines.ts';
 
 // By way of the package root: the compiled package has this file in dist, and the executable in src.

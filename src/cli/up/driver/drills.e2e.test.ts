@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { paths } from '../../../control/index.ts';
-import { keyHeader } from '../../../std/index.ts';
+import { keyHeader } from '../../../foundation/std/index.ts';
+import { paths } from '../../../operations/control/index.ts';
 import { type DrillControl, startDrillControl } from '../../testing/drill-control.ts';
 import { Fleet } from './fleet.ts';
 

@@ -1,13 +1,13 @@
 import type { ServerResponse } from 'node:http';
 import { setTimeout as pass } from 'node:timers/promises';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import type {
   DrillEvent,
   DrillRequest,
   FaultPlan,
   HealResponse,
   StopResponse,
-} from '../../../control/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
+} from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import type { Fleet } from './fleet.ts';
 import type { Injector } from './injector.ts';

@@ -1,5 +1,5 @@
-import { type Action, type ActResult, ask } from '../../../control/index.ts';
-import { describeError, HoldfastError } from '../../../std/index.ts';
+import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { type Action, type ActResult, ask } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { absenceOf } from '../core/action-warnings.ts';
 import { refusal } from '../core/describe.ts';

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
-import type { ProcessRow } from '../../../control/index.ts';
-import { engineLimits } from '../../../engines/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
-import { didYouMean, type ProcessSpec } from '../../../topology/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { ProcessRow } from '../../../operations/control/index.ts';
+import { engineLimits } from '../../../operations/engines/index.ts';
+import { didYouMean, type ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
 import { problemText } from '../core/describe.ts';
 import type { SupervisorView } from '../core/supervisor.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { nodeHost } from '../../../host/node/index.ts';
-import { defineService, type RunningService, startService } from '../../../service/index.ts';
+import { defineService, type RunningService, startService } from '../../../application/service/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { Injector } from './injector.ts';
 import type { Member } from './member.ts';
 

@@ -1,6 +1,6 @@
-import { ask, type FaultPlan, isRefused } from '../../../control/index.ts';
-import type { Fault } from '../../../host/index.ts';
-import { describeError, HoldfastError } from '../../../std/index.ts';
+import type { Fault } from '../../../foundation/host/index.ts';
+import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { ask, type FaultPlan, isRefused } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import type { Member } from './member.ts';
 

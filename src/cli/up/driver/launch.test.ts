@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ProcessSpec } from '../../../topology/index.ts';
+import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { environmentOf, type LaunchSettings } from './launch.ts';
 
 const ours = 'http://127.0.0.1:4318';

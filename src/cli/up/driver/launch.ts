@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Breakage } from '../../../host/index.ts';
-import type { GatewayConfig, ProcessSpec } from '../../../topology/index.ts';
+import type { Breakage } from '../../../foundation/host/index.ts';
+import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
 
 /** How the console reaches this `up`, and how its users authenticate. */
 export interface ConsoleSettings {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { describeError } from '../../../std/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
 import type { Output } from '../../terminal/output.ts';
 import { LogFile } from './log-file.ts';
 import { type About, OwnLogs, ownName } from './own-logs.ts';

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
-import { reportedStates } from '../../../control/index.ts';
-import { drive, unreachable } from '../../../std/index.ts';
-import type { ProcessSpec } from '../../../topology/index.ts';
+import { drive, unreachable } from '../../../foundation/std/index.ts';
+import { reportedStates } from '../../../operations/control/index.ts';
+import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
 import { CrashOutput } from '../core/crash-output.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { OtlpSink } from '../../../service/testing/index.ts';
+import { OtlpSink } from '../../../application/service/testing/index.ts';
 import { OwnLogs } from './own-logs.ts';
 
 it('puts what up says of an instance among the lines of that, also what it said before', async () => {

@@ -1,4 +1,4 @@
-import type { Attributes, Exporter, LogRecord } from '../../../telemetry/index.ts';
+import type { Attributes, Exporter, LogRecord } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../../limits.ts';
 
 /** The name of `up`'s own lines. */
@@ -42,8 +42,8 @@ export class OwnLogs {
     if (this.#isOpen) return;
     this.#isOpen = true;
     const [{ Exporter, Meter, readTelemetryEnvironment }, { nodeHost }] = await Promise.all([
-      import('../../../telemetry/index.ts'),
-      import('../../../host/node/index.ts'),
+      import('../../../foundation/telemetry/index.ts'),
+      import('../../../foundation/host/node/index.ts'),
     ]);
     const { isDisabled, exporting, resource } = readTelemetryEnvironment(variables);
     if (isDisabled || exporting === undefined) {

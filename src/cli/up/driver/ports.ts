@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:net';
-import { must } from '../../../std/index.ts';
+import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 import { safeLine } from '../../terminal/safe-line.ts';
 import { portOwner } from './processes.ts';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { globSync, statSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ProcessSpec } from '../../../topology/index.ts';
+import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
 
 /** The files that a service consists of, and why they cannot run, if they cannot. */

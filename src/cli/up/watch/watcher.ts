@@ -1,6 +1,6 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { describeError, must } from '../../../std/index.ts';
+import { describeError, must } from '../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 import { shown } from '../../workspace.ts';
 import { actOnAll } from '../driver/act.ts';

@@ -1,6 +1,6 @@
-import type { Host, Timer } from '../../../host/index.ts';
-import { describeError } from '../../../std/index.ts';
-import type { Logger } from '../../../telemetry/index.ts';
+import type { Host, Timer } from '../../../foundation/host/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { RawRequest } from '../otlp/decode.ts';
 import { contentTypes } from '../otlp/responses.ts';

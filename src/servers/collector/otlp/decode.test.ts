@@ -1,7 +1,7 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
-import { HoldfastError } from '../../../std/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import { findMetrics } from '../query/known.ts';
 import { countLogs } from '../query/log-counts.ts';

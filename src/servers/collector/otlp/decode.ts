@@ -8,7 +8,7 @@ import {
   type MessageShape,
   toBinary,
 } from '@bufbuild/protobuf';
-import { HoldfastError } from '../../../std/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import { tooLarge } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { Batch } from '../records.ts';

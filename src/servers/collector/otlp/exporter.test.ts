@@ -3,8 +3,8 @@ import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'nod
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { nodeHost } from '../../../host/node/index.ts';
-import { Exporter, Meter, readTelemetryEnvironment } from '../../../telemetry/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { Exporter, Meter, readTelemetryEnvironment } from '../../../foundation/telemetry/index.ts';
 import { decode, signals, unpack } from './decode.ts';
 import { failureOf, successOf } from './responses.ts';
 

@@ -1,5 +1,5 @@
 import { fromBinary } from '@bufbuild/protobuf';
-import { hash32 } from '../../../std/index.ts';
+import { hash32 } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { Reader } from './reader.ts';
 import { AnyValueSchema } from './schema.ts';

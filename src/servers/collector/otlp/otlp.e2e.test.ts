@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { fromBinary } from '@bufbuild/protobuf';
 import { fastify } from 'fastify';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { RawConnection } from '../../../service/testing/index.ts';
+import { RawConnection } from '../../../application/service/testing/index.ts';
 import { limits } from '../limits.ts';
 import { type CollectorUnderTest, startCollector } from '../testing/collector.ts';
 import { logs, nanoseconds, traces } from '../testing/messages.ts';

@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify';
-import { isLoopback } from '../../../service/index.ts';
+import { isLoopback } from '../../../application/service/index.ts';
 import { HttpProblem } from '../errors.ts';
 import type { Intake } from '../intake.ts';
 import { signals } from './decode.ts';

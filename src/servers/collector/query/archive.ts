@@ -1,5 +1,5 @@
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
-import { describeError } from '../../../std/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { Source } from '../records.ts';
 import { fileOf, slicesIn } from '../store/folder.ts';

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { must } from '../../../std/index.ts';
+import { must } from '../../../foundation/std/index.ts';
 import { failureOf, type ThreadReply, type ThreadRequest } from '../thread.ts';
 import { Archive } from './archive.ts';
 import { type QueryNotice, type QueryRequest, queries } from './thread.ts';

@@ -1,4 +1,4 @@
-import { didYouMean, HoldfastError } from '../../../std/index.ts';
+import { didYouMean, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
 /**

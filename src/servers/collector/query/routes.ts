@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest, onRequestHookHandler } from 'fastify';
-import type { Clock } from '../../../host/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
+import type { Clock } from '../../../foundation/host/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import { busy } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { levels } from '../records.ts';

@@ -1,4 +1,4 @@
-import { HoldfastError } from '../../../std/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type Distribution, subtract } from '../core/distribution.ts';
 import { type Growth, growthOf, type Reading } from '../core/growth.ts';
 import { Steps } from '../core/steps.ts';

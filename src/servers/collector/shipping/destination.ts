@@ -1,5 +1,5 @@
 import { Agent, request } from 'undici';
-import { HoldfastError } from '../../../std/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { LogDocument } from './document.ts';
 import type { ShippingSettings } from './settings.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { HoldfastError } from '../../../std/index.ts';
-import type { Logger } from '../../../telemetry/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { type Destination, type Outcome, requireSuccess, type Send } from './destination.ts';
 import type { LogDocument } from './document.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { unescape as percentDecode } from 'node:querystring';
-import { describeError } from '../../../std/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
 
 export interface ShippingSettings {
   readonly kind: 'elasticsearch' | 'logstash';

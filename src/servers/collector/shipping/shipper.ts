@@ -1,9 +1,9 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Host } from '../../../host/index.ts';
-import { describeError, HoldfastError } from '../../../std/index.ts';
-import type { Logger } from '../../../telemetry/index.ts';
+import type { Host } from '../../../foundation/host/index.ts';
+import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { QueryNotice, QueryRequest } from '../query/thread.ts';
 import type { ShippingCursor, UnshippedLogs } from '../query/unshipped.ts';

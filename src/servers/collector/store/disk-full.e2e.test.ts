@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { mayMount, SmallDisk } from '../../../service/testing/index.ts';
+import { mayMount, SmallDisk } from '../../../application/service/testing/index.ts';
 import { countLogs } from '../query/log-counts.ts';
 import { findLogs } from '../query/logs.ts';
 import { logs } from '../testing/messages.ts';

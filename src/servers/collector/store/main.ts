@@ -1,5 +1,5 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
-import { must } from '../../../std/index.ts';
+import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import { Budget } from '../otlp/budget.ts';
 import { decode, unpack } from '../otlp/decode.ts';

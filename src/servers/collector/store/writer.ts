@@ -1,4 +1,4 @@
-import { describeError, HoldfastError } from '../../../std/index.ts';
+import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { Batch } from '../records.ts';
 import type { Refusals } from '../refusals.ts';

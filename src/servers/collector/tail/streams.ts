@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
-import type { Clock, Timer } from '../../../host/index.ts';
-import { formatEvent, startEventStream } from '../../../service/index.ts';
-import type { Logger } from '../../../telemetry/index.ts';
+import { formatEvent, startEventStream } from '../../../application/service/index.ts';
+import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { busy } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { LogFilter } from '../query/log-filter.ts';

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { nodeHost } from '../../../host/node/index.ts';
-import { startService } from '../../../service/index.ts';
-import { createLogger } from '../../../telemetry/index.ts';
+import { startService } from '../../../application/service/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { type CollectorOptions, collectorService } from '../service.ts';
 
 export interface CollectorResponse {

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { ServiceProcess } from '../../../service/testing/index.ts';
-import { Prng } from '../../../std/index.ts';
+import { ServiceProcess } from '../../../application/service/testing/index.ts';
+import { Prng } from '../../../foundation/std/index.ts';
 import { type Line, logs, nanoseconds } from './messages.ts';
 
 /** What a collector did with many log records, a multiple of 500, sent as fast as it took them. */

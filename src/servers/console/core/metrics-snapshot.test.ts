@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { must } from '../../../std/index.ts';
+import { must } from '../../../foundation/std/index.ts';
 import { Mixture } from '../../collector/core/distribution.ts';
 import { activityBetween, type MetricsSnapshot, parseSnapshot } from './metrics-snapshot.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { EndpointState, UpstreamState } from '../../../calls/index.ts';
-import type { ProcessRow } from '../../../control/index.ts';
+import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
+import type { ProcessRow } from '../../../operations/control/index.ts';
 import type { Activity } from './metrics-snapshot.ts';
 import { type Scrape, tablesOf } from './tables.ts';
 

@@ -1,6 +1,6 @@
-import type { EndpointState, UpstreamState } from '../../../calls/index.ts';
-import type { ProcessRow } from '../../../control/index.ts';
-import { must } from '../../../std/index.ts';
+import { must } from '../../../foundation/std/index.ts';
+import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
+import type { ProcessRow } from '../../../operations/control/index.ts';
 import { Mixture } from '../../collector/core/distribution.ts';
 import { limits } from '../limits.ts';
 import type { CallerConcern, EdgeRow, InstanceRow, ServiceRow, Tables, Traffic } from '../wire.ts';

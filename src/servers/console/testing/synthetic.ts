@@ -1,7 +1,12 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { EndpointState, UpstreamState } from '../../../calls/index.ts';
-import { type ProcessList, type ProcessRow, paths, type SystemList } from '../../../control/index.ts';
+import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
+import {
+  type ProcessList,
+  type ProcessRow,
+  paths,
+  type SystemList,
+} from '../../../operations/control/index.ts';
 
 /** A topology of any size in one process: what `up` and instances answer, with figures that change. */
 export class SyntheticTopology {

@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
-import { nodeHost } from '../../../host/node/index.ts';
-import { startService } from '../../../service/index.ts';
-import { openBrowser } from '../../../service/testing/browser/index.ts';
+import { startService } from '../../../application/service/index.ts';
+import { openBrowser } from '../../../application/service/testing/browser/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { consoleService } from '../service.ts';
 import { SyntheticTopology } from './synthetic.ts';
 

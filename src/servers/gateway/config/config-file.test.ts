@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { nodeHost } from '../../../host/node/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { ConfigFile } from './config-file.ts';
 import { limits } from './limits.ts';
 

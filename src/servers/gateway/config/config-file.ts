@@ -1,9 +1,9 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { Clock, Timer } from '../../../host/index.ts';
-import { decodeTextFile, describeError, HoldfastError } from '../../../std/index.ts';
-import type { GatewayConfig } from '../../../topology/index.ts';
+import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import { decodeTextFile, describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import type { GatewayConfig } from '../../../operations/topology/index.ts';
 import { limits } from './limits.ts';
 import { parseGatewayConfig, problemLine } from './parse.ts';
 

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../../topology/index.ts';
+import { didYouMean } from '../../../operations/topology/index.ts';
 import { RouteTable } from '../core/route-table.ts';
 import type { GatewayRules, PageRules, RouteRules } from './rules.ts';
 

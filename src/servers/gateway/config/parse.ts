@@ -1,4 +1,4 @@
-import { type GatewayConfig, gatewayProblems, pathText } from '../../../topology/index.ts';
+import { type GatewayConfig, gatewayProblems, pathText } from '../../../operations/topology/index.ts';
 import { JsonSyntaxError, JsonText, type TextPosition } from './json-text.ts';
 
 export type ParsedGatewayConfig =

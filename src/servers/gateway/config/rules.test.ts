@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { GatewayConfig, Route } from '../../../topology/index.ts';
+import type { GatewayConfig, Route } from '../../../operations/topology/index.ts';
 import { gatewayDefaults } from './environment.ts';
 import { gatewayRules } from './rules.ts';
 

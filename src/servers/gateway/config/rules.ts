@@ -1,4 +1,4 @@
-import type { UpstreamPolicy } from '../../../calls/index.ts';
+import type { UpstreamPolicy } from '../../../network/calls/index.ts';
 import type {
   Cors,
   GatewayConfig,
@@ -9,7 +9,7 @@ import type {
   RouteTerms,
   ServicePolicy,
   TokenSource,
-} from '../../../topology/index.ts';
+} from '../../../operations/topology/index.ts';
 import type { Routed } from '../core/route-table.ts';
 import type { GatewayDefaults } from './environment.ts';
 import { defaults, limits } from './limits.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { nodeHost } from '../../../host/node/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
 import type { GatewayRules } from './rules.ts';
 import { openGatewaySource } from './source.ts';
 

@@ -1,6 +1,6 @@
-import type { Clock } from '../../../host/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
-import type { GatewayConfig } from '../../../topology/index.ts';
+import type { Clock } from '../../../foundation/host/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { GatewayConfig } from '../../../operations/topology/index.ts';
 import { ConfigFile, type ConfigFileState } from './config-file.ts';
 import { gatewayDefaults, gatewayTls, type Variables } from './environment.ts';
 import { parseGatewayConfig, problemLine } from './parse.ts';

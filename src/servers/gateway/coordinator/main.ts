@@ -1,9 +1,9 @@
 // The thread of the gateway's transaction coordinator.
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { faultsAllowedBy, nodeHost } from '../../../host/node/index.ts';
-import { announcedHost, parseEnvironment, startService } from '../../../service/index.ts';
-import { describeError, HoldfastError, must } from '../../../std/index.ts';
+import { announcedHost, parseEnvironment, startService } from '../../../application/service/index.ts';
+import { faultsAllowedBy, nodeHost } from '../../../foundation/host/node/index.ts';
+import { describeError, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { coordinatorService } from './service.ts';
 import type { CoordinatorReport, CoordinatorSetting } from './wire.ts';
 

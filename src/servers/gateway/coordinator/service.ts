@@ -1,14 +1,14 @@
 import { pathToFileURL } from 'node:url';
 import type { FastifyRequest } from 'fastify';
-import { currentContext } from '../../../calls/index.ts';
 import {
   defineService,
   keyCheck,
   type ServiceDefinition,
   toErrorResponse,
-} from '../../../service/index.ts';
-import { HoldfastError, keyHeader } from '../../../std/index.ts';
-import { serveTransactionRoutes, type TransactionRoute } from '../../../transactions/index.ts';
+} from '../../../application/service/index.ts';
+import { serveTransactionRoutes, type TransactionRoute } from '../../../application/transactions/index.ts';
+import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
+import { currentContext } from '../../../network/calls/index.ts';
 import { coordinatorName } from '../config/index.ts';
 import { type CoordinatorSetting, type Routing, routingHeader } from './wire.ts';
 

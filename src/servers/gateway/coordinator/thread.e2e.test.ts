@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { newSqlite } from '../../../database/testing/index.ts';
-import { nodeHost } from '../../../host/node/index.ts';
-import { startService } from '../../../service/index.ts';
-import { freePort } from '../../../service/testing/index.ts';
+import { startService } from '../../../application/service/index.ts';
+import { freePort } from '../../../application/service/testing/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { newSqlite } from '../../../storage/database/testing/index.ts';
 import { fixedSource } from '../config/index.ts';
 import { gateway } from '../service.ts';
 import { afterwards } from '../testing/stage.ts';

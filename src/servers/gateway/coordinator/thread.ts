@@ -1,8 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import type { FastifyInstance } from 'fastify';
-import { type Calls, type DiscoveryView, instanceAt, type Upstream } from '../../../calls/index.ts';
-import { internalPrefix, type ServiceContext } from '../../../service/index.ts';
-import { HoldfastError, keyHeader } from '../../../std/index.ts';
+import { internalPrefix, type ServiceContext } from '../../../application/service/index.ts';
+import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
+import { type Calls, type DiscoveryView, instanceAt, type Upstream } from '../../../network/calls/index.ts';
 import { coordinatorName } from '../config/index.ts';
 import { limits } from '../limits.ts';
 import { type CoordinatorReport, type CoordinatorSetting, type Routing, routingHeader } from './wire.ts';

@@ -1,4 +1,4 @@
-import type { RoutedRequest } from '../../../transactions/index.ts';
+import type { RoutedRequest } from '../../../application/transactions/index.ts';
 
 /** The gateway sets this header to its secret, a space, and a `Routing` as base64url JSON. */
 export const routingHeader = 'x-holdfast-transaction';

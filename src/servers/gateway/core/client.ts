@@ -1,4 +1,4 @@
-import type { HashBy, RateLimit } from '../../../topology/index.ts';
+import type { HashBy, RateLimit } from '../../../operations/topology/index.ts';
 
 /** The client identity for rate limits and hashing. */
 export interface Client {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Prng } from '../../../std/index.ts';
+import { Prng } from '../../../foundation/std/index.ts';
 import { ConcurrencyLimit, hasRoom } from './concurrency-limit.ts';
 import { limits } from './limits.ts';
 

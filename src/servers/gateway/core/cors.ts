@@ -1,4 +1,4 @@
-import type { Cors } from '../../../topology/index.ts';
+import type { Cors } from '../../../operations/topology/index.ts';
 
 /** The headers that let pages of other origins use a route (Fetch standard, 3.2). */
 export type Fields = readonly (readonly [name: string, value: string])[];

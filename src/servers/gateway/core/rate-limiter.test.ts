@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Prng } from '../../../std/index.ts';
+import { Prng } from '../../../foundation/std/index.ts';
 import { rateLimitField, rateLimitPolicy } from './rate-headers.ts';
 import { type Rate, RateLimiter } from './rate-limiter.ts';
 import { RateTable } from './rate-table.ts';

@@ -1,4 +1,4 @@
-import { hash32 } from '../../../std/index.ts';
+import { hash32 } from '../../../foundation/std/index.ts';
 
 /**
  * The time at which each client has its full burst again, in memory that workers may share. The table is

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { Prng } from '../../../std/index.ts';
+import { Prng } from '../../../foundation/std/index.ts';
 import { type Routed, RouteTable } from './route-table.ts';
 
 interface Named extends Routed {

@@ -1,5 +1,5 @@
-import type { Sending, Target } from '../../../calls/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Sending, Target } from '../../../network/calls/index.ts';
 import type { ConnectionUser, InstanceConnection } from './connection.ts';
 import { attemptFailure } from './failure.ts';
 import type { Forwarding } from './forwarding.ts';

@@ -6,7 +6,7 @@ import {
   type Problem,
   refused,
   untilClose,
-} from '../../../http1/index.ts';
+} from '../../../network/http1/index.ts';
 import { fieldNames } from './headers.ts';
 
 /**

@@ -5,7 +5,7 @@ import {
   type Problem,
   RequestReader,
   refused,
-} from '../../../http1/index.ts';
+} from '../../../network/http1/index.ts';
 import { BodyEnd } from './body-end.ts';
 import type { Forwarding } from './forwarding.ts';
 import { fieldNames } from './headers.ts';

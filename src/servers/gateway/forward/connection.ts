@@ -1,14 +1,14 @@
 import type { Socket } from 'node:net';
-import type { Instance } from '../../../calls/index.ts';
+import { authorityOf } from '../../../foundation/std/index.ts';
+import { connectedEvent, dial } from '../../../foundation/tls/index.ts';
+import type { Instance } from '../../../network/calls/index.ts';
 import {
   limits as http1Limits,
   incomplete,
   ResponseReader,
   refused,
   untilClose,
-} from '../../../http1/index.ts';
-import { authorityOf } from '../../../std/index.ts';
-import { connectedEvent, dial } from '../../../tls/index.ts';
+} from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
 import { BodyEnd } from './body-end.ts';
 import { fieldNames } from './headers.ts';

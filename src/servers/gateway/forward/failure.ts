@@ -1,5 +1,5 @@
-import type { Instance } from '../../../calls/index.ts';
-import { authorityOf, describeError, HoldfastError } from '../../../std/index.ts';
+import { authorityOf, describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import type { Instance } from '../../../network/calls/index.ts';
 import { MalformedResponse } from './connection.ts';
 
 /**

@@ -1,3 +1,5 @@
+import { writeBatched } from '../../../application/service/index.ts';
+import type { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   type Call,
   Exchange,
@@ -6,9 +8,7 @@ import {
   type Target,
   type TraceContext,
   type Upstream,
-} from '../../../calls/index.ts';
-import { writeBatched } from '../../../service/index.ts';
-import type { HoldfastError } from '../../../std/index.ts';
+} from '../../../network/calls/index.ts';
 import { type Translation, translateHeaders } from '../core/public-addresses.ts';
 import { limits } from '../limits.ts';
 import { ForwardedAttempt, notRepeatable } from './attempt.ts';

@@ -1,4 +1,4 @@
-import { FieldNames, field } from '../../../http1/index.ts';
+import { FieldNames, field } from '../../../network/http1/index.ts';
 
 /** Headers that the gateway treats specially. */
 export const gatewayField = {

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { type Instance, instanceAt } from '../../../calls/index.ts';
-import { nodeHost } from '../../../host/node/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { type Instance, instanceAt } from '../../../network/calls/index.ts';
 import { limits } from '../limits.ts';
 import { afterwards, rawInstance } from '../testing/stage.ts';
 import type { InstanceConnection } from './connection.ts';

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Instance } from '../../../calls/index.ts';
-import type { Clock } from '../../../host/index.ts';
-import { connectedEvent } from '../../../tls/index.ts';
+import type { Clock } from '../../../foundation/host/index.ts';
+import { connectedEvent } from '../../../foundation/tls/index.ts';
+import type { Instance } from '../../../network/calls/index.ts';
 import { limits } from '../limits.ts';
 import { InstanceConnection } from './connection.ts';
 

@@ -1,6 +1,6 @@
-import type { ResponseReader } from '../../../http1/index.ts';
-import { ChunkReader, chunked, limits as http1Limits, untilClose } from '../../../http1/index.ts';
-import { writeBatched } from '../../../service/index.ts';
+import { writeBatched } from '../../../application/service/index.ts';
+import type { ResponseReader } from '../../../network/http1/index.ts';
+import { ChunkReader, chunked, limits as http1Limits, untilClose } from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
 import type { ClientConnection } from './client.ts';
 import { droppedFromAnswers, droppedWithFraming, fieldNames } from './headers.ts';

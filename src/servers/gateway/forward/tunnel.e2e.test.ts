@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { nodeHost } from '../../../host/node/index.ts';
-import { startService } from '../../../service/index.ts';
-import { forSeeds } from '../../../std/testing/index.ts';
-import type { GatewayConfig } from '../../../topology/index.ts';
+import { startService } from '../../../application/service/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { forSeeds } from '../../../foundation/std/testing/index.ts';
+import type { GatewayConfig } from '../../../operations/topology/index.ts';
 import { fixedSource } from '../config/index.ts';
 import { gateway } from '../service.ts';
 import {

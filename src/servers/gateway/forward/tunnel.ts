@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { abort } from '../../../tls/index.ts';
+import { abort } from '../../../foundation/tls/index.ts';
 import { closeFrame, FrameFollower, restarting, webSocketFrame } from './frames.ts';
 
 export interface TunnelOptions {

@@ -1,5 +1,5 @@
-import type { Verdict } from '../../../calls/index.ts';
-import type { HeadReader } from '../../../http1/index.ts';
+import type { Verdict } from '../../../network/calls/index.ts';
+import type { HeadReader } from '../../../network/http1/index.ts';
 import { gatewayField } from './headers.ts';
 
 /** What a status says of the instance: what is below 500 is between the client and the service. */

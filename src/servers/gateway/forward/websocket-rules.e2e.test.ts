@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { RunningService } from '../../../service/index.ts';
-import type { RawConnection, RawResponse } from '../../../service/testing/index.ts';
-import type { RouteTerms } from '../../../topology/index.ts';
+import type { RunningService } from '../../../application/service/index.ts';
+import type { RawConnection, RawResponse } from '../../../application/service/testing/index.ts';
+import type { RouteTerms } from '../../../operations/topology/index.ts';
 import { client, gatewayTo, rawInstance } from '../testing/stage.ts';
 
 const upgrade = ['Connection: Upgrade', 'Upgrade: websocket'];

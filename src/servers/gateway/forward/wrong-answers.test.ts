@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { expect, it } from 'vitest';
-import { nodeHost } from '../../../host/node/index.ts';
-import { startService } from '../../../service/index.ts';
+import { startService } from '../../../application/service/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { fixedSource } from '../config/index.ts';
 import { gateway } from '../service.ts';
 import { afterwards, client, gatewayTo, heard, rawInstance, registryOf } from '../testing/stage.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { seedOf } from '../../../host/acceptance/index.ts';
+import { seedOf } from '../../../foundation/host/acceptance/index.ts';
 import { runFuzz } from './testing/fuzz.ts';
 import { RequestFuzz } from './testing/requests.ts';
 import { ResponseFuzz } from './testing/responses.ts';

@@ -1,9 +1,9 @@
-import { currentContext, type GrpcConnections, runInContext } from '../../../calls/index.ts';
-import type { ServerCall } from '../../../grpc/index.ts';
-import { identityHeader } from '../../../identity/index.ts';
-import { refusal } from '../../../service/index.ts';
-import { addressKey, HoldfastError, must } from '../../../std/index.ts';
-import { isHttpsClient } from '../../../tls/index.ts';
+import { refusal } from '../../../application/service/index.ts';
+import { addressKey, HoldfastError, must } from '../../../foundation/std/index.ts';
+import { isHttpsClient } from '../../../foundation/tls/index.ts';
+import { currentContext, type GrpcConnections, runInContext } from '../../../network/calls/index.ts';
+import type { ServerCall } from '../../../network/grpc/index.ts';
+import { identityHeader } from '../../../network/identity/index.ts';
 import { type ActiveConfig, leadsToService } from '../active-config.ts';
 import { admit } from '../admission.ts';
 import type { RouteRules } from '../config/index.ts';

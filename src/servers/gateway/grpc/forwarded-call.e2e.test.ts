@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { GrpcCall } from '../../../grpc/index.ts';
+import type { GrpcCall } from '../../../network/grpc/index.ts';
 import { limits } from '../limits.ts';
 import { dataFrame, headersFrame, opening, resetFrame, settingsTaken } from './testing/frames.ts';
 import { post, Stage } from './testing/stage.ts';

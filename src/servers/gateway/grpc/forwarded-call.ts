@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   type CallContext,
   limits as callLimits,
@@ -12,9 +13,8 @@ import {
   type Sending,
   type Target,
   type Upstream,
-} from '../../../calls/index.ts';
-import { type ClientCall, formatTimeout, type ServerCall, uncut } from '../../../grpc/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
+} from '../../../network/calls/index.ts';
+import { type ClientCall, formatTimeout, type ServerCall, uncut } from '../../../network/grpc/index.ts';
 import { notRepeatable } from '../forward/attempt.ts';
 import { limits } from '../limits.ts';
 import { answerFields } from './headers.ts';

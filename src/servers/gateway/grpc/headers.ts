@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
-import { previousAttemptsHeader } from '../../../calls/index.ts';
+import { previousAttemptsHeader } from '../../../network/calls/index.ts';
 import { droppedWithFraming, fieldNames } from '../forward/headers.ts';
 
 /** What the gateway writes anew for each hop and attempt, beside what it drops from any request. */

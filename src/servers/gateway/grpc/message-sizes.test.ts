@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { frameOf } from '../../../grpc/index.ts';
+import { frameOf } from '../../../network/grpc/index.ts';
 import { MessageSizes } from './message-sizes.ts';
 
 it.each([1, 2, 3, 7, 1_000])('finds the first message that is too large, in parts of %i bytes', (part) => {

@@ -1,10 +1,10 @@
 import { createClient } from '@connectrpc/connect';
 import { expect, it } from 'vitest';
-import { createCalls, fixedDiscovery, instanceAt } from '../../../calls/index.ts';
-import { grpcService, Health, ServerReflection } from '../../../grpc/index.ts';
-import { textService } from '../../../grpc/testing/index.ts';
-import { nodeHost } from '../../../host/node/index.ts';
-import { type ServiceUnderTest, startUnderTest } from '../../../service/testing/index.ts';
+import { type ServiceUnderTest, startUnderTest } from '../../../application/service/testing/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { createCalls, fixedDiscovery, instanceAt } from '../../../network/calls/index.ts';
+import { grpcService, Health, ServerReflection } from '../../../network/grpc/index.ts';
+import { textService } from '../../../network/grpc/testing/index.ts';
 import { fixedSource } from '../config/index.ts';
 import { gateway } from '../service.ts';
 import { afterwards } from '../testing/stage.ts';

@@ -1,5 +1,5 @@
-import { ServiceProcess } from '../../../service/testing/index.ts';
-import type { GatewayConfig } from '../../../topology/index.ts';
+import { ServiceProcess } from '../../../application/service/testing/index.ts';
+import type { GatewayConfig } from '../../../operations/topology/index.ts';
 
 /**
  * The gateway as a process of its own, for what is looked at from outside. Its service `up` has one instance,

@@ -1,5 +1,5 @@
-import { nodeHost } from '../../../host/node/index.ts';
-import { runService } from '../../../service/index.ts';
+import { runService } from '../../../application/service/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { openGatewaySource } from '../config/index.ts';
 import { gateway } from '../service.ts';
 

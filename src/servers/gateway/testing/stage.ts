@@ -2,10 +2,14 @@ import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { type AddressInfo, createServer as createRawServer, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
-import { nodeHost } from '../../../host/node/index.ts';
-import { type RunningService, type StartOptions, startService } from '../../../service/index.ts';
-import { RawConnection } from '../../../service/testing/index.ts';
-import type { GatewayConfig } from '../../../topology/index.ts';
+import {
+  type RunningService,
+  type StartOptions,
+  startService,
+} from '../../../application/service/index.ts';
+import { RawConnection } from '../../../application/service/testing/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import type { GatewayConfig } from '../../../operations/topology/index.ts';
 import { registryService } from '../../registry/service.ts';
 import { fixedSource } from '../config/index.ts';
 import { type GatewayOptions, gateway } from '../service.ts';

@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { faultsAllowedBy, nodeHost } from '../../../host/node/index.ts';
-import { startService } from '../../../service/index.ts';
-import { must } from '../../../std/index.ts';
+import { startService } from '../../../application/service/index.ts';
+import { faultsAllowedBy, nodeHost } from '../../../foundation/host/node/index.ts';
+import { must } from '../../../foundation/std/index.ts';
 import { openGatewaySource } from '../config/index.ts';
 import { gateway } from '../service.ts';
 import type { WorkerSetting } from './workers.ts';

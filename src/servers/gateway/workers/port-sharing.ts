@@ -1,4 +1,4 @@
-import { HoldfastError } from '../../../std/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
 export interface PortSharing {

@@ -1,5 +1,5 @@
-import type { Random } from '../../../host/index.ts';
-import { createSigningKey, type SigningKey } from '../../../identity/index.ts';
+import type { Random } from '../../../foundation/host/index.ts';
+import { createSigningKey, type SigningKey } from '../../../network/identity/index.ts';
 import { limits } from '../core/limits.ts';
 import { RateTable } from '../core/rate-table.ts';
 

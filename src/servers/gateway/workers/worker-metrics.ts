@@ -1,6 +1,6 @@
 import { threadId } from 'node:worker_threads';
-import type { Clock, Timer } from '../../../host/index.ts';
-import type { Meter, Metric } from '../../../telemetry/index.ts';
+import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import type { Meter, Metric } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { Sharing } from './sharing.ts';
 

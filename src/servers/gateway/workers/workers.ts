@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
-import type { Clock } from '../../../host/index.ts';
-import type { HttpFront } from '../../../service/index.ts';
-import type { Logger } from '../../../telemetry/index.ts';
+import type { HttpFront } from '../../../application/service/index.ts';
+import type { Clock } from '../../../foundation/host/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { Sharing } from './sharing.ts';
 

@@ -1,5 +1,5 @@
 import { BlockList, isIP } from 'node:net';
-import { HoldfastError } from '../../../std/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import { canonicalHost, contains, isLoopbackHost } from './addresses.ts';
 import { limits } from './limits.ts';
 

@@ -1,4 +1,6 @@
-import type { Host, Timer } from '../../../host/index.ts';
+import type { Host, Timer } from '../../../foundation/host/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
 import {
   newIncarnation,
   type ProbesHeld,
@@ -6,9 +8,7 @@ import {
   type PutOutcome,
   type RegistryStore,
   limits as registryLimits,
-} from '../../../registry/index.ts';
-import { describeError } from '../../../std/index.ts';
-import type { Logger } from '../../../telemetry/index.ts';
+} from '../../../network/registry/index.ts';
 import type { Enrolment, Enrolments, StorageFailure } from './enrolments.ts';
 import { limits } from './limits.ts';
 import { OneAtATime } from './one-at-a-time.ts';

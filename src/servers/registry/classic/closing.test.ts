@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { EmbeddedStore, type PutOutcome } from '../../../registry/index.ts';
-import { createLogger } from '../../../telemetry/index.ts';
+import { createLogger } from '../../../foundation/telemetry/index.ts';
+import { EmbeddedStore, type PutOutcome } from '../../../network/registry/index.ts';
 import { host } from '../testing/registry-under-test.ts';
 import { ClassicRegistry } from './classic-registry.ts';
 import type { Enrolment, RemovalOutcome } from './enrolments.ts';

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import type { Disk, DiskFailure, DiskFile, DiskOutcome, Done } from '../../../host/index.ts';
+import type { Disk, DiskFailure, DiskFile, DiskOutcome, Done } from '../../../foundation/host/index.ts';
 import { limits } from './limits.ts';
 
 /** A failed operation of the disk, within this folder only: leaves turn it into an outcome. */

@@ -6,7 +6,7 @@ import {
   putBody,
   limits as registryLimits,
   serviceName,
-} from '../../../registry/index.ts';
+} from '../../../network/registry/index.ts';
 import type { Enrolment } from './enrolments.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { limits, RedisStore, redisAddress } from '../../../registry/index.ts';
+import { limits, RedisStore, redisAddress } from '../../../network/registry/index.ts';
 import {
   connectToRedis,
   openStore,

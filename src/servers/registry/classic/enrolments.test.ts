@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { nodeHost } from '../../../host/node/index.ts';
-import { calm, createSimulation, type Simulation } from '../../../simulator/index.ts';
-import { Prng } from '../../../std/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { Prng } from '../../../foundation/std/index.ts';
+import { calm, createSimulation, type Simulation } from '../../../verification/simulator/index.ts';
 import { enrolmentsFileName, FileEnrolments } from './file-enrolments.ts';
 import { MemoryEnrolments } from './memory-enrolments.ts';
 import { enrolment, enrolmentsAcceptance, fillsUp, kept } from './testing/enrolments-acceptance.ts';

@@ -1,6 +1,6 @@
-import type { Host } from '../../../host/index.ts';
-import { limits as registryLimits } from '../../../registry/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
+import type { Host } from '../../../foundation/host/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { limits as registryLimits } from '../../../network/registry/index.ts';
 import { DiskError, DurableFile } from './durable-file.ts';
 import type {
   AddOutcome,

@@ -1,4 +1,4 @@
-import { limits } from '../../../registry/index.ts';
+import { limits } from '../../../network/registry/index.ts';
 import type { AddOutcome, Enrolment, Enrolments, KeptOutcome, RemovalOutcome } from './enrolments.ts';
 
 /** Enrolments that end with the process. */

@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
 import type { Client } from 'undici';
-import { type ProbeOutcome, limits as registryLimits } from '../../../registry/index.ts';
-import { describeError } from '../../../std/index.ts';
-import { connector } from '../../../tls/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
+import { connector } from '../../../foundation/tls/index.ts';
+import { type ProbeOutcome, limits as registryLimits } from '../../../network/registry/index.ts';
 import { limits } from './limits.ts';
 
 export const probePath = '/utilities/status';

@@ -1,10 +1,10 @@
-import type { Instance } from '../../../calls/index.ts';
+import type { Instance } from '../../../network/calls/index.ts';
 import {
   type ListOutcome,
   type PutOutcome,
   type RegistryStore,
   limits as registryLimits,
-} from '../../../registry/index.ts';
+} from '../../../network/registry/index.ts';
 import type { Enrolment } from './enrolments.ts';
 import { probePath } from './probe.ts';
 

@@ -1,12 +1,12 @@
-import type { Host, Timer } from '../../../host/index.ts';
+import type { Host, Timer } from '../../../foundation/host/index.ts';
+import { drive, unreachable } from '../../../foundation/std/index.ts';
 import {
   type ProbesHeld,
   ProbingCore,
   type ProbingEffect,
   type ProbingEvent,
   type ProbingReport,
-} from '../../../registry/index.ts';
-import { drive, unreachable } from '../../../std/index.ts';
+} from '../../../network/registry/index.ts';
 import { probe } from './probe.ts';
 
 /** Receives the results of probing an instance. */

@@ -6,7 +6,7 @@ import {
   redisScript,
   limits as registryLimits,
   type ScriptOutcome,
-} from '../../../registry/index.ts';
+} from '../../../network/registry/index.ts';
 import type {
   AddOutcome,
   Enrolment,

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { RedisStore } from '../../../registry/index.ts';
-import { createLogger } from '../../../telemetry/index.ts';
+import { createLogger } from '../../../foundation/telemetry/index.ts';
+import type { RedisStore } from '../../../network/registry/index.ts';
 import { openStore, ownPrefix, redisPort, removeKeys } from '../testing/redis-under-test.ts';
 import { host } from '../testing/registry-under-test.ts';
 import { ClassicRegistry } from './classic-registry.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { instanceId, putBody, serviceName } from '../../../registry/index.ts';
+import { instanceId, putBody, serviceName } from '../../../network/registry/index.ts';
 import { parseRegistration } from './registration.ts';
 
 const parse = (host: unknown, type: unknown = 'authen') => parseRegistration({ host, type });

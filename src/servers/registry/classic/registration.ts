@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { serviceName } from '../../../registry/index.ts';
-import { HoldfastError } from '../../../std/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { serviceName } from '../../../network/registry/index.ts';
 import { canonicalHost, isUnspecified } from './addresses.ts';
 import { limits } from './limits.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Variables } from '../../../service/index.ts';
+import type { Variables } from '../../../application/service/index.ts';
 import { host, type RegistryUnderTest } from '../testing/registry-under-test.ts';
 import { listed, ProbedServer, register, startRegistry } from './testing/classic-under-test.ts';
 

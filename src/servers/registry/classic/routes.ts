@@ -1,7 +1,11 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, onSendHookHandler } from 'fastify';
-import { type ProbesHeld, type RegistryStore, limits as registryLimits } from '../../../registry/index.ts';
-import type { ServiceContext } from '../../../service/index.ts';
-import { HoldfastError, keyHeader } from '../../../std/index.ts';
+import type { ServiceContext } from '../../../application/service/index.ts';
+import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
+import {
+  type ProbesHeld,
+  type RegistryStore,
+  limits as registryLimits,
+} from '../../../network/registry/index.ts';
 import { KeylessAccess } from './access.ts';
 import { ClassicRegistry, type RegisterOutcome } from './classic-registry.ts';
 import type { Enrolments, StorageFailure } from './enrolments.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { EmbeddedStore, type ListOutcome } from '../../../registry/index.ts';
-import { createLogger } from '../../../telemetry/index.ts';
+import { createLogger } from '../../../foundation/telemetry/index.ts';
+import { EmbeddedStore, type ListOutcome } from '../../../network/registry/index.ts';
 import { host } from '../testing/registry-under-test.ts';
 import { ClassicRegistry } from './classic-registry.ts';
 import { MemoryEnrolments } from './memory-enrolments.ts';

@@ -1,11 +1,11 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { nodeHost } from '../../../host/node/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
 import {
   type Announcement,
   createRegistryClient,
   newIncarnation,
   type RegistryClient,
-} from '../../../registry/index.ts';
+} from '../../../network/registry/index.ts';
 import { instanceAt, service, stateAt } from './steps.ts';
 
 /** Long enough for a machine that is too busy to renew on time: this is not about leases. */

@@ -1,10 +1,10 @@
-import type { DiscoveryView, Instance } from '../../../calls/index.ts';
+import type { DiscoveryView, Instance } from '../../../network/calls/index.ts';
 import {
   createRegistryClient,
   newIncarnation,
   type RegistryClient,
   type RegistryEvent,
-} from '../../../registry/index.ts';
+} from '../../../network/registry/index.ts';
 import { host } from './registry-under-test.ts';
 
 export function instance(id: string, port = 8080): Instance {

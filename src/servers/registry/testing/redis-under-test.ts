@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { createClient } from 'redis';
-import { RedisStore, redisAddress } from '../../../registry/index.ts';
+import { RedisStore, redisAddress } from '../../../network/registry/index.ts';
 import { host } from './registry-under-test.ts';
 
 /** The Redis that tests use. */

@@ -1,7 +1,7 @@
 import * as http from 'node:http';
-import { nodeHost } from '../../../host/node/index.ts';
-import { type RunningService, startService } from '../../../service/index.ts';
-import { createLogger } from '../../../telemetry/index.ts';
+import { type RunningService, startService } from '../../../application/service/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { type RegistryServiceOptions, registryService } from '../service.ts';
 
 export const host = nodeHost({ faultsAllowed: true });

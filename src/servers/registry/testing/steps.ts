@@ -1,4 +1,4 @@
-import type { Instance, InstanceState } from '../../../calls/index.ts';
+import type { Instance, InstanceState } from '../../../network/calls/index.ts';
 
 /** What an instance goes through, life after life. Each step has a number of its own, so none is mistaken. */
 const states: readonly (InstanceState | 'gone')[] = ['starting', 'ready', 'draining', 'gone'];

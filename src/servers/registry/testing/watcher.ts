@@ -1,5 +1,5 @@
-import type { DiscoveryView, Instance } from '../../../calls/index.ts';
-import { createRegistryClient, type RegistryClient } from '../../../registry/index.ts';
+import type { DiscoveryView, Instance } from '../../../network/calls/index.ts';
+import { createRegistryClient, type RegistryClient } from '../../../network/registry/index.ts';
 import { host } from './registry-under-test.ts';
 import { endOf, service, stateAt, stepOf } from './steps.ts';
 

@@ -1,4 +1,4 @@
-import type { Setting, Settings } from '../../../../service/index.ts';
+import type { Setting, Settings } from '../../../../application/service/index.ts';
 import type { EffectiveConfig } from '../../effective.ts';
 
 const groups: readonly (readonly [name: keyof Settings, title: string])[] = [

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import type { SystemList } from '../../../../control/index.ts';
+import type { SystemList } from '../../../../operations/control/index.ts';
 import { tellOutcome } from '../live/act.ts';
 import { cell, useCell } from '../live/cell.ts';
 import { now } from '../live/now.ts';

@@ -1,4 +1,4 @@
-import type { SystemRow } from '../../../../control/index.ts';
+import type { SystemRow } from '../../../../operations/control/index.ts';
 
 /** Returns the system with the most drills, which is shown first. */
 export const mostDrilled = (systems: readonly SystemRow[]): SystemRow | undefined =>

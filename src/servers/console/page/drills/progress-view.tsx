@@ -1,4 +1,4 @@
-import type { DrillReport, Phase } from '../../../../control/index.ts';
+import type { DrillReport, Phase } from '../../../../operations/control/index.ts';
 import type { Mark } from '../../wire.ts';
 import { Chart } from '../parts/chart.tsx';
 import { clock, count, duration, rate } from '../parts/format.ts';

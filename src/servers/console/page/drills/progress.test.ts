@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { DrillEvent } from '../../../../control/index.ts';
+import type { DrillEvent } from '../../../../operations/control/index.ts';
 import { progressOf } from './progress.ts';
 
 const begun: DrillEvent = { type: 'begun', atMs: 0, drill: 'kill', system: 'shop' };

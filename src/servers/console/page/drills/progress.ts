@@ -1,4 +1,4 @@
-import type { DrillEvent, DrillReport, Phase } from '../../../../control/index.ts';
+import type { DrillEvent, DrillReport, Phase } from '../../../../operations/control/index.ts';
 import type { Mark } from '../../wire.ts';
 import { limits } from '../limits.ts';
 

@@ -1,5 +1,5 @@
 import { memo, useState } from 'react';
-import type { Action } from '../../../../control/index.ts';
+import type { Action } from '../../../../operations/control/index.ts';
 import type { CallerConcern, InstanceRow } from '../../wire.ts';
 import { act } from '../live/act.ts';
 import { useCell } from '../live/cell.ts';

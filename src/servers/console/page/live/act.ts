@@ -1,4 +1,4 @@
-import type { Action, ActResponse } from '../../../../control/index.ts';
+import type { Action, ActResponse } from '../../../../operations/control/index.ts';
 import { cell } from './cell.ts';
 import { request } from './request.ts';
 

@@ -1,4 +1,4 @@
-import type { DrillEvent } from '../../../../control/index.ts';
+import type { DrillEvent } from '../../../../operations/control/index.ts';
 import { applied } from '../../core/difference.ts';
 import type { StreamEvents } from '../../wire.ts';
 import { type Cell, cell } from './cell.ts';

@@ -1,4 +1,4 @@
-import type { KeyVersion } from '../../../../causal-store/index.ts';
+import type { KeyVersion } from '../../../../storage/causal-store/index.ts';
 import type { KeyVersions } from '../../versions.ts';
 import { useCell } from '../live/cell.ts';
 import { useBeat } from '../live/use-beat.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { must } from '../../../../std/index.ts';
+import { must } from '../../../../foundation/std/index.ts';
 import type { EdgeRow, InstanceRow } from '../../wire.ts';
 import { layOut, nodeWidth } from './layout.ts';
 

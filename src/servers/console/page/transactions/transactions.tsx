@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import type { TransactionDetails } from '../../../../transactions/index.ts';
+import type { TransactionDetails } from '../../../../application/transactions/index.ts';
 import type { ListedTransaction, TransactionList } from '../../transactions.ts';
 import type { InstanceRow } from '../../wire.ts';
 import { notice, tellOutcome } from '../live/act.ts';

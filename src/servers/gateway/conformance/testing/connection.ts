@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { MessageStream } from '../../../../http1/testing/index.ts';
+import { MessageStream } from '../../../../network/http1/testing/index.ts';
 
 /** The timeout for a subject that neither responds nor closes. */
 const waitMsMax = 5_000;

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { nodeHost } from '../../../../host/node/index.ts';
-import { startService } from '../../../../service/index.ts';
+import { startService } from '../../../../application/service/index.ts';
+import { nodeHost } from '../../../../foundation/host/node/index.ts';
 import { fixedSource } from '../../config/index.ts';
 import { gateway } from '../../service.ts';
 import type { ReceivedRequest, Subject } from './probe.ts';

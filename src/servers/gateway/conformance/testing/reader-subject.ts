@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { type Message, MessageStream } from '../../../../http1/testing/index.ts';
+import { type Message, MessageStream } from '../../../../network/http1/testing/index.ts';
 import type { ReceivedRequest, Subject } from './probe.ts';
 
 const bodyBytesMax = 1024 * 1024;

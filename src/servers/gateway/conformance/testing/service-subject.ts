@@ -1,5 +1,5 @@
-import { nodeHost } from '../../../../host/node/index.ts';
-import { defineService, startService } from '../../../../service/index.ts';
+import { defineService, startService } from '../../../../application/service/index.ts';
+import { nodeHost } from '../../../../foundation/host/node/index.ts';
 import type { ReceivedRequest, Subject } from './probe.ts';
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];

@@ -1,4 +1,4 @@
-import { defineSaga, defineTransactionRoute } from '../../../../transactions/index.ts';
+import { defineSaga, defineTransactionRoute } from '../../../../application/transactions/index.ts';
 
 const nap = defineSaga<number>('nap').sleep('nap', ({ input }) => input);
 

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Prng } from '../../../../std/index.ts';
+import type { Prng } from '../../../../foundation/std/index.ts';
 import { Connection } from '../../conformance/testing/connection.ts';
 import { gatewayProcess } from '../../testing/gateway-process.ts';
 

@@ -1,9 +1,14 @@
 import { once } from 'node:events';
 import { createServer, METHODS, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { type Message, MessageStream, mutated, mutatedMessages } from '../../../../http1/testing/index.ts';
-import { Prng } from '../../../../std/index.ts';
-import { pick } from '../../../../std/testing/index.ts';
+import { Prng } from '../../../../foundation/std/index.ts';
+import { pick } from '../../../../foundation/std/testing/index.ts';
+import {
+  type Message,
+  MessageStream,
+  mutated,
+  mutatedMessages,
+} from '../../../../network/http1/testing/index.ts';
 import { cases } from '../../conformance/testing/cases/index.ts';
 import { Connection } from '../../conformance/testing/connection.ts';
 import { normalisePath } from '../../core/path.ts';

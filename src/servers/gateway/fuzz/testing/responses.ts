@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import { type Message, MessageStream, mutatedMessages } from '../../../../http1/testing/index.ts';
-import { Prng } from '../../../../std/index.ts';
-import { pick } from '../../../../std/testing/index.ts';
+import { Prng } from '../../../../foundation/std/index.ts';
+import { pick } from '../../../../foundation/std/testing/index.ts';
+import { type Message, MessageStream, mutatedMessages } from '../../../../network/http1/testing/index.ts';
 import { Connection } from '../../conformance/testing/connection.ts';
 import { expectMarker, Fault, type Fuzz, markerAnswer } from './fuzz.ts';
 

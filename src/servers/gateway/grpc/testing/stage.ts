@@ -1,9 +1,9 @@
 import * as http2 from 'node:http2';
 import { createClient } from '@connectrpc/connect';
-import { createCalls, fixedDiscovery, instanceAt } from '../../../../calls/index.ts';
-import { KeySet } from '../../../../identity/index.ts';
-import { type ServiceUnderTest, startUnderTest } from '../../../../service/testing/index.ts';
-import type { GatewayConfig, RouteTerms } from '../../../../topology/index.ts';
+import { type ServiceUnderTest, startUnderTest } from '../../../../application/service/testing/index.ts';
+import { createCalls, fixedDiscovery, instanceAt } from '../../../../network/calls/index.ts';
+import { KeySet } from '../../../../network/identity/index.ts';
+import type { GatewayConfig, RouteTerms } from '../../../../operations/topology/index.ts';
 import { ActiveConfig } from '../../active-config.ts';
 import { gatewayDefaults, gatewayRules } from '../../config/index.ts';
 import { ConnectionPool } from '../../forward/pool.ts';

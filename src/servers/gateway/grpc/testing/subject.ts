@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { type GrpcCall, GrpcServer, grpcService, serverOptions } from '../../../../grpc/index.ts';
-import { textService } from '../../../../grpc/testing/index.ts';
-import { nodeHost } from '../../../../host/node/index.ts';
+import { nodeHost } from '../../../../foundation/host/node/index.ts';
+import { type GrpcCall, GrpcServer, grpcService, serverOptions } from '../../../../network/grpc/index.ts';
+import { textService } from '../../../../network/grpc/testing/index.ts';
 
 export const host = nodeHost({ faultsAllowed: false });
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import type { ServiceProcess } from '../../../../service/testing/index.ts';
+import type { ServiceProcess } from '../../../../application/service/testing/index.ts';
 import { gatewayProcess } from '../../testing/gateway-process.ts';
 
 /** In MiB, of the process of the gateway alone: `before` the load, and at most `during` it. */

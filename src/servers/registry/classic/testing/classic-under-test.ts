@@ -1,7 +1,7 @@
 import * as http from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { startService, type Variables } from '../../../../service/index.ts';
-import { createLogger } from '../../../../telemetry/index.ts';
+import { startService, type Variables } from '../../../../application/service/index.ts';
+import { createLogger } from '../../../../foundation/telemetry/index.ts';
 import { registryService } from '../../service.ts';
 import { host, type RegistryResponse, RegistryUnderTest } from '../../testing/registry-under-test.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { limits } from '../../../../registry/index.ts';
+import { limits } from '../../../../network/registry/index.ts';
 import type { Enrolment, Enrolments } from '../enrolments.ts';
 import { type Closable, onStage } from './on-stage.ts';
 

@@ -1,4 +1,0 @@
-import { newSqlite } from '../database/testing/index.ts';
-import { eventsAcceptance } from './testing/events-acceptance.ts';
-
-eventsAcceptance(newSqlite);

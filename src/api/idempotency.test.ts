@@ -1,4 +1,0 @@
-import { newSqlite } from '../database/testing/index.ts';
-import { idempotencyAcceptance } from './testing/acceptance.ts';
-
-idempotencyAcceptance(newSqlite);

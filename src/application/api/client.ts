@@ -1,0 +1,126 @@
+import type { InputOf, OutputOf } from '../../foundation/schema/index.ts';
+import { type ErrorCode, errorCodes, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import type { RequestOptions, ResponsePreferences } from '../../network/calls/index.ts';
+import type { Api, Binding, Operation } from './contract.ts';
+import { ApiError, InvalidInput } from './errors.ts';
+import { type ErrorEnvelope, type User, userHeader } from './wire.ts';
+
+/** Sends one request to a service. `calls.request` is such a function. */
+export type Send = (service: string, request: RequestOptions) => Promise<Received>;
+
+interface Received {
+  readonly status: number;
+  readonly headers?: Readonly<Record<string, unknown>>;
+  json(): unknown;
+}
+
+export interface CallOptions extends ResponsePreferences, Pick<RequestOptions, 'signal' | 'headers'> {
+  /** The user on whose behalf the call is made. */
+  readonly user?: (Pick<User, 'id'> & Partial<User>) | undefined;
+}
+
+/** The type of a value after a round trip through JSON. */
+type Json<T> = T extends { toJSON(): infer Text }
+  ? Text
+  : T extends object
+    ? { [Key in keyof T]: Json<T[Key]> }
+    : T;
+
+/** The union of the failures that an operation declares. */
+export type ErrorOf<Op extends Operation> = {
+  [Reason in keyof Op['errors'] & string]: ApiError<Reason, Json<OutputOf<Op['errors'][Reason]>>>;
+}[keyof Op['errors'] & string];
+
+export type Result<Op extends Operation> =
+  | { readonly ok: true; readonly value: Json<OutputOf<Op['output']>>; readonly error?: undefined }
+  | { readonly ok: false; readonly error: ErrorOf<Op> };
+
+export interface Call<Op extends Operation> {
+  /** Rejects with an `ApiError` for a declared failure, and with a `HoldfastError` for any other. */
+  (input: InputOf<Op['input']>, options?: CallOptions): Promise<Json<OutputOf<Op['output']>>>;
+  /** The same call, but a declared failure is returned, with its type. */
+  result(input: InputOf<Op['input']>, options?: CallOptions): Promise<Result<Op>>;
+}
+
+export type Client<A extends Api> = {
+  readonly [Name in keyof A['operations']]: Call<A['operations'][Name]>;
+};
+
+export type Clients<Uses extends Readonly<Record<string, Api>>> = {
+  readonly [Name in keyof Uses]: Client<Uses[Name]>;
+};
+
+/** Creates a typed client. Internal operations, and calls on behalf of a user, need `clusterKey`. */
+export function createClient<A extends Api>(api: A, send: Send, clusterKey?: string): Client<A> {
+  const keyHeaders = clusterKey === undefined ? undefined : { [keyHeader]: clusterKey };
+  const methods = api.bindings.map((binding) => {
+    const { name, method, isRetryable: idempotent } = binding;
+    const ownHeaders = binding.isPublic ? undefined : keyHeaders;
+    const anonymous = { route: `${method} ${binding.path}` };
+    const call = async (input: unknown, options?: CallOptions): Promise<unknown> => {
+      const { path, json } = encode(binding, input);
+      const user = options?.user && encodeUser(options.user);
+      const given = user === undefined ? ownHeaders : { ...keyHeaders, [userHeader]: user };
+      const headers = options?.headers === undefined ? given : { ...options.headers, ...given };
+      const needsHttp = options?.headers !== undefined || options?.responseBytesMax !== undefined;
+      const link = needsHttp ? undefined : user === undefined ? anonymous : { ...anonymous, user };
+      const response = await send(api.name, { idempotent, ...options, method, path, json, headers, link });
+      if (response.status === 200) return response.json();
+      if (response.status !== 204) throw errorOf(response, `${api.name}.${name}`);
+      return undefined;
+    };
+    const result = (input: unknown, options?: CallOptions): Promise<unknown> =>
+      call(input, options).then(
+        (value) => ({ ok: true, value }),
+        (error: unknown) => {
+          const isDeclared = error instanceof ApiError && binding.operation.errors?.[error.reason];
+          return isDeclared ? { ok: false, error } : Promise.reject(error);
+        },
+      );
+    return [name, Object.assign(call, { result })];
+  });
+  return Object.fromEntries(methods) as Client<A>;
+}
+
+const encodeUser = ({ id, claims = {} }: NonNullable<CallOptions['user']>): string =>
+  Buffer.from(JSON.stringify({ id, claims })).toString('base64url');
+
+function encode({ path, params, hasBody }: Binding, input: unknown): { path: string; json?: unknown } {
+  if (hasBody && params.length === 0) return { path, json: input };
+  const fields = JSON.parse(JSON.stringify(input ?? {})) as Record<string, unknown>;
+  const filled = path.replaceAll(/:(\w+)/g, (_, field: string) => {
+    const text = textOf(fields[field] ?? '');
+    delete fields[field];
+    if (!/^\.{0,2}$/.test(text)) return encodeURIComponent(text);
+    const message = `cannot be "${text}", because it is a segment of the path`;
+    throw new InvalidInput(`Invalid input: ${field} ${message}.`, [{ field, message }]);
+  });
+  if (hasBody) return { path: filled, json: fields };
+  const query = new URLSearchParams();
+  for (const [field, value] of Object.entries(fields)) {
+    for (const item of [value].flat()) query.append(field, textOf(item));
+  }
+  return { path: query.size === 0 ? filled : `${filled}?${query}` };
+}
+
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+
+function errorOf(response: Received, operation: string): HoldfastError {
+  const { code = '', message, fields, reason, data } = envelopeOf(response);
+  const text = message ?? `${operation} responded with status ${response.status}.`;
+  if (reason !== undefined) return new ApiError(reason, data, text);
+  if (fields !== undefined) return new InvalidInput(text, fields);
+  const retryAfterS = Number(response.headers?.['retry-after']);
+  return new HoldfastError(Object.hasOwn(errorCodes, code) ? (code as ErrorCode) : 'unknown', text, {
+    answered: true,
+    ...(retryAfterS >= 0 && { retryAfterMs: retryAfterS * 1_000 }),
+  });
+}
+
+function envelopeOf(response: Received): Partial<ErrorEnvelope['error']> {
+  try {
+    return (response.json() as ErrorEnvelope).error ?? {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,191 @@
+import { randomUUID } from 'node:crypto';
+import { after } from '../../../foundation/host/index.ts';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
+import {
+  type Calls,
+  createCalls,
+  type Discovery,
+  type DiscoveryView,
+  instanceAt,
+} from '../../../network/calls/index.ts';
+import type { AnyTables, Database } from '../../../storage/database/index.ts';
+import { newSqlite, type TestPlace } from '../../../storage/database/testing/index.ts';
+import { type EventsStatus, eventsPath } from '../../events/index.ts';
+import {
+  type RunningService,
+  type ServiceContext,
+  type ServiceDefinition,
+  startService,
+  type Variables,
+} from '../../service/index.ts';
+import { type Client, createClient } from '../client.ts';
+import type { Api } from '../contract.ts';
+
+export interface StartServicesOptions {
+  /** Environment variables for all services. Only errors are logged unless `LOG_LEVEL` is set. */
+  readonly env?: Variables | undefined;
+  /** Creates the empty database of a service. The default is `newSqlite`. */
+  readonly database?: (() => Promise<TestPlace>) | undefined;
+}
+
+/** Starts services on free ports. A definition that is listed twice gets two instances with one database. */
+export async function startServices(
+  definitions: readonly ServiceDefinition[],
+  options: StartServicesOptions = {},
+): Promise<TestServices> {
+  const services = new TestServices(options, new Set(definitions.map(({ name }) => name)));
+  try {
+    for (const definition of definitions) await services.start(definition);
+    return services;
+  } catch (error) {
+    await services.stop();
+    throw error;
+  }
+}
+
+interface Started {
+  readonly service: RunningService;
+  readonly context: ServiceContext;
+}
+
+export class TestServices {
+  readonly clusterKey: string;
+  readonly #options: StartServicesOptions;
+  readonly #host = nodeHost({ faultsAllowed: false });
+  readonly #calls: Calls;
+  /** Calls to these wait until they have started. */
+  readonly #expected: Set<string>;
+  readonly #places = new Map<string, TestPlace>();
+  readonly #watchers = new Set<() => void>();
+  #started: readonly Started[] = [];
+
+  readonly #discovery: Discovery = {
+    watch: (name, listener) => {
+      const notify = (): void => listener(this.#view(name));
+      this.#watchers.add(notify);
+      notify();
+      return () => this.#watchers.delete(notify);
+    },
+  };
+
+  constructor(options: StartServicesOptions, expected: Set<string>) {
+    this.clusterKey = options.env?.CLUSTER_KEY ?? randomUUID();
+    this.#options = options;
+    this.#expected = expected;
+    this.#calls = createCalls({ host: this.#host, discovery: this.#discovery, links: this });
+  }
+
+  /** Returns a typed client. A call may take 10 s, unless it sets `timeoutMs`. */
+  client<A extends Api>(api: A): Client<A> {
+    return createClient(
+      api,
+      (service, request) => this.#calls.request(service, { timeoutMs: 10_000, ...request }),
+      this.clusterKey,
+    );
+  }
+
+  /** Returns the base URL of a service, for `fetch`. */
+  address(name: string): string {
+    return this.#find(name).service.address;
+  }
+
+  database<Tables = AnyTables>(name: string): Database<Tables> {
+    return this.#find(name).context.database;
+  }
+
+  /** Returns a service's lag and dead letters, or undefined if it uses no events. */
+  async events(name: string): Promise<EventsStatus | undefined> {
+    const headers = { [keyHeader]: this.clusterKey };
+    const response = await fetch(this.address(name) + eventsPath, { headers });
+    const body = await response.json();
+    if (response.ok || response.status === 404) return response.ok ? (body as EventsStatus) : undefined;
+    throw new HoldfastError('unavailable', `${name} responded ${response.status}: ${JSON.stringify(body)}`);
+  }
+
+  /** Resolves when the running consumers have handled every event, or have made it a dead letter. */
+  async delivered(timeoutMs = 10_000): Promise<void> {
+    const { clock } = this.#host;
+    const endMs = clock.nowMs() + timeoutMs;
+    // The pause grows, because each round queries the databases that the consumers are working on.
+    for (let previous = '', round = 1; ; await after(clock, Math.min(10 * round++, 250))) {
+      const names = [...new Set(this.#started.map(({ service }) => service.name))];
+      const all = await Promise.all(names.map((name) => this.events(name)));
+      const heads = all.map((status) => status?.log?.head ?? 0);
+      const busy = all
+        .flatMap((status) => status?.consumers ?? [])
+        .filter(
+          ({ source, position, retrying }) =>
+            retrying > 0 || position < (heads[names.indexOf(source)] ?? 0),
+        );
+      // A handler may have published more after its service was polled, so two rounds must agree.
+      if (busy.length === 0 && previous === JSON.stringify(heads)) return;
+      previous = busy.length === 0 ? JSON.stringify(heads) : '';
+      if (clock.nowMs() < endMs) continue;
+      const states = busy.map(({ name, retrying }) => `${name} (${retrying} retrying)`).join(', ');
+      throw new HoldfastError(
+        'deadline_exceeded',
+        `Events are undelivered after ${timeoutMs} ms: ${states}.`,
+      );
+    }
+  }
+
+  /** Starts one more instance. A service that was stopped gets its database back. */
+  async start(definition: ServiceDefinition): Promise<void> {
+    const { name } = definition;
+    const { database = newSqlite, env: given } = this.#options;
+    if (definition.database !== undefined && !this.#places.has(name))
+      this.#places.set(name, await database());
+    const own = { HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: this.clusterKey, ...this.#places.get(name)?.env };
+    const seen = Promise.withResolvers<ServiceContext>();
+    const http: ServiceDefinition['http'] = (app, context) => {
+      seen.resolve(context);
+      return definition.http?.(app, context);
+    };
+    const env = { LOG_LEVEL: 'error', ...given, ...own };
+    const service = await startService(
+      { ...definition, http },
+      { host: this.#host, env, discovery: this.#discovery },
+    );
+    this.#expected.delete(name);
+    this.#set([...this.#started, { service, context: await seen.promise }]);
+  }
+
+  /** Stops the instances of one service. Without a name it stops all, and removes their databases. */
+  async stop(name?: string): Promise<void> {
+    const stopping = this.#started.filter(({ service }) => name === undefined || service.name === name);
+    this.#set(this.#started.filter((each) => !stopping.includes(each)));
+    await Promise.all(stopping.map(({ service }) => service.drain()));
+    if (name !== undefined) return;
+    await this.#calls.close();
+    await Promise.all([...this.#places.values()].map((place) => place.remove()));
+    this.#places.clear();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  #set(started: readonly Started[]): void {
+    this.#started = started;
+    for (const notify of this.#watchers) notify();
+  }
+
+  #view(name: string): DiscoveryView {
+    if (this.#expected.has(name)) return { status: 'asking' };
+    const instances = this.#started
+      .filter(({ service }) => service.name === name)
+      .map(({ service }) => ({
+        ...instanceAt(name, service.address),
+        id: service.instance,
+        metadata: service.metadata,
+      }));
+    return { status: 'known', instances };
+  }
+
+  #find(name: string): Started {
+    const found = this.#started.find(({ service }) => service.name === name);
+    if (found !== undefined) return found;
+    throw new HoldfastError('not_found', `${name} is not running: pass it to startServices.`);
+  }
+}

@@ -1,0 +1,35 @@
+import type { FieldProblem } from '../../foundation/schema/index.ts';
+
+/** The body of every error response. */
+export interface ErrorEnvelope {
+  readonly error: {
+    readonly code: string;
+    readonly message: string;
+    /** Set for invalid input. */
+    readonly fields?: readonly FieldProblem[] | undefined;
+    /** Set for a declared failure. */
+    readonly reason?: string | undefined;
+    readonly data?: unknown;
+  };
+}
+
+/** A verified caller. */
+export interface User {
+  /** The `sub` claim of the user's token. */
+  readonly id: string;
+  readonly claims: Readonly<Record<string, unknown>>;
+}
+
+export { operationsPath, userHeader } from '../../foundation/std/index.ts';
+
+/** @internal */
+export interface OperationSummary {
+  readonly name: string;
+  readonly method: string;
+  readonly path: string;
+  readonly isPublic: boolean;
+  readonly auth: string;
+  readonly isRetryable: boolean;
+  readonly errors: readonly string[];
+  readonly summary: string | undefined;
+}

@@ -1,0 +1,67 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import { limits } from '../limits.ts';
+import type { ConsumerPlan } from '../options.ts';
+import { inTransaction, nextVersion, ownTables } from '../schema.ts';
+import type { ConsumerStatus, StoredEvent } from '../wire.ts';
+import { PartitionStore } from './store.ts';
+
+export async function consumerStatus(
+  service: string,
+  { name: consumer, source }: ConsumerPlan,
+  { database }: ServiceContext,
+): Promise<ConsumerStatus> {
+  const tables = ownTables(database);
+  // The cursor is read first: an event that it has passed is then either handled or counted below.
+  const { position } = await tables
+    .selectFrom('holdfast_event_cursors')
+    .select(({ fn }) => fn.min('position').as('position'))
+    .where((eb) => eb.and({ service, consumer }))
+    .executeTakeFirstOrThrow();
+  const parked = tables.selectFrom('holdfast_event_parked').where((eb) => eb.and({ service, consumer }));
+  const rows = await parked
+    .select(({ fn }) => ['state', fn.countAll<number>().as('count')])
+    .groupBy('state')
+    .execute();
+  const counts = { retrying: 0, waiting: 0, dead: 0 };
+  for (const { state, count } of rows) counts[state] = count;
+  const dead = parked
+    .select(['id', 'event', 'attempts', 'error'])
+    .where('state', '=', 'dead')
+    .orderBy('id');
+  const listed = counts.dead === 0 ? [] : await dead.limit(limits.deadLettersListedMax).execute();
+  const deadLetters = listed.map(({ event, ...row }) => {
+    const { name, key, payload } = JSON.parse(event) as StoredEvent;
+    return { ...row, name, key, payload: payload.slice(0, limits.errorLengthMax) };
+  });
+  return { name: consumer, source, position, ...counts, deadLetters };
+}
+
+/** Retries or discards one dead letter of a service, or up to a batch of all. Returns how many. */
+export function resolveDeadLetters(
+  service: string,
+  action: 'retry' | 'skip',
+  id: number | 'all',
+  context: ServiceContext,
+): Promise<number> {
+  const nowMs = Math.floor(context.host.clock.wallMs());
+  return inTransaction(context.database, async (tx) => {
+    const dead = tx.selectFrom('holdfast_event_parked').where((eb) => eb.and({ service, state: 'dead' }));
+    const chosen = id === 'all' ? dead : dead.where('id', '=', id);
+    // This locks the partitions, and stops a worker that is about to park an event behind these.
+    await tx
+      .updateTable('holdfast_event_cursors')
+      .set({ version: nextVersion })
+      .where('service', '=', service)
+      .execute();
+    const rows = await chosen.select(['id', 'consumer', 'part', 'key']).limit(limits.batchMax).execute();
+    if (rows.length === 0 && id !== 'all')
+      throw new HoldfastError('not_found', `${service} has no dead letter ${id}.`);
+    for (const { id, consumer, part, key } of rows) {
+      const store = new PartitionStore({ service, consumer, part }, context);
+      if (action === 'skip') await store.release(tx, key, id, nowMs);
+      else await store.update(tx, id, { state: 'retrying', attempts: 0, due: nowMs, error: '' });
+    }
+    return rows.length;
+  });
+}

@@ -1,0 +1,96 @@
+import type { Kysely } from 'kysely';
+import { describeProblems, validate } from '../../../foundation/schema/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import { limits } from '../limits.ts';
+import type { ConsumerPlan } from '../options.ts';
+import { inTransaction, ownTables, type Tables } from '../schema.ts';
+import type { StoredEvent } from '../wire.ts';
+import { StaleCursor } from './store.ts';
+
+/** Records that the first `count` events have been handled. */
+export type Commit = (tx: Kysely<Tables>, count: number) => Promise<void>;
+
+/** The first `count` events are committed. `failure`, if set, is that of the next one. */
+export interface Delivered {
+  readonly count: number;
+  readonly failure?: { readonly error: unknown } | undefined;
+}
+
+/** Runs a consumer's handler on batches of events. */
+export class Delivery {
+  readonly #plan: ConsumerPlan;
+  readonly #scope: ServiceContext;
+
+  constructor(plan: ConsumerPlan, scope: ServiceContext) {
+    this.#plan = plan;
+    this.#scope = scope;
+  }
+
+  /** Handles and commits as many events as fit into one batch. Rejects if no event is to blame. */
+  async deliver(events: readonly StoredEvent[], commit: Commit): Promise<Delivered> {
+    if (this.#plan.isTransactional && events.length > 0) return this.#inTransaction(events, commit);
+    const delivered = await this.#handleEach(events, this.#scope);
+    if (delivered.count > 0 || events.length === 0) {
+      await inTransaction(this.#scope.database, (tx) => commit(tx, delivered.count));
+    }
+    return delivered;
+  }
+
+  /** A failure rolls back the whole batch, so it is narrowed down until the first event is to blame. */
+  async #inTransaction(events: readonly StoredEvent[], commit: Commit): Promise<Delivered> {
+    let last: Delivered | undefined;
+    try {
+      return await this.#scope.database.transaction().execute(async (tx) => {
+        last = await this.#handleEach(
+          events,
+          Object.assign(Object.create(this.#scope), this.#scope, { tx }),
+        );
+        if (last.failure !== undefined) throw last.failure.error;
+        await commit(ownTables(tx), last.count);
+        return last;
+      });
+    } catch (error) {
+      if (last === undefined || error instanceof StaleCursor) throw error;
+      // If the commit failed, any of the handlers may have caused it.
+      const size = last.failure === undefined ? Math.floor(last.count / 2) : last.count;
+      return size === 0
+        ? { count: 0, failure: { error } }
+        : this.#inTransaction(events.slice(0, size), commit);
+    }
+  }
+
+  async #handleEach(events: readonly StoredEvent[], context: object): Promise<Delivered> {
+    const { host, handleMessage } = this.#scope;
+    const endMs = host.clock.nowMs() + limits.batchMs;
+    let count = 0;
+    for (const event of events) {
+      try {
+        await handleMessage({ name: event.name, traceparent: event.trace }, () =>
+          this.#handle(event, context),
+        );
+      } catch (error) {
+        return { count, failure: { error } };
+      }
+      count += 1;
+      if (host.clock.nowMs() >= endMs) break;
+    }
+    return { count };
+  }
+
+  async #handle({ id, name, key, payload, created }: StoredEvent, context: object): Promise<void> {
+    const { types, run, timeoutMs } = this.#plan;
+    const type = types.get(name);
+    if (type === undefined) throw new Error(`The consumer no longer lists ${name}.`);
+    const checked = await validate(type.payload, JSON.parse(payload));
+    if (checked.problems !== undefined) {
+      throw new Error(`The payload does not match the schema: ${describeProblems(checked.problems)}`);
+    }
+    const handled = run({ id, name, key, payload: checked.value, publishedAtMs: created }, context);
+    const { promise, resolve, reject } = Promise.withResolvers<unknown>();
+    const timer = this.#scope.host.clock.setTimer(timeoutMs, () =>
+      reject(new Error(`The handler did not finish within ${timeoutMs} ms.`)),
+    );
+    Promise.resolve(handled).then(resolve, reject);
+    await promise.finally(() => timer.cancel());
+  }
+}

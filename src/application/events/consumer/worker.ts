@@ -1,0 +1,192 @@
+import type { Kysely } from 'kysely';
+import { describeError, must } from '../../../foundation/std/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import { limits } from '../limits.ts';
+import type { EventMetrics } from '../metrics.ts';
+import type { ConsumerPlan } from '../options.ts';
+import { pause, repeat, type Task } from '../repeat.ts';
+import { inTransaction, type Tables } from '../schema.ts';
+import type { Page, Pull, StoredEvent } from '../wire.ts';
+import { Delivery } from './delivery.ts';
+import { type Cursor, type CursorRow, type Failed, PartitionStore, StaleCursor } from './store.ts';
+
+export interface WorkerParts {
+  readonly service: string;
+  /** The service's context, which handlers get. */
+  readonly scope: ServiceContext;
+  readonly metrics: EventMetrics;
+  pull(source: string, pull: Pull, signal: AbortSignal): Promise<Page>;
+}
+
+/**
+ * Consumes one partition. An event that fails is parked at once, the later events of its key are parked
+ * behind it, and the cursor moves on. Every transaction saves the cursor with its next version, so of two
+ * workers that both believe they own the partition only one commits.
+ */
+export class PartitionWorker {
+  readonly #plan: ConsumerPlan;
+  readonly #part: number;
+  readonly #parts: WorkerParts;
+  readonly #store: PartitionStore;
+  readonly #delivery: Delivery;
+  readonly #task: Task;
+  #outage: { readonly sinceMs: number; isLogged: boolean } | undefined;
+
+  constructor(plan: ConsumerPlan, part: number, parts: WorkerParts) {
+    const { service, scope } = parts;
+    this.#plan = plan;
+    this.#part = part;
+    this.#parts = parts;
+    this.#store = new PartitionStore({ service, consumer: plan.name, part }, scope);
+    this.#delivery = new Delivery(plan, scope);
+    this.#task = repeat(scope.host.clock, limits.recoverMs, (signal) =>
+      this.#run(signal).catch((error: unknown) => {
+        if (!signal.aborted && !(error instanceof StaleCursor)) this.#report(error);
+      }),
+    );
+  }
+
+  close(): Promise<void> {
+    return this.#task.close();
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    const { name, source, types, partitions: parts } = this.#plan;
+    const { service, scope } = this.#parts;
+    const own = { consumer: `${service}/${name}`, names: [...types.keys()], part: this.#part, parts };
+    let cursor = await this.#store.load();
+    while (!signal.aborted) {
+      cursor = await this.#retryDue(cursor, signal);
+      const { stream, position: after } = cursor.row;
+      const waitMs = Math.max(0, Math.min(limits.waitMs, cursor.dueMs - this.#nowMs()));
+      const page = await this.#parts.pull(source, { ...own, stream, after, waitMs }, signal);
+      const nextPullMs = scope.host.clock.nowMs() + limits.pullIntervalMs;
+      cursor = await this.#store.load();
+      const isCurrent = cursor.row.position === after && cursor.row.stream === stream;
+      if (isCurrent && (page.next !== after || page.stream !== stream)) {
+        cursor = await this.#consume(cursor, page, signal);
+      }
+      if (this.#outage?.isLogged) scope.log.info('consuming events again', { consumer: name });
+      this.#outage = undefined;
+      const restMs = nextPullMs - scope.host.clock.nowMs();
+      if (page.next - after < limits.batchMax && restMs > 0) await pause(scope.host.clock, restMs, signal);
+    }
+  }
+
+  async #consume(cursor: Cursor, page: Page, signal: AbortSignal): Promise<Cursor> {
+    this.#reportGap(cursor.row, page);
+    const store = this.#store;
+    const blocked = cursor.hasParked ? await store.blockedKeys(page.events) : new Set<string>();
+    let { row } = cursor;
+    let rest = page.events;
+    const rowAt = (position: number): CursorRow => ({
+      ...row,
+      stream: page.stream,
+      position,
+      version: row.version + 1,
+    });
+    const save = async (tx: Kysely<Tables>, position: number): Promise<void> => {
+      await store.save(tx, rowAt(position));
+      await store.park(
+        tx,
+        rest.filter((event) => event.position <= position && blocked.has(event.key)),
+      );
+    };
+    const saved = (position: number): void => {
+      row = rowAt(position);
+      rest = rest.filter((event) => event.position > position);
+    };
+    do {
+      const free = rest.filter(({ key }) => !blocked.has(key));
+      const before = (index: number): number => (free[index]?.position ?? page.next + 1) - 1;
+      const { count, failure } = await this.#delivery.deliver(free, (tx, count) => save(tx, before(count)));
+      if (count > 0 || failure === undefined) saved(before(count));
+      this.#parts.metrics.handled(this.#plan.name, free.slice(0, count));
+      if (failure === undefined) continue;
+      const event = must(free[count], 'the failed event');
+      await this.#recordFailure(event, 1, failure.error, async (tx, failed) => {
+        await save(tx, event.position);
+        await store.park(tx, [event], failed);
+      });
+      saved(event.position);
+      blocked.add(event.key);
+    } while (rest.length > 0 && !signal.aborted);
+    return blocked.size > 0 ? store.load() : { ...cursor, row };
+  }
+
+  /** Retries for a bounded time, so that failing keys cannot starve the others. */
+  async #retryDue(given: Cursor, signal: AbortSignal): Promise<Cursor> {
+    const [store, endMs] = [this.#store, this.#nowMs() + limits.batchMs];
+    let cursor = given;
+    while (cursor.dueMs <= this.#nowMs() && !signal.aborted) {
+      const parked = await store.due(this.#nowMs());
+      if (parked.length === 0) return store.load();
+      const events = parked.map(({ event }) => event);
+      const { row } = cursor;
+      const { count, failure } = await this.#delivery.deliver(events, async (tx, count) => {
+        const { id, event } = must(parked[count - 1], 'a handled event');
+        await store.save(tx, { ...row, version: row.version + 1 });
+        await store.release(tx, event.key, id, this.#nowMs());
+      });
+      this.#parts.metrics.handled(this.#plan.name, events.slice(0, count));
+      if (failure !== undefined) {
+        const { id, event, attempts } = must(parked[count], 'the failed event');
+        await this.#recordFailure(event, attempts + 1, failure.error, async (tx, failed) => {
+          await store.save(tx, { ...row, version: row.version + (count > 0 ? 2 : 1) });
+          await store.update(tx, id, failed);
+        });
+      }
+      cursor = await store.load();
+      if (this.#nowMs() >= endMs) break;
+    }
+    return cursor;
+  }
+
+  async #recordFailure(
+    event: StoredEvent,
+    attempts: number,
+    cause: unknown,
+    write: (tx: Kysely<Tables>, failed: Failed) => Promise<void>,
+  ): Promise<void> {
+    const { name: consumer, attemptsMax, backoffMs } = this.#plan;
+    const { database, host, log } = this.#parts.scope;
+    const isDead = attempts >= attemptsMax;
+    const pauseMs = Math.min(backoffMs * 2 ** (attempts - 1), limits.backoffMsMax);
+    const due = isDead ? null : this.#nowMs() + Math.ceil(pauseMs * (0.75 + host.random.fraction() / 2));
+    // PostgreSQL refuses NUL in a text.
+    const error = describeError(cause).replaceAll('\0', ' ').slice(0, limits.errorLengthMax);
+    await inTransaction(database, (tx) =>
+      write(tx, { state: isDead ? 'dead' : 'retrying', attempts, due, error }),
+    );
+    this.#parts.metrics.failed(consumer);
+    const fields = { consumer, event: event.name, event_id: event.id, attempts, error };
+    if (isDead) log.error({ status: 'dead letter', ...fields });
+    else log.warn({ status: 'event failed', ...fields });
+  }
+
+  #reportGap({ stream }: CursorRow, page: Page): void {
+    const { name: consumer, source } = this.#plan;
+    const { log } = this.#parts.scope;
+    if (stream !== '' && stream !== page.stream) {
+      log.warn({ consumer, error: `${source} has a new database, whose events are read from the start.` });
+    }
+    if (page.missed === 0) return;
+    log.error({
+      consumer,
+      error: `${source} deleted ${page.missed} events after it forgot this consumer.`,
+    });
+  }
+
+  /** A short outage is not logged: services that start together do not find each other at once. */
+  #report(error: unknown): void {
+    const { host, log } = this.#parts.scope;
+    this.#outage ??= { sinceMs: host.clock.nowMs(), isLogged: false };
+    if (this.#outage.isLogged || host.clock.nowMs() - this.#outage.sinceMs < limits.outageMs) return;
+    this.#outage.isLogged = true;
+    log.warn({ status: 'not consuming events', consumer: this.#plan.name, of: this.#plan.source, error });
+  }
+
+  #nowMs(): number {
+    return Math.floor(this.#parts.scope.host.clock.wallMs());
+  }
+}

@@ -1,0 +1,67 @@
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Endpoint, ServiceContext } from '../service/index.ts';
+import { resolveDeadLetters } from './consumer/dead-letters.ts';
+import { limits } from './limits.ts';
+import type { Producer } from './producer/producer.ts';
+import { type EventsStatus, eventsPath, feedPath, type Pull } from './wire.ts';
+
+interface Parts {
+  readonly service: string;
+  readonly producer: Producer | undefined;
+  status(): Promise<EventsStatus>;
+}
+
+/** The feed for consumers, and what `holdfast events` and the console use. */
+export function eventEndpoints({ service, producer, status }: Parts, context: ServiceContext): Endpoint[] {
+  const publishing = (): Producer => {
+    if (producer !== undefined) return producer;
+    throw new HoldfastError('not_found', `${service} publishes no events.`);
+  };
+  const resolve = (action: 'retry' | 'skip') =>
+    internal('POST', `${eventsPath}/${action}`, async ({ id }) => {
+      if (id !== 'all' && !isWhole(id)) throw malformed('{"id":7} or {"id":"all"}');
+      const count = await resolveDeadLetters(service, action, id, context);
+      context.log.info(`${action} dead letters`, { id, count });
+      return { count };
+    });
+  return [
+    internal('GET', eventsPath, status),
+    internal('POST', feedPath, (body) => publishing().pull(pullIn(body))),
+    resolve('retry'),
+    resolve('skip'),
+    internal('POST', `${eventsPath}/forget`, async ({ id }) => {
+      if (typeof id !== 'string') throw malformed('{"id":"mail/receipts"}');
+      if (await publishing().readers.forget(id)) return { count: 1 };
+      throw new HoldfastError('not_found', `${service} has no consumer ${id}.`);
+    }),
+  ];
+}
+
+function internal(
+  method: string,
+  path: string,
+  handle: (body: Record<string, unknown>) => Promise<unknown>,
+): Endpoint {
+  return {
+    method,
+    path,
+    isInternal: true,
+    handle: async ({ body }) => ({ status: 200, body: await handle(Object(body)) }),
+  };
+}
+
+function pullIn(body: Record<string, unknown>): Pull {
+  const { consumer, names, part, parts, stream, after, committed = after, waitMs } = body;
+  const isName = (name: unknown): boolean => typeof name === 'string' && /^[\w./-]{1,200}$/.test(name);
+  const areNames = Array.isArray(names) && names.length > 0 && [consumer, ...names].every(isName);
+  const isPartition = isWhole(part) && isWhole(parts) && part < parts && parts <= limits.partitionsMax;
+  if (areNames && isPartition && typeof stream === 'string' && [after, committed, waitMs].every(isWhole)) {
+    return body as unknown as Pull;
+  }
+  throw malformed('{"consumer","names","part","parts","stream","after","waitMs"}');
+}
+
+const isWhole = (value: unknown): value is number => Number.isSafeInteger(value) && Number(value) >= 0;
+
+const malformed = (form: string): HoldfastError =>
+  new HoldfastError('invalid_argument', `The body must be like ${form}.`);

@@ -1,0 +1,83 @@
+import { describeProblems, validate } from '../../foundation/schema/index.ts';
+import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import type { RequestOptions } from '../../network/calls/index.ts';
+import type { ServiceContext } from '../service/index.ts';
+import type { EventType, Received } from './event.ts';
+import { limits } from './limits.ts';
+import { type EventsStatus, eventsPath, feedPath, type Page, type Pull } from './wire.ts';
+
+/** A position in a producer's events. The beginning is `{ stream: '', position: 0 }`. */
+export interface FeedCursor {
+  /** It changes when the producer's database is created anew. */
+  readonly stream: string;
+  readonly position: number;
+}
+
+export interface FeedPage<Types> {
+  readonly events: readonly Received<Types>[];
+  /** Where the next read continues. */
+  readonly cursor: FeedCursor;
+  /** Events that were deleted unread, because an operator had the producer forget this consumer. */
+  readonly missed: number;
+}
+
+/** Both methods reject with a HoldfastError if the producer cannot be reached. */
+export interface EventFeed<Types = readonly EventType[]> {
+  /** Returns a position that is not before any event committed before this call. */
+  head(signal?: AbortSignal): Promise<number>;
+  /** Returns the next events without waiting for new ones. The producer keeps all after `committed`. */
+  read(
+    after: FeedCursor,
+    options: { readonly committed: FeedCursor; readonly signal?: AbortSignal | undefined },
+  ): Promise<FeedPage<Types>>;
+}
+
+/**
+ * Reads the events of one service for a consumer that stores its own cursor, such as one that loads batches
+ * into another kind of database.
+ */
+export function openFeed<const Types extends readonly EventType[]>(
+  consumer: string,
+  on: Types,
+  { name, calls, env }: Pick<ServiceContext, 'name' | 'calls' | 'env'>,
+): EventFeed<Types> {
+  const source = on[0]?.source;
+  if (source === undefined || on.some((type) => type.source !== source))
+    throw new HoldfastError('invalid_argument', `The feed ${consumer} needs events of one service.`);
+  const types = new Map(on.map((type) => [type.name, type.payload]));
+  const headers = env.clusterKey === undefined ? undefined : { [keyHeader]: env.clusterKey };
+  const timeoutMs = limits.waitMs + limits.responseGraceMs;
+  const send = async (request: RequestOptions): Promise<unknown> => {
+    const terms = { headers, timeoutMs, attemptTimeoutMs: timeoutMs, idempotent: true };
+    const response = await calls.request(source, { ...terms, ...request });
+    if (response.status === 200) return response.json();
+    throw new HoldfastError('unavailable', `${source} responded with status ${response.status}.`);
+  };
+  return {
+    async head(signal) {
+      for (;;) {
+        const { log } = (await send({ path: eventsPath, signal })) as EventsStatus;
+        if (log === undefined) throw new HoldfastError('not_found', `${source} publishes no events.`);
+        if (log.isNumbering !== true) return log.head;
+      }
+    },
+    async read({ stream, position }, { committed, signal }) {
+      const json: Pull = {
+        ...{ consumer: `${name}/${consumer}`, names: [...types.keys()], part: 0, parts: 1, waitMs: 0 },
+        ...{ stream, after: position, committed: committed.stream === stream ? committed.position : 0 },
+      };
+      const page = (await send({ method: 'POST', path: feedPath, json, signal })) as Page;
+      const events: unknown[] = [];
+      for (const { id, name, key, payload, created } of page.events) {
+        const result = await validate(types.get(name) as EventType['payload'], JSON.parse(payload));
+        if (result.problems !== undefined) {
+          const text = `${name} ${id} does not match its schema: ${describeProblems(result.problems)}`;
+          throw new HoldfastError('failed_precondition', text);
+        }
+        events.push({ id, name, key, payload: result.value, publishedAtMs: created });
+      }
+      const cursor = { stream: page.stream, position: page.next };
+      return { events: events as Received<Types>[], cursor, missed: page.missed };
+    },
+  };
+}

@@ -1,0 +1,88 @@
+import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import type { RequestOptions } from '../../network/calls/index.ts';
+import type { Endpoint, ServiceContext } from '../service/index.ts';
+import { consumerStatus } from './consumer/dead-letters.ts';
+import { joinGroup } from './consumer/group.ts';
+import type { WorkerParts } from './consumer/worker.ts';
+import { eventEndpoints } from './endpoints.ts';
+import { limits } from './limits.ts';
+import { eventMetrics } from './metrics.ts';
+import { type AnyEventOptions, planConsumers } from './options.ts';
+import { Producer } from './producer/producer.ts';
+import { repeat } from './repeat.ts';
+import { migrate } from './schema.ts';
+import { type EventsStatus, feedPath, type Page } from './wire.ts';
+
+/** Sends one request to a service, like `calls.request`. */
+type SendPull = (
+  service: string,
+  request: RequestOptions,
+) => Promise<{ readonly status: number; json(): unknown }>;
+
+export interface OpenedEvents {
+  readonly endpoints: readonly Endpoint[];
+  close(): Promise<void>;
+}
+
+export async function open(
+  service: string,
+  options: AnyEventOptions,
+  scope: ServiceContext,
+): Promise<OpenedEvents> {
+  const { publishes = [], eventRetentionMs = limits.retentionMs } = options;
+  const { database, host, log } = scope;
+  const plans = planConsumers(service, options);
+  await migrate(database);
+  const metrics = eventMetrics(scope);
+  const producer = publishes.length === 0 ? undefined : await Producer.open(service, publishes, scope);
+  // Long polls get their own client. They would distort the latency by which other calls are balanced.
+  const needsClient = plans.length > 0 && host.isSimulated !== true;
+  const calls = needsClient
+    ? (await import('../../network/calls/index.ts')).createCalls({ host, discovery: scope.discovery })
+    : undefined;
+  const pull = puller((...request) => (calls ?? scope.calls).request(...request), scope);
+  const group = plans.length === 0 ? undefined : await joinGroup(plans, { service, scope, metrics, pull });
+  const status = async (): Promise<EventsStatus> => ({
+    log: await producer?.status(),
+    consumers: await Promise.all(plans.map((plan) => consumerStatus(service, plan, scope))),
+  });
+  const warn = (error: unknown): void => log.warn({ status: 'event upkeep failed', error });
+  const tasks = [
+    group,
+    repeat(host.clock, limits.upkeepMs, async () => {
+      // The database reports its own outages.
+      metrics.status = await status().catch(() => ({ consumers: [] }));
+    }),
+    producer &&
+      repeat(host.clock, Math.min(limits.trimMs, eventRetentionMs), () =>
+        producer.trim(eventRetentionMs).catch(warn),
+      ),
+  ];
+  let closed: Promise<void> | undefined;
+  const close = (): Promise<void> => {
+    producer?.close();
+    closed ??= Promise.all(tasks.map((task) => task?.close())).then(() => calls?.close());
+    return closed;
+  };
+  scope.onDrain(() => void close());
+  return { endpoints: eventEndpoints({ service, producer, status }, scope), close };
+}
+
+function puller(send: SendPull, { env: { clusterKey } }: ServiceContext): WorkerParts['pull'] {
+  const headers = clusterKey === undefined ? undefined : { [keyHeader]: clusterKey };
+  const timeoutMs = limits.waitMs + limits.responseGraceMs;
+  const terms = {
+    method: 'POST',
+    path: feedPath,
+    headers,
+    timeoutMs,
+    attemptTimeoutMs: timeoutMs,
+    idempotent: true,
+  };
+  return async (source, json, signal) => {
+    const response = await send(source, { ...terms, json, signal });
+    if (response.status === 200) return response.json() as Page;
+    const hint = response.status === 404 ? ' Does it list events in "publishes"?' : '';
+    throw new HoldfastError('unavailable', `${source} responded with status ${response.status}.${hint}`);
+  };
+}

@@ -1,0 +1,98 @@
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { AnyTables, Transaction } from '../../storage/database/index.ts';
+import type { EventType, Received } from './event.ts';
+import { limits } from './limits.ts';
+
+/** A consumer has either `handle` or `effect`. */
+export interface Consumer<On, Context, Tables = AnyTables> {
+  /** One event type, or several of the same service, which then keep their common order for each key. */
+  readonly on: On;
+  /** Runs in a transaction that also moves the consumer's position, so its writes happen exactly once. */
+  readonly handle?: (
+    event: Received<On>,
+    context: Context & { readonly tx: Transaction<Tables> },
+  ) => unknown;
+  /** Runs outside a transaction, at least once. It is for calls to other systems. */
+  readonly effect?: (event: Received<On>, context: Context) => unknown;
+  /** Keys are spread over this many partitions, which the instances share. 1 by default; it cannot change. */
+  readonly partitions?: number | undefined;
+  /** Failed attempts after which an event becomes a dead letter. The default is 10. */
+  readonly attemptsMax?: number | undefined;
+  /** The pause before the second attempt. It doubles up to 5 minutes. The default is 500. */
+  readonly backoffMs?: number | undefined;
+  /** An attempt that takes longer has failed. The default is 30,000. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface EventOptions<Ons, Context, Tables = AnyTables> {
+  /** The events that `tx.publish` accepts. */
+  readonly publishes?: readonly EventType[] | undefined;
+  /** How long an event is kept for new consumers. An unread one is kept longer. The default is 7 days. */
+  readonly eventRetentionMs?: number | undefined;
+  /** Each consumer's position is stored under its name, so a new name starts from the oldest event. */
+  readonly consumers?: { readonly [Name in keyof Ons]: Consumer<Ons[Name], Context, Tables> } | undefined;
+}
+
+/** @internal */
+export type AnyEventOptions = EventOptions<Record<string, EventType | readonly EventType[]>, never>;
+
+/** A consumer with its defaults filled in. */
+export interface ConsumerPlan {
+  readonly name: string;
+  readonly source: string;
+  readonly types: ReadonlyMap<string, EventType>;
+  readonly isTransactional: boolean;
+  readonly run: (event: Received<EventType>, context: object) => unknown;
+  readonly partitions: number;
+  readonly attemptsMax: number;
+  readonly backoffMs: number;
+  readonly timeoutMs: number;
+}
+
+/** @internal */
+export const usesEvents = ({ publishes, consumers }: AnyEventOptions): boolean =>
+  publishes !== undefined || consumers !== undefined;
+
+/** @internal Checks the options of `service`, and throws `invalid_argument` for a mistake. */
+export function planConsumers(service: string, options: AnyEventOptions): ConsumerPlan[] {
+  const { publishes = [], consumers = {}, eventRetentionMs = limits.retentionMs } = options;
+  const foreign = publishes.find(({ source }) => source !== service);
+  if (foreign !== undefined)
+    refuse(`${service} cannot publish ${foreign.name}: its name must start with "${service}.".`);
+  whole('eventRetentionMs', eventRetentionMs, Number.MAX_SAFE_INTEGER);
+  return Object.entries(consumers).map(([name, consumer]) => {
+    const { on, handle, effect, partitions = 1, attemptsMax = limits.attemptsMax } = consumer;
+    const { backoffMs = limits.backoffMs, timeoutMs = limits.timeoutMs } = consumer;
+    const types = [on].flat();
+    const [run, source] = [handle ?? effect, types[0]?.source];
+    if (!/^[\w-]{1,63}$/.test(name))
+      refuse(`A consumer's name must be letters, digits and dashes, not "${name}".`);
+    if (source === undefined || types.some((type) => type?.source !== source)) {
+      refuse(
+        `The consumer ${name} needs "on" with events of one service: add a consumer for each other one.`,
+      );
+    }
+    if (typeof run !== 'function' || (handle && effect))
+      refuse(`The consumer ${name} needs either handle or effect.`);
+    return {
+      name,
+      source,
+      types: new Map(types.map((type) => [type.name, type])),
+      isTransactional: handle !== undefined,
+      run: run as ConsumerPlan['run'],
+      partitions: whole(`partitions of ${name}`, partitions, limits.partitionsMax),
+      attemptsMax: whole(`attemptsMax of ${name}`, attemptsMax, 1_000_000),
+      backoffMs: whole(`backoffMs of ${name}`, backoffMs, limits.backoffMsMax),
+      timeoutMs: whole(`timeoutMs of ${name}`, timeoutMs, 3_600_000),
+    };
+  });
+}
+
+function whole(what: string, value: number, max: number): number {
+  if (Number.isInteger(value) && value >= 1 && value <= max) return value;
+  return refuse(`${what} must be a whole number from 1 to ${max}, not ${value}.`);
+}
+
+function refuse(text: string): never {
+  throw new HoldfastError('invalid_argument', text);
+}

@@ -1,0 +1,69 @@
+import { sql } from 'kysely';
+import type { Host } from '../../../foundation/host/index.ts';
+import { describeProblems, validate } from '../../../foundation/schema/index.ts';
+import { HoldfastError, hash32 } from '../../../foundation/std/index.ts';
+import { currentTraceparent } from '../../../network/calls/serving/index.ts';
+import type { Outbox } from '../../../storage/database/index.ts';
+import type { EventType } from '../event.ts';
+import { limits } from '../limits.ts';
+import { ownTables } from '../schema.ts';
+
+/** A batch travels as one JSON array, which costs far less than parameters. `key` is an element's index. */
+const elementsOf = {
+  sqlite: (json: string) => sql`json_each(${json})`,
+  postgresql: (json: string) => sql`jsonb_array_elements(${json}) WITH ORDINALITY AS elements (value, key)`,
+};
+
+/** Returns the function behind `tx.publish`, which inserts events that have no position yet. */
+export function outboxWriter(
+  system: keyof typeof elementsOf,
+  publishes: readonly EventType[],
+  { clock, random }: Pick<Host, 'clock' | 'random'>,
+): Outbox['add'] {
+  const types = new Map(publishes.map((type) => [type.name, type]));
+  return async (tx, { name }, payloads) => {
+    const type = types.get(name);
+    if (type === undefined) throw misuse(`The service cannot publish ${name}: list it in its "publishes".`);
+    const [trace, created] = [currentTraceparent() ?? null, Math.floor(clock.wallMs())];
+    for (let start = 0; start < payloads.length; start += limits.batchMax) {
+      const rows = [];
+      for (const given of payloads.slice(start, start + limits.batchMax)) {
+        const { key, payload } = await encode(type, given);
+        const hash = (type.key === undefined ? random.u32() : hash32(key)) >>> 1;
+        rows.push([key.toWellFormed(), hash, payload]);
+      }
+      await sql`INSERT INTO holdfast_events (service, name, trace, created, key, hash, payload)
+        SELECT ${type.source}, ${name}, ${trace}, CAST(${created} AS BIGINT),
+          value ->> 0, CAST(value ->> 1 AS INTEGER), value ->> 2
+        FROM ${elementsOf[system](JSON.stringify(rows))} ORDER BY key`.execute(ownTables(tx));
+    }
+  };
+}
+
+/** Only what the schema yields is stored, so fields that it does not name are never published. */
+async function encode(type: EventType, given: unknown): Promise<{ key: string; payload: string }> {
+  const checked = async (value: unknown, what: string): Promise<unknown> => {
+    const result = await validate(type.payload, value);
+    if (result.problems === undefined) return result.value;
+    throw misuse(`The payload of ${type.name} ${what}: ${describeProblems(result.problems)}`);
+  };
+  const value = await checked(given, 'does not match its schema');
+  const payload = JSON.stringify(value) ?? 'null';
+  if (payload.length > limits.payloadLengthMax) {
+    throw misuse(
+      `The payload of ${type.name} has ${payload.length} characters, over ${limits.payloadLengthMax}.`,
+    );
+  }
+  // Consumers validate the JSON. If that cannot succeed, the producer should be the one to fail.
+  await checked(JSON.parse(payload), 'does not match its schema after conversion to JSON');
+  if (type.key === undefined) return { key: '', payload };
+  const key = type.key(value as never);
+  const isKey = Number.isFinite(key) || (typeof key === 'string' && !key.includes('\0'));
+  // The prefix keeps these apart from the empty key of an independent event.
+  if (isKey && String(key).length <= limits.keyLengthMax) return { key: `=${key}`, payload };
+  throw misuse(
+    `The key of ${type.name} must be a number or a text of up to ${limits.keyLengthMax} characters.`,
+  );
+}
+
+const misuse = (text: string): HoldfastError => new HoldfastError('internal', text);

@@ -1,0 +1,161 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import type { EventType } from '../event.ts';
+import { limits } from '../limits.ts';
+import type { LogStatus, Page, Pull } from '../wire.ts';
+import { EventLog } from './log.ts';
+import { outboxWriter } from './outbox.ts';
+import { Readers } from './readers.ts';
+
+interface Waiter {
+  readonly after: number;
+  end(error?: unknown): void;
+}
+
+/** Serves a service's events to long-polling consumers, and deletes those that are old and read. */
+export class Producer {
+  readonly readers: Readers;
+  readonly #log: EventLog;
+  readonly #names: readonly string[];
+  readonly #context: ServiceContext;
+  readonly #waiters = new Set<Waiter>();
+  #isWatching = false;
+  /** Whether this instance has committed events since it last assigned positions. */
+  #hasCommitted = false;
+  #wake: (() => void) | undefined;
+  #activeAtMs = Number.NEGATIVE_INFINITY;
+  #isClosed = false;
+
+  static async open(
+    service: string,
+    publishes: readonly EventType[],
+    context: ServiceContext,
+  ): Promise<Producer> {
+    const producer = new Producer(service, publishes, context);
+    await producer.#log.open();
+    return producer;
+  }
+
+  private constructor(service: string, publishes: readonly EventType[], context: ServiceContext) {
+    this.readers = new Readers(service, context);
+    this.#log = new EventLog(service, context);
+    this.#names = publishes.map(({ name }) => name);
+    this.#context = context;
+    const committed = (): void => {
+      this.#hasCommitted = true;
+      this.#wake?.();
+    };
+    context.database.useOutbox({
+      add: outboxWriter(context.database.status().system, publishes, context.host),
+      committed,
+    });
+  }
+
+  async pull(pull: Pull): Promise<Page> {
+    if (this.#isClosed) throw new HoldfastError('unavailable', 'The instance is stopping.');
+    const log = this.#log;
+    const isKnown = pull.stream === log.stream;
+    if (!isKnown || pull.after > log.head) await log.refresh();
+    if (isKnown && pull.after > log.head && (await log.skipTo(pull.after))) {
+      const error = `${pull.consumer} has read events that the database no longer has. Was it restored?`;
+      this.#context.log.error({ status: 'event log behind', error });
+    }
+    const after = Math.max(isKnown ? pull.after : 0, log.trimmed);
+    await this.readers.record(
+      pull,
+      Math.min(after, Math.max(pull.committed ?? after, log.trimmed)),
+      log.trimmed,
+    );
+    if (after >= log.head && !this.#isClosed) await this.#waitForEvents(after, pull.waitMs);
+    return {
+      stream: log.stream,
+      missed: isKnown ? after - pull.after : 0,
+      ...(await log.read(pull, after)),
+    };
+  }
+
+  async status(): Promise<LogStatus> {
+    const log = this.#log;
+    // Without waiting consumers, nothing else assigns positions.
+    let isPending = await log.refresh();
+    for (let count = 0; isPending && count < limits.scanMax; count += limits.batchMax) {
+      isPending = await log.sequence();
+    }
+    const nowMs = this.#context.host.clock.wallMs();
+    const subscribers = (await this.readers.list()).map(async ({ consumer, position }) => {
+      const lag = Math.max(0, log.head - position);
+      const createdMs = lag === 0 ? undefined : await log.createdAfter(position);
+      return { consumer, lag, lagMs: Math.max(0, Math.round(nowMs - (createdMs ?? nowMs))) };
+    });
+    const { head, trimmed } = log;
+    return {
+      names: this.#names,
+      head,
+      retained: head - trimmed,
+      ...(isPending && { isNumbering: true }),
+      subscribers: await Promise.all(subscribers),
+    };
+  }
+
+  /** Deletes the events that are older than `retentionMs` and that every known consumer has read. */
+  async trim(retentionMs: number): Promise<void> {
+    const { host, log } = this.#context;
+    let unread = 0;
+    for (let count = 1; count > 0 && !this.#isClosed; ) {
+      const positions = (await this.readers.list()).map(({ position }) => position);
+      count = await this.#log.trim(
+        Math.min(this.#log.head, ...positions),
+        host.clock.wallMs() - retentionMs,
+      );
+      if (positions.length === 0) unread += count;
+    }
+    if (unread > 0) log.warn('events expired without any consumer', { count: unread });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const waiter of this.#waiters) waiter.end();
+    this.#wake?.();
+  }
+
+  #waitForEvents(after: number, waitMs: number): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const end = (error?: unknown): void => {
+        timer.cancel();
+        this.#waiters.delete(waiter);
+        if (error === undefined) resolve();
+        else reject(error);
+      };
+      const waiter = { after, end };
+      const timer = this.#context.host.clock.setTimer(Math.min(waitMs, limits.waitMs), end);
+      this.#waiters.add(waiter);
+      if (!this.#isWatching) void this.#watch();
+    });
+  }
+
+  /** One loop serves all waiters. A local commit wakes it, and it polls for those of other instances. */
+  async #watch(): Promise<void> {
+    const log = this.#log;
+    const { clock } = this.#context.host;
+    this.#isWatching = true;
+    while (this.#waiters.size > 0) {
+      const [before, hasCommitted] = [log.head, this.#hasCommitted];
+      this.#hasCommitted = false;
+      try {
+        if ((hasCommitted || (await log.refresh())) && (await log.sequence())) this.#hasCommitted = true;
+      } catch (error) {
+        for (const waiter of this.#waiters) waiter.end(error);
+      }
+      if (log.head > before) this.#activeAtMs = clock.nowMs();
+      for (const waiter of this.#waiters) if (waiter.after < log.head) waiter.end();
+      if (this.#hasCommitted || this.#waiters.size === 0) continue;
+      const isIdle = clock.nowMs() - this.#activeAtMs > limits.idleAfterMs;
+      const { promise, resolve } = Promise.withResolvers<void>();
+      const timer = clock.setTimer(isIdle ? limits.idlePollMs : limits.pollMs, resolve);
+      this.#wake = resolve;
+      await promise;
+      timer.cancel();
+    }
+    this.#isWatching = false;
+  }
+}

@@ -1,0 +1,93 @@
+import { type Generated, type Kysely, sql } from 'kysely';
+import type { Database, Migrations } from '../../storage/database/index.ts';
+
+/** Services may share a database, so every row names its service. */
+export interface Tables {
+  /** Invariant: the positions are exactly `trimmed + 1` to `head`, and 0 for events that have none yet. */
+  holdfast_events: {
+    id: Generated<number>;
+    service: string;
+    position: Generated<number>;
+    name: string;
+    key: string;
+    hash: number;
+    payload: string;
+    trace: string | null;
+    created: number;
+  };
+  holdfast_event_logs: { service: string; stream: string; head: number; trimmed: number };
+  /** At the producer: how far each consumer has read. */
+  holdfast_event_readers: { service: string; consumer: string; part: number; position: number };
+  /** At the consumer. Every change to a partition increments `version`, which fences a stale worker. */
+  holdfast_event_cursors: Partition & {
+    parts: number;
+    source: string;
+    stream: string;
+    position: number;
+    version: number;
+  };
+  /** Invariant: the first row of a key is `retrying` or `dead`, and its later rows are `waiting`. */
+  holdfast_event_parked: Partition & {
+    id: Generated<number>;
+    key: string;
+    event: string;
+    state: 'retrying' | 'dead' | 'waiting';
+    attempts: number;
+    /** Set only while it is retrying. */
+    due: number | null;
+    error: string;
+  };
+  holdfast_event_members: { service: string; consumer: string; member: string; expires: number };
+}
+
+export interface Partition {
+  service: string;
+  consumer: string;
+  part: number;
+}
+
+/** Gives access to these tables without the application's Kysely plugins. */
+export const ownTables = (db: { withoutPlugins(): unknown }): Kysely<Tables> =>
+  db.withoutPlugins() as Kysely<Tables>;
+
+/** Runs a transaction that orders itself by row locks, so it needs no serializable isolation. */
+export function inTransaction<T>(
+  database: Database<unknown>,
+  work: (tx: Kysely<Tables>) => Promise<T>,
+): Promise<T> {
+  const builder = database.transaction().setIsolationLevel('read committed');
+  return builder.execute((tx) => work(ownTables(tx)));
+}
+
+export function migrate<T>(database: Database<T>): Promise<void> {
+  return database.migrate('holdfast/events', migrationsFor(database.status().system));
+}
+
+function migrationsFor(system: 'sqlite' | 'postgresql'): Migrations {
+  // `{id}` has only 31 bits on PostgreSQL.
+  const id = system === 'sqlite' ? '{id}' : 'BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY';
+  const partition = 'service TEXT NOT NULL, consumer TEXT NOT NULL, part INTEGER NOT NULL';
+  return [
+    [
+      `CREATE TABLE holdfast_events (id ${id}, service TEXT NOT NULL, position BIGINT NOT NULL DEFAULT 0,
+        name TEXT NOT NULL, key TEXT NOT NULL, hash INTEGER NOT NULL, payload TEXT NOT NULL, trace TEXT,
+        created BIGINT NOT NULL)`,
+      'CREATE INDEX holdfast_events_position ON holdfast_events (service, position, id)',
+      `CREATE TABLE holdfast_event_logs (service TEXT PRIMARY KEY, stream TEXT NOT NULL,
+        head BIGINT NOT NULL, trimmed BIGINT NOT NULL)`,
+      `CREATE TABLE holdfast_event_readers (${partition}, position BIGINT NOT NULL,
+        PRIMARY KEY (service, consumer, part))`,
+      `CREATE TABLE holdfast_event_cursors (${partition}, parts INTEGER NOT NULL, source TEXT NOT NULL,
+        stream TEXT NOT NULL, position BIGINT NOT NULL, version BIGINT NOT NULL,
+        PRIMARY KEY (service, consumer, part))`,
+      `CREATE TABLE holdfast_event_parked (id ${id}, ${partition}, key TEXT NOT NULL, event TEXT NOT NULL,
+        state TEXT NOT NULL, attempts INTEGER NOT NULL, due BIGINT, error TEXT NOT NULL)`,
+      'CREATE INDEX holdfast_event_parked_key ON holdfast_event_parked (service, consumer, part, key, id)',
+      'CREATE INDEX holdfast_event_parked_due ON holdfast_event_parked (service, consumer, part, due)',
+      `CREATE TABLE holdfast_event_members (service TEXT NOT NULL, consumer TEXT NOT NULL,
+        member TEXT NOT NULL, expires BIGINT NOT NULL, PRIMARY KEY (service, consumer, member))`,
+    ],
+  ];
+}
+
+export const nextVersion = sql<number>`version + 1`;

@@ -1,0 +1,50 @@
+import type { Host } from '../../foundation/host/index.ts';
+import type { AnyTables, Database } from '../../storage/database/index.ts';
+import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
+import type { EventType } from './event.ts';
+import type { OpenedEvents } from './open.ts';
+import { type AnyEventOptions, type EventOptions, planConsumers } from './options.ts';
+
+/** @internal Starts publishing and consuming without a server. Consumers get `scope`. */
+export async function openEvents(
+  service: string,
+  options: AnyEventOptions,
+  scope: ServiceContext,
+): Promise<OpenedEvents> {
+  // Contracts import this folder too, and should not load the database.
+  return (await import('./open.ts')).open(service, options, scope);
+}
+
+/** Adds events to a service made with `defineService`. `implement` takes the same options directly. */
+export function withEvents<Ons, Tables = AnyTables>(
+  definition: ServiceDefinition,
+  events: EventOptions<Ons, ServiceContext<Tables>, Tables>,
+): ServiceDefinition {
+  const options = events as AnyEventOptions;
+  planConsumers(definition.name, options);
+  return {
+    ...definition,
+    database: definition.database ?? { migrations: [] },
+    async http(app, context) {
+      const { addEndpoints } = await import('../service/index.ts');
+      const { endpoints, close } = await openEvents(definition.name, options, context);
+      app.addHook('onClose', close);
+      addEndpoints(app, endpoints, context);
+      await definition.http?.(app, context);
+    },
+  };
+}
+
+/** Lets a script or a test call `tx.publish` on a service's database. The running service delivers them. */
+export async function enablePublishing<Tables>(
+  database: Database<Tables>,
+  publishes: readonly EventType[],
+  host: Pick<Host, 'clock' | 'random'>,
+): Promise<void> {
+  const [{ migrate }, { outboxWriter }] = await Promise.all([
+    import('./schema.ts'),
+    import('./producer/outbox.ts'),
+  ]);
+  await migrate(database);
+  database.useOutbox({ add: outboxWriter(database.status().system, publishes, host), committed() {} });
+}

@@ -1,0 +1,84 @@
+import { eventsPath } from '../../foundation/std/index.ts';
+
+export { eventsPath };
+
+/** A consumer posts a `Pull` here, and the producer responds with a `Page`. */
+export const feedPath = `${eventsPath}/v1/feed`;
+
+export interface Pull {
+  /** `<service>/<consumer>` */
+  readonly consumer: string;
+  readonly names: readonly string[];
+  readonly part: number;
+  readonly parts: number;
+  /** The log that `after` is a position of. It is empty at first. */
+  readonly stream: string;
+  readonly after: number;
+  /** Everything up to here is committed at the consumer. It is `after` unless the consumer reads ahead. */
+  readonly committed?: number | undefined;
+  readonly waitMs: number;
+}
+
+export interface Page {
+  /** A random name of the producer's log. It changes when the producer's database is created anew. */
+  readonly stream: string;
+  readonly events: readonly StoredEvent[];
+  /** There are no other events for this partition up to this position. */
+  readonly next: number;
+  /** Positions after the consumer's that were deleted. It is 0 unless an operator has forgotten it. */
+  readonly missed: number;
+}
+
+/** It is also the format of a parked event. */
+export interface StoredEvent {
+  readonly id: string;
+  readonly position: number;
+  readonly name: string;
+  readonly key: string;
+  /** JSON text. */
+  readonly payload: string;
+  readonly trace: string | null;
+  readonly created: number;
+}
+
+export interface EventsStatus {
+  /** Absent if the service publishes nothing. */
+  readonly log?: LogStatus | undefined;
+  readonly consumers: readonly ConsumerStatus[];
+}
+
+export interface LogStatus {
+  readonly names: readonly string[];
+  /** The position of the newest event. */
+  readonly head: number;
+  readonly retained: number;
+  /** Set while committed events are still waiting for a position after `head`. */
+  readonly isNumbering?: true | undefined;
+  /** `lag` counts the events after the consumer's position, and `lagMs` is the age of the first of them. */
+  readonly subscribers: readonly {
+    readonly consumer: string;
+    readonly lag: number;
+    readonly lagMs: number;
+  }[];
+}
+
+export interface ConsumerStatus {
+  readonly name: string;
+  readonly source: string;
+  /** That of its slowest partition. */
+  readonly position: number;
+  readonly retrying: number;
+  /** Events behind a failed one with the same key. */
+  readonly waiting: number;
+  readonly dead: number;
+  readonly deadLetters: readonly DeadLetter[];
+}
+
+export interface DeadLetter {
+  readonly id: number;
+  readonly name: string;
+  readonly key: string;
+  readonly payload: string;
+  readonly attempts: number;
+  readonly error: string;
+}

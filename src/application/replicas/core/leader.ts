@@ -1,0 +1,153 @@
+import { type Core, unreachable } from '../../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
+import type { CheckResult, LeaderEffect, LeaderEvent } from './leader-events.ts';
+
+type Effects<Token> = readonly LeaderEffect<Token>[];
+
+export interface LeaderOptions {
+  /** Interval between leadership checks while the leader is known. */
+  readonly checkMs: number;
+}
+
+/**
+ * Finds the leader of a replicated log, and routes requests to it.
+ *
+ * Raft elects the leader; this core only discovers it. A replica proves its leadership by serving a
+ * linearizable read, which a deposed leader cannot do. All replicas are checked at an interval, so a leader
+ * that hangs is abandoned as soon as another has proved itself. A leader that rejects a request or is
+ * unreachable is abandoned at once.
+ *
+ * - A request is at one replica at a time, or waits. The leader has at most `atLeaderMax`.
+ * - All requests share one search, so a failover costs each at most one more attempt.
+ * - Redirects may be stale and form a cycle, so `hasteMax` bounds how many are followed between two rounds.
+ * @internal
+ */
+export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<Token>> {
+  readonly #checkMs: number;
+  #replicas: readonly string[] = [];
+  #leader: string | undefined;
+  /** Where each request is; undefined while it waits. In the order in which they came. */
+  readonly #requests = new Map<Token, string | undefined>();
+  /** How many of them are at the leader. */
+  #atLeader = 0;
+  /** Replicas with a check in flight. */
+  readonly #asked = new Set<string>();
+  #haste = 0;
+
+  constructor({ checkMs }: LeaderOptions) {
+    this.#checkMs = checkMs;
+  }
+
+  /** The presumed leader. */
+  get leader(): string | undefined {
+    return this.#leader;
+  }
+
+  step(event: LeaderEvent<Token>): Effects<Token> {
+    switch (event.type) {
+      case 'replicas':
+        return this.#know(event.replicas);
+      case 'request':
+        this.#requests.set(event.request, undefined);
+        return this.#place(event.request);
+      case 'settled':
+        return this.#settled(event.request);
+      case 'turned-away':
+        return this.#turnedAway(event.request, event.replica, event.hint);
+      case 'checked':
+        return this.#asked.delete(event.replica) ? this.#checked(event.replica, event.result) : [];
+      case 'woken':
+        this.#haste = 0;
+        return [...this.#checkAll(), this.#wake()];
+      default:
+        return unreachable(event);
+    }
+  }
+
+  #know(replicas: readonly string[]): Effects<Token> {
+    const isFirst = this.#replicas.length === 0;
+    this.#replicas = replicas;
+    for (const replica of this.#asked) if (!replicas.includes(replica)) this.#asked.delete(replica);
+    const [preferred] = replicas;
+    if (preferred === undefined) return this.#leader === undefined ? [] : this.#lose();
+    if (this.#leader !== undefined) return replicas.includes(this.#leader) ? [] : this.#lose();
+    // No replica has been checked yet, so guess the one that the replicas also prefer.
+    const guess = isFirst ? this.#follow(preferred) : [];
+    return [...guess, ...this.#checkAll(), this.#wake()];
+  }
+
+  #turnedAway(request: Token, replica: string, hint: string | undefined): Effects<Token> {
+    // Given up meanwhile, or sent elsewhere.
+    if (this.#requests.get(request) !== replica) return [];
+    this.#requests.set(request, undefined);
+    if (replica !== this.#leader) return this.#place(request);
+    this.#atLeader -= 1;
+    const isUseful = hint !== undefined && hint !== replica && this.#replicas.includes(hint);
+    if (!isUseful || this.#haste >= limits.hasteMax) return this.#lose();
+    this.#haste += 1;
+    return this.#follow(hint);
+  }
+
+  #checked(replica: string, result: CheckResult): Effects<Token> {
+    const isLeader = replica === this.#leader;
+    if (result === 'leads') return isLeader ? [] : this.#follow(replica);
+    return isLeader && result !== 'silent' ? this.#lose() : [];
+  }
+
+  #follow(replica: string): Effects<Token> {
+    this.#leader = replica;
+    this.#atLeader = [...this.#requests.values()].filter((at) => at === replica).length;
+    return [{ type: 'report', report: { type: 'found', replica } }, ...this.#placeAll()];
+  }
+
+  /**
+   * Requests in flight to the old leader may still complete, so they stay there until a new leader is known.
+   */
+  #lose(): Effects<Token> {
+    const replica = this.#leader as string;
+    this.#leader = undefined;
+    const report = { type: 'report', report: { type: 'lost', replica } } as const;
+    if (this.#haste >= limits.hasteMax) return [report, this.#wake()];
+    this.#haste += 1;
+    return [report, ...this.#checkAll(), this.#wake()];
+  }
+
+  #settled(request: Token): Effects<Token> {
+    const at = this.#requests.get(request);
+    this.#requests.delete(request);
+    if (at === undefined || at !== this.#leader) return [];
+    this.#atLeader -= 1;
+    return this.#placeAll();
+  }
+
+  /** Those that came first go first. */
+  #placeAll(): Effects<Token> {
+    const effects: LeaderEffect<Token>[] = [];
+    for (const request of this.#requests.keys()) {
+      if (this.#atLeader === this.#requests.size || this.#atLeader >= limits.atLeaderMax) break;
+      effects.push(...this.#place(request));
+    }
+    return effects;
+  }
+
+  /** Sends a request to the leader, if it is not there already and there is capacity. */
+  #place(request: Token): Effects<Token> {
+    const replica = this.#leader;
+    if (replica === undefined || this.#requests.get(request) === replica) return [];
+    if (this.#atLeader >= limits.atLeaderMax) return [];
+    this.#requests.set(request, replica);
+    this.#atLeader += 1;
+    return [{ type: 'send', request, replica }];
+  }
+
+  #checkAll(): Effects<Token> {
+    const asked = this.#replicas.filter((replica) => !this.#asked.has(replica));
+    for (const replica of asked) this.#asked.add(replica);
+    return asked.map((replica) => ({ type: 'check', replica }));
+  }
+
+  #wake(): LeaderEffect<Token> {
+    const afterMs = this.#leader === undefined ? Math.min(limits.searchMs, this.#checkMs) : this.#checkMs;
+    return { type: 'wake', afterMs };
+  }
+}

@@ -1,0 +1,65 @@
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { replicatedLogLimits, type StateMachine } from '../../storage/replicated-log/index.ts';
+import { limits } from './limits.ts';
+
+/** A deterministic state machine. State, commands, queries and results must survive `JSON.stringify`. */
+export interface ReplicatedDefinition<State, Command, Result, Query, View> {
+  readonly initial: State;
+  /** Changes `state` in place on every replica: no clock, randomness or I/O. To refuse, throw before that. */
+  apply(state: State, command: Command): Result;
+  /** Reads `state` without changing it. */
+  query(state: State, query: Query): View;
+}
+
+export interface Outcome {
+  readonly value?: unknown;
+  readonly error?: { readonly code: string; readonly message: string };
+}
+
+export class JsonMachine<State, Command, Query> implements StateMachine {
+  readonly #definition: ReplicatedDefinition<State, Command, unknown, Query, unknown>;
+  #state: State;
+
+  constructor(definition: ReplicatedDefinition<State, Command, unknown, Query, unknown>) {
+    this.#definition = definition;
+    this.#state = structuredClone(definition.initial);
+  }
+
+  apply(bytes: Uint8Array): Uint8Array {
+    const [command] = JSON.parse(Buffer.from(bytes).toString()) as [Command];
+    const result = Buffer.from(outcomeOf(() => this.#definition.apply(this.#state, command)));
+    if (result.length <= replicatedLogLimits.resultBytesMax) return result;
+    const message = `The command was applied, but its result (${result.length} bytes) is too large.`;
+    return Buffer.from(JSON.stringify({ error: { code: 'internal', message } }));
+  }
+
+  query(query: Query): string {
+    return outcomeOf(() => this.#definition.query(this.#state, query));
+  }
+
+  snapshot(): () => Uint8Array | undefined {
+    let rest = Buffer.from(JSON.stringify(this.#state));
+    return () => {
+      const chunk = rest.subarray(0, limits.snapshotChunkBytes);
+      rest = rest.subarray(chunk.length);
+      return chunk.length === 0 ? undefined : chunk;
+    };
+  }
+
+  restore(chunks: readonly Uint8Array[]): void {
+    this.#state =
+      chunks.length === 0
+        ? structuredClone(this.#definition.initial)
+        : JSON.parse(Buffer.concat(chunks).toString());
+  }
+}
+
+/** An error is a result too: a committed command that crashed one replica would crash them all. */
+function outcomeOf(run: () => unknown): string {
+  try {
+    return JSON.stringify({ value: run() });
+  } catch (error) {
+    const code = error instanceof HoldfastError ? error.code : 'internal';
+    return JSON.stringify({ error: { code, message: describeError(error) } });
+  }
+}

@@ -1,0 +1,237 @@
+import type { Timer } from '../../foundation/host/index.ts';
+import { drive, HoldfastError, keyHeader, unreachable } from '../../foundation/std/index.ts';
+import type { CallResponse, Calls, Instance } from '../../network/calls/index.ts';
+import { CallContext, currentContext } from '../../network/calls/serving/index.ts';
+import type { ServiceContext } from '../service/index.ts';
+import { LeaderCore } from './core/leader.ts';
+import type { CheckResult, LeaderEffect, LeaderEvent, LeaderReport } from './core/leader-events.ts';
+import { ReplicaDiscovery } from './discovery.ts';
+import { limits } from './limits.ts';
+
+export interface LeaderClientOptions {
+  /** Names the replicated service at the start of error messages. */
+  readonly label: string;
+  /** A linearizable read: the leader responds 200 or 404, and a follower 421. */
+  readonly checkPath: string;
+  /** Interval of those reads, which detect a leader that hangs. The default is 250. */
+  readonly checkMs?: number | undefined;
+}
+
+/** A request for the leader. It may be sent more than once, so a POST must carry an idempotency key. */
+export interface LeaderRequest {
+  readonly method: 'GET' | 'PUT' | 'POST';
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly json?: unknown;
+  /** Includes failovers. The default is 10 s. */
+  readonly timeoutMs?: number | undefined;
+}
+
+interface Waiting {
+  readonly request: LeaderRequest;
+  readonly context: CallContext | undefined;
+  readonly deadlineMs: number;
+  readonly resolve: (answer: CallResponse) => void;
+  readonly reject: (error: HoldfastError) => void;
+  timer: Timer | undefined;
+  /** Aborts the attempt in flight. */
+  sending: AbortController | undefined;
+  /** A replica may have received it without reporting the outcome. */
+  isOpen: boolean;
+  /** Until when it waits for another leader, after a leader's disk was full. */
+  roomDeadlineMs: number | undefined;
+}
+
+/** The body of a 421 response. */
+interface Misdirected {
+  readonly leader: { readonly address: string } | null;
+  /** The replica lost its leadership after accepting the command, which may still commit. */
+  readonly may_have_executed?: boolean;
+}
+
+/**
+ * Sends requests to whichever replica leads, and again to its successor after a failover. A follower responds
+ * 421 with `{ leader: { address } | null }`, and a leader whose disk is full 507.
+ */
+export class LeaderClient {
+  readonly #options: LeaderClientOptions & Pick<ServiceContext, 'host' | 'log'>;
+  readonly #replicas = new ReplicaDiscovery();
+  readonly #calls: Calls;
+  readonly #step: (event: LeaderEvent<Waiting>) => void;
+  readonly #headers: Readonly<Record<string, string>>;
+  #inFlight = 0;
+  #timer: Timer | undefined;
+
+  constructor({ host, log, env, callsBy }: ServiceContext, options: LeaderClientOptions) {
+    this.#options = { ...options, host, log };
+    this.#headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
+    this.#calls = callsBy(this.#replicas);
+    const core = new LeaderCore<Waiting>({ checkMs: options.checkMs ?? limits.leaderCheckMs });
+    this.#step = drive(core, (effect) => this.#run(effect));
+  }
+
+  /** Call it whenever discovery reports a change. */
+  setReplicas(instances: readonly Instance[]): void {
+    this.#replicas.know(instances);
+    this.#step({ type: 'replicas', replicas: this.#replicas.names });
+  }
+
+  /** Rejects with `unavailable` if nothing was done, `deadline_exceeded` if a POST's outcome is unknown. */
+  request(request: LeaderRequest): Promise<CallResponse> {
+    return new Promise((resolve, reject) => {
+      if (this.#inFlight >= limits.requestsMax) {
+        const text = `${this.#options.label} has too many requests in flight.`;
+        throw new HoldfastError('unavailable', text, { retryAfterMs: 1_000 });
+      }
+      const { clock } = this.#options.host;
+      const context = currentContext();
+      const ownMs = clock.nowMs() + (request.timeoutMs ?? limits.requestTimeoutMs);
+      const deadlineMs = Math.min(ownMs, context?.deadlineMs ?? ownMs);
+      const waiting: Waiting = {
+        ...{ request, context, deadlineMs, resolve, reject },
+        ...{ timer: undefined, sending: undefined, isOpen: false, roomDeadlineMs: undefined },
+      };
+      waiting.timer = clock.setTimer(deadlineMs - clock.nowMs(), () => this.#late(waiting));
+      this.#inFlight += 1;
+      this.#step({ type: 'request', request: waiting });
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#timer?.cancel();
+    await this.#calls.close();
+  }
+
+  #run(effect: LeaderEffect<Waiting>): void {
+    switch (effect.type) {
+      case 'send':
+        void this.#send(effect.request, effect.replica);
+        return;
+      case 'check':
+        void this.#check(effect.replica);
+        return;
+      case 'wake':
+        this.#timer?.cancel();
+        this.#timer = this.#options.host.clock.setTimer(effect.afterMs, () =>
+          this.#step({ type: 'woken' }),
+        );
+        return;
+      case 'report':
+        this.#report(effect.report);
+        return;
+      default:
+        unreachable(effect);
+    }
+  }
+
+  async #send(waiting: Waiting, replica: string): Promise<void> {
+    const { request, context, deadlineMs } = waiting;
+    if (waiting.sending !== undefined) {
+      waiting.sending.abort();
+      waiting.isOpen = true;
+    }
+    const sending = new AbortController();
+    waiting.sending = sending;
+    const { signal } = sending;
+    const { method, path, json } = request;
+    const headers = { ...this.#headers, ...request.headers };
+    const timeoutMs = Math.max(1, deadlineMs - this.#options.host.clock.nowMs());
+    const options = { method, path, json, headers, timeoutMs, signal, context, idempotent: true };
+    const answer = await this.#calls.request(replica, options).catch(failureOf);
+    if (signal.aborted) return;
+    waiting.sending = undefined;
+    if (answer instanceof HoldfastError) this.#failed(waiting, replica, answer);
+    else if (answer.status === 507) this.#diskFull(waiting, replica);
+    else if (answer.status !== 421) this.#settle(waiting, () => waiting.resolve(answer));
+    else this.#misdirected(waiting, replica, answer.json() as Misdirected);
+  }
+
+  #misdirected(
+    waiting: Waiting,
+    replica: string,
+    { leader, may_have_executed = false }: Misdirected,
+  ): void {
+    waiting.isOpen ||= may_have_executed;
+    const hint = leader === null ? undefined : this.#replicas.nameAt(leader.address);
+    this.#step({ type: 'turned-away', request: waiting, replica, hint });
+  }
+
+  /** A leader with a full disk soon transfers its leadership, if another replica has free space. */
+  #diskFull(waiting: Waiting, replica: string): void {
+    const { clock } = this.#options.host;
+    const nowMs = clock.nowMs();
+    if (waiting.roomDeadlineMs === undefined) {
+      waiting.roomDeadlineMs = Math.min(nowMs + limits.diskFullWaitMs, waiting.deadlineMs);
+      waiting.timer?.cancel();
+      waiting.timer = clock.setTimer(waiting.roomDeadlineMs - nowMs, () => this.#late(waiting));
+    }
+    // An attempt that the deadline cuts off would turn a certain failure into an unknown outcome.
+    if (waiting.roomDeadlineMs - nowMs < limits.diskFullRetryMsMin) this.#late(waiting);
+    else this.#step({ type: 'turned-away', request: waiting, replica });
+  }
+
+  #failed(waiting: Waiting, replica: string, error: HoldfastError): void {
+    waiting.isOpen ||= error.mayHaveExecuted;
+    if (error.code === 'deadline_exceeded') this.#late(waiting);
+    // No other replica would take it either.
+    else if (!error.retryable) this.#settle(waiting, () => waiting.reject(error));
+    else this.#step({ type: 'turned-away', request: waiting, replica });
+  }
+
+  #late(waiting: Waiting): void {
+    waiting.isOpen ||= waiting.sending !== undefined;
+    const isUnknown = waiting.isOpen && waiting.request.method === 'POST';
+    const isDiskFull = waiting.roomDeadlineMs !== undefined;
+    const { label } = this.#options;
+    const error = isUnknown
+      ? new HoldfastError('deadline_exceeded', `${label} ${unknown}`)
+      : new HoldfastError('unavailable', `${label} ${isDiskFull ? diskFull : noLeader}`, {
+          mayHaveExecuted: false,
+          retryAfterMs: isDiskFull ? 5_000 : 1_000,
+        });
+    this.#settle(waiting, () => waiting.reject(error));
+  }
+
+  #settle(waiting: Waiting, settle: () => void): void {
+    if (waiting.timer === undefined) return;
+    waiting.timer.cancel();
+    waiting.timer = undefined;
+    waiting.sending?.abort();
+    this.#inFlight -= 1;
+    this.#step({ type: 'settled', request: waiting });
+    settle();
+  }
+
+  async #check(replica: string): Promise<void> {
+    const context = new CallContext({ random: this.#options.host.random });
+    const timeoutMs = limits.checkTimeoutMs;
+    const options = { path: this.#options.checkPath, headers: this.#headers, timeoutMs, context };
+    const result = await this.#calls.request(replica, options).then(resultOf, resultOfError);
+    this.#step({ type: 'checked', replica, result });
+  }
+
+  #report({ type, replica: instance }: LeaderReport): void {
+    this.#options.log.info(type === 'found' ? 'leader found' : 'leader lost', {
+      instance,
+    });
+  }
+}
+
+const noLeader = 'has no leader right now: nothing was done. Try again in a moment.';
+const diskFull = 'has a full disk: nothing was done. Free some space, or try again later.';
+const unknown =
+  'did not report the outcome in time. Retry with the same Idempotency-Key: it never takes effect twice.';
+
+function failureOf(error: unknown): HoldfastError {
+  if (error instanceof HoldfastError) return error;
+  throw error;
+}
+
+function resultOf({ status }: CallResponse): CheckResult {
+  if (status === 421) return 'follows';
+  return status === 200 || status === 404 ? 'leads' : 'silent';
+}
+
+function resultOfError(error: HoldfastError): CheckResult {
+  return error.code === 'deadline_exceeded' ? 'silent' : 'gone';
+}

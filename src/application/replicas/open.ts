@@ -1,0 +1,83 @@
+import type { FastifyInstance } from 'fastify';
+import { HoldfastError, toAll } from '../../foundation/std/index.ts';
+import { linkMagic } from '../../network/link/index.ts';
+import type { CausalStore, CausalStoreOptions } from '../../storage/causal-store/index.ts';
+import { countEvents, watchCausalStore, watchReplicatedLog } from '../../storage/metrics/index.ts';
+import type { ReplicatedLog, ReplicatedLogOptions } from '../../storage/replicated-log/index.ts';
+import type { ServiceContext } from '../service/index.ts';
+import { logRaftEvents } from './log-events.ts';
+import { replicaOf } from './membership.ts';
+import { logStoreEvents } from './store-events.ts';
+
+interface FatalOption {
+  /** Called when the journal can no longer be trusted. It must end the process, as the default does. */
+  readonly onFatal?: (() => void) | undefined;
+}
+
+type Provided = 'host' | 'clusterKey' | 'handleTraced' | 'observe' | 'fatal';
+
+/** Without `address`, the replica's address, members and folder come from the environment. */
+export type StoreOptions = FatalOption & Partial<Omit<CausalStoreOptions, Provided>>;
+
+/** Without `id`, the replica's id, members and folder come from the environment. */
+export type LogOptions = FatalOption &
+  Pick<ReplicatedLogOptions, 'machine'> &
+  Partial<Omit<ReplicatedLogOptions, Provided>>;
+
+/**
+ * Opens a replica of a causal store in a service: on the service's port, with its logs, metrics and traces,
+ * until it stops. Rejects with `failed_precondition` if the journal cannot be opened.
+ */
+export async function openStore(
+  app: FastifyInstance,
+  context: ServiceContext,
+  options: StoreOptions = {},
+): Promise<CausalStore> {
+  const { openCausalStore } = await import('../../storage/causal-store/index.ts');
+  const { address, folder, members } = options.address === undefined ? replicaOf(context) : options;
+  const addresses = members?.map((member) => (typeof member === 'string' ? member : member.address)) ?? [];
+  const observe = toAll(logStoreEvents(context.log), countEvents(context.meter));
+  const all = { ...options, address: address ?? '', members: addresses, folder, observe };
+  const store = await new Promise<CausalStore>((resolve, reject) =>
+    openCausalStore({ ...all, ...providedBy(context, options) }, (opened) =>
+      opened.ok ? resolve(opened.store) : reject(new HoldfastError('failed_precondition', opened.message)),
+    ),
+  );
+  watchCausalStore(context.meter, store);
+  if (addresses.length > 0) context.acceptConnections(linkMagic, (connection) => store.accept(connection));
+  app.addHook('onClose', () => new Promise<void>((resolve) => store.close(resolve)));
+  return store;
+}
+
+/** Opens a replica of a replicated log in a service, as `openStore` does for a causal store. */
+export async function openLog(
+  app: FastifyInstance,
+  context: ServiceContext,
+  options: LogOptions,
+): Promise<ReplicatedLog> {
+  const { openReplicatedLog } = await import('../../storage/replicated-log/index.ts');
+  const { id = 0, members = [], folder } = options.id === undefined ? replicaOf(context) : options;
+  const observe = toAll(logRaftEvents(context.log), countEvents(context.meter));
+  const all = { ...options, id, members, folder, observe };
+  const log = await new Promise<ReplicatedLog>((resolve, reject) =>
+    openReplicatedLog({ ...all, ...providedBy(context, options) }, (opened) =>
+      opened.ok ? resolve(opened.log) : reject(new HoldfastError('failed_precondition', opened.message)),
+    ),
+  );
+  watchReplicatedLog(context.meter, log);
+  context.acceptConnections(linkMagic, (connection) => log.accept(connection));
+  app.addHook('onClose', () => new Promise<void>((resolve) => log.close(resolve)));
+  return log;
+}
+
+function providedBy(
+  { host, env, log, handleMessage }: ServiceContext,
+  { onFatal = () => process.exit(1) }: FatalOption,
+): Pick<ReplicatedLogOptions, Exclude<Provided, 'observe'>> {
+  const fatal = (message: string): void => {
+    const advice = 'It is read again at the next start; if that fails too, check the disk.';
+    log.fatal({ error: `The journal can no longer be trusted: ${message} ${advice}` });
+    onFatal();
+  };
+  return { host, clusterKey: env.clusterKey, handleTraced: handleMessage, fatal };
+}

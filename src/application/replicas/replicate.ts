@@ -1,0 +1,89 @@
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
+import { currentTraceparent, instanceAt } from '../../network/calls/serving/index.ts';
+import type { Proposed, ReadResult, ReplicatedLog } from '../../storage/replicated-log/index.ts';
+import { internalPrefix, type ServiceContext } from '../service/index.ts';
+import type { Outcome, ReplicatedDefinition } from './json-machine.ts';
+import { LeaderClient, type LeaderRequest } from './leader-client.ts';
+import { replicaOf } from './membership.ts';
+import { openLog } from './open.ts';
+
+/** Replicated state, usable at any instance: requests are forwarded to the leader, across failovers. */
+export interface Replicated<Command, Result, Query, View> {
+  /**
+   * Applies a command once, and resolves when it is durable on a majority. A repeat with the same `key` (at
+   * most 64 characters) gets the first result. `deadline_exceeded` means that the outcome is unknown.
+   */
+  propose(command: Command, options?: { readonly key?: string | undefined }): Promise<Result>;
+  /** Runs `query` on a state that includes every command acknowledged before this call. */
+  read(query: Query): Promise<View>;
+}
+
+const path = `${internalPrefix}replicated`;
+
+/**
+ * Replicates JSON state over the instances of a service with Raft. Call it once, in `http`.
+ *
+ * @example
+ * const counter = await replicate(app, context, {
+ *   initial: { value: 0 },
+ *   apply: (state, amount: number) => (state.value += amount),
+ *   query: (state) => state.value,
+ * });
+ */
+export async function replicate<State extends object, Command, Result, View, Query = void>(
+  app: FastifyInstance,
+  context: ServiceContext,
+  definition: ReplicatedDefinition<State, Command, Result, Query, View>,
+): Promise<Replicated<Command, Result, Query, View>> {
+  const { JsonMachine } = await import('./json-machine.ts');
+  const machine = new JsonMachine(definition);
+  const log = await openLog(app, context, { machine });
+  const guard = { onRequest: context.requireKey };
+  app.post<{ Body: { command: Command; key: string } }>(path, guard, async ({ body }, reply) => {
+    const command = Buffer.from(JSON.stringify([body.command]));
+    const proposed = await new Promise<Proposed>((done) =>
+      log.propose(command, done, body.key, currentTraceparent()),
+    );
+    if (proposed.kind === 'applied')
+      return reply.type('application/json').send(Buffer.from(proposed.result));
+    return refuse(reply, log, proposed.kind === 'refused' ? proposed.why : proposed.kind);
+  });
+  const atLeader = async (reply: FastifyReply, respond: () => unknown): Promise<unknown> => {
+    const state = await new Promise<ReadResult>((done) => log.read(done));
+    return state === 'ready' ? respond() : refuse(reply, log, state);
+  };
+  app.get(path, guard, (_request, reply) => atLeader(reply, () => ({})));
+  app.put<{ Body: { query: Query } }>(path, guard, ({ body }, reply) =>
+    atLeader(reply, () => machine.query(body.query)),
+  );
+
+  const client = new LeaderClient(context, { label: context.name, checkPath: path });
+  const { members } = replicaOf(context);
+  client.setReplicas(
+    members.map(({ id, address }) => instanceAt(`${context.name}-${id}`, `http://${address}`)),
+  );
+  app.addHook('onClose', () => client.close());
+  const send = async <Value>(request: LeaderRequest): Promise<Value> => {
+    const { value, error } = (await client.request(request)).json() as Outcome;
+    if (error === undefined) return value as Value;
+    throw new HoldfastError(error.code as ErrorCode, error.message);
+  };
+  const newKey = (): string => Buffer.from(context.host.random.bytes(16)).toString('hex');
+  return {
+    propose: (command, { key } = {}) =>
+      send({ method: 'POST', path, json: { command, key: key || newKey() } }),
+    read: (query) => send({ method: 'PUT', path, json: { query } }),
+  };
+}
+
+/** Responds as `LeaderClient` expects. */
+function refuse(
+  reply: FastifyReply,
+  log: ReplicatedLog,
+  why: 'not-leader' | 'unknown' | 'busy' | 'full',
+): FastifyReply {
+  if (why === 'full') return reply.code(507).send({});
+  const leader = why === 'busy' ? null : (log.status().leader ?? null);
+  return reply.code(421).send({ leader, may_have_executed: why === 'unknown' });
+}

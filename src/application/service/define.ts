@@ -1,0 +1,122 @@
+import type { FastifyInstance, onRequestHookHandler } from 'fastify';
+import type { Accept, Host } from '../../foundation/host/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Logger, Meter } from '../../foundation/telemetry/index.ts';
+import type { Calls, Discovery } from '../../network/calls/index.ts';
+import type { GrpcService } from '../../network/grpc/index.ts';
+import type { AnyTables, Database, DatabaseDefinition } from '../../storage/database/index.ts';
+import type { Upstreams } from './calls.ts';
+import type { Endpoint } from './endpoints.ts';
+import type { ServiceEnvironment, Variables } from './environment.ts';
+import type { ErrorBody } from './errors.ts';
+import type { AcceptWebSocket, DirectRoute, MakeFront } from './front.ts';
+import type { ForwardGrpc } from './grpc.ts';
+import type { ServiceLimits } from './limits.ts';
+import type { Addresses } from './registration.ts';
+import type { HandleMessage } from './telemetry/messages.ts';
+import type { VariablesOf, VariablesSchema } from './variables.ts';
+
+/** What a service's handlers have access to. */
+export interface ServiceContext<Tables = AnyTables, Config = unknown> {
+  /** The name of the service. */
+  readonly name: string;
+  /** The client for calling other services by name. */
+  readonly calls: Calls;
+  /** Where the instances of other services are. */
+  readonly discovery: Discovery;
+  /** The service's database, open and migrated. Throws if the service declares none. */
+  readonly database: Database<Tables>;
+  readonly host: Host;
+  readonly log: Logger;
+  readonly env: ServiceEnvironment;
+  /** The service's own variables, as its `env` schema yields them. */
+  readonly config: Config;
+  /** Registers custom metrics. Those of requests and calls are built in. */
+  readonly meter: Meter;
+  /**
+   * Creates a client that uses another discovery, with the same metrics and traces as `calls`. The caller
+   * must close it.
+   */
+  callsBy(discovery: Discovery): Calls;
+  /** Guards an internal route: `app.put('/internal', { onRequest: requireKey }, ...)`. */
+  readonly requireKey: onRequestHookHandler;
+  /** Calls `end` when the service drains, to end long-lived responses such as event streams. */
+  onDrain(end: () => void): void;
+  /**
+   * Serves a custom protocol on the service's port: a connection that begins with `magic` is handed to
+   * `accept`, including those bytes. Call it at most once, during start-up. A drain neither waits for these
+   * connections nor closes them: close them in an `onClose` hook of the app, which runs last.
+   */
+  acceptConnections(magic: Uint8Array, accept: Accept): void;
+  /**
+   * Accepts every WebSocket upgrade, on any path. Call it at most once, during start-up. These connections do
+   * not delay a drain: close them in `onDrain`.
+   */
+  acceptWebSockets(accept: AcceptWebSocket): void;
+  /**
+   * Runs the handler of one message like a request, with its own metrics and trace: `handleMessage({ name:
+   * 'chat_message' }, () => store(message))`.
+   */
+  readonly handleMessage: HandleMessage;
+  /** @internal Also serves these endpoints to typed clients over links. It uses `acceptConnections`. */
+  serveOverLink?(endpoints: readonly Endpoint[]): Promise<void>;
+  /** @internal Serves ordinary requests for these routes without Fastify, and so without its hooks. */
+  serveDirectly?(routes: readonly DirectRoute[]): Promise<void>;
+  /** Serves HTTP/1.1 from raw connections instead of the app. Call it at most once, during start-up. */
+  serveWith(make: MakeFront): void;
+}
+
+export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSchema = VariablesSchema> {
+  /** The name that callers use: lower-case letters, digits and dashes. */
+  readonly name: string;
+  /** The version that its telemetry reports. */
+  readonly version?: string | undefined;
+  /** The name in log lines; `name` by default. */
+  readonly label?: string | undefined;
+  /** Its own environment variables. They are checked before it starts, and handlers get them as `config`. */
+  readonly env?: Env | undefined;
+  /** Gives the service tables: in a SQLite file that its instances share, or at `DATABASE_URL`. */
+  readonly database?: DatabaseDefinition<Tables> | undefined;
+  /** Adds the routes. Request bodies are parsed as JSON, and a handler's result is sent as JSON. */
+  http?(app: FastifyInstance, context: ServiceContext<Tables, VariablesOf<Env>>): void | Promise<void>;
+  /** The gRPC services on the same port. Health and reflection are added automatically. */
+  grpc?(
+    context: ServiceContext<Tables, VariablesOf<Env>>,
+  ): readonly GrpcService[] | Promise<readonly GrpcService[]>;
+  /** Receives the gRPC calls for all other services, in a proxy such as a gateway. */
+  forwardGrpc?(context: ServiceContext<Tables, VariablesOf<Env>>): ForwardGrpc | Promise<ForwardGrpc>;
+  /**
+   * The services it calls: looked up at its start, not at its first call. A list of names, or an object with
+   * a policy for each: `{ 'echo-a': { balance: 'round-robin' } }`.
+   */
+  readonly upstreams?: Upstreams | undefined;
+  /** False for a service that calls no other: it starts faster without the client, and `calls` throws. */
+  readonly calls?: false | undefined;
+  /** Services that are not looked up in the registry, by their base address; from environment variables. */
+  addresses?(variables: Variables): Addresses;
+  /** Formats error responses. The default is `{"error":{"code":"not_found","message":"..."}}`. */
+  readonly errorBody?: ErrorBody | undefined;
+  /** False for a service that does not register, such as the registry itself. */
+  readonly announce?: boolean | undefined;
+  /**
+   * The service also serves clients outside the cluster, who need no certificate under mutual TLS. With `tls`
+   * (paths of PEM files, reloaded when they change) it terminates TLS for them.
+   */
+  readonly public?:
+    | { readonly tls?: { readonly cert: string; readonly key: string } | undefined }
+    | undefined;
+  /** Metadata that each instance registers with: up to 32 short strings. */
+  readonly metadata?: Readonly<Record<string, string>> | undefined;
+  readonly limits?: Partial<ServiceLimits> | undefined;
+}
+
+/** A service, ready for `runService` in its own process and for `startService` in a test. */
+export function defineService<Tables = AnyTables, Env extends VariablesSchema = Record<never, never>>(
+  definition: ServiceDefinition<Tables, Env>,
+): ServiceDefinition {
+  if (!/^[a-z][a-z0-9-]{0,62}$/.test(definition.name)) {
+    const text = `A service's name is lower-case letters, digits and dashes, not "${definition.name}".`;
+    throw new HoldfastError('invalid_argument', text);
+  }
+  return definition;
+}

@@ -1,0 +1,148 @@
+import {
+  type FastifyError,
+  type FastifyInstance,
+  type FastifyReply,
+  type FastifyRequest,
+  fastify,
+  type onRequestHookHandler,
+} from 'fastify';
+import { AssertionFailure } from '../../foundation/std/index.ts';
+import { noteHandler } from './abandoned.ts';
+import { AllowedMethods } from './allow.ts';
+import { readBodiesAsJson } from './body.ts';
+import type { ClientErrors } from './client-errors.ts';
+import { type ErrorResponse, errorHeaders, refusal, toErrorResponse } from './errors.ts';
+import type { PortListener } from './listener.ts';
+import { lazyCompilers, markCompilersAsDefault } from './schema-compilers.ts';
+import type { Serving } from './serving.ts';
+import { servedBy } from './telemetry/served.ts';
+
+export interface HttpOptions extends Serving {
+  readonly listener: PortListener;
+  readonly clientErrors: ClientErrors;
+}
+
+/** Creates a service's Fastify app, with limits, JSON bodies and error responses, but no routes. */
+export function createApp(options: HttpOptions): FastifyInstance {
+  const { listener, intake, clientErrors, limits } = options;
+  const errors = new ErrorResponder(options);
+  const app = fastify({
+    serverFactory: (handle) => {
+      intake.handleWith(handle);
+      return listener.server;
+    },
+    logger: false,
+    schemaController: { compilersFactory: lazyCompilers() },
+    bodyLimit: limits.bodyBytesMax,
+    // Start-up work, such as reading a journal, has no time limit.
+    pluginTimeout: 0,
+    routerOptions: { maxParamLength: limits.pathPartCharsMax },
+    clientErrorHandler: (error, socket) => clientErrors.onClientError(error, socket),
+    frameworkErrors: (error, _request, reply) => errors.send(reply as never, toErrorResponse(error)),
+  });
+  markCompilersAsDefault(app);
+  readBodiesAsJson(app);
+  noteRoutes(app);
+  app.addHook('onRoute', (route) => {
+    const { handler } = route;
+    route.handler = function (request, reply) {
+      const handled = handler.call(this, request, reply);
+      noteHandler(reply.raw, handled);
+      return handled;
+    };
+  });
+  app.setErrorHandler((error, request, reply) => errors.onError(error, request, reply));
+  answerUnknownRoutes(app, errors);
+  return app;
+}
+
+/** Requests are counted by the template of their route, also those that one of its hooks rejects. */
+function noteRoutes(app: FastifyInstance): void {
+  app.addHook('onRoute', (route) => {
+    const { url, onRequest = [] } = route;
+    const note: onRequestHookHandler = (_request, reply, done) => {
+      const served = servedBy(reply.raw);
+      if (served !== undefined) served.route = url;
+      done();
+    };
+    route.onRequest = [note, ...[onRequest].flat()];
+  });
+}
+
+/** 404, or 405 with the methods the path does have. Their bodies are not read. */
+function answerUnknownRoutes(app: FastifyInstance, errors: ErrorResponder): void {
+  const allowed = new AllowedMethods();
+  app.addHook('onRoute', ({ method, url }) => allowed.add(method, url));
+  app.register(async (scope) => {
+    scope.removeAllContentTypeParsers();
+    scope.setNotFoundHandler((request, reply) => {
+      const { method, url } = request.raw;
+      const methods = allowed.of(url as string);
+      if (methods.length === 0 || methods.includes(method as string)) {
+        const path = (url as string).split('?', 1)[0] ?? '';
+        errors.send(reply, refusal(404, `There is nothing at ${method} ${path.slice(0, 200)}.`));
+        return;
+      }
+      const allow = methods.join(', ');
+      errors.send(reply, { ...refusal(405, `${method} is not possible here, only ${allow}.`), allow });
+    });
+  });
+}
+
+class ErrorResponder {
+  readonly #options: HttpOptions;
+
+  constructor(options: HttpOptions) {
+    this.#options = options;
+  }
+
+  send(reply: FastifyReply, answer: ErrorResponse): void {
+    const body = JSON.stringify(this.#options.errorBody(answer));
+    reply.code(answer.status).headers(errorHeaders(answer));
+    reply.type('application/json; charset=utf-8').send(body);
+  }
+
+  onError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
+    const answer = error instanceof Error ? this.#toErrorResponse(error, request) : toErrorResponse(error);
+    // Fastify closes the connection after every bad body; one that was read to its end leaves it sound.
+    if (request.raw.complete) reply.removeHeader('connection');
+    else this.#closeGentlyAfter(request);
+    if (error instanceof AssertionFailure) {
+      this.#crashAfter(error, reply);
+    } else if (answer.status >= 500 && !request.raw.socket.destroyed) {
+      this.#options.log.error({ endpoint: endpointOf(request), status: 'error', error });
+    }
+    this.send(reply, answer);
+  }
+
+  #toErrorResponse(error: Error, request: FastifyRequest): ErrorResponse {
+    if ((error as FastifyError).code === 'FST_ERR_CTP_BODY_TOO_LARGE') {
+      const { bodyLimit } = request.routeOptions;
+      return refusal(413, `The body is too large: it may have ${bodyLimit} bytes.`);
+    }
+    return toErrorResponse(error);
+  }
+
+  /** node:http calls `destroySoon` after the response; further input must not reset the connection. */
+  #closeGentlyAfter(request: FastifyRequest): void {
+    const { socket } = request.raw;
+    socket.destroySoon = () => this.#options.clientErrors.closeGently(socket);
+  }
+
+  #crashAfter(error: AssertionFailure, reply: FastifyReply): void {
+    reply.header('connection', 'close');
+    const { host, limits, onBug } = this.#options;
+    // A caller that does not read its response must not keep a broken process alive.
+    const timer = host.clock.setTimer(limits.bugAnswerMs, () => onBug(error));
+    reply.raw.once('close', () => {
+      timer.cancel();
+      onBug(error);
+    });
+  }
+}
+
+/** The route's pattern; the path itself where that is a wildcard, which says nothing. */
+function endpointOf({ routeOptions, raw }: FastifyRequest): string {
+  const { url = '' } = routeOptions;
+  return url.endsWith('*') ? ((raw.url as string).split('?', 1)[0] as string) : url;
+}

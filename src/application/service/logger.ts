@@ -1,0 +1,21 @@
+import type { Host } from '../../foundation/host/index.ts';
+import { createLogger, type Logger } from '../../foundation/telemetry/index.ts';
+import { currentContext } from '../../network/calls/serving/index.ts';
+import type { ServiceDefinition } from './define.ts';
+import type { ServiceEnvironment } from './environment.ts';
+
+/** Creates a service's logger, with the format and level from its environment. */
+export function serviceLogger(
+  definition: ServiceDefinition,
+  host: Host,
+  env: Pick<ServiceEnvironment, 'logFormat' | 'logLevel' | 'instance'>,
+): Logger {
+  return createLogger({
+    format: env.logFormat,
+    level: env.logLevel,
+    service: definition.label ?? definition.name,
+    about: { name: definition.name, version: definition.version, instance: env.instance },
+    trace: currentContext,
+    wallMs: () => host.clock.wallMs(),
+  });
+}

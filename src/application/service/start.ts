@@ -1,0 +1,371 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { FastifyInstance } from 'fastify';
+import type { Accept } from '../../foundation/host/index.ts';
+import { type AssertionFailure, assert, must } from '../../foundation/std/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
+import type { Instance, InstanceState } from '../../network/calls/index.ts';
+import { addCallsRoute } from './calls.ts';
+import { ClientErrors } from './client-errors.ts';
+import { ServiceDatabase } from './database.ts';
+import type { ServiceContext, ServiceDefinition } from './define.ts';
+import { type DrainParts, drainService } from './drain.ts';
+import { addEjectionRoutes, setEjected } from './ejection.ts';
+import type { Endpoint } from './endpoints.ts';
+import { isLoopback, parseEnvironment, type ServiceEnvironment } from './environment.ts';
+import { defaultErrorBody } from './errors.ts';
+import { addFaultRoutes } from './faults.ts';
+import type { DirectRoute } from './front.ts';
+import type { GrpcSide } from './grpc.ts';
+import { addHealthRoutes } from './health.ts';
+import { createApp } from './http.ts';
+import { Intake } from './intake.ts';
+import { keyGuard } from './key.ts';
+import { limits as defaultLimits, type ServiceLimits } from './limits.ts';
+import type { LinkEndpoints } from './link-endpoints.ts';
+import { PortListener } from './listener.ts';
+import { serviceLogger } from './logger.ts';
+import { addressOf, checkPort, checkRealHost, openPort } from './open-port.ts';
+import { noOutbound, openOutbound } from './outbound.ts';
+import { plaintextWarning } from './plaintext.ts';
+import { PortTls } from './port-tls.ts';
+import { announcedHost, RegistrySide } from './registration.ts';
+import type { RunningService, StartOptions } from './running.ts';
+import type { Serving } from './serving.ts';
+import { addSettingsRoute, settingsOf } from './settings.ts';
+import { messageHandler } from './telemetry/messages.ts';
+import { ServiceTelemetry } from './telemetry/telemetry.ts';
+import { readVariables } from './variables.ts';
+
+/**
+ * Starts a service inside this process and resolves when it listens and is ready. Throws a
+ * HoldfastError when the environment is wrong (`invalid_argument`) or the port cannot be had
+ * (`failed_precondition`).
+ */
+export async function startService(
+  definition: ServiceDefinition,
+  options: StartOptions,
+): Promise<RunningService> {
+  checkRealHost(options.host);
+  return outside(startOutside, definition, options);
+}
+
+async function startOutside(definition: ServiceDefinition, options: StartOptions): Promise<RunningService> {
+  const config = readVariables(definition.env ?? {}, options.env ?? {});
+  const env = parseEnvironment(options.env ?? {}, options.listenOn);
+  const log = options.log ?? serviceLogger(definition, options.host, env);
+  const service = new Service(definition, options, env, log);
+  await service.start(config);
+  return service;
+}
+
+/**
+ * Whatever a service starts lives longer than the request that may have started it: it runs in no request's
+ * context, so that no trace, nor deadline, sticks to its log lines and connections.
+ */
+const outside = AsyncLocalStorage.snapshot();
+
+class Service implements RunningService {
+  readonly name: string;
+  readonly log: Logger;
+  readonly #definition: ServiceDefinition;
+  readonly #options: StartOptions;
+  readonly #env: ServiceEnvironment;
+  readonly #limits: ServiceLimits;
+  readonly #registry: RegistrySide;
+  #outbound = noOutbound;
+  readonly #intake: Intake;
+  readonly #serving: Serving;
+  readonly #clientErrors: ClientErrors;
+  readonly #telemetry: ServiceTelemetry;
+  readonly #database = new ServiceDatabase();
+  readonly #enders: (() => void)[] = [];
+  readonly #tls: PortTls | undefined;
+  #listener: PortListener | undefined;
+  #app: FastifyInstance | undefined;
+  #grpc: GrpcSide | undefined;
+  #linkEndpoints: LinkEndpoints | undefined;
+  #state: InstanceState = 'starting';
+  #isListed = false;
+  #port = 0;
+  #drained: Promise<void> | undefined;
+
+  constructor(definition: ServiceDefinition, options: StartOptions, env: ServiceEnvironment, log: Logger) {
+    const { host } = options;
+    const { clock } = host;
+    this.#definition = definition;
+    this.#options = options;
+    this.#env = env;
+    this.name = definition.name;
+    this.log = log;
+    this.#tls = PortTls.open(definition, log);
+    const limits = { ...defaultLimits, ...definition.limits, ...options.limits };
+    const errorBody = definition.errorBody ?? defaultErrorBody;
+    this.#limits = limits;
+    const addresses = definition.addresses?.(env.variables) ?? {};
+    const onListed = (): void => this.#onListed();
+    this.#registry = new RegistrySide({
+      host,
+      env,
+      log,
+      addresses,
+      onListed,
+      discovery: options.discovery,
+    });
+    this.#telemetry = new ServiceTelemetry({ ...definition, service: definition.name, env, log, host });
+    this.#clientErrors = new ClientErrors({ clock, limits, errorBody });
+    const { requests } = this.#telemetry;
+    this.#intake = new Intake({ host, limits, errorBody, clientErrors: this.#clientErrors, requests });
+    const onBug = (error: AssertionFailure): void => this.#onBug(error);
+    this.#serving = { host, limits, errorBody, log, requests, intake: this.#intake, onBug };
+  }
+
+  get instance(): string {
+    return this.#env.instance ?? `${this.name}-${this.#port}`;
+  }
+
+  get host(): string {
+    return this.#env.host;
+  }
+
+  get port(): number {
+    return this.#port;
+  }
+
+  /** 0: any that is free. */
+  get #askedPort(): number {
+    return this.#env.port ?? this.#options.port ?? 0;
+  }
+
+  get address(): string {
+    return addressOf(this.host, this.#port);
+  }
+
+  get state(): InstanceState {
+    return this.#state;
+  }
+
+  get metadata(): Instance['metadata'] {
+    const [own, link] = [this.#definition.metadata, this.#linkEndpoints?.metadata];
+    return link === undefined ? own : { ...own, ...link };
+  }
+
+  async start(config: unknown): Promise<void> {
+    try {
+      await this.#checkPort();
+      await this.#openClients();
+      await this.#build(config);
+      await this.#listen();
+    } catch (error) {
+      await this.#abandon();
+      throw error;
+    }
+    this.#warnIfOpen();
+    this.#linkEndpoints?.start(
+      { host: announcedHost(this.#env), port: this.#port },
+      this.#registry.incarnation,
+    );
+    this.#registry.metadata = this.metadata;
+    if (this.#definition.announce !== false) {
+      this.#registry.announce(this.name, this.instance, this.#port, 'ready');
+    }
+    this.#setState('ready');
+    this.#telemetry.started({
+      instance: this.instance,
+      calls: this.#outbound.calls,
+      underWay: () => this.#intake.underWay + (this.#grpc?.underWay ?? 0),
+      underWayMax: this.#limits.requestsInFlightMax,
+    });
+    const phrase = this.#options.isAuxiliary ? 'started' : 'listening';
+    this.log.info(phrase, { port: this.#port, address: this.address, instance: this.instance });
+  }
+
+  drain(timeoutMs?: number): Promise<void> {
+    this.#drained ??= outside(drainService, this.#parts(), timeoutMs);
+    return this.#drained;
+  }
+
+  /** Detects a port in use before the service opens its storage and contacts its peers. */
+  async #checkPort(): Promise<void> {
+    const port = this.#askedPort;
+    if (port !== 0 && this.#options.sharesPort !== 'further')
+      await checkPort(this.host, port, this.#limits.portCheckMs);
+  }
+
+  async #openClients(): Promise<void> {
+    await this.#registry.open({ isNeededNow: this.#definition.calls !== false });
+    const { discovery } = this.#registry;
+    const options = { host: this.#options.host, discovery, zone: this.#env.zone, links: this.#env };
+    this.#outbound = await openOutbound(this.#definition, { ...options, ...this.#telemetry.callsObserver });
+  }
+
+  async #build(config: unknown): Promise<void> {
+    const { host } = this.#options;
+    const requireKey = keyGuard(this.#env.clusterKey);
+    const provided: Omit<ServiceContext, 'database'> = {
+      name: this.name,
+      calls: this.#outbound.calls,
+      callsBy: this.#outbound.callsBy,
+      discovery: this.#registry.discovery,
+      host,
+      log: this.log,
+      env: this.#env,
+      config,
+      meter: this.#telemetry.meter,
+      requireKey,
+      onDrain: (end) => this.#enders.push(end),
+      acceptConnections: (magic, accept) => this.#acceptConnections(magic, accept),
+      acceptWebSockets: (accept) =>
+        must(this.#listener, 'WebSockets are accepted by what `http` sets up').acceptWebSockets(accept),
+      handleMessage: messageHandler(host, this.#telemetry.requests),
+      serveOverLink: (endpoints) => this.#serveOverLink(endpoints),
+      serveDirectly: (routes) => this.#serveDirectly(routes),
+      serveWith: (make) => must(this.#listener, 'a front is set up by `http`').serveWith(make),
+    };
+    const context = await this.#database.open(this.#definition, provided, this.#telemetry);
+    const listener = await this.#createListener(context);
+    const app = createApp({ ...this.#serving, listener, clientErrors: this.#clientErrors });
+    this.#app = app;
+    addHealthRoutes(app, () => this.#state, this.#database);
+    this.#database.addTo(app, context);
+    this.#telemetry.addRoute(app);
+    addFaultRoutes(app, host.faults, requireKey);
+    addEjectionRoutes(app, (isEjected) => setEjected(this, this.#parts(), isEjected), requireKey);
+    addCallsRoute(app, this.#outbound.all, requireKey);
+    addSettingsRoute(app, () => settingsOf(this.#env, this.#limits), requireKey);
+    app.register(async (scope) => {
+      const { broken } = this.#env;
+      if (broken !== undefined) {
+        this.log.warn({ error: `It is broken on purpose, for tests of drills: ${broken}` });
+        (await import('./broken.ts')).breakService(scope, broken, () => this.address);
+      }
+      await this.#definition.http?.(scope, context);
+    });
+    await app.ready();
+  }
+
+  async #serveOverLink(endpoints: readonly Endpoint[]): Promise<void> {
+    // The deliberate bugs are Fastify hooks.
+    if (this.#env.broken !== undefined) return;
+    const { LinkEndpoints } = await import('./link-endpoints.ts');
+    const served = new LinkEndpoints(endpoints, { ...this.#serving, clusterKey: this.#env.clusterKey });
+    this.#linkEndpoints = served;
+    this.#acceptConnections(served.magic, (connection) => served.accept(connection));
+    this.#enders.push(() => served.drain());
+  }
+
+  async #serveDirectly(routes: readonly DirectRoute[]): Promise<void> {
+    if (this.#env.broken !== undefined) return;
+    const direct = new (await import('./direct-routes.ts')).DirectRoutes(routes, this.#serving);
+    must(this.#listener, 'routes are set up by `http`').serveDirectly(direct.accept.bind(direct));
+  }
+
+  #acceptConnections(magic: Uint8Array, accept: Accept): void {
+    const { network } = this.#options.host;
+    assert(network.adopt !== undefined, 'the host has sockets');
+    const listener = must(this.#listener, 'connections are accepted by what `http` sets up');
+    listener.speak({ magic, take: (socket) => network.adopt?.(socket, accept) });
+  }
+
+  async #createListener(context: ServiceContext): Promise<PortListener> {
+    const { host } = this.#options;
+    const services = await this.#definition.grpc?.(context);
+    const forward = await this.#definition.forwardGrpc?.(context);
+    if (services !== undefined || forward !== undefined) {
+      const { GrpcSide } = await import('./grpc.ts');
+      this.#grpc = await GrpcSide.create({ ...this.#serving, services: services ?? [], forward });
+    }
+    this.#listener = new PortListener({
+      clock: host.clock,
+      limits: this.#limits,
+      clientErrors: this.#clientErrors,
+      onRequest: this.#intake.onRequest,
+      http2: this.#grpc?.http2,
+      tls: this.#tls,
+      requests: this.#telemetry.requests,
+    });
+    return this.#listener;
+  }
+
+  async #listen(): Promise<void> {
+    const { server } = this.#listener as PortListener;
+    const reusePort = this.#options.sharesPort !== undefined;
+    this.#port = await openPort(server, { host: this.host, port: this.#askedPort, reusePort });
+    if (this.#env.variables.HOLDFAST_ALSO_LOOPBACK === 'true') {
+      await openPort(must(this.#listener, 'a listener').secondServer(), {
+        host: '127.0.0.1',
+        port: this.#port,
+        reusePort,
+      });
+    }
+    // A failed accept (too many open files) concerns one connection; the service goes on.
+    server.on('error', (error) => this.log.error({ status: 'error', error }));
+  }
+
+  /** Starting failed: nothing may stay open. */
+  async #abandon(): Promise<void> {
+    await Promise.allSettled([this.#app?.close(), this.#outbound.calls.close(), this.#registry.close()]);
+    await this.#database.close();
+    this.#intake.close();
+    void this.#telemetry.close(0);
+  }
+
+  #warnIfOpen(): void {
+    const exposed = plaintextWarning(this.#definition, this.#env);
+    if (exposed !== undefined) this.log.warn({ error: exposed });
+    if (this.#env.clusterKey !== undefined) return;
+    const error = isLoopback(this.host)
+      ? 'CLUSTER_KEY is not set: any process on this machine may use the internal endpoints.'
+      : `CLUSTER_KEY is not set and ${this.host} can be reached from other machines: ` +
+        'ANY CLIENT may use the internal endpoints. Set CLUSTER_KEY.';
+    this.log.warn({ error });
+  }
+
+  #setState(state: InstanceState): void {
+    this.#state = state;
+    if (this.#grpc !== undefined) this.#grpc.serving = state === 'ready';
+    this.#registry.setState(state);
+    this.#tellState();
+  }
+
+  #onListed(): void {
+    if (this.#isListed) return;
+    this.#isListed = true;
+    if (this.#state === 'ready') this.#tellState();
+  }
+
+  #tellState(): void {
+    const { incarnation, isAnnounced } = this.#registry;
+    const listed = isAnnounced ? this.#isListed : undefined;
+    this.#options.onState?.({ state: this.#state, port: this.#port, incarnation, listed });
+  }
+
+  #onBug(error: AssertionFailure): void {
+    this.log.fatal({ error, stack: error.stack });
+    if (this.#options.onBug !== undefined) {
+      this.#options.onBug(error);
+      return;
+    }
+    setImmediate(() => {
+      throw error;
+    });
+  }
+
+  #parts(): DrainParts {
+    return {
+      clock: this.#options.host.clock,
+      limits: this.#limits,
+      delayMs: this.#env.drainDelayMs ?? 0,
+      log: this.log,
+      listener: this.#listener as PortListener,
+      intake: this.#intake,
+      telemetry: this.#telemetry,
+      grpc: this.#grpc,
+      registry: this.#registry,
+      app: this.#app as FastifyInstance,
+      linkEndpoints: this.#linkEndpoints,
+      calls: this.#outbound.calls,
+      enders: this.#enders,
+      setState: (state) => this.#setState(state),
+    };
+  }
+}

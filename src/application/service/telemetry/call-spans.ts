@@ -1,0 +1,69 @@
+import type { Span } from '../../../foundation/telemetry/index.ts';
+import type { AttemptEnded, CallEnded } from '../../../network/calls/index.ts';
+import { grpcStatusName } from './status.ts';
+
+interface Place {
+  readonly traceId: string;
+  readonly parent: string | undefined;
+  /** From this host's monotonic time to the wall's. */
+  readonly offsetMs: number;
+}
+
+/** A call with all its attempts, and what it came to. */
+export function callSpan(call: CallEnded, place: Place & { readonly spanId: string }): Span {
+  const { service, operation, attempts, endedAtMs, latencyMs, error } = call;
+  return {
+    traceId: place.traceId,
+    spanId: place.spanId,
+    parentSpanId: place.parent,
+    name: `call ${service}`,
+    kind: 'internal',
+    startMs: place.offsetMs + endedAtMs - latencyMs,
+    endMs: place.offsetMs + endedAtMs,
+    attributes: {
+      'holdfast.upstream': service,
+      'holdfast.operation': operation,
+      'holdfast.attempts': attempts,
+      ...(error === undefined ? {} : { 'error.type': error.code }),
+    },
+    error: error?.message,
+  };
+}
+
+/** The span of one attempt: its instance, why that was chosen, which were skipped, and the outcome. */
+export function attemptSpan(attempt: AttemptEnded, { traceId, parent, offsetMs }: Place): Span {
+  const { service, instance, host, port, operation, by, passedOver, endedAtMs, latencyMs } = attempt;
+  const { result, error, spanId } = attempt;
+  const passed = passedOver?.map((each) => `${each.instance} (${each.why})`).join(', ');
+  return {
+    traceId,
+    spanId,
+    parentSpanId: parent,
+    name: `${operation} ${service}`,
+    kind: 'client',
+    startMs: offsetMs + endedAtMs - latencyMs,
+    endMs: offsetMs + endedAtMs,
+    attributes: {
+      ...protocolOf(attempt),
+      'server.address': host,
+      'server.port': port,
+      'holdfast.upstream': service,
+      'holdfast.instance': instance,
+      'holdfast.attempt': attempt.attempt,
+      'holdfast.chosen_by': by,
+      ...(passed === undefined ? {} : { 'holdfast.passed_over': passed }),
+      'holdfast.result': result,
+      ...(result === 'ok' ? {} : { 'error.type': error?.code ?? result }),
+    },
+    error: result === 'ok' ? undefined : (error?.message ?? ''),
+  };
+}
+
+function protocolOf({ operation, status }: AttemptEnded): Record<string, string | number> {
+  if (operation.includes('/')) {
+    const answered = status === undefined ? {} : { 'rpc.response.status_code': grpcStatusName(status) };
+    return { 'rpc.system.name': 'grpc', 'rpc.method': operation, ...answered };
+  }
+  const answered = status === undefined ? {} : { 'http.response.status_code': status };
+  return { 'http.request.method': operation, ...answered };
+}

@@ -1,0 +1,133 @@
+import type { FastifyInstance } from 'fastify';
+import type { Host } from '../../../foundation/host/index.ts';
+import {
+  Exporter,
+  type Logger,
+  Meter,
+  prometheusText,
+  prometheusType,
+  readTelemetryEnvironment,
+  watchRuntime,
+} from '../../../foundation/telemetry/index.ts';
+import type { Calls, CallsEvent, CallsOptions } from '../../../network/calls/index.ts';
+import type { QueryEnded } from '../../../storage/database/index.ts';
+import { logCalls } from '../calls.ts';
+import type { ServiceEnvironment } from '../environment.ts';
+import { isAlwaysAnswered, metricsPath } from '../health.ts';
+import { scraperGuard } from '../key.ts';
+import { callMetrics, watchUpstreams } from './calls.ts';
+import { RequestTelemetry } from './requests.ts';
+import { Tracing } from './tracing.ts';
+
+export interface ServiceTelemetryOptions {
+  readonly service: string;
+  readonly env: ServiceEnvironment;
+  readonly log: Logger;
+  readonly host: Host;
+  /** Of the service; undefined when it does not say. */
+  readonly version?: string | undefined;
+}
+
+/** What is known once a service listens. */
+export interface Started {
+  readonly instance: string;
+  readonly calls: Calls;
+  /** HTTP requests and gRPC calls that are being handled, and how many may be. */
+  readonly underWay: () => number;
+  readonly underWayMax: number;
+}
+
+/** The telemetry of a running service. */
+export class ServiceTelemetry {
+  readonly meter = new Meter();
+  /** Undefined where telemetry is switched off. */
+  readonly requests: RequestTelemetry | undefined;
+  readonly #options: ServiceTelemetryOptions;
+  readonly #resource: Record<string, string | number | boolean>;
+  readonly #tracing: Tracing | undefined;
+  readonly #exporter: Exporter | undefined;
+  #runtime: { stop(): void } | undefined;
+
+  constructor(options: ServiceTelemetryOptions) {
+    const { service, version, env, log, host } = options;
+    const { isDisabled, resource, problems, exporting, sampling } = readTelemetryEnvironment(env.variables);
+    for (const error of problems) log.warn({ error });
+    this.#options = options;
+    const { meter } = this;
+    this.#resource = {
+      'service.name': service,
+      ...(version === undefined ? {} : { 'service.version': version }),
+      ...(env.zone === undefined ? {} : { 'cloud.availability_zone': env.zone }),
+      ...resource,
+    };
+    if (isDisabled) return;
+    if (exporting !== undefined) {
+      this.#exporter = new Exporter({
+        host,
+        settings: exporting,
+        meter,
+        resource: () => this.#resource,
+        warn: (error) => log.warn({ error }),
+      });
+      const { addSpan, addLog } = this.#exporter;
+      if (addSpan !== undefined) this.#tracing = new Tracing(host.clock, sampling, addSpan);
+      if (addLog !== undefined) log.copyTo(addLog);
+    }
+    this.requests = new RequestTelemetry(meter, () => host.clock.nowMs(), this.#tracing);
+  }
+
+  /** For the calls of this service. How each attempt ends is a line at debug only. */
+  get callsObserver(): Pick<CallsOptions, 'observe' | 'detail' | 'startTrace'> {
+    const { log } = this.#options;
+    const logs = (event: CallsEvent): void => logCalls(event, log);
+    if (this.requests === undefined) {
+      return { observe: logs, detail: log.enables('debug') ? 'all' : 'instances' };
+    }
+    const tracing = this.#tracing;
+    const metrics = callMetrics(this.meter);
+    const observe = (event: CallsEvent): void => {
+      logs(event);
+      // The platform's own requests are not counted by the server either, so both sides agree.
+      if ('path' in event && isAlwaysAnswered(event.path)) return;
+      metrics(event);
+      if (event.type === 'call-ended') tracing?.callEnded(event);
+    };
+    return { observe, detail: 'all', startTrace: tracing?.startOwnTrace };
+  }
+
+  /** Receives the queries of this service's database. */
+  readonly onQuery = (query: QueryEnded): void => this.#tracing?.queryEnded(query);
+
+  /** GET `/metrics`, in the format of Prometheus. */
+  addRoute(app: FastifyInstance): void {
+    if (this.requests === undefined) return;
+    const { clusterKey } = this.#options.env;
+    app.get(metricsPath, { onRequest: scraperGuard(clusterKey) }, async (_, reply) => {
+      const text = prometheusText(await this.meter.collectAll(), this.#resource);
+      return reply.type(prometheusType).send(text);
+    });
+  }
+
+  /** Starts the observers once the service takes requests, so that they do not delay start-up. */
+  started({ instance, calls, underWay, underWayMax }: Started): void {
+    this.#resource['service.instance.id'] ??= instance;
+    if (this.requests === undefined) return;
+    const { meter } = this;
+    this.#runtime = watchRuntime(meter);
+    watchUpstreams(meter, calls, this.#options.host.clock);
+    const gauge = (name: string, description: string, read: () => number): void =>
+      meter.gauge({ name, unit: '{request}', description }, [], (tell) => tell(read()));
+    gauge('http.server.active_requests', 'Requests and gRPC calls that are being handled.', underWay);
+    gauge(
+      'holdfast.server.active_requests.max',
+      'How many may be, before more are shed.',
+      () => underWayMax,
+    );
+  }
+
+  /** Sends what is left, within the time given. */
+  async close(withinMs: number): Promise<void> {
+    await this.#exporter?.close(withinMs);
+    this.#runtime?.stop();
+  }
+}

@@ -1,0 +1,162 @@
+import type { Clock } from '../../../foundation/host/index.ts';
+import {
+  type Attributes,
+  telemetryLimits as limits,
+  PerSecond,
+  Sampler,
+  type SamplerSettings,
+  type Span,
+  type SpanKind,
+} from '../../../foundation/telemetry/index.ts';
+import type { CallContext, CallEnded, StartTrace } from '../../../network/calls/index.ts';
+import { currentContext, NewTrace } from '../../../network/calls/serving/index.ts';
+import type { QueryEnded } from '../../../storage/database/index.ts';
+import { attemptSpan, callSpan } from './call-spans.ts';
+import { WallTime } from './wall-time.ts';
+
+/** A finished request or message. */
+export interface ServedWork {
+  readonly name: string;
+  readonly kind: SpanKind;
+  /** Monotonic, on this host's clock. */
+  readonly endedAtMs: number;
+  readonly durationMs: number;
+  /** Undefined for a success or a client error. */
+  readonly errorType: string | undefined;
+  readonly attributes: Attributes;
+}
+
+/**
+ * Decides which requests become spans. Most do not, so until a request has ended there are only the reports
+ * of its calls. Traces are chosen as they begin, and all processes follow; a request that failed, was slow or
+ * repeated is kept here all the same.
+ */
+export class Tracing {
+  readonly #clock: Clock;
+  readonly #addSpan: (make: () => Span) => void;
+  readonly #sampler: Sampler;
+  readonly #remarkable = new PerSecond(limits.remarkablePerSMax);
+  readonly #wall: WallTime;
+
+  constructor(clock: Clock, sampling: SamplerSettings, addSpan: (make: () => Span) => void) {
+    this.#clock = clock;
+    this.#addSpan = addSpan;
+    this.#sampler = new Sampler(sampling);
+    this.#wall = new WallTime(clock);
+  }
+
+  readonly startTrace: StartTrace = (sent, random) => {
+    if (sent === undefined) {
+      const lot = random.u32();
+      return new NewTrace(random, lot, this.#sampler.keepsNew(lot, this.#clock.nowMs()));
+    }
+    const sampled = this.#sampler.keepsSent(sent.traceId, sent.sampled);
+    return sampled === sent.sampled ? sent : { ...sent, sampled };
+  };
+
+  /** Samples the traces of background calls, such as polling for the leader. */
+  readonly startOwnTrace: StartTrace = (_, random) => {
+    const lot = random.u32();
+    return new NewTrace(random, lot, this.#sampler.keepsOwn(lot, this.#clock.nowMs()));
+  };
+
+  /** Whether a request that has ended is to become a span; then `add` it. */
+  keeps(context: CallContext, durationMs: number, errorType: string | undefined, nowMs: number): boolean {
+    const isUsual =
+      errorType === undefined &&
+      durationMs < limits.slowMs &&
+      context.attempt === 1 &&
+      context.calls?.every(isUsualCall) !== false;
+    context.isOpen = false;
+    if (this.#keeps(context, isUsual, nowMs)) return true;
+    context.calls = undefined;
+    return false;
+  }
+
+  add(context: CallContext, work: ServedWork): void {
+    const { calls = [] } = context;
+    context.calls = undefined;
+    const offsetMs = this.#wall.offsetMs();
+    this.#addSpan(() => servedSpan(context, work, offsetMs));
+    for (const call of calls) this.#addCall(call, context, offsetMs);
+  }
+
+  /** Waits for the end of the request it was made for, if that has not come. */
+  callEnded(call: CallEnded): void {
+    const { context } = call;
+    if (context === undefined) return;
+    if (context.isOpen && (context.calls?.length ?? 0) < limits.callsPerRequestMax) {
+      if (context.calls === undefined) context.calls = [call];
+      else context.calls.push(call);
+    } else {
+      // A background call may fail for as long as a peer is down, so sampling it is enough.
+      const isUsual = isUsualCall(call) || !isOfRequest(context);
+      if (this.#keeps(context, isUsual, call.endedAtMs)) {
+        this.#addCall(call, context, this.#wall.offsetMs());
+      }
+    }
+  }
+
+  /** A query becomes a span of the current request if the trace is sampled, or if it failed or was slow. */
+  queryEnded({ name, endedAtMs, durationMs, errorType, attributes }: QueryEnded): void {
+    const context = currentContext();
+    if (context?.isServed !== true) return;
+    if (!this.#keeps(context, errorType === undefined && durationMs < limits.slowMs, endedAtMs)) return;
+    const endMs = this.#wall.offsetMs() + endedAtMs;
+    this.#addSpan(() => ({
+      traceId: context.traceId,
+      spanId: context.newSpanId(),
+      parentSpanId: context.spanId,
+      name,
+      kind: 'client',
+      startMs: endMs - durationMs,
+      endMs,
+      attributes: { ...attributes(), ...(errorType === undefined ? {} : { 'error.type': errorType }) },
+      error: errorType === undefined ? undefined : '',
+    }));
+  }
+
+  #keeps({ trace }: CallContext, isUsual: boolean, nowMs: number): boolean {
+    return trace.sampled || (!isUsual && this.#remarkable.take(nowMs));
+  }
+
+  /** A call of one attempt is that attempt; around several there is a span for all of it. */
+  #addCall(call: CallEnded, context: CallContext, offsetMs: number): void {
+    const { traceId } = context.trace;
+    // A call of no request belongs to what it was given, or else begins its trace.
+    const parent = context.isServed ? context.spanId : context.parentSpanId;
+    const [only] = call.ended;
+    const isPlain = call.attempts === 1 && only !== undefined;
+    const around = isPlain
+      ? undefined
+      : callSpan(call, { traceId, spanId: context.newSpanId(), parent, offsetMs });
+    if (around !== undefined) this.#addSpan(() => around);
+    const place = { traceId, parent: around?.spanId ?? parent, offsetMs };
+    for (const attempt of call.ended) this.#addSpan(() => attemptSpan(attempt, place));
+  }
+}
+
+const isOfRequest = (context: CallContext): boolean =>
+  context.isServed || context.parentSpanId !== undefined;
+
+function servedSpan(context: CallContext, work: ServedWork, offsetMs: number): Span {
+  const { name, kind, endedAtMs, durationMs, errorType, attributes } = work;
+  return {
+    traceId: context.traceId,
+    spanId: context.spanId,
+    parentSpanId: context.parentSpanId,
+    name,
+    kind,
+    startMs: offsetMs + endedAtMs - durationMs,
+    endMs: offsetMs + endedAtMs,
+    attributes: {
+      ...attributes,
+      ...(errorType === undefined ? {} : { 'error.type': errorType }),
+      ...(context.attempt === 1 ? {} : { 'holdfast.attempt': context.attempt }),
+    },
+    error: errorType === undefined ? undefined : '',
+  };
+}
+
+const isUsualCall = ({ attempts, error, latencyMs }: CallEnded): boolean =>
+  attempts === 1 && error === undefined && latencyMs < limits.slowMs;

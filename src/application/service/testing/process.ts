@@ -1,0 +1,168 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { EventEmitter, once } from 'node:events';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { Agent } from 'undici';
+import { ask, type ServiceResponse } from './ask.ts';
+import { limits } from './limits.ts';
+import type { Machine } from './netns.ts';
+
+const root = path.resolve(import.meta.dirname, '../../../..');
+
+/** Of the environment around it a service gets these: nothing that would configure it. */
+const inherited = ['PATH', 'HOME', 'TMPDIR', 'TEMP', 'SystemRoot'];
+
+const listening = /\blistening\b.*\bport"?[=:](\d+)/;
+
+export interface ServiceProcessOptions {
+  /** One that is free when it is left out; it keeps that for every start after the first. */
+  readonly port?: number;
+  /** The machine of a `Network` that it runs on. Test requests reach it regardless of network faults. */
+  readonly machine?: Machine | undefined;
+  readonly args?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/**
+ * A service as a process of its own, that can be ended and started again with the same environment and
+ * port.
+ */
+export class ServiceProcess {
+  /** What it has logged since its last start. */
+  readonly lines: string[] = [];
+  readonly host: string;
+  readonly #main: string;
+  readonly #options: ServiceProcessOptions;
+  readonly #news = new EventEmitter();
+  readonly #dispatcher: Agent | undefined;
+  #port: number;
+  #child: ChildProcess | undefined;
+
+  /** `main`: its file, as an absolute path or relative to the root of the holdfast package. */
+  constructor(main: string, options: ServiceProcessOptions = {}) {
+    this.#main = path.resolve(root, main);
+    this.#options = options;
+    const { machine } = options;
+    this.#port = machine?.port ?? options.port ?? 0;
+    this.host = machine?.ip ?? '127.0.0.1';
+    this.#dispatcher = machine && new Agent({ socketPath: machine.socket });
+  }
+
+  get port(): number {
+    return this.#port;
+  }
+
+  /** `127.0.0.1:20000`: what others know it by. */
+  get address(): string {
+    return `${this.host}:${this.#port}`;
+  }
+
+  /** Of the present process; undefined before the first. */
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
+  get url(): string {
+    return `http://${this.address}`;
+  }
+
+  /** Resolves when it listens; rejects when it ends before. */
+  async start(): Promise<this> {
+    this.spawn();
+    this.#port = Number(listening.exec(await this.line(listening))?.[1]);
+    return this;
+  }
+
+  /** Starts the process, and waits for nothing. */
+  spawn(): this {
+    this.lines.length = 0;
+    const env = {
+      ...Object.fromEntries(inherited.map((name) => [name, process.env[name]])),
+      // As `holdfast up` does it: three starts cost little more than one.
+      NODE_COMPILE_CACHE: path.join(root, 'node_modules/.cache/holdfast/compiled'),
+      HOLDFAST_REGISTRY: 'none',
+      HOLDFAST_FAULTS: 'on',
+      HOST: this.host,
+      PORT: String(this.#port),
+      ...this.#options.env,
+    };
+    // Through the channel it hears when the test is gone, and ends.
+    const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const;
+    const { machine, args = [] } = this.#options;
+    const command = [...(machine?.prefix ?? []), process.execPath, this.#main, ...args];
+    const child = spawn(command[0] as string, command.slice(1), { env, stdio: [...stdio] });
+    this.#child = child;
+    for (const stream of [child.stdout, child.stderr]) {
+      createInterface({ input: stream as NodeJS.ReadableStream }).on('line', (line) => {
+        this.lines.push(line);
+        this.#news.emit('news');
+      });
+    }
+    child.once('exit', () => this.#news.emit('news'));
+    return this;
+  }
+
+  /** The first line of its log that matches, of those since its start from number `from` on. */
+  async line(pattern: RegExp, from = 0, timeoutMs: number = limits.startMs): Promise<string> {
+    const signal = AbortSignal.timeout(timeoutMs);
+    for (;;) {
+      const found = this.lines.find((line, at) => at >= from && pattern.test(line));
+      if (found !== undefined) return found;
+      const told = `a line ${pattern}:\n${this.lines.slice(-10).join('\n')}`;
+      if (this.#hasEnded) throw new Error(`It ended without ${told}`);
+      await once(this.#news, 'news', { signal }).catch(() => {
+        throw new Error(`Not within ${timeoutMs} ms: ${told}`);
+      });
+    }
+  }
+
+  /** Ends it; resolves to its exit code. */
+  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
+    this.#child?.kill(signal);
+    return this.ended();
+  }
+
+  kill(): Promise<number | null> {
+    return this.stop('SIGKILL');
+  }
+
+  async ended(): Promise<number | null> {
+    const child = this.#child;
+    if (child === undefined) return null;
+    if (!this.#hasEnded) await once(child, 'exit');
+    return child.exitCode;
+  }
+
+  /** It stands still, as on a machine that hangs, until it is resumed. */
+  pause(): void {
+    this.#child?.kill('SIGSTOP');
+  }
+
+  resume(): void {
+    this.#child?.kill('SIGCONT');
+  }
+
+  /** `body` is sent as JSON unless it is text or bytes already. */
+  ask(
+    method: string,
+    target: string,
+    body?: unknown,
+    headers: Readonly<Record<string, string>> = {},
+  ): Promise<ServiceResponse> {
+    return ask(method, `${this.url}${target}`, body, headers, this.#dispatcher);
+  }
+
+  async inject(fault: unknown): Promise<void> {
+    const { status, text } = await this.ask('POST', '/_holdfast/faults', fault);
+    if (status !== 201) throw new Error(`The fault was refused: ${text}`);
+  }
+
+  async heal(): Promise<void> {
+    await this.ask('DELETE', '/_holdfast/faults');
+  }
+
+  get #hasEnded(): boolean {
+    const child = this.#child;
+    return child === undefined || child.exitCode !== null || child.signalCode !== null;
+  }
+}

@@ -1,0 +1,52 @@
+import type { Clock } from '../../../foundation/host/index.ts';
+import { limits } from '../limits.ts';
+
+interface Entry<Row> {
+  readonly row: Row;
+  readonly resolve: (wasWritten: boolean) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** Group commit: the rows that arrive while one statement is in flight go into the next one together. */
+export class Batcher<Row extends { readonly id: string }> {
+  readonly #clock: Clock;
+  readonly #write: (rows: readonly Row[]) => Promise<ReadonlySet<string>>;
+  readonly #queue: Entry<Row>[] = [];
+  #isBusy = false;
+
+  /** `write` returns the ids of the rows that it has written. */
+  constructor(clock: Clock, write: (rows: readonly Row[]) => Promise<ReadonlySet<string>>) {
+    this.#clock = clock;
+    this.#write = write;
+  }
+
+  add(row: Row): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      this.#queue.push({ row, resolve, reject });
+      this.#schedule();
+    });
+  }
+
+  /** The timer also detaches the statement from the deadline of the request that happened to come first. */
+  #schedule(): void {
+    if (this.#isBusy || this.#queue.length === 0) return;
+    this.#isBusy = true;
+    this.#clock.setTimer(0, () => void this.#flush());
+  }
+
+  async #flush(): Promise<void> {
+    const batch = this.#queue.splice(0, limits.batchLengthMax);
+    // Of two writes to one row the first is tried, and the second loses as it would against another process.
+    const first = new Map<string, Row>();
+    for (const { row } of batch) if (!first.has(row.id)) first.set(row.id, row);
+    try {
+      // One order for all coordinators avoids deadlocks.
+      const written = await this.#write([...first.values()].sort((a, b) => (a.id < b.id ? -1 : 1)));
+      for (const { row, resolve } of batch) resolve(first.get(row.id) === row && written.has(row.id));
+    } catch (error) {
+      for (const { reject } of batch) reject(error);
+    }
+    this.#isBusy = false;
+    this.#schedule();
+  }
+}

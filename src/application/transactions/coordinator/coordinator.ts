@@ -1,0 +1,172 @@
+import { isDeepStrictEqual } from 'node:util';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { currentTraceparent } from '../../../network/calls/index.ts';
+import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import { cancel, type TransactionRecord, wake } from '../core/record.ts';
+import { signal } from '../core/saga.ts';
+import type { TransactionDefinition } from '../define.ts';
+import { misuse } from '../errors.ts';
+import { limits } from '../limits.ts';
+import { storable, validated } from '../values.ts';
+import { type Change, hashKey, newId, notFound, type TransactionLog } from './log.ts';
+import { Outcomes, type WaitOptions } from './outcomes.ts';
+import { claim, Scheduler } from './scheduler.ts';
+import { detailsOf, type TransactionDetails } from './status.ts';
+
+export interface CoordinatorOptions {
+  /** How long a finished transaction, and so its idempotency key, is kept. The default is 7 days. */
+  readonly retentionMs?: number | undefined;
+  /** Called every few seconds with the number of stuck transactions. */
+  readonly onStuckCount?: ((count: number) => void) | undefined;
+}
+
+export interface WithinOptions {
+  /** An open transaction on the service's database. The call then takes effect only if that commits. */
+  readonly tx?: Transaction<AnyTables> | undefined;
+}
+
+export interface StartOptions extends WithinOptions {
+  /** A repeated call with this key refers to the first transaction. Another input is `already_exists`. */
+  readonly key?: string | undefined;
+  /** The user on whose behalf it runs. */
+  readonly startedBy?: string | undefined;
+}
+
+/** Starts and controls the transactions of one definition. An unknown id is `not_found`. */
+export interface TransactionClient<Input, Results> {
+  /** Starts a transaction and returns its id once that is durable. */
+  start(input: Input, options?: StartOptions): Promise<string>;
+  /** Waits for the results of the steps. Rejects with a `TransactionError`. */
+  wait(id: string, options?: WaitOptions<Results>): Promise<Results>;
+  /** Starts a transaction and waits for it. */
+  run(input: Input, options?: Omit<StartOptions, 'tx'> & WaitOptions<Results>): Promise<Results>;
+  /** Ends a `waitFor` step. Returns false if that has timed out, or has received a different payload. */
+  signal<Name extends keyof Results & string>(
+    id: string,
+    name: Name,
+    payload: Results[Name],
+    options?: WithinOptions,
+  ): Promise<boolean>;
+  /** Has the transaction compensated. Returns false if its pivot has begun or it has committed. */
+  cancel(id: string, options?: WithinOptions): Promise<boolean>;
+  status(id: string): Promise<TransactionDetails>;
+}
+
+/** One instance's access to the transactions of its service. */
+export class Coordinator {
+  readonly log: TransactionLog;
+  readonly #context: ServiceContext;
+  readonly #scheduler: Scheduler;
+  readonly #outcomes: Outcomes;
+
+  constructor(
+    context: ServiceContext,
+    log: TransactionLog,
+    definitions: ReadonlyMap<string, TransactionDefinition>,
+    { retentionMs = limits.retentionMs, onStuckCount }: CoordinatorOptions,
+  ) {
+    this.log = log;
+    this.#context = context;
+    this.#outcomes = new Outcomes(context.host.clock, async (id) => {
+      const record = await log.get(id);
+      await this.#scheduler.hasten(record);
+      return record;
+    });
+    const stored = (record: TransactionRecord): void => this.#outcomes.stored(record);
+    this.#scheduler = new Scheduler({ context, log, definitions, retentionMs, onStuckCount, stored });
+  }
+
+  clientOf(definition: TransactionDefinition): TransactionClient<unknown, Record<string, unknown>> {
+    const get = async (id: string, tx?: Transaction<AnyTables>): Promise<TransactionRecord> => {
+      const record = await this.log.get(id, tx);
+      if (record.name !== definition.name) throw notFound(id);
+      return record;
+    };
+    return {
+      start: async (input, options = {}) => (await this.#start(definition, input, options)).id,
+      wait: async (id, options = {}) => this.#outcomes.wait(await get(id), options),
+      run: async (input, options: StartOptions & WaitOptions<Record<string, unknown>> = {}) => {
+        if (options.tx !== undefined) throw misuse('run() cannot wait inside a transaction: use start().');
+        return this.#outcomes.wait(await this.#start(definition, input, options), options);
+      },
+      signal: async (id, name, given, { tx } = {}) => {
+        const schema = definition.steps.find((step) => step.name === name)?.payload;
+        const payload = storable(await validated(schema, given), `The signal ${name}`) ?? null;
+        return this.#request(await get(id, tx), tx, (draft, nowMs) => {
+          const step = draft.steps.find((each) => each.name === name && each.kind === 'signal');
+          if (step !== undefined) return signal(draft, step, payload, nowMs);
+          throw new HoldfastError('invalid_argument', `The transaction ${id} waits for no signal ${name}.`);
+        });
+      },
+      cancel: async (id, { tx } = {}) => this.#request(await get(id, tx), tx, cancel),
+      status: async (id) => detailsOf(await get(id)),
+    };
+  }
+
+  async cancel(id: string): Promise<boolean> {
+    return this.#request(await this.log.get(id), undefined, cancel);
+  }
+
+  /** Makes the next attempt at a failing step now. Returns false if no step is failing. */
+  async retry(id: string): Promise<boolean> {
+    return this.#request(await this.log.get(id), undefined, (draft, nowMs) => {
+      if (draft.failures > 0) wake(draft, nowMs);
+      return draft.failures > 0;
+    });
+  }
+
+  /** Starts looking for unfinished transactions. */
+  resume(): void {
+    this.#scheduler.resume();
+  }
+
+  close(): Promise<void> {
+    return this.#scheduler.close();
+  }
+
+  async #start(
+    { name, kind, schema, steps }: TransactionDefinition,
+    given: unknown,
+    { key, startedBy, tx }: StartOptions,
+  ): Promise<TransactionRecord> {
+    const { host } = this.#context;
+    const input = storable(await validated(schema, given), `The input of ${name}`);
+    const nowMs = Math.floor(host.clock.wallMs());
+    const record: TransactionRecord = {
+      ...{ id: newId(host), name, kind, input, startedBy, traceparent: currentTraceparent() },
+      ...{ createdMs: nowMs, updatedMs: nowMs, dueMs: nowMs },
+      ...{ version: 1, epoch: 0, isLeased: false, failures: 0 },
+      steps: steps.map(({ name, kind, pivot }) => ({
+        name,
+        kind,
+        isPivot: pivot,
+        state: 'pending',
+        attempts: 0,
+      })),
+    };
+    if (tx === undefined && this.#scheduler.capacity > 0) claim(record, nowMs);
+    const stored = await this.log.create(record, key === undefined ? null : hashKey(name, key), tx);
+    if (stored !== record && !isDeepStrictEqual(stored.input, input)) {
+      throw new HoldfastError('already_exists', 'This idempotency key was used with a different input.');
+    }
+    if (stored === record && record.isLeased) this.#scheduler.run(record);
+    else this.#scheduler.pollWithin(limits.pollAfterCallerMs);
+    return stored;
+  }
+
+  /** Changes a transaction without taking its lease. */
+  async #request(
+    known: TransactionRecord,
+    tx: Transaction<AnyTables> | undefined,
+    request: (...args: Parameters<Change>) => boolean,
+  ): Promise<boolean> {
+    let isAccepted = false;
+    const change: Change = (draft, nowMs) => {
+      isAccepted = request(draft, nowMs);
+    };
+    await this.log.change(known, change, tx);
+    this.#scheduler.pollWithin(tx === undefined ? 0 : limits.pollAfterCallerMs);
+    return isAccepted;
+  }
+}

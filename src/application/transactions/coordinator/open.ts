@@ -1,0 +1,139 @@
+import type { FastifyInstance } from 'fastify';
+import * as z from 'zod';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import {
+  addEndpoints,
+  type Endpoint,
+  type EndpointRequest,
+  type ServiceContext,
+} from '../../service/index.ts';
+import { transactionStates } from '../core/record.ts';
+import type { TransactionDefinition } from '../define.ts';
+import { limits } from '../limits.ts';
+import { Inquiry, type InquiryResponse, parse, paths } from '../wire.ts';
+import { Coordinator, type CoordinatorOptions, type TransactionClient } from './coordinator.ts';
+import { TransactionLog } from './log.ts';
+import { detailsOf } from './status.ts';
+
+export type TransactionDefinitions = Readonly<Record<string, TransactionDefinition>>;
+
+export type TransactionClients<Definitions> = {
+  readonly [Key in keyof Definitions]: Definitions[Key] extends TransactionDefinition<
+    infer Input,
+    infer Results
+  >
+    ? TransactionClient<Input, Results>
+    : never;
+};
+
+/**
+ * Makes a service the coordinator of these transactions, with the log in its database, and resumes those that
+ * are unfinished. Call it once, in `http`. Returns a client for each definition under the same key.
+ */
+export async function openCoordinator<Definitions extends TransactionDefinitions>(
+  app: FastifyInstance,
+  context: ServiceContext,
+  definitions: Definitions,
+  options: CoordinatorOptions = {},
+): Promise<TransactionClients<Definitions>> {
+  return serve(app, context, await prepareCoordinator(context, definitions, options)).clients;
+}
+
+/** A coordinator that is not attached to a server yet, and does not look for unfinished transactions yet. */
+export interface PreparedCoordinator<Definitions> {
+  readonly coordinator: Coordinator;
+  readonly clients: TransactionClients<Definitions>;
+  readonly endpoints: readonly Endpoint[];
+  resume(): void;
+  close(): Promise<void>;
+}
+
+export function serve<Definitions>(
+  app: FastifyInstance,
+  context: ServiceContext,
+  prepared: PreparedCoordinator<Definitions>,
+): PreparedCoordinator<Definitions> {
+  app.addHook('onClose', prepared.close);
+  addEndpoints(app, prepared.endpoints, context);
+  prepared.resume();
+  return prepared;
+}
+
+/** @internal */
+export async function prepareCoordinator<Definitions extends TransactionDefinitions>(
+  context: ServiceContext,
+  definitions: Definitions,
+  options: CoordinatorOptions = {},
+): Promise<PreparedCoordinator<Definitions>> {
+  const byName = new Map<string, TransactionDefinition>();
+  for (const definition of Object.values(definitions)) {
+    const { name, steps } = definition;
+    if (steps.length === 0)
+      throw new HoldfastError('invalid_argument', `The transaction ${name} has no steps.`);
+    if ((byName.get(name) ?? definition) !== definition) {
+      throw new HoldfastError('invalid_argument', `Two transactions are named ${name}: rename one.`);
+    }
+    byName.set(name, definition);
+    for (const { service } of steps) if (service !== undefined) context.calls.prepare(service);
+  }
+  if (!((options.retentionMs ?? 1) > 0 && Number.isFinite(options.retentionMs ?? 1))) {
+    throw new HoldfastError('invalid_argument', `retentionMs must be above 0, not ${options.retentionMs}.`);
+  }
+  const log = await TransactionLog.open(context.database, context.host, context.name);
+  const coordinator = new Coordinator(context, log, byName, options);
+  const clients = Object.entries(definitions).map(([key, each]) => [key, coordinator.clientOf(each)]);
+  return {
+    coordinator,
+    clients: Object.fromEntries(clients),
+    endpoints: endpointsOf(coordinator, context.name),
+    resume: () => coordinator.resume(),
+    close: () => coordinator.close(),
+  };
+}
+
+const ListQuery = z.object({
+  state: z.enum(transactionStates).optional(),
+  limit: z.coerce.number().int().min(1).max(limits.listLengthMax).default(50),
+});
+
+function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
+  const { log } = coordinator;
+  const control = (action: 'retry' | 'cancel', problem: string): Endpoint =>
+    internal('POST', `${paths.transactions}/:id/${action}`, async ({ params: { id = '' } }) => {
+      if (await coordinator[action](id)) return detailsOf(await log.get(id));
+      throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
+    });
+  return [
+    internal('POST', paths.inquiry, async ({ body }): Promise<InquiryResponse> => {
+      const inquiry = parse(Inquiry, body);
+      if (inquiry.log !== log.id) {
+        const text = `This instance of ${service} has another log: all must share one database.`;
+        throw new HoldfastError('failed_precondition', text);
+      }
+      const records = await log.find(inquiry.ids);
+      return Object.fromEntries(records.map(({ id, decision }) => [id, decision ?? 'undecided']));
+    }),
+    internal('GET', paths.transactions, async ({ query }) => {
+      const { state, limit } = parse(ListQuery, query);
+      return (await log.list(state, limit)).map(detailsOf);
+    }),
+    internal('GET', `${paths.transactions}/:id`, async ({ params: { id = '' } }) =>
+      detailsOf(await log.get(id)),
+    ),
+    control('retry', 'has no failing step'),
+    control('cancel', 'can no longer be cancelled'),
+  ];
+}
+
+function internal(
+  method: string,
+  path: string,
+  handle: (request: EndpointRequest) => Promise<unknown>,
+): Endpoint {
+  return {
+    method,
+    path,
+    isInternal: true,
+    handle: async (request) => ({ status: 200, body: await handle(request) }),
+  };
+}

@@ -1,0 +1,91 @@
+import type { Clock } from '../../../foundation/host/index.ts';
+import type { TransactionRecord } from '../core/record.ts';
+import { TransactionError } from '../errors.ts';
+import { limits } from '../limits.ts';
+import { waitEndMs } from '../timing.ts';
+import { resultsOf } from './run.ts';
+
+export interface WaitOptions<Results> {
+  /** Resolves as soon as this step of a saga is done. The saga continues. */
+  readonly until?: (keyof Results & string) | undefined;
+  /** By default until shortly before the request's deadline, or 30 s if it has none. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** Lets callers wait for transactions, whichever coordinator executes them. */
+export class Outcomes {
+  readonly #clock: Clock;
+  readonly #read: (id: string) => Promise<TransactionRecord>;
+  readonly #listeners = new Map<string, Set<(record: TransactionRecord) => void>>();
+
+  constructor(clock: Clock, read: (id: string) => Promise<TransactionRecord>) {
+    this.#clock = clock;
+    this.#read = read;
+  }
+
+  stored(record: TransactionRecord): void {
+    for (const listener of this.#listeners.get(record.id) ?? []) listener(record);
+  }
+
+  async wait(
+    known: TransactionRecord,
+    options: WaitOptions<Record<string, unknown>>,
+  ): Promise<Record<string, unknown>> {
+    const { until, timeoutMs } = options;
+    const clock = this.#clock;
+    const endMs = Math.min(
+      waitEndMs(clock, timeoutMs ?? limits.outcomeWaitMs),
+      clock.nowMs() + (timeoutMs ?? Number.POSITIVE_INFINITY),
+    );
+    const isReached = ({ steps }: TransactionRecord): boolean =>
+      steps.some(({ name, state }) => name === until && (state === 'done' || state === 'skipped'));
+    const isReady = (record: TransactionRecord): boolean => {
+      if (record.finishedMs !== undefined) return true;
+      if (record.kind === 'saga') return record.decision === undefined && isReached(record);
+      // A commit is reported after one attempt to announce it, so that usually no lock is left.
+      return record.decision === 'abort' || (record.decision === 'commit' && !record.isLeased);
+    };
+    const record = isReady(known) ? known : await this.#watch(known, isReady, endMs);
+    if (record.cause !== undefined) throw new TransactionError(record.id, record.cause);
+    if (record.decision === 'commit' || isReached(record)) return resultsOf(record);
+    const message = `The outcome of the transaction ${record.id} is not known yet.`;
+    throw new TransactionError(record.id, { code: 'deadline_exceeded', message });
+  }
+
+  /** Resolves with the first version that is ready, or with the newest one at `endMs`. */
+  #watch(
+    known: TransactionRecord,
+    isReady: (record: TransactionRecord) => boolean,
+    endMs: number,
+  ): Promise<TransactionRecord> {
+    const { id } = known;
+    const clock = this.#clock;
+    const listeners = this.#listeners.get(id) ?? new Set();
+    this.#listeners.set(id, listeners);
+    return new Promise((resolve) => {
+      let newest = known;
+      let isReading = false;
+      const end = (): void => {
+        timer.cancel();
+        if (listeners.delete(listener) && listeners.size === 0) this.#listeners.delete(id);
+        resolve(newest);
+      };
+      const listener = (record: TransactionRecord): void => {
+        if (record.version > newest.version) newest = record;
+        if (isReady(newest)) end();
+      };
+      const poll = async (): Promise<void> => {
+        if (clock.nowMs() >= endMs) return end();
+        timer = later();
+        if (isReading) return;
+        isReading = true;
+        // While the log cannot be read the outcome is unknown, which is reported at the deadline.
+        await this.#read(id).then(listener, () => {});
+        isReading = false;
+      };
+      const later = () => clock.setTimer(Math.min(limits.outcomePollMs, endMs - clock.nowMs()), poll);
+      let timer = later();
+      listeners.add(listener);
+    });
+  }
+}

@@ -1,0 +1,222 @@
+import { must } from '../../../foundation/std/index.ts';
+import { isOutcomeUnknown } from '../../../storage/database/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import type { Phase } from '../core/participation.ts';
+import { lease, type TransactionRecord } from '../core/record.ts';
+import { currentStep, mayRefuse, type Outcome, settle } from '../core/saga.ts';
+import { acknowledge, decide, uninformed, type Votes } from '../core/two-phase.ts';
+import type { StepDefinition, TransactionDefinition } from '../define.ts';
+import { errorText, misuse, refusalIn } from '../errors.ts';
+import { limits } from '../limits.ts';
+import { settlesWithin } from '../timing.ts';
+import { storable } from '../values.ts';
+import { paths, post, type StepRequest, type StepResponse } from '../wire.ts';
+import type { Change, TransactionLog } from './log.ts';
+
+export interface RunParts {
+  readonly context: ServiceContext;
+  readonly log: TransactionLog;
+  /** Called with every version that the run has stored. */
+  stored(record: TransactionRecord, before: TransactionRecord): void;
+  isStopped(): boolean;
+}
+
+/** Another coordinator has claimed the transaction. */
+export class Fenced extends Error {}
+
+/**
+ * Executes one transaction for as long as this coordinator holds its lease. If a write to the log fails the
+ * run ends, because it no longer knows what is stored, and the transaction continues when the lease has
+ * expired.
+ */
+export class Run {
+  readonly #parts: RunParts;
+  readonly #definition: TransactionDefinition | undefined;
+  #record: TransactionRecord;
+
+  constructor(parts: RunParts, definition: TransactionDefinition | undefined, record: TransactionRecord) {
+    this.#parts = parts;
+    this.#definition = definition;
+    this.#record = record;
+  }
+
+  async execute(): Promise<void> {
+    while (this.#record.isLeased && !this.#parts.isStopped()) {
+      if (this.#record.kind === 'saga') {
+        const outcome = await this.#attempt();
+        if (outcome !== undefined) await this.#store((draft, nowMs) => settle(draft, outcome, nowMs));
+      } else if (this.#record.decision === undefined) {
+        const votes = await this.#renewing(this.#collectVotes());
+        await this.#store((draft, nowMs) => decide(draft, votes, nowMs));
+      } else {
+        const errors = await this.#renewing(this.#announce(this.#record.decision));
+        await this.#store((draft, nowMs) => acknowledge(draft, errors, nowMs));
+      }
+    }
+  }
+
+  /** Runs or compensates the current step. Returns undefined if the outcome is stored already. */
+  async #attempt(): Promise<Outcome | undefined> {
+    const { name, kind, result } = must(currentStep(this.#record), 'a step of a leased saga');
+    const step = this.#stepNamed(name);
+    if (step?.kind !== kind) return { type: 'missing', error: this.#missing(name) };
+    const { decision, cause } = this.#record;
+    const given = { ...this.#contextOf(name), ...(decision === 'abort' && { result, cause }) };
+    const code = decision === 'abort' ? step.compensate : step.run;
+    const { attemptsMax = limits.attemptsMax, timeoutMs = limits.stepTimeoutMs } = step;
+    const failed = (error: unknown): Outcome => {
+      const failure = refusalIn(error);
+      return failure
+        ? { type: 'refused', failure }
+        : { type: 'failed', error: errorText(error), attemptsMax };
+    };
+    const invoke = async (context: object): Promise<Outcome> => ({
+      type: 'done',
+      result: storable(await code?.(context), `The result of ${name}`),
+    });
+    try {
+      if (step.when !== undefined && !step.when(given)) return { type: 'skipped' };
+      if (step.waitMs !== undefined) return { type: 'wait', untilMs: this.#waitEndMs(step, given) };
+    } catch (error) {
+      return failed(error);
+    }
+    if (kind === 'remote') {
+      const response = await this.#renewing(this.#send(name, decision === 'abort' ? 'compensate' : 'run'));
+      return response.type === 'failed' ? { ...response, attemptsMax } : response;
+    }
+    if (code === undefined) return { type: 'done' };
+    if (kind === 'local') return this.#commitLocally((tx) => invoke({ ...given, tx }), failed);
+    const value = (): Outcome => failed(`The step did not finish within ${timeoutMs} ms.`);
+    return this.#renewing(invoke(given).catch(failed), { ms: timeoutMs, value });
+  }
+
+  async #commitLocally(
+    invoke: (tx: unknown) => Promise<Outcome>,
+    failed: (error: unknown) => Outcome,
+  ): Promise<Outcome | undefined> {
+    const { context, log } = this.#parts;
+    let record: TransactionRecord;
+    try {
+      record = await context.database.transaction().execute(async (tx) => {
+        const outcome = await invoke(tx);
+        return log.change(
+          this.#record,
+          this.#owned((draft, nowMs) => settle(draft, outcome, nowMs)),
+          tx,
+        );
+      });
+    } catch (error) {
+      if (error instanceof Fenced || isOutcomeUnknown(error)) throw error;
+      return failed(error);
+    }
+    this.#adopt(record);
+    return undefined;
+  }
+
+  #waitEndMs({ name, waitMs }: StepDefinition, given: object): number | null {
+    const delayMs = typeof waitMs === 'function' ? waitMs(given) : waitMs;
+    if (typeof delayMs !== 'number' || Number.isNaN(delayMs)) {
+      throw misuse(`The step ${name} must wait for a number of milliseconds, not ${delayMs}.`);
+    }
+    const untilMs = Math.floor(this.#parts.context.host.clock.wallMs() + Math.max(0, delayMs));
+    return Number.isSafeInteger(untilMs) ? untilMs : null;
+  }
+
+  /**
+   * Preparing in order means that transactions with the same participants queue for locks and do not
+   * deadlock.
+   */
+  async #collectVotes(): Promise<Votes> {
+    const { steps } = this.#record;
+    for (const [prepared, { name: step }] of steps.entries()) {
+      const response = await this.#send(step, 'prepare');
+      if (response.type === 'done') continue;
+      if (response.type === 'refused') {
+        return { prepared, failure: { ...response.failure, step }, error: response.failure.message };
+      }
+      const message = `${step} is unavailable, and nothing was changed: try again in a moment.`;
+      return { prepared, failure: { code: 'unavailable', message, step }, error: response.error };
+    }
+    return { prepared: steps.length };
+  }
+
+  async #announce(decision: 'commit' | 'abort'): Promise<Map<string, string>> {
+    const errors = new Map<string, string>();
+    await Promise.all(
+      uninformed(this.#record).map(async (name) => {
+        const response = await this.#send(name, decision);
+        if (response.type === 'done') return;
+        errors.set(name, response.type === 'failed' ? response.error : response.failure.message);
+      }),
+    );
+    return errors;
+  }
+
+  async #send(name: string, phase: Phase): Promise<StepResponse> {
+    const { context, log } = this.#parts;
+    const record = this.#record;
+    const step = this.#stepNamed(name);
+    if (step?.service === undefined) return { type: 'failed', error: this.#missing(name) };
+    try {
+      const needsInput = phase === 'run' || phase === 'prepare';
+      const input = !needsInput ? undefined : step.input ? step.input(this.#contextOf(name)) : record.input;
+      const json: StepRequest = {
+        ...{ coordinator: context.name, log: log.id, id: record.id, step: name, phase },
+        action: step.action ?? name,
+        input: storable(input, `The input of ${name}`),
+        mayRefuse: mayRefuse(record),
+      };
+      const timeoutMs = step.timeoutMs ?? limits.participantTimeoutMs;
+      return await post(context, step.service, { path: paths.participant, json, timeoutMs });
+    } catch (error) {
+      return { type: 'failed', error: errorText(error) };
+    }
+  }
+
+  #contextOf(step: string): object {
+    const { id, input } = this.#record;
+    // Copies, so that a step that modifies them does not change what is stored.
+    const own = JSON.parse(JSON.stringify({ input, results: resultsOf(this.#record) }));
+    return { ...this.#parts.context, ...own, transactionId: id, stepKey: `${id}:${step}` };
+  }
+
+  #stepNamed(name: string): StepDefinition | undefined {
+    return this.#definition?.steps.find((step) => step.name === name);
+  }
+
+  #missing(step: string): string {
+    return `This program has no step ${step} of ${this.#record.name}: deploy one that has it.`;
+  }
+
+  /** Renews the lease until `work` has finished, or until the timeout. */
+  async #renewing<T>(work: Promise<T>, timeout?: { readonly ms: number; value(): T }): Promise<T> {
+    const { clock } = this.#parts.context.host;
+    const endMs = clock.nowMs() + (timeout?.ms ?? Number.POSITIVE_INFINITY);
+    while (!(await settlesWithin(clock, work, Math.min(limits.leaseRenewalMs, endMs - clock.nowMs())))) {
+      if (timeout !== undefined && clock.nowMs() >= endMs) return timeout.value();
+      await this.#store(lease);
+    }
+    return work;
+  }
+
+  async #store(change: Change): Promise<void> {
+    this.#adopt(await this.#parts.log.change(this.#record, this.#owned(change)));
+  }
+
+  #owned(change: Change): Change {
+    const { epoch } = this.#record;
+    return (draft, nowMs) => {
+      if (draft.epoch !== epoch) throw new Fenced();
+      change(draft, nowMs);
+    };
+  }
+
+  #adopt(record: TransactionRecord): void {
+    const before = this.#record;
+    this.#record = record;
+    this.#parts.stored(record, before);
+  }
+}
+
+export const resultsOf = ({ steps }: TransactionRecord): Record<string, unknown> =>
+  Object.fromEntries(steps.flatMap(({ name, result }) => (result === undefined ? [] : [[name, result]])));

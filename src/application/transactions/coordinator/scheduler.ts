@@ -1,0 +1,169 @@
+import { AssertionFailure } from '../../../foundation/std/index.ts';
+import { CallContext, runInContext } from '../../../network/calls/index.ts';
+import { stateOf, type TransactionRecord } from '../core/record.ts';
+import { resume as resumeSaga } from '../core/saga.ts';
+import { resume as resumeTwoPhase } from '../core/two-phase.ts';
+import type { TransactionDefinition } from '../define.ts';
+import { limits } from '../limits.ts';
+import { Poller, settlesWithin } from '../timing.ts';
+import { Fenced, Run, type RunParts } from './run.ts';
+
+export interface SchedulerOptions extends Pick<RunParts, 'context' | 'log'> {
+  readonly definitions: ReadonlyMap<string, TransactionDefinition>;
+  readonly retentionMs: number;
+  readonly onStuckCount: ((count: number) => void) | undefined;
+  stored(record: TransactionRecord): void;
+}
+
+/** Takes the lease, with a new fencing token. */
+export function claim(draft: TransactionRecord, nowMs: number): void {
+  draft.epoch += 1;
+  (draft.kind === 'saga' ? resumeSaga : resumeTwoPhase)(draft, nowMs);
+}
+
+const isDue = ({ dueMs }: TransactionRecord, nowMs: number): boolean => dueMs !== null && dueMs <= nowMs;
+
+/** Not for a two-phase commit, which a takeover aborts. */
+const isOwnerSilent: typeof isDue = (record, nowMs) =>
+  record.kind === 'saga' &&
+  record.isLeased &&
+  isDue(record, nowMs + limits.leaseMs - limits.awaitedLeaseMs);
+
+/** Claims the transactions that are due, runs them, and removes old ones. */
+export class Scheduler {
+  readonly #options: SchedulerOptions;
+  readonly #parts: RunParts;
+  readonly #runs = new Map<string, Promise<void>>();
+  readonly #poller: Poller;
+  readonly #maintenance: Poller;
+  readonly #countFinished: (name: string, outcome: string) => void;
+  #stuckCount = 0;
+  #state: 'open' | 'closing' | 'closed' = 'open';
+
+  constructor(options: SchedulerOptions) {
+    const { context, log, retentionMs } = options;
+    this.#options = options;
+    this.#parts = {
+      ...options,
+      stored: (record, before) => this.#stored(record, before),
+      isStopped: () => this.#state === 'closed',
+    };
+    this.#poller = new Poller(context, limits.pollMs, () => this.#poll());
+    this.#maintenance = new Poller(context, limits.maintenanceMs, async () => {
+      this.#stuckCount = await log.countStuck();
+      options.onStuckCount?.(this.#stuckCount);
+      if (await log.removeFinished(context.host.clock.wallMs() - retentionMs)) {
+        this.#maintenance.within(limits.pollMs);
+      }
+    });
+    const { meter } = context;
+    const finished = meter.counter(
+      {
+        name: 'holdfast.transactions.finished',
+        unit: '{transaction}',
+        description: 'Finished transactions.',
+      },
+      ['name', 'outcome'],
+    );
+    this.#countFinished = (name, outcome) => finished.of(name, outcome).add(1);
+    const gauge = (name: string, description: string, read: () => number): void =>
+      meter.gauge({ name, unit: '{transaction}', description }, [], (tell) => tell(read()));
+    gauge('holdfast.transactions.stuck', 'Stuck transactions in the log.', () => this.#stuckCount);
+    gauge(
+      'holdfast.transactions.active',
+      'Transactions executing in this instance.',
+      () => this.#runs.size,
+    );
+  }
+
+  get capacity(): number {
+    return this.#state === 'open' ? limits.runsMax - this.#runs.size : 0;
+  }
+
+  resume(): void {
+    this.#poller.within(0);
+    this.#maintenance.within(0);
+  }
+
+  pollWithin(delayMs: number): void {
+    this.#poller.within(delayMs);
+  }
+
+  /** Continues a transaction whose lease this coordinator has just stored. */
+  run(record: TransactionRecord): void {
+    const { context, definitions } = this.#options;
+    const { id, name, traceparent } = record;
+    const run = new Run(this.#parts, definitions.get(name), record);
+    // It keeps the trace of the request that started it, but not its deadline.
+    const running = runInContext(new CallContext({ random: context.host.random, traceparent }), () =>
+      run.execute().catch((error: unknown) => {
+        if (error instanceof AssertionFailure) throw error;
+        if (error instanceof Fenced || this.#state === 'closed') return;
+        context.log.warn({ status: 'transaction interrupted', transaction: id, error });
+      }),
+    ).finally(() => this.#runs.get(id) === running && this.#runs.delete(id));
+    this.#runs.set(id, running);
+  }
+
+  /**
+   * Takes over a transaction for a waiting caller, which is usually retrying because the owner has failed.
+   */
+  async hasten(record: TransactionRecord): Promise<void> {
+    if (this.capacity <= 0 || this.#runs.has(record.id)) return;
+    if (isOwnerSilent(record, this.#options.context.host.clock.wallMs()))
+      await this.#claim(record, isOwnerSilent);
+  }
+
+  async close(): Promise<void> {
+    this.#state = 'closing';
+    this.#poller.close();
+    this.#maintenance.close();
+    await settlesWithin(this.#options.context.host.clock, Promise.all(this.#runs.values()), limits.closeMs);
+    this.#state = 'closed';
+  }
+
+  async #poll(): Promise<void> {
+    const { context, log } = this.#options;
+    const count = Math.min(this.capacity, limits.batchLengthMax);
+    if (count <= 0) return;
+    const records = await log.due(context.host.clock.wallMs() + limits.pollMs, count);
+    const nowMs = context.host.clock.wallMs();
+    const due = records.filter(({ id, dueMs }) => (dueMs as number) <= nowMs && !this.#runs.has(id));
+    const next = records.find(({ dueMs }) => (dueMs as number) > nowMs);
+    if (next !== undefined) this.#poller.within((next.dueMs as number) - nowMs);
+    else if (records.length === count && due.length > 0) this.#poller.within(0);
+    await Promise.all(due.map((record) => this.#claim(record, isDue)));
+  }
+
+  async #claim(known: TransactionRecord, mayClaim: typeof isDue): Promise<void> {
+    try {
+      const record = await this.#options.log.change(known, (draft, nowMs) => {
+        if (!mayClaim(draft, nowMs)) throw new Fenced();
+        claim(draft, nowMs);
+      });
+      this.#stored(record, known);
+      if (record.isLeased) this.run(record);
+    } catch (error) {
+      if (!(error instanceof Fenced)) throw error;
+    }
+  }
+
+  #stored(record: TransactionRecord, before: TransactionRecord): void {
+    const { context, stored } = this.#options;
+    const { id, name, dueMs, isLeased, finishedMs, failures, steps } = record;
+    if (finishedMs !== undefined) {
+      const [state, duration_ms] = [stateOf(record), Math.round(finishedMs - record.createdMs)];
+      this.#countFinished(name, state);
+      context.log.info('transaction finished', { transaction: id, name, state, duration_ms });
+    } else if (!isLeased && dueMs !== null) this.#poller.within(dueMs - record.updatedMs);
+    if (failures > before.failures && (failures === 1 || failures === limits.stuckAfterFailures)) {
+      const step = steps.find(
+        ({ state, error }) => error && /^(running|compensating|prepared)$/.test(state),
+      );
+      const fields = { transaction: id, name, step: step?.name, error: step?.error };
+      if (failures === 1) context.log.warn({ status: 'step will be retried', ...fields });
+      else context.log.error({ status: 'transaction stuck', ...fields });
+    }
+    stored(record);
+  }
+}

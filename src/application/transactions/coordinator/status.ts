@@ -1,0 +1,65 @@
+import { parseTraceparent } from '../../../network/calls/index.ts';
+import {
+  isPastPivot,
+  type StepState,
+  stateOf,
+  type TransactionRecord,
+  type TransactionState,
+} from '../core/record.ts';
+
+/** The status that any holder of the id may see. It contains no input, results or error messages. */
+export interface TransactionStatus {
+  readonly id: string;
+  readonly name: string;
+  readonly kind: '2pc' | 'saga';
+  readonly state: TransactionState;
+  readonly steps: readonly {
+    readonly name: string;
+    readonly state: StepState;
+    readonly attempts: number;
+  }[];
+}
+
+/** The details shown to operators. Times are milliseconds since the Unix epoch. */
+export interface TransactionDetails extends TransactionStatus {
+  readonly steps: readonly (TransactionStatus['steps'][number] & {
+    readonly compensationAttempts?: number | undefined;
+    readonly error?: string | undefined;
+  })[];
+  readonly decision?: 'commit' | 'abort' | undefined;
+  /** Why it was aborted. */
+  readonly cause?: string | undefined;
+  readonly startedBy?: string | undefined;
+  readonly traceId?: string | undefined;
+  readonly createdMs: number;
+  readonly updatedMs: number;
+  /** When a timer ends or the next attempt is made. */
+  readonly nextMs?: number | undefined;
+  readonly mayCancel: boolean;
+  readonly mayRetry: boolean;
+}
+
+export function detailsOf(record: TransactionRecord): TransactionDetails {
+  const { id, name, kind, decision, startedBy, createdMs, updatedMs } = record;
+  return {
+    ...{ id, name, kind, state: stateOf(record), decision, startedBy, createdMs, updatedMs },
+    steps: record.steps.map(({ name, state, attempts, compensationAttempts, error }) => {
+      return { name, state, attempts, compensationAttempts, error };
+    }),
+    cause: record.cause?.message,
+    traceId: parseTraceparent(record.traceparent, undefined)?.traceId,
+    nextMs: record.isLeased ? undefined : (record.dueMs ?? undefined),
+    mayRetry: record.failures > 0,
+    mayCancel: decision === undefined && record.isCancelled !== true && !isPastPivot(record),
+  };
+}
+
+export function statusOf({ id, name, kind, state, steps }: TransactionStatus): TransactionStatus {
+  return {
+    id,
+    name,
+    kind,
+    state,
+    steps: steps.map(({ name, state, attempts }) => ({ name, state, attempts })),
+  };
+}

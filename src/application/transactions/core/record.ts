@@ -1,0 +1,145 @@
+import type { ErrorCode } from '../../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
+
+/**
+ * A transaction as the log stores it. The functions of this folder change a draft of it, and the log stores
+ * the draft only if `version` is unchanged. A coordinator acts only on what it has stored.
+ */
+export interface TransactionRecord {
+  readonly id: string;
+  readonly name: string;
+  readonly kind: '2pc' | 'saga';
+  readonly input: unknown;
+  /** The plan is fixed at the start, so a deployment that adds steps affects only later transactions. */
+  readonly steps: StepRecord[];
+  readonly startedBy?: string | undefined;
+  readonly traceparent?: string | undefined;
+  readonly createdMs: number;
+  updatedMs: number;
+  version: number;
+  /** The fencing token. Every claim raises it, and an owner writes only while it is the one it claimed. */
+  epoch: number;
+  /** Whether an owner is executing an attempt. Its lease then ends at `dueMs`. */
+  isLeased: boolean;
+  /**
+   * When any coordinator may claim the transaction; null if only a signal continues it, or it is finished.
+   */
+  dueMs: number | null;
+  /** Written once. A saga is compensated after `abort`. */
+  decision?: 'commit' | 'abort';
+  /** Why it was aborted. */
+  cause?: Failure;
+  isCancelled?: boolean;
+  /** Consecutive failed attempts. */
+  failures: number;
+  /** Set when nothing is left to do. */
+  finishedMs?: number;
+}
+
+export type StepKind = 'step' | 'local' | 'remote' | 'sleep' | 'signal' | 'participant';
+
+export type StepState =
+  | 'pending'
+  | 'running'
+  | 'waiting'
+  | 'done'
+  | 'skipped'
+  | 'failed'
+  | 'cancelled'
+  | 'compensating'
+  | 'compensated'
+  | 'prepared'
+  | 'committed'
+  | 'aborted';
+
+export interface StepRecord {
+  readonly name: string;
+  readonly kind: StepKind;
+  readonly isPivot?: boolean | undefined;
+  state: StepState;
+  attempts: number;
+  compensationAttempts?: number;
+  /** The step has had an effect, or may have had one, that has not been compensated. */
+  hasEffect?: boolean;
+  result?: unknown;
+  /** The most recent error. */
+  error?: string;
+  /** When a wait ends; null for never. */
+  untilMs?: number | null;
+  signal?: { readonly payload: unknown };
+}
+
+export interface Failure {
+  readonly code: ErrorCode;
+  readonly message: string;
+  readonly step?: string | undefined;
+  /** The name and data of a failure that an API declares. */
+  readonly reason?: string | undefined;
+  readonly data?: unknown;
+}
+
+export const transactionStates = [
+  'running',
+  'waiting',
+  'committed',
+  'compensating',
+  'aborted',
+  'stuck',
+] as const;
+export type TransactionState = (typeof transactionStates)[number];
+
+export function stateOf(record: TransactionRecord): TransactionState {
+  const { decision, failures, finishedMs, kind, steps } = record;
+  if (failures >= limits.stuckAfterFailures) return 'stuck';
+  if (decision === 'commit') return 'committed';
+  if (decision === 'abort') return kind === 'saga' && finishedMs === undefined ? 'compensating' : 'aborted';
+  if (record.isCancelled === true) return 'compensating';
+  return steps.some(({ state }) => state === 'waiting') ? 'waiting' : 'running';
+}
+
+export const draftOf = (record: TransactionRecord): TransactionRecord => ({
+  ...record,
+  steps: record.steps.map((step) => ({ ...step })),
+});
+
+export function lease(record: TransactionRecord, nowMs: number): void {
+  record.isLeased = true;
+  record.dueMs = nowMs + limits.leaseMs;
+}
+
+/** Gives the lease up. The transaction then takes no memory until it is due. */
+export function park(record: TransactionRecord, dueMs: number | null): void {
+  record.isLeased = false;
+  record.dueMs = dueMs;
+}
+
+export function backOff(record: TransactionRecord, nowMs: number): void {
+  const { failures } = record;
+  const delayMs = Math.min(limits.backoffMsMin * 2 ** (failures - 1), limits.backoffMsMax);
+  park(record, nowMs + (failures >= limits.stuckAfterFailures ? limits.stuckRetryMs : delayMs));
+}
+
+export function finish(record: TransactionRecord, nowMs: number): void {
+  park(record, null);
+  record.failures = 0;
+  record.finishedMs = nowMs;
+}
+
+/** Makes a parked transaction due. The owner of a leased one notices the change with its next write. */
+export function wake(record: TransactionRecord, nowMs: number): void {
+  if (!record.isLeased && record.finishedMs === undefined) record.dueMs = nowMs;
+}
+
+export const isPastPivot = ({ steps }: TransactionRecord): boolean =>
+  steps.some(({ isPivot, attempts }) => isPivot === true && attempts > 0);
+
+export const cancellation: Failure = { code: 'aborted', message: 'The transaction was cancelled.' };
+
+/** Returns false if it is too late. */
+export function cancel(record: TransactionRecord, nowMs: number): boolean {
+  if (record.decision !== undefined) return record.decision === 'abort';
+  if (isPastPivot(record)) return false;
+  record.isCancelled = true;
+  wake(record, nowMs);
+  return true;
+}

@@ -1,0 +1,151 @@
+/**
+ * The transitions of a saga (Garcia-Molina and Salem, "Sagas", 1987). An attempt is stored before it is made,
+ * in the same write as the outcome of the previous one. So the log always names every step that may have had
+ * an effect, and a cancellation is ordered against the pivot.
+ */
+import { must } from '../../../foundation/std/index.ts';
+import {
+  backOff,
+  cancellation,
+  type Failure,
+  finish,
+  isPastPivot,
+  lease,
+  park,
+  type StepRecord,
+  type TransactionRecord,
+  wake,
+} from './record.ts';
+
+export type Outcome =
+  | { readonly type: 'done'; readonly result?: unknown }
+  | { readonly type: 'skipped' }
+  | { readonly type: 'wait'; readonly untilMs: number | null }
+  /** The step declined, and this attempt had no effect. */
+  | { readonly type: 'refused'; readonly failure: Failure }
+  /** The attempt may have had an effect. */
+  | { readonly type: 'failed'; readonly error: string; readonly attemptsMax: number }
+  /** This program does not have the step. Another instance may, during a deployment. */
+  | { readonly type: 'missing'; readonly error: string };
+
+/** The step to run or to compensate next. */
+export function currentStep({ decision, steps }: TransactionRecord): StepRecord | undefined {
+  if (decision === 'abort') return steps.findLast(({ hasEffect }) => hasEffect === true);
+  return steps.find(({ state }) => state !== 'done' && state !== 'skipped');
+}
+
+/** Whether a refusal of the current step aborts the saga. After the pivot it is retried like any failure. */
+export function mayRefuse(record: TransactionRecord): boolean {
+  return record.decision === undefined && (!isPastPivot(record) || currentStep(record)?.isPivot === true);
+}
+
+/** Continues a saga that is new, due, or whose owner's lease has expired. */
+export function resume(record: TransactionRecord, nowMs: number): void {
+  if (record.isLeased) fail(record, 'The coordinator stopped during the attempt.');
+  proceed(record, nowMs);
+}
+
+/** Applies the outcome of the attempt at the current step. */
+export function settle(record: TransactionRecord, outcome: Outcome, nowMs: number): void {
+  const step = must(currentStep(record), 'a step that was attempted');
+  const failuresBefore = record.failures;
+  if (outcome.type === 'wait') {
+    step.untilMs = outcome.untilMs;
+  } else if (outcome.type === 'done' || outcome.type === 'skipped') {
+    complete(record, step, outcome);
+  } else if (outcome.type === 'missing') {
+    step.error = outcome.error;
+    record.failures += 1;
+  } else if (outcome.type === 'failed') {
+    fail(record, outcome.error);
+    const mayGiveUp = record.decision === undefined && !isPastPivot(record);
+    if (mayGiveUp && step.attempts >= outcome.attemptsMax) {
+      const message = `The step ${step.name} did not succeed: try again later.`;
+      abort(record, { code: 'unavailable', message, step: step.name });
+    }
+  } else if (mayRefuse(record)) {
+    step.error = outcome.failure.message;
+    // A participant's refusal covers all attempts. Other code may have had an effect in an earlier one.
+    if (step.kind === 'remote' || step.isPivot === true) step.hasEffect = false;
+    abort(record, { ...outcome.failure, step: step.name });
+  } else {
+    fail(record, outcome.failure.message);
+  }
+  const isCancelling = record.isCancelled === true && record.decision === undefined;
+  if (record.failures > failuresBefore && !isCancelling) backOff(record, nowMs);
+  else proceed(record, nowMs);
+}
+
+/**
+ * Stores a signal, also before its step is reached. Returns false if it is too late, or another came first.
+ */
+export function signal(
+  record: TransactionRecord,
+  step: StepRecord,
+  payload: unknown,
+  nowMs: number,
+): boolean {
+  if (step.signal !== undefined) return JSON.stringify(step.signal.payload) === JSON.stringify(payload);
+  const isOver = step.state === 'done' || step.state === 'skipped';
+  if (isOver || record.decision !== undefined || record.isCancelled === true) return false;
+  step.signal = { payload };
+  if (step.state === 'waiting') wake(record, nowMs);
+  return true;
+}
+
+function proceed(record: TransactionRecord, nowMs: number): void {
+  if (record.isCancelled === true && record.decision === undefined)
+    abort(record, cancellation, 'cancelled');
+  const step = currentStep(record);
+  if (step === undefined) {
+    record.decision ??= 'commit';
+    finish(record, nowMs);
+  } else if (record.decision === 'abort') {
+    step.state = 'compensating';
+    step.compensationAttempts = (step.compensationAttempts ?? 0) + 1;
+    lease(record, nowMs);
+  } else if (step.untilMs === undefined) {
+    step.state = 'running';
+    step.attempts += 1;
+    lease(record, nowMs);
+  } else if (step.signal !== undefined || (step.untilMs !== null && nowMs >= step.untilMs)) {
+    complete(record, step, { type: 'done', result: step.signal?.payload });
+    proceed(record, nowMs);
+  } else {
+    step.state = 'waiting';
+    record.failures = 0;
+    park(record, step.untilMs);
+  }
+}
+
+function complete(
+  record: TransactionRecord,
+  step: StepRecord,
+  outcome: Extract<Outcome, { type: 'done' | 'skipped' }>,
+): void {
+  record.failures = 0;
+  if (outcome.type === 'skipped' || record.decision === 'abort') {
+    step.state = outcome.type === 'skipped' ? 'skipped' : 'compensated';
+    step.hasEffect = false;
+    return;
+  }
+  step.state = 'done';
+  step.result = outcome.result;
+  step.hasEffect = step.kind !== 'sleep' && step.kind !== 'signal';
+}
+
+function fail(record: TransactionRecord, error: string): void {
+  const step = must(currentStep(record), 'a step that was attempted');
+  step.error = error;
+  record.failures += 1;
+  // A local step commits together with its outcome, so only the others can have an unknown one.
+  if (step.kind === 'step' || step.kind === 'remote') step.hasEffect = true;
+}
+
+function abort(record: TransactionRecord, cause: Failure, state: 'failed' | 'cancelled' = 'failed'): void {
+  const step = currentStep(record);
+  if (step !== undefined && step.state !== 'pending') step.state = state;
+  record.decision = 'abort';
+  record.cause = cause;
+  record.failures = 0;
+}

@@ -1,0 +1,66 @@
+/**
+ * The coordinator's transitions of two-phase commit with presumed abort (Mohan, Lindsay and Obermarck, 1986).
+ * Votes are not logged: a coordinator that finds an undecided transaction aborts it. A commit is repeated
+ * until every participant has acknowledged it. An abort is sent once, because a participant that misses it
+ * queries the coordinator.
+ */
+import { assert } from '../../../foundation/std/index.ts';
+import { backOff, cancellation, type Failure, finish, lease, type TransactionRecord } from './record.ts';
+
+/** The participants are prepared in order. `prepared` of them voted yes, and then the next one did not. */
+export interface Votes {
+  readonly prepared: number;
+  readonly failure?: Failure | undefined;
+  /** The failure in detail, for operators. */
+  readonly error?: string | undefined;
+}
+
+export function resume(record: TransactionRecord, nowMs: number): void {
+  if (record.isLeased && record.decision === undefined) {
+    record.decision = 'abort';
+    record.cause = { code: 'unavailable', message: 'The transaction was interrupted: try again.' };
+  }
+  lease(record, nowMs);
+}
+
+export function decide(record: TransactionRecord, votes: Votes, nowMs: number): void {
+  assert(record.decision === undefined, 'a transaction is decided once');
+  const { prepared, error, failure = record.isCancelled === true ? cancellation : undefined } = votes;
+  for (const [index, step] of record.steps.entries()) {
+    step.state = index < prepared ? 'prepared' : index === prepared ? 'failed' : 'skipped';
+    if (index <= prepared) step.attempts = 1;
+    if (index === prepared && error !== undefined) step.error = error;
+  }
+  record.decision = failure === undefined ? 'commit' : 'abort';
+  if (failure !== undefined) record.cause = failure;
+  lease(record, nowMs);
+}
+
+/** The participants that have yet to hear the decision. */
+export const uninformed = ({ steps }: TransactionRecord): string[] =>
+  steps.filter(({ state }) => state !== 'committed' && state !== 'skipped').map(({ name }) => name);
+
+/** `errors` has the participants that did not acknowledge the decision. */
+export function acknowledge(
+  record: TransactionRecord,
+  errors: ReadonlyMap<string, string>,
+  nowMs: number,
+): void {
+  const informed = uninformed(record);
+  for (const step of record.steps.filter(({ name }) => informed.includes(name))) {
+    const error = errors.get(step.name);
+    if (record.decision === 'abort') {
+      if (step.state !== 'failed') step.state = 'aborted';
+      continue;
+    }
+    if (record.failures > 0) step.attempts += 1;
+    if (error === undefined) step.state = 'committed';
+    else step.error = error;
+  }
+  if (record.decision === 'abort' || errors.size === 0) {
+    finish(record, nowMs);
+    return;
+  }
+  record.failures += 1;
+  backOff(record, nowMs);
+}

@@ -1,0 +1,198 @@
+import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { AnyTables, Transaction } from '../../storage/database/index.ts';
+import type { ServiceContext } from '../service/index.ts';
+import type { Failure, StepKind } from './core/record.ts';
+import { limits } from './limits.ts';
+
+/** The context of every function of a step, in addition to its service's context. */
+export interface StepContext<Input, Results> {
+  readonly input: Input;
+  /** The results of the earlier steps, by name. */
+  readonly results: Results;
+  readonly transactionId: string;
+  /** The same in every attempt at this step and in its compensation: an idempotency key for other systems. */
+  readonly stepKey: string;
+}
+
+export interface StepOptions<Context> {
+  /** The step is skipped, and not compensated, if this returns false. Use only `input` and `results`. */
+  when?(context: Context): boolean;
+  /**
+   * Once this step has begun the saga cannot be cancelled, and once it has succeeded it is never compensated.
+   */
+  readonly pivot?: boolean | undefined;
+  /** Before the pivot, the saga is compensated after this many failed attempts. The default is 10. */
+  readonly attemptsMax?: number | undefined;
+  /**
+   * Timeout of one attempt: 30 s by default, and 2 s at a participant. A local step has the database's
+   * timeouts.
+   */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface CodeStep<Context, Result> extends StepOptions<Context> {
+  run(context: Context): Result | Promise<Result>;
+  /** `result` is undefined if the outcome of `run` is unknown. `cause` says why the saga is compensated. */
+  compensate?(context: Context & { readonly result: Result | undefined; readonly cause: Failure }): unknown;
+}
+
+export interface ParticipantCall<Context> {
+  readonly service: string;
+  /** The name of the participant's action; by default that of the step. */
+  readonly action?: string | undefined;
+  /** Computes the action's input; by default it is the input of the transaction. */
+  input?(context: Context): unknown;
+  readonly timeoutMs?: number | undefined;
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: the builder has checked each step against its own context
+type Any = any;
+
+export type StepDefinition = { readonly name: string; readonly kind: StepKind } & Partial<
+  CodeStep<Any, unknown> &
+    ParticipantCall<Any> & {
+      readonly waitMs: Duration<Any>;
+      readonly payload: StandardSchemaV1 | undefined;
+    }
+>;
+
+type Duration<Context> = number | ((context: Context) => number);
+
+declare const types: unique symbol;
+
+/** A saga or a two-phase commit. */
+export interface TransactionDefinition<Input = Any, Results = Any> {
+  readonly name: string;
+  readonly kind: 'saga' | '2pc';
+  readonly schema: StandardSchemaV1 | undefined;
+  readonly steps: readonly StepDefinition[];
+  readonly [types]?: { readonly input: Input; readonly results: Results };
+}
+
+type TxOf<Context> = Context extends { readonly tx: infer Tx }
+  ? Tx
+  : Transaction<Context extends ServiceContext<infer Tables> ? Tables : AnyTables>;
+type Given<Input, Results, Context> = Omit<Context, 'tx'> & StepContext<Input, Results>;
+type With<Results, Name extends string, Result> = Results & { readonly [Key in Name]: Result };
+
+/** A list of named steps. Each method returns a new saga with one more step. */
+export class Saga<Input, Results, Context> implements TransactionDefinition<Input, Results> {
+  readonly kind = 'saga';
+  readonly name: string;
+  readonly schema: StandardSchemaV1 | undefined;
+  readonly steps: readonly StepDefinition[];
+  declare readonly [types]?: { readonly input: Input; readonly results: Results };
+
+  constructor(name: string, schema: StandardSchemaV1 | undefined, steps: readonly StepDefinition[]) {
+    check(name, steps);
+    this.name = name;
+    this.schema = schema;
+    this.steps = steps;
+  }
+
+  /** Declares the type of the context that the steps receive, such as `ServiceContext<Tables, Config>`. */
+  using<Other>(): Saga<Input, Results, Other> {
+    return this as Saga<Input, Results, Any>;
+  }
+
+  /** Adds any code. It runs at least once, so it and its compensation must be idempotent. */
+  step<Name extends string, Result>(
+    name: Name,
+    step: CodeStep<Given<Input, Results, Context>, Result>,
+  ): Saga<Input, With<Results, Name, Result>, Context> {
+    return this.#add({ ...step, name, kind: 'step' });
+  }
+
+  /** Adds a transaction on this service's database. It commits with the saga's progress, so exactly once. */
+  local<Name extends string, Result>(
+    name: Name,
+    step: CodeStep<Given<Input, Results, Context> & { readonly tx: TxOf<Context> }, Result>,
+  ): Saga<Input, With<Results, Name, Result>, Context> {
+    return this.#add({ ...step, name, kind: 'local' });
+  }
+
+  /** Adds an action of a participant, which takes effect exactly once and has its own compensation. */
+  remote<Name extends string>(
+    name: Name,
+    step: ParticipantCall<Given<Input, Results, Context>> & StepOptions<Given<Input, Results, Context>>,
+  ): Saga<Input, With<Results, Name, unknown>, Context> {
+    return this.#add({ ...step, name, kind: 'remote' });
+  }
+
+  /** Adds a durable timer, in milliseconds. */
+  sleep(name: string, waitMs: Duration<Given<Input, Results, Context>>): Saga<Input, Results, Context> {
+    return this.#add({ name, kind: 'sleep', waitMs });
+  }
+
+  /** Waits for the signal of this name. The result is its payload, or undefined after the timeout. */
+  waitFor<Name extends string, Payload = unknown>(
+    name: Name,
+    options: {
+      readonly timeoutMs?: Duration<Given<Input, Results, Context>>;
+      readonly payload?: StandardSchemaV1<unknown, Payload>;
+    } = {},
+  ): Saga<Input, With<Results, Name, Payload | undefined>, Context> {
+    const { timeoutMs = Number.POSITIVE_INFINITY, payload } = options;
+    return this.#add({ name, kind: 'signal', waitMs: timeoutMs, payload });
+  }
+
+  #add(step: StepDefinition): Saga<Input, Any, Context> {
+    return new Saga(this.name, this.schema, [...this.steps, step]);
+  }
+}
+
+/** Starts the definition of a saga. `schema` is any Standard Schema, and validates the input. */
+export function defineSaga<Input = unknown>(
+  name: string,
+  schema?: StandardSchemaV1<unknown, Input>,
+): Saga<Input, Record<never, never>, ServiceContext> {
+  return new Saga(name, schema, []);
+}
+
+/** Defines a two-phase commit. The participants are prepared in order, and the first refusal aborts it. */
+export function defineTwoPhaseCommit<Input = unknown>(
+  name: string,
+  options: {
+    readonly input?: StandardSchemaV1<unknown, Input>;
+    /** The names of services, each with an action of the transaction's name, or calls in full. */
+    readonly participants: readonly (string | ParticipantCall<{ readonly input: Input }>)[];
+  },
+): TransactionDefinition<Input, Record<never, never>> {
+  const steps = options.participants.map((each): StepDefinition => {
+    const call = typeof each === 'string' ? { service: each } : each;
+    return { action: name, ...call, name: call.service, kind: 'participant' };
+  });
+  check(name, steps);
+  return { name, kind: '2pc', schema: options.input, steps };
+}
+
+function check(name: string, steps: readonly StepDefinition[]): void {
+  const refuse = (problem: string): never => {
+    throw new HoldfastError('invalid_argument', `The transaction ${name} ${problem}.`);
+  };
+  const names = steps.map((step) => step.name);
+  for (const each of [name, ...names, ...steps.map(({ action }) => action ?? name)]) {
+    if (!/^[\w.-]{1,100}$/.test(each)) refuse(`has the name "${each}": use letters, digits, _, . and -`);
+  }
+  if (steps.length > limits.stepsMax) refuse(`has more than ${limits.stepsMax} steps`);
+  const pivot = steps.findIndex((step) => step.pivot === true);
+  for (const [index, step] of steps.entries()) {
+    const about = `has a step ${step.name} that`;
+    if (names.indexOf(step.name) !== index) refuse(`has two steps named ${step.name}`);
+    if ((step.kind === 'step' || step.kind === 'local') && typeof step.run !== 'function') {
+      refuse(`${about} has no run function`);
+    }
+    if (step.kind === 'remote' && typeof step.service !== 'string') refuse(`${about} names no service`);
+    if (step.pivot === true && index !== pivot) refuse('has two pivots');
+    if (step.pivot === true && step.when !== undefined)
+      refuse(`${about} is the pivot and cannot be skipped`);
+    if (pivot >= 0 && index >= pivot && step.compensate !== undefined) {
+      refuse(`${about} is not before the pivot, so its compensation would never run`);
+    }
+    for (const option of ['attemptsMax', 'timeoutMs'] as const) {
+      if (!((step[option] ?? 1) >= 1))
+        refuse(`${about} has ${option} ${step[option]}: it must be 1 or more`);
+    }
+  }
+}

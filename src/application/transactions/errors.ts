@@ -1,0 +1,46 @@
+import { describeError, type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
+import type { Failure } from './core/record.ts';
+import { limits } from './limits.ts';
+
+/**
+ * A transaction was aborted, and the code and message are those of the step that refused. With the code
+ * `deadline_exceeded` its outcome is not known yet, and it continues.
+ */
+export class TransactionError extends HoldfastError {
+  readonly transactionId: string;
+  /** The step that refused or failed. */
+  readonly step: string | undefined;
+  /** Set if the step was refused with a failure that an API declares. */
+  readonly reason: string | undefined;
+  readonly data: unknown;
+
+  constructor(transactionId: string, { code, message, step, reason, data }: Failure) {
+    const mayHaveExecuted = code === 'deadline_exceeded';
+    super(code, message, { mayHaveExecuted, ...(code === 'unavailable' && { retryAfterMs: 1_000 }) });
+    this.transactionId = transactionId;
+    this.step = step;
+    this.reason = reason;
+    this.data = data;
+  }
+}
+
+const refusalCodes: readonly ErrorCode[] = [
+  'invalid_argument',
+  'not_found',
+  'already_exists',
+  'permission_denied',
+  'failed_precondition',
+  'aborted',
+  'out_of_range',
+];
+
+/** Returns the refusal that a step has thrown, or undefined for an error that is worth another attempt. */
+export function refusalIn(error: unknown): Failure | undefined {
+  if (!(error instanceof HoldfastError) || !refusalCodes.includes(error.code)) return undefined;
+  const { code, message, reason, data } = error as HoldfastError & Pick<Failure, 'reason' | 'data'>;
+  return { code, message: message.slice(0, limits.errorLengthMax), reason, data };
+}
+
+export const errorText = (error: unknown): string => describeError(error).slice(0, limits.errorLengthMax);
+
+export const misuse = (text: string): HoldfastError => new HoldfastError('internal', text);

@@ -1,0 +1,47 @@
+import type { FastifyInstance } from 'fastify';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import { limits } from '../limits.ts';
+import { participantMigrations, tablePrefix } from '../schema.ts';
+import { Poller } from '../timing.ts';
+import { parse, paths, StepRequest } from '../wire.ts';
+import type { Action } from './action.ts';
+import { type Guard, Locks } from './locks.ts';
+import { Participant } from './participant.ts';
+
+/**
+ * Lets coordinators run these actions, by name, on the service's database. Call it once, in `http`. Returns
+ * the guard for the service's own reads and writes.
+ */
+export async function openParticipant<Tables, Inputs>(
+  app: FastifyInstance,
+  context: ServiceContext<Tables>,
+  actions: { readonly [Name in keyof Inputs]: Action<Inputs[Name], NoInfer<Tables>> },
+): Promise<Guard<Tables>> {
+  const { name, database, host, meter, requireKey } = context as ServiceContext;
+  const byName = new Map(Object.entries(actions as Record<string, Action>));
+  for (const [action, { run, commit }] of byName) {
+    if (run !== undefined || commit !== undefined) continue;
+    throw new HoldfastError('invalid_argument', `The action ${action} needs a run or a commit function.`);
+  }
+  const prefix = tablePrefix(name);
+  await database.migrate(`${name}/participant`, participantMigrations(prefix));
+  const locks = new Locks(database, host.clock, `${prefix}_locks`);
+  const participant = new Participant(context, byName, locks, `${prefix}_steps`);
+  let lockAgeMs = 0;
+  const poller = new Poller(context, limits.inquiryMs, async () => {
+    lockAgeMs = await locks.oldestAgeMs();
+    if (await participant.inquire()) poller.within(0);
+  });
+  poller.within(0);
+  meter.gauge(
+    { name: 'holdfast.transactions.lock.age', unit: 's', description: 'Age of the oldest key lock.' },
+    [],
+    (tell) => tell(lockAgeMs / 1_000),
+  );
+  app.addHook('onClose', async () => poller.close());
+  app.post(paths.participant, { onRequest: requireKey }, ({ body }) =>
+    participant.handle(parse(StepRequest, body)),
+  );
+  return locks as unknown as Guard<Tables>;
+}

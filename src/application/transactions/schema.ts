@@ -1,0 +1,34 @@
+import { createHash } from 'node:crypto';
+import type { Migrations } from '../../storage/database/index.ts';
+
+/** Services may share a PostgreSQL database, whose names have at most 63 characters. */
+export function tablePrefix(service: string): string {
+  const hash = (): string => createHash('sha256').update(service).digest('hex').slice(0, 8);
+  const name = service.length <= 30 ? service : `${service.slice(0, 22)}_${hash()}`;
+  return `holdfast_${name.replace(/\W/g, '_')}`;
+}
+
+/** `data` is the whole record as JSON. The other columns repeat what queries need. */
+export const coordinatorMigrations = (prefix: string): Migrations => [
+  [
+    `CREATE TABLE ${prefix}_log (id TEXT PRIMARY KEY, key TEXT, created BIGINT NOT NULL,
+      version BIGINT NOT NULL, state TEXT NOT NULL, due BIGINT, finished BIGINT, data TEXT NOT NULL)`,
+    `CREATE UNIQUE INDEX ${prefix}_log_key ON ${prefix}_log (key) WHERE key IS NOT NULL`,
+    `CREATE INDEX ${prefix}_log_created ON ${prefix}_log (created)`,
+    `CREATE INDEX ${prefix}_log_due ON ${prefix}_log (due) WHERE due IS NOT NULL`,
+    `CREATE INDEX ${prefix}_log_finished ON ${prefix}_log (finished) WHERE finished IS NOT NULL`,
+    `CREATE INDEX ${prefix}_log_stuck ON ${prefix}_log (created) WHERE state = 'stuck'`,
+    `CREATE TABLE ${prefix}_log_identity (one INTEGER PRIMARY KEY, id TEXT NOT NULL)`,
+  ],
+];
+
+/** `due` is when the participant next queries the coordinator about the transaction. */
+export const participantMigrations = (prefix: string): Migrations => [
+  [
+    `CREATE TABLE ${prefix}_steps (id TEXT NOT NULL, step TEXT NOT NULL, state TEXT NOT NULL,
+      due BIGINT NOT NULL, data TEXT NOT NULL, PRIMARY KEY (id, step))`,
+    `CREATE INDEX ${prefix}_steps_due ON ${prefix}_steps (due)`,
+    `CREATE TABLE ${prefix}_locks (key TEXT NOT NULL, id TEXT NOT NULL, step TEXT NOT NULL,
+      since BIGINT NOT NULL, PRIMARY KEY (key, id, step))`,
+  ],
+];

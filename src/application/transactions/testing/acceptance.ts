@@ -1,0 +1,203 @@
+import { expect, it } from 'vitest';
+import * as z from 'zod';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { sql } from '../../../storage/database/index.ts';
+import type { TestPlace } from '../../../storage/database/testing/index.ts';
+import { defineSaga, defineTwoPhaseCommit } from '../index.ts';
+import { paths } from '../wire.ts';
+import { openStage } from './stage.ts';
+
+const poll = (read) => expect.poll(read, { timeout: 10_000, interval: 20 });
+const table = (name) => [`CREATE TABLE ${name} (id {id}, text TEXT NOT NULL)`];
+const note =
+  (name, text) =>
+  async ({ tx }) =>
+    void (await tx.insertInto(name).values({ text }).execute());
+const notes = async ({ database }, name) =>
+  (await database.selectFrom(name).select('text').orderBy('id').execute()).map(({ text }) => text);
+const refuse = () => {
+  throw new HoldfastError('already_exists', 'No.');
+};
+const id = 'a'.repeat(32);
+const request = (phase, more) => ({
+  ...{ coordinator: 'shop', log: id, id, step: 'x', action: 'x', phase, input: 7, mayRefuse: true },
+  ...more,
+});
+
+/** Tests sagas on a database engine. */
+export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
+  it('runs steps of each kind, and compensates them in reverse order after a refusal', async () => {
+    const start = await openStage(newPlace, ['shop', 'bank']);
+    const x = {
+      run: async (given) => (await note('t', 'pay')(given)) ?? 'receipt',
+      compensate: note('t', 'refund'),
+    };
+    await start('bank', { migrations: table('t'), actions: { x } });
+    const saga = defineSaga('order', z.boolean())
+      .local('hold', { run: note('t', 'hold'), compensate: note('t', 'free') })
+      .remote('x', { service: 'bank' })
+      .step('never', { when: () => false, run: refuse, compensate: refuse })
+      .local('ship', {
+        run: async (given) =>
+          (await note('t', 'ship')(given)) ?? (given.input ? given.results.x : refuse()),
+      });
+    const shop = await start('shop', { transactions: { saga } });
+    expect(await shop.saga.run(true)).toEqual({ x: 'receipt', ship: 'receipt' });
+    await expect(shop.saga.run(false)).rejects.toMatchObject({ code: 'already_exists', step: 'ship' });
+    expect(await notes(shop, 't')).toEqual(['hold', 'pay', 'ship', 'hold', 'pay', 'refund', 'free']);
+    await expect(shop.saga.run('yes')).rejects.toMatchObject({ code: 'invalid_argument' });
+  });
+
+  it('compensates a step whose outcome is unknown, and retries a refusal after the pivot', async () => {
+    const start = await openStage(newPlace, ['shop']);
+    const seen = [];
+    const hang = { run: () => new Promise(() => {}), compensate: ({ cause }) => seen.push(cause.code) };
+    const unknown = defineSaga('unknown').step('pay', { ...hang, timeoutMs: 10, attemptsMax: 2 });
+    const pivot = defineSaga('pivot')
+      .step('a', { run: () => 1, pivot: true })
+      .step('b', { run: () => (seen.push('b') < 4 ? refuse() : 2), attemptsMax: 1 });
+    const shop = await start('shop', { transactions: { unknown, pivot } });
+    await expect(shop.unknown.run()).rejects.toMatchObject({ code: 'unavailable', step: 'pay' });
+    const started = await shop.pivot.start();
+    expect(await shop.pivot.cancel(started)).toBe(false);
+    expect(await shop.pivot.wait(started)).toEqual({ a: 1, b: 2 });
+    expect(seen).toEqual(['unavailable', 'b', 'b', 'b']);
+  });
+
+  it('starts one transaction for a key, and lets one of 200 take a slot, on two instances', async () => {
+    const start = await openStage(newPlace, ['shop']);
+    const run = async (given) =>
+      (await given.tx.selectFrom('t').select('id').executeTakeFirst())
+        ? refuse()
+        : note('t', 'taken')(given);
+    const parts = {
+      migrations: table('t'),
+      transactions: { book: defineSaga('book').local('hold', { run }) },
+    };
+    const shops = [await start('shop', parts), await start('shop', { ...parts, isFurther: true })];
+    const all = await Promise.allSettled(Array.from({ length: 200 }, (_, n) => shops[n % 2].book.run(n)));
+    expect(all.filter(({ reason }) => reason?.code === 'already_exists')).toHaveLength(199);
+    expect(await notes(shops[0], 't')).toEqual(['taken']);
+    const ids = await Promise.all([0, 0, 1, 1].map((n) => shops[n].book.start({ a: 1 }, { key: 'k\0' })));
+    expect(new Set(ids).size).toBe(1);
+    await expect(shops[0].book.start({ a: 2 }, { key: 'k\0' })).rejects.toThrow(/different input/);
+  });
+
+  it('stores early signals, times out, cancels, and follows the transaction of the caller', async () => {
+    const start = await openStage(newPlace, ['shop']);
+    const saga = defineSaga('ask')
+      .local('hold', { run: note('t', 'hold'), compensate: note('t', 'free') })
+      .waitFor('reply', { timeoutMs: ({ input }) => input, payload: z.string() });
+    const shop = await start('shop', { migrations: table('t'), transactions: { saga } });
+    const early = await shop.database.transaction().execute(async (tx) => {
+      const started = await shop.saga.start(1e9, { tx });
+      return (await shop.saga.signal(started, 'reply', 'yes', { tx })) && started;
+    });
+    expect(await shop.saga.wait(early)).toEqual({ reply: 'yes' });
+    expect(await shop.saga.signal(early, 'reply', 'no')).toBe(false);
+    await expect(shop.saga.signal(early, 'reply', 1)).rejects.toMatchObject({ code: 'invalid_argument' });
+    expect(await shop.saga.run(20)).toEqual({});
+    const failing = shop.database
+      .transaction()
+      .execute(async (tx) => refuse(await shop.saga.start(0, { tx })));
+    await expect(failing).rejects.toThrow('No.');
+    const waiting = await shop.saga.start(1e9);
+    await shop.saga.wait(waiting, { until: 'hold' });
+    await expect(shop.saga.wait(waiting, { timeoutMs: 20 })).rejects.toMatchObject({ httpStatus: 504 });
+    expect(await shop.saga.cancel(waiting)).toBe(true);
+    await expect(shop.saga.wait(waiting)).rejects.toThrow(/cancelled/);
+    expect(await notes(shop, 't')).toEqual(['hold', 'hold', 'hold', 'free']);
+    expect(await (await shop.send(paths.transactions)).json()).toHaveLength(3);
+  });
+
+  it('keeps a 30-day timer and its steps across a deployment, and removes it in the end', async () => {
+    const start = await openStage(newPlace, ['shop']);
+    const dayMs = 86_400_000;
+    const first = defineSaga('later').sleep('month', 30 * dayMs);
+    const end = { run: note('t', 'end') };
+    const old = await start('shop', {
+      migrations: table('t'),
+      transactions: { saga: first.local('end', end) },
+    });
+    const started = await old.saga.start();
+    await poll(() => old.saga.status(started)).toMatchObject({ state: 'waiting' });
+    await old.stop();
+    const saga = first.local('added', { run: note('t', 'added') }).local('end', end);
+    const parts = { migrations: table('t'), transactions: { saga }, isFurther: true };
+    const early = await start('shop', { ...parts, aheadMs: 29 * dayMs });
+    await expect(early.saga.wait(started, { timeoutMs: 100 })).rejects.toMatchObject({ httpStatus: 504 });
+    const due = await start('shop', { ...parts, aheadMs: 30 * dayMs });
+    await due.saga.wait(started);
+    expect(await notes(due, 't')).toEqual(['end']);
+    await start('shop', { ...parts, aheadMs: 38 * dayMs });
+    await poll(() => due.saga.status(started).catch(({ code }) => code)).toBe('not_found');
+  });
+}
+
+/** Tests participants and two-phase commit on a database engine. */
+export function participantAcceptance(newPlace: () => Promise<TestPlace>): void {
+  it('applies duplicates once, refuses an action after its compensation, and needs the key', async () => {
+    const start = await openStage(newPlace, ['bank']);
+    const x = { run: note('t', 'run'), compensate: note('t', 'undo') };
+    const bank = await start('bank', { migrations: table('t'), actions: { x } });
+    const send = async (phase, more) =>
+      (await (await bank.send(paths.participant, request(phase, more))).json()).type;
+    for (const phase of ['run', 'compensate']) {
+      expect(await Promise.all([1, 2, 3, 4].map(() => send(phase)))).toEqual(Array(4).fill('done'));
+    }
+    expect(await send('compensate', { step: 'y' })).toBe('done');
+    expect(await send('run', { step: 'y' })).toBe('refused');
+    expect(await send('commit', { step: 'z' })).toBe('failed');
+    expect(await notes(bank, 't')).toEqual(['run', 'undo']);
+    expect((await bank.send(paths.participant, request('run'), 'wrong')).status).toBe(401);
+    expect((await bank.send(paths.participant, { id: 1 })).status).toBe(400);
+  });
+
+  it('commits everywhere or nowhere, and guarded reads and writes wait for the outcome', async () => {
+    const start = await openStage(newPlace, ['shop', 'a', 'b']);
+    const keys = () => ['k'];
+    const gate = Promise.withResolvers();
+    const commit = { keys, commit: note('t', 'a'), after: () => gate.promise };
+    const a = await start('a', { migrations: table('t'), actions: { both: commit } });
+    const prepare = ({ input }) => input || refuse();
+    const b = await start('b', { actions: { both: { keys, prepare, commit: note('t', 'b') } } });
+    const both = defineTwoPhaseCommit('both', { participants: ['a', 'b'] });
+    const shop = await start('shop', { transactions: { both } });
+    await expect(shop.both.run(false)).rejects.toMatchObject({ code: 'already_exists', step: 'b' });
+    const running = shop.both.run(true);
+    await poll(() => notes(a, 't')).toHaveLength(2);
+    const order = [];
+    const waiting = [
+      a.guard.wait(['k']),
+      a.guard.read(() => notes(a, 't'), keys),
+      a.guard.write(['k'], (tx) => note('t', 'write')({ tx })),
+    ].map((each) => each.then(() => order.push('guarded')));
+    await a.guard.write(['other'], (tx) => sql`SELECT 1`.execute(tx));
+    order.push('released');
+    gate.resolve();
+    await Promise.all([running, ...waiting]);
+    expect(order).toEqual(['released', 'guarded', 'guarded', 'guarded']);
+    await b.stop();
+    await expect(shop.both.run(true)).rejects.toMatchObject({ code: 'unavailable', step: 'b' });
+    await a.guard.wait(['k']);
+    expect((await notes(a, 't')).sort()).toEqual(['a', 'b', 'write']);
+  });
+
+  it('presumes abort only on the word of the log that the transaction came from', async () => {
+    const start = await openStage(newPlace, ['shop', 'a']);
+    const a = await start('a', { actions: { x: { keys: (key) => [key], commit() {} } } });
+    const shop = await start('shop', {
+      transactions: { x: defineTwoPhaseCommit('x', { participants: ['a'] }) },
+    });
+    const { id: log } = await shop.database
+      .selectFrom('holdfast_shop_log_identity')
+      .selectAll()
+      .executeTakeFirst();
+    await a.send(paths.participant, request('prepare', { step: 'foreign', input: 'foreign' }));
+    await a.send(paths.participant, request('prepare', { log, input: 'own' }));
+    await a.guard.wait(['own']);
+    expect(await a.database.selectFrom('holdfast_a_locks').select('key').execute()).toEqual([
+      { key: 'foreign' },
+    ]);
+  });
+}

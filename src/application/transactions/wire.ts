@@ -1,0 +1,62 @@
+import * as z from 'zod';
+import { HoldfastError, keyHeader, transactionsPath } from '../../foundation/std/index.ts';
+import { internalPrefix, type ServiceContext } from '../service/index.ts';
+import type { Failure } from './core/record.ts';
+
+export { transactionsPath };
+
+/** The gateway passes on nothing below the internal prefix, and each endpoint needs the cluster key. */
+export const paths = {
+  participant: `${internalPrefix}participant/v1`,
+  inquiry: `${internalPrefix}coordinator/v1/inquiry`,
+  transactions: transactionsPath,
+} as const;
+
+export const isTransactionId = (id: unknown): id is string =>
+  typeof id === 'string' && /^[0-9a-f]{32}$/.test(id);
+
+const id = z.string().refine(isTransactionId);
+const name = z.string().regex(/^[\w.-]{1,100}$/);
+
+export const StepRequest = z.object({
+  /** The service to query about the transaction, and the identity of its log. */
+  coordinator: name,
+  log: id,
+  id,
+  step: name,
+  action: name,
+  phase: z.enum(['run', 'compensate', 'prepare', 'commit', 'abort']),
+  input: z.unknown().optional(),
+  /** False after the pivot, where a refusal is not recorded because the step will be retried. */
+  mayRefuse: z.boolean(),
+});
+export type StepRequest = z.infer<typeof StepRequest>;
+
+export type StepResponse =
+  | { readonly type: 'done'; readonly result?: unknown }
+  | { readonly type: 'refused'; readonly failure: Failure }
+  | { readonly type: 'failed'; readonly error: string };
+
+export const Inquiry = z.object({ log: id, ids: z.array(id).max(1_000) });
+
+/** A transaction that the log does not have is left out. */
+export type InquiryResponse = Readonly<Record<string, 'commit' | 'abort' | 'undecided'>>;
+
+/** Sends an idempotent request to an internal endpoint. Rejects unless the status is 200. */
+export async function post<Response>(
+  { calls, env }: Pick<ServiceContext, 'calls' | 'env'>,
+  service: string,
+  request: { readonly path: string; readonly json: unknown; readonly timeoutMs: number },
+): Promise<Response> {
+  const headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
+  const response = await calls.request(service, { ...request, method: 'POST', headers, idempotent: true });
+  if (response.status === 200) return response.json() as Response;
+  const text = `${service} responded with status ${response.status}: ${response.text().slice(0, 200)}`;
+  throw new HoldfastError('unavailable', text);
+}
+
+export function parse<T>(schema: z.ZodType<T>, value: unknown): T {
+  const result = schema.safeParse(value);
+  if (result.success) return result.data;
+  throw new HoldfastError('invalid_argument', z.prettifyError(result.error).slice(0, 300));
+}

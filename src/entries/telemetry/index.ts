@@ -1,0 +1,2 @@
+export * from '../../foundation/telemetry/index.ts';
+export * from '../../storage/metrics/index.ts';

@@ -1,0 +1,141 @@
+import type { Transport } from '@connectrpc/connect';
+import type { Dispatcher } from 'undici';
+import type { Clock, Host } from '../../foundation/host/index.ts';
+import type { Observe } from '../../foundation/std/index.ts';
+import type { CallContext, StartTrace } from './context.ts';
+import type { UpstreamState } from './core/explain.ts';
+import type { CallTerms } from './core/terms.ts';
+import type { Discovery } from './discovery.ts';
+import type { Exchange, Target } from './driver/exchange.ts';
+import type { CallOptions, Upstream } from './driver/upstream.ts';
+import type { CallsEvent, Detail } from './events.ts';
+import type { GrpcConnections } from './grpc/connections.ts';
+import type { CallResponse } from './http/response.ts';
+import type { LinkTerms } from './link/exchange.ts';
+import type { UpstreamPolicy } from './policy.ts';
+
+/** The options of `fetch`, plus those of a call. */
+export interface FetchInit extends RequestInit {
+  readonly holdfast?: ResponsePreferences | undefined;
+}
+
+/** Per-call options. */
+export interface CallPreferences {
+  /** Timeout of the whole call, including retries. It never extends the current request's deadline. */
+  readonly timeoutMs?: number | undefined;
+  /** Timeout of each attempt. The default comes from the service's policy. */
+  readonly attemptTimeoutMs?: number | undefined;
+  /** Whether the call is safe to send twice. By default true for the methods in RFC 9110, 9.2.2. */
+  readonly idempotent?: boolean | undefined;
+  /** Calls with the same key go to the same instance, where the policy's balance is ring-hash. */
+  readonly key?: string | undefined;
+  /** Sends an idempotent call to a second instance when the first takes longer than the service's p95. */
+  readonly hedge?: boolean | undefined;
+}
+
+/** Options of a call made with `request` or `fetch`. */
+export interface ResponsePreferences extends CallPreferences {
+  /** Limits a response body that is buffered or decompressed, in bytes; 16 MiB by default. */
+  readonly responseBytesMax?: number | undefined;
+}
+
+export interface RequestOptions extends ResponsePreferences {
+  /** GET by default. Any method may carry a body. */
+  readonly method?: string | undefined;
+  /** Path and query, percent-encoded: `/echo?msg=a%20b`. */
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly body?: string | Uint8Array | undefined;
+  /** Sent as a JSON body; not together with `body`. */
+  readonly json?: unknown;
+  readonly signal?: AbortSignal | undefined;
+  /** The request this call belongs to; by default the one being handled. */
+  readonly context?: CallContext | undefined;
+  /** @internal Set by typed clients: the call uses a link to an instance that offers one. */
+  readonly link?: LinkTerms | undefined;
+}
+
+/** Options for all calls of one gRPC transport. Idempotency comes from each method's descriptor. */
+export type TransportOptions = Pick<CallPreferences, 'attemptTimeoutMs' | 'key' | 'hedge'> & {
+  /** Compresses request messages of 1 KiB or more. Compressed responses are always accepted. */
+  readonly compression?: 'gzip' | 'deflate' | undefined;
+};
+
+export interface Calls {
+  /**
+   * Calls `service` over HTTP. Resolves for any status; rejects with a `HoldfastError` if no response
+   * arrives.
+   */
+  request(service: string, options: RequestOptions): Promise<CallResponse>;
+  /**
+   * `fetch` for code that has it: the URL's host is the service, `http://echo-a/echo?msg=hi`. It follows
+   * redirects within the service, decompresses, and streams long responses. Failures are HoldfastErrors.
+   */
+  fetch(input: string | URL | Request, init?: FetchInit): Promise<Response>;
+  /**
+   * Returns an undici dispatcher for `request`, `stream`, `pipeline` and `fetch`:
+   * `undici.request('http://echo-a/echo', { dispatcher: calls.dispatcher() })`. The URL's host is the
+   * service, unless one is given. Responses are streamed, and `preferences` apply to all calls. A body that
+   * is a stream, an iterable or a form, as every body of `fetch` is, cannot be retried once reading has
+   * begun. The deadline is 1 s including the body, unless `preferences.timeoutMs` or undici's options change
+   * it: `headersTimeout` bounds each attempt, and `bodyTimeout` the silence within a response.
+   */
+  dispatcher(service?: string, preferences?: CallPreferences): Dispatcher;
+  /** For typed gRPC clients: `createClient(ServiceA, calls.transport('echo-a'))`. */
+  transport(service: string, options?: TransportOptions): Transport;
+  /**
+   * Returns the upstream for a custom transport, whose calls get the usual balancing, retries and ejection.
+   */
+  upstream(service: string): Upstream;
+  /**
+   * Replaces the policies of these services, also for calls in flight, and keeps the state of their
+   * instances. Throws `invalid_argument` for an invalid policy.
+   */
+  adopt(policies: Readonly<Record<string, UpstreamPolicy>>): void;
+  /** Returns the gRPC connections that all calls of this process share, for a custom transport. */
+  grpcConnections(): Promise<GrpcConnections>;
+  /** Resolves a service now, so that its first call neither waits nor fails if the registry goes down. */
+  prepare(service: string): void;
+  /** Returns the client-side state of one service, or of all services called so far. */
+  explain(service?: string): readonly UpstreamState[];
+  close(): Promise<void>;
+}
+
+export interface CallsOptions {
+  readonly host: Host;
+  readonly discovery: Discovery;
+  /** Policies by service name, which override the defaults. */
+  readonly policies?: Readonly<Record<string, UpstreamPolicy>> | undefined;
+  /** The zone of this process. Instances in the same zone are preferred. */
+  readonly zone?: string | undefined;
+  /** Lets typed calls use links, which are authenticated with this key. Without it they use HTTP. */
+  readonly links?: { readonly clusterKey: string | undefined } | undefined;
+  readonly observe?: Observe<CallsEvent> | undefined;
+  readonly detail?: Detail | undefined;
+  /** Starts the traces of calls that are made outside a request. */
+  readonly startTrace?: StartTrace | undefined;
+}
+
+/** The part of `Calls` that a transport uses. */
+export interface Caller {
+  readonly clock: Clock;
+  /** Starts a call; it fails with `failed_precondition` after `close`. */
+  start(service: string, exchange: Exchange, options: CallOptions): void;
+  /** Returns the requested timeout, capped by the deadline of the current request. */
+  timeoutMs(asked: number | undefined, context: CallContext | undefined): number;
+  /** Combines the caller's options, the service's policy and the request context. */
+  terms(
+    service: string,
+    preferences: CallPreferences,
+    context: CallContext | undefined,
+    idempotent: boolean,
+  ): CallTerms;
+  /** Whether the method is idempotent or the policy declares the route so. `path` may include a query. */
+  isIdempotent(service: string, method: string, path: string): boolean;
+  /** Whether the transport may resend a request that it has already sent. */
+  mayRepeat(service: string, terms: CallTerms): boolean;
+  /** Returns the given context, else that of the current request, else a new one. */
+  contextOf(given?: CallContext): CallContext;
+  /** Returns the headers that an attempt propagates to the next hop, with lower-case names. */
+  travelling(context: CallContext, target: Target): Record<string, string>;
+}

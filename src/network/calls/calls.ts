@@ -1,0 +1,253 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { Transport } from '@connectrpc/connect';
+import type { Dispatcher } from 'undici';
+import type { Clock } from '../../foundation/host/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type {
+  Caller,
+  CallPreferences,
+  Calls,
+  CallsOptions,
+  FetchInit,
+  RequestOptions,
+  TransportOptions,
+} from './caller.ts';
+import { attemptHeader, CallContext, currentContext, timeoutHeader } from './context.ts';
+import type { UpstreamState } from './core/explain.ts';
+import type { CallTerms } from './core/terms.ts';
+import { DeclaredRoutes } from './declared-routes.ts';
+import type { Instance } from './discovery.ts';
+import type { Exchange, Target } from './driver/exchange.ts';
+import { type CallOptions, type Upstream, UpstreamDriver } from './driver/upstream.ts';
+import { fetchShaped } from './fetch.ts';
+import type { GrpcConnections } from './grpc/connections.ts';
+import { LazyGrpc } from './grpc/lazy.ts';
+import { ServiceDispatcher } from './http/dispatcher.ts';
+import { HttpExchange, type OutgoingRequest } from './http/exchange.ts';
+import { FetchedExchange } from './http/fetched.ts';
+import { listHeaders } from './http/outgoing.ts';
+import { Pools } from './http/pools.ts';
+import type { CallResponse } from './http/response.ts';
+import { loadPool } from './http/undici.ts';
+import { limits } from './limits.ts';
+import { LinkConnections } from './link/connections.ts';
+import { LinkExchange } from './link/exchange.ts';
+import type { UpstreamPolicy } from './policy.ts';
+import { checkPolicies, checkPreferences } from './policy-check.ts';
+import { attemptNames, mergeHeaders } from './propagation.ts';
+import { formatTraceparent } from './trace.ts';
+
+const idempotentMethods = new Set(['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS', 'TRACE']);
+
+export function createCalls(options: CallsOptions): Calls {
+  return new ProcessCalls(options);
+}
+
+class ProcessCalls implements Calls, Caller {
+  readonly #options: CallsOptions;
+  readonly #upstreams = new Map<string, UpstreamDriver>();
+  readonly #pools = new Pools();
+  readonly #grpc = new LazyGrpc();
+  readonly #links: LinkConnections | undefined;
+  readonly #instances = new Map<string, readonly Instance[]>();
+  readonly #outside = AsyncLocalStorage.snapshot();
+  readonly #policies = new Map<string, UpstreamPolicy>();
+  readonly #declared = new Map<string, DeclaredRoutes>();
+  #closed = false;
+
+  constructor(options: CallsOptions) {
+    this.#options = options;
+    this.#links = options.links && new LinkConnections(options.host, options.links.clusterKey);
+    this.adopt(options.policies ?? {});
+  }
+
+  adopt(policies: Readonly<Record<string, UpstreamPolicy>>): void {
+    checkPolicies(policies);
+    for (const [service, policy] of Object.entries(policies)) {
+      this.#policies.set(service, policy);
+      this.#declared.set(service, new DeclaredRoutes(policy.idempotent ?? []));
+      this.#upstreams.get(service)?.adopt(policy);
+    }
+  }
+
+  get clock(): Clock {
+    return this.#options.host.clock;
+  }
+
+  request(service: string, options: RequestOptions): Promise<CallResponse> {
+    return new Promise((resolve, reject) => {
+      const { request, call } = this.#prepareHttp(service, options);
+      const http = new HttpExchange(this.#pools, request, resolve, reject);
+      const links = this.#links;
+      this.start(service, links && options.link ? new LinkExchange(links, http, options.link) : http, call);
+    });
+  }
+
+  /** Bound, because libraries take a `fetch` function as an option. */
+  readonly fetch = (input: string | URL | Request, init?: FetchInit): Promise<Response> => {
+    return fetchShaped(this, input, init, (service, options, { mayLast, silenceMs }) => {
+      return new Promise((resolve, reject) => {
+        const { request, call } = this.#prepareHttp(service, options);
+        const { clock } = this;
+        const exchange = new FetchedExchange({
+          pools: this.#pools,
+          clock,
+          request,
+          silenceMs,
+          resolve,
+          reject,
+        });
+        this.start(service, exchange, { ...call, mayLast, becomesStream: true });
+      });
+    });
+  };
+
+  #prepareHttp(service: string, options: RequestOptions): { request: OutgoingRequest; call: CallOptions } {
+    const method = (options.method ?? 'GET').toUpperCase();
+    const context = this.contextOf(options.context);
+    const idempotent = this.isIdempotent(service, method, options.path);
+    const terms = this.terms(service, options, context, idempotent);
+    const request = {
+      method: method as Dispatcher.HttpMethod,
+      path: options.path,
+      body: options.json === undefined ? options.body : JSON.stringify(options.json),
+      isRepeatable: this.mayRepeat(service, terms),
+      responseBytesMax: options.responseBytesMax ?? limits.answerBytesMax,
+      headers: (target: Target) => {
+        const headers = this.travelling(context, target);
+        if (options.json !== undefined) headers['content-type'] = 'application/json';
+        // Fast path for calls without custom headers.
+        if (options.headers === undefined) return headers;
+        return mergeHeaders(listHeaders(options.headers), headers, attemptNames);
+      },
+    };
+    const timeoutMs = this.timeoutMs(options.timeoutMs, context);
+    return { request, call: { timeoutMs, signal: options.signal, context, ...terms } };
+  }
+
+  dispatcher(service?: string, preferences: CallPreferences = {}): Dispatcher {
+    return new ServiceDispatcher(this, this.#pools, service, preferences);
+  }
+
+  transport(service: string, options: TransportOptions = {}): Transport {
+    return this.#grpc.transport(this, service, options);
+  }
+
+  explain(service?: string): readonly UpstreamState[] {
+    return [...this.#upstreams]
+      .filter(([name]) => service === undefined || name === service)
+      .map(([, upstream]) => upstream.explain());
+  }
+
+  terms(
+    service: string,
+    preferences: CallPreferences,
+    context: CallContext | undefined,
+    idempotent: boolean,
+  ): CallTerms {
+    checkPreferences(preferences);
+    const policy = this.#policyOf(service);
+    return {
+      idempotent: preferences.idempotent ?? idempotent,
+      isWithinRetry: context !== undefined && context.inheritedAttempt > 1,
+      key: preferences.key,
+      attemptTimeoutMs: preferences.attemptTimeoutMs ?? policy?.attemptTimeoutMs,
+      hedge: preferences.hedge ?? policy?.hedge,
+    };
+  }
+
+  start(service: string, exchange: Exchange, options: CallOptions): void {
+    if (this.#closed) {
+      exchange.fail(
+        new HoldfastError('failed_precondition', 'These calls are closed: the process is stopping.'),
+      );
+      return;
+    }
+    this.#upstream(service).start(exchange, options);
+  }
+
+  prepare(service: string): void {
+    loadPool();
+    if (!this.#closed) this.#upstream(service);
+  }
+
+  upstream(service: string): Upstream {
+    return this.#upstream(service);
+  }
+
+  grpcConnections(): Promise<GrpcConnections> {
+    return this.#grpc.connections();
+  }
+
+  #upstream(service: string): UpstreamDriver {
+    const known = this.#upstreams.get(service);
+    if (known !== undefined) return known;
+    if (this.#upstreams.size >= limits.upstreamsMax) {
+      const text = `This process calls ${limits.upstreamsMax} services already; are the names made up?`;
+      throw new HoldfastError('resource_exhausted', text, { retryable: false });
+    }
+    const { host, discovery, zone, observe, detail } = this.#options;
+    const policy = this.#policyOf(service);
+    const onInstances = (instances: readonly Instance[]): void => this.#retain(service, instances);
+    // A watch serves many requests, so it must not inherit the context of the first.
+    const made = this.#outside(
+      () => new UpstreamDriver({ service, host, discovery, policy, zone, observe, detail, onInstances }),
+    );
+    this.#upstreams.set(service, made);
+    return made;
+  }
+
+  #policyOf(service: string): UpstreamPolicy | undefined {
+    return this.#policies.get(service);
+  }
+
+  isIdempotent(service: string, method: string, path: string): boolean {
+    return idempotentMethods.has(method) || this.#declared.get(service)?.has(method, path) === true;
+  }
+
+  mayRepeat(service: string, { idempotent, isWithinRetry }: CallTerms): boolean {
+    return idempotent && isWithinRetry !== true && this.#policyOf(service)?.attemptsMax !== 1;
+  }
+
+  /** Closes the connections to instances that are no longer listed. */
+  #retain(service: string, instances: readonly Instance[]): void {
+    this.#instances.set(service, instances);
+    const all = [...this.#instances.values()].flat();
+    this.#pools.retain(all);
+    this.#links?.retain(all);
+    this.#grpc.retain(new Set(all.map(({ host, port }) => `${host} ${port}`)));
+  }
+
+  timeoutMs(asked: number | undefined, context: CallContext | undefined): number {
+    if (asked !== undefined && !(asked > 0)) {
+      throw new HoldfastError('invalid_argument', `timeoutMs must be more than 0, not ${asked}.`);
+    }
+    const wanted = Math.min(asked ?? Number.POSITIVE_INFINITY, limits.callTimeoutMsMax);
+    const deadlineMs = context?.deadlineMs;
+    if (deadlineMs === undefined) return asked === undefined ? limits.callTimeoutMs : wanted;
+    return Math.min(wanted, Math.max(0, deadlineMs - this.#options.host.clock.nowMs()));
+  }
+
+  contextOf(given?: CallContext): CallContext {
+    const { host, startTrace } = this.#options;
+    return given ?? currentContext() ?? new CallContext({ random: host.random, startTrace });
+  }
+
+  travelling({ trace, inheritedAttempt }: CallContext, target: Target): Record<string, string> {
+    const headers: Record<string, string> = {
+      traceparent: formatTraceparent(trace, target.spanId),
+      [timeoutHeader]: String(Math.max(1, Math.floor(target.remainingMs))),
+    };
+    const overall = target.attempt + inheritedAttempt - 1;
+    if (overall > 1) headers[attemptHeader] = String(overall);
+    if (trace.state !== undefined) headers.tracestate = trace.state;
+    return headers;
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    for (const upstream of this.#upstreams.values()) upstream.close();
+    this.#grpc.close();
+    await Promise.all([this.#pools.close(), this.#links?.close()]);
+  }
+}

@@ -1,0 +1,69 @@
+import { assert } from '../../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
+
+/**
+ * The circuit breaker of one instance (Nygard, "Release It!"). Closed admits calls, and open rejects them.
+ * After the open period one probe is admitted, which closes the breaker or opens it for longer.
+ *
+ * Invariants: the epoch grows with each change of state, so that outcomes from another epoch are ignored; at
+ * most one probe is in flight; every probe is settled by `close`, `open` or `freeProbe`.
+ */
+export class Breaker {
+  state: 'closed' | 'open' | 'half-open' = 'closed';
+  epoch = 0;
+  /** When a probe may go, while not closed. */
+  probeAtMs = Number.NEGATIVE_INFINITY;
+  /** Why it is open. */
+  why = '';
+  isProbing = false;
+  #openings = 0;
+  #closedAtMs = Number.NEGATIVE_INFINITY;
+
+  /** Opens for base x 2^n, at most the cap, and up to a quarter longer. Returns for how long, in ms. */
+  open(why: string, nowMs: number, random: number): number {
+    if (this.state === 'closed') this.#forgive(nowMs);
+    const plainMs = Math.min(limits.ejectionMaxMs, limits.ejectionBaseMs * 2 ** this.#openings);
+    const forMs = Math.min(limits.ejectionMaxMs, plainMs * (1 + limits.ejectionJitter * random));
+    if (plainMs < limits.ejectionMaxMs) this.#openings += 1;
+    this.why = why;
+    this.probeAtMs = nowMs + forMs;
+    this.#turn('open');
+    return forMs;
+  }
+
+  close(nowMs: number): void {
+    this.#closedAtMs = nowMs;
+    this.#turn('closed');
+  }
+
+  /** Whether a call may go as the probe. One that may not be repeated is risked only when no other came. */
+  takesProbe(isRepeatable: boolean, nowMs: number): boolean {
+    if (this.state === 'closed' || this.isProbing) return false;
+    return nowMs >= this.probeAtMs + (isRepeatable ? 0 : limits.probePatienceMs);
+  }
+
+  startProbe(): void {
+    assert(this.state !== 'closed' && !this.isProbing, 'one probe at a time, and only while open');
+    this.#turn('half-open');
+    this.isProbing = true;
+  }
+
+  /** Releases a probe that was inconclusive. Another call may probe after a short pause. */
+  freeProbe(nowMs: number): void {
+    assert(this.isProbing, 'a probe is freed once');
+    this.#turn('open');
+    this.probeAtMs = Math.max(this.probeAtMs, nowMs + limits.probePauseMs);
+  }
+
+  #turn(state: Breaker['state']): void {
+    this.state = state;
+    this.isProbing = false;
+    this.epoch += 1;
+  }
+
+  /** Time without failures reduces the backoff from earlier openings. */
+  #forgive(nowMs: number): void {
+    const quietMs = nowMs - this.#closedAtMs;
+    this.#openings = Math.max(0, this.#openings - Math.floor(quietMs / limits.ejectionForgivenMs));
+  }
+}

@@ -1,0 +1,80 @@
+import type { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Attempt } from './attempt.ts';
+import type { Endpoint } from './endpoint.ts';
+import type { CallTerms } from './terms.ts';
+
+/**
+ * One call of a service, its attempts included. Made by the driver, changed only by the core.
+ * Invariant: there is an attempt in `first` exactly while the state is `sending`; one in `second` as well
+ * only for a hedged call.
+ * @internal
+ */
+export class Call<Token> {
+  readonly token: Token;
+  readonly startedAtMs: number;
+  deadlineMs: number;
+  /** The deadline of the request being handled, if that is what limits this call. Set by the driver. */
+  inheritedDeadlineMs: number | undefined;
+  readonly terms: CallTerms;
+  /** `looking-up` waits for discovery; `queued` waits for an instance with capacity. */
+  state: 'new' | 'looking-up' | 'queued' | 'sending' | 'backing-off' | 'ended' = 'new';
+  attempts = 0;
+  first: Attempt<Token> | undefined;
+  second: Attempt<Token> | undefined;
+  /** The attempt whose response is, or may become, the result of the call. */
+  answered: Attempt<Token> | undefined;
+  /** A response has begun to reach the caller, so there are no more retries. */
+  isCommitted = false;
+  /** An attempt got a failure response, broke off or timed out. */
+  hasFailed = false;
+  /** Some attempt of it may have taken effect. */
+  mayHaveExecuted = false;
+  /** Ids of the instances that were tried; allocated at the first failure. */
+  tried: string[] | undefined;
+  lastError: HoldfastError | undefined;
+  /** When backing off or queueing ends. */
+  resumeAtMs = Number.POSITIVE_INFINITY;
+  hedgeAtMs = Number.POSITIVE_INFINITY;
+  /** When the driver must next wake the core for this call. */
+  wakeAtMs: number;
+  /** Links in the upstream's list of calls in flight. */
+  next: Call<Token> | undefined;
+  previous: Call<Token> | undefined;
+
+  constructor(token: Token, startedAtMs: number, deadlineMs: number, terms: CallTerms) {
+    this.token = token;
+    this.startedAtMs = startedAtMs;
+    this.deadlineMs = deadlineMs;
+    this.terms = terms;
+    this.wakeAtMs = deadlineMs;
+  }
+
+  attemptBegan(attempt: Attempt<Token>): void {
+    if (this.first === undefined) this.first = attempt;
+    else this.second = attempt;
+    this.attempts += 1;
+    this.state = 'sending';
+  }
+
+  attemptEnded(attempt: Attempt<Token>): void {
+    if (this.first === attempt) this.first = this.second;
+    this.second = undefined;
+  }
+
+  /** Excludes the instance from further attempts of this call. */
+  noteTried({ instance }: Endpoint): void {
+    this.tried ??= [];
+    this.tried.push(instance.id);
+  }
+
+  /** Sets the call's single timer to its earliest due time. */
+  plan(): void {
+    let atMs = this.deadlineMs;
+    if (this.state === 'sending') {
+      atMs = Math.min(atMs, this.hedgeAtMs, this.first?.dueMs ?? atMs, this.second?.dueMs ?? atMs);
+    } else if (this.state === 'backing-off' || this.state === 'queued') {
+      atMs = Math.min(atMs, this.resumeAtMs);
+    }
+    this.wakeAtMs = atMs;
+  }
+}

@@ -1,0 +1,79 @@
+import { authorityOf, HoldfastError } from '../../../foundation/std/index.ts';
+import type { DiscoveryView } from '../discovery.ts';
+import { limits } from '../limits.ts';
+import type { Attempt } from './attempt.ts';
+import type { Call } from './call.ts';
+import type { Endpoint } from './endpoint.ts';
+
+/** Call errors that do not come from an attempt. */
+
+export function nobody(service: string, view: DiscoveryView): HoldfastError {
+  const text =
+    view.status === 'unreachable'
+      ? `${service} cannot be looked up: ${view.why}`
+      : `No instance of ${service} is registered and ready.`;
+  return new HoldfastError('unavailable', text, { mayHaveExecuted: false });
+}
+
+export function tooManyLookups(service: string): HoldfastError {
+  const text = `Too many calls wait for ${service} to be looked up.`;
+  return new HoldfastError('unavailable', text, {
+    mayHaveExecuted: false,
+    retryAfterMs: limits.tooBusyRetryAfterMs,
+  });
+}
+
+/** Every instance is at its in-flight limit, and the queue is full or the wait timed out. */
+export function tooBusy(service: string, endpoints: readonly Endpoint[]): HoldfastError {
+  const [only] = endpoints;
+  const where =
+    endpoints.length === 1 && only !== undefined
+      ? `${service} at ${authorityOf(only.instance)} is too busy`
+      : `All ${endpoints.length} instances of ${service} are too busy`;
+  return new HoldfastError('unavailable', `${where}: too many calls are in flight. Try again later.`, {
+    mayHaveExecuted: false,
+    retryAfterMs: limits.tooBusyRetryAfterMs,
+  });
+}
+
+export function cancelled<Token>(call: Call<Token>, why: string): HoldfastError {
+  return new HoldfastError('cancelled', why, { mayHaveExecuted: call.attempts > 0 });
+}
+
+export function pastDeadline<Token>(service: string, call: Call<Token>): HoldfastError {
+  const options = { cause: call.lastError, mayHaveExecuted: call.attempts > 0 };
+  return new HoldfastError('deadline_exceeded', whyLate(service, call), options);
+}
+
+function whyLate<Token>(service: string, call: Call<Token>): string {
+  const { inheritedDeadlineMs, startedAtMs } = call;
+  const inherited = 'the deadline inherited from the incoming request';
+  if (inheritedDeadlineMs !== undefined && inheritedDeadlineMs <= startedAtMs) {
+    const agoMs = Math.round(startedAtMs - inheritedDeadlineMs);
+    return `${service} was not called: ${inherited} expired ${agoMs} ms earlier.`;
+  }
+  const allowedMs = Math.max(1, Math.round(call.deadlineMs - startedAtMs));
+  const where = call.first === undefined ? service : placeOf(call.first.endpoint);
+  const what = call.state === 'looking-up' ? 'could not be looked up' : 'did not respond';
+  const cause = inheritedDeadlineMs === undefined ? '' : `, when ${inherited} expired`;
+  return `${where} ${what} within ${allowedMs} ms${cause}.`;
+}
+
+export function attemptTimedOut<Token>(attempt: Attempt<Token>, nowMs: number): HoldfastError {
+  const waitedMs = Math.round(nowMs - attempt.sentAtMs);
+  const text = `${placeOf(attempt.endpoint)} did not respond within ${waitedMs} ms.`;
+  return new HoldfastError('deadline_exceeded', text, { cause: attempt.call.lastError });
+}
+
+/** The same, for a call of which an earlier attempt may have taken effect. */
+export function perhapsExecuted(error: HoldfastError): HoldfastError {
+  if (error.mayHaveExecuted) return error;
+  const { code, message, retryable, answered, retryAfterMs } = error;
+  const options = { cause: error, retryable, answered, mayHaveExecuted: true };
+  return new HoldfastError(code, message, {
+    ...options,
+    ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
+  });
+}
+
+const placeOf = ({ instance }: Endpoint): string => `${instance.id} at ${authorityOf(instance)}`;

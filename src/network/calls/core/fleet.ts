@@ -1,0 +1,328 @@
+import { authorityOf, must, type Prng } from '../../../foundation/std/index.ts';
+import type { Instance } from '../discovery.ts';
+import { limits } from '../limits.ts';
+import type { Balance } from '../policy.ts';
+import type { ChosenBy, PassedOver } from './attempt.ts';
+import type { Balancer } from './balance/balancer.ts';
+import { createBalancer } from './balance/create.ts';
+import type { Endpoint } from './endpoint.ts';
+import type { UpstreamReport } from './events.ts';
+import { type Counts, countsOf, isSuspect, troubleOf } from './outlier.ts';
+import { Roster } from './roster.ts';
+import { type CallTerms, takesPlace } from './terms.ts';
+import { preferredZone } from './zone.ts';
+
+/** What a choice depends on. */
+export interface Chooser {
+  readonly terms: CallTerms;
+  readonly tried: readonly string[] | undefined;
+}
+
+/**
+ * The best target available to another attempt. `full`: it would have to queue. `poor`: only unhealthy
+ * instances remain, including an ejected one that is restored as a last resort.
+ */
+export type Prospect = 'good' | 'full' | 'poor' | 'none';
+
+export interface FleetSettings {
+  readonly balance: Balance;
+  readonly inFlightMax: number;
+  readonly ejects: boolean;
+}
+
+/**
+ * The instances of one service, and which of them the next attempt goes to.
+ *
+ * Invariants: at most half of those that take calls are ejected, and never the last that can be reached; an
+ * ejected one gets nothing but its probe; one that is full gets nothing more.
+ */
+export class Fleet {
+  readonly #prng: Prng;
+  #balance: Balance;
+  #balancer: Balancer;
+  #inFlightMax: number;
+  readonly #zone: string | undefined;
+  #ejects: boolean;
+  readonly #report: (report: UpstreamReport) => void;
+  readonly #roster = new Roster();
+  #ejected: readonly Endpoint[] = [];
+  /** The non-ejected instances in the local zone, if there are enough of them. */
+  #preferred: readonly Endpoint[] = [];
+  #usable: readonly Endpoint[] = [];
+  /** Zone preference is off until then, because most calls to the local zone fail. */
+  #anywhereUntilMs = Number.NEGATIVE_INFINITY;
+  /** The reason for the latest choice. */
+  chosenBy: ChosenBy;
+  /** The instances that the latest choice may have skipped. */
+  #inTheWay: readonly Endpoint[] = [];
+
+  constructor(
+    options: FleetSettings & {
+      readonly prng: Prng;
+      readonly zone: string | undefined;
+      readonly report: (report: UpstreamReport) => void;
+    },
+  ) {
+    this.#prng = options.prng;
+    this.#balance = options.balance;
+    this.#balancer = createBalancer(options.balance, options.prng);
+    this.#inFlightMax = options.inFlightMax;
+    this.#zone = options.zone;
+    this.#ejects = options.ejects;
+    this.#report = options.report;
+    this.chosenBy = options.balance;
+  }
+
+  /** Replaces the settings and keeps the state of the instances. */
+  adopt(settings: FleetSettings): void {
+    this.#inFlightMax = settings.inFlightMax;
+    this.#ejects = settings.ejects;
+    if (settings.balance === this.#balance) return;
+    this.#balance = settings.balance;
+    this.#balancer = createBalancer(settings.balance, this.#prng);
+    this.#balancer.know(this.eligible);
+    this.#sort();
+  }
+
+  get endpoints(): ReadonlyMap<string, Endpoint> {
+    return this.#roster.endpoints;
+  }
+
+  /** Those that take new calls: the ready ones, if there are any. */
+  get eligible(): readonly Endpoint[] {
+    return this.#roster.eligible;
+  }
+
+  get preferred(): readonly Endpoint[] {
+    return this.#preferred;
+  }
+
+  know(instances: readonly Instance[], nowMs: number): void {
+    this.#roster.know(instances, nowMs);
+    this.#balancer.know(this.eligible);
+    this.#sort();
+    this.#restoreSurplus(nowMs);
+  }
+
+  forget(): void {
+    this.#roster.forget();
+    this.#sort();
+  }
+
+  /** The instance for the next attempt: `busy` when those left are full, undefined when none is left. */
+  choose(call: Chooser, nowMs: number): Endpoint | 'busy' | undefined {
+    this.#inTheWay = this.#ejected;
+    // A call that has failed once, or is late, needs an instance that is known to be healthy.
+    const mayProbe = this.#ejected.length > 0 && call.tried === undefined;
+    const probed = mayProbe ? this.#probedBy(call, nowMs) : undefined;
+    if (probed !== undefined) return probed;
+    this.chosenBy = this.#balance;
+    const candidates = nowMs < this.#anywhereUntilMs ? this.#usable : this.#preferred;
+    if (candidates.length > 0) {
+      const picked = this.#balancer.pick(candidates, nowMs, call.terms.key);
+      if (this.#obstacle(picked, call, nowMs) === undefined) return this.#chosen(picked, nowMs);
+    }
+    return this.#search(call, nowMs);
+  }
+
+  /** Rates the instances that the call has not tried yet. */
+  prospect(call: Chooser, nowMs: number): Prospect {
+    let best: Prospect = 'none';
+    let isAnyReachable = false;
+    let canRestore = false;
+    for (const endpoint of this.eligible) {
+      const reachable = isReachable(endpoint, nowMs);
+      isAnyReachable ||= reachable;
+      if (isTried(endpoint, call)) continue;
+      if (reachable && this.#hasRoom(endpoint, call)) return 'good';
+      if (reachable) best = 'full';
+      else if (endpoint.isEjected) canRestore ||= isRestorable(endpoint, nowMs);
+      else if (best === 'none') best = 'poor';
+    }
+    return best === 'none' && canRestore && !isAnyReachable ? 'poor' : best;
+  }
+
+  /** Opens the instance's breaker if it is an outlier and the ejection limit allows it. */
+  judge(endpoint: Endpoint, nowMs: number): void {
+    this.#judgeZone(nowMs);
+    if (!isSuspect(endpoint)) return;
+    if (!this.#canSpare(endpoint, nowMs)) {
+      this.#reinforce(endpoint, nowMs);
+      return;
+    }
+    const why = troubleOf(endpoint, this.#peersOf(endpoint, nowMs));
+    if (why !== undefined) this.#eject(endpoint, why, nowMs);
+  }
+
+  /** When all non-ejected instances are silent, an ejected one may have recovered. */
+  #reinforce(silent: Endpoint, nowMs: number): void {
+    if (silent.silences < limits.silencesInARow) return;
+    const speaks = (other: Endpoint): boolean =>
+      isReachable(other, nowMs) && other.silences < limits.silencesInARow;
+    if (!this.eligible.some(speaks)) this.#restoreForWant(this.#ejected, nowMs);
+  }
+
+  #peersOf(endpoint: Endpoint, nowMs: number): Counts {
+    const peers = this.eligible.filter((other) => other !== endpoint);
+    return countsOf(peers, nowMs);
+  }
+
+  /** A whole zone can become unhealthy, which comparing its instances with each other cannot detect. */
+  #judgeZone(nowMs: number): void {
+    if (this.#preferred.length === this.#usable.length) return;
+    const { good, bad } = countsOf(this.#preferred, nowMs);
+    if (bad >= limits.zoneFailuresMin && bad > good) this.#anywhereUntilMs = nowMs + limits.zoneAvoidedMs;
+  }
+
+  /** Applies a probe's result: restores the instance or ejects it for longer. */
+  probed(endpoint: Endpoint, isGood: boolean, why: string, nowMs: number): void {
+    if (isGood) {
+      this.#restore(endpoint, 'its probe succeeded', nowMs);
+      return;
+    }
+    const { good, bad } = this.#peersOf(endpoint, nowMs);
+    if (bad >= limits.failuresInARow && bad > good) {
+      this.#restore(endpoint, 'the others fail as well', nowMs);
+      return;
+    }
+    this.#eject(endpoint, why, nowMs);
+  }
+
+  /** Lists why other instances were skipped. Returns undefined, at no cost, while all are healthy. */
+  passedOver(call: Chooser, chosen: Endpoint, nowMs: number): readonly PassedOver[] | undefined {
+    let passed: PassedOver[] | undefined;
+    for (const endpoint of this.#inTheWay) {
+      if (endpoint === chosen) continue;
+      const why = this.#obstacle(endpoint, call, nowMs);
+      if (why === undefined) continue;
+      passed ??= [];
+      passed.push({ instance: endpoint.instance.id, why });
+      if (passed.length === limits.passedOverToldMax) break;
+    }
+    return passed;
+  }
+
+  isFull(endpoint: Endpoint): boolean {
+    return endpoint.inFlight >= this.#inFlightMax;
+  }
+
+  #obstacle(endpoint: Endpoint, call: Chooser, nowMs: number): PassedOver['why'] | undefined {
+    if (isTried(endpoint, call)) return 'tried';
+    if (endpoint.isEjected) return 'ejected';
+    if (nowMs < endpoint.avoidUntilMs) return 'avoided';
+    return this.#hasRoom(endpoint, call) ? undefined : 'full';
+  }
+
+  #chosen(endpoint: Endpoint, nowMs: number): Endpoint {
+    if (endpoint.hasRefused) endpoint.tryAgain(nowMs);
+    return endpoint;
+  }
+
+  #probedBy({ terms }: Chooser, nowMs: number): Endpoint | undefined {
+    const isRepeatable = terms.idempotent && terms.isWithinRetry !== true && terms.isStream !== true;
+    for (const endpoint of this.#ejected) {
+      if (!endpoint.breaker.takesProbe(isRepeatable, nowMs)) continue;
+      if (nowMs < endpoint.avoidUntilMs || this.isFull(endpoint)) continue;
+      if (terms.isStream === true) {
+        // A stream may be silent for hours and cannot probe, so stream-only traffic needs a restore.
+        this.#restore(endpoint, 'no call came that could be its probe', nowMs);
+        return undefined;
+      }
+      endpoint.breaker.startProbe();
+      this.#report({ type: 'probing', instance: endpoint.instance.id });
+      this.chosenBy = 'probe';
+      return endpoint;
+    }
+    return undefined;
+  }
+
+  /** The slow path, for when the balancer's first choice is unusable. */
+  #search(call: Chooser, nowMs: number): Endpoint | 'busy' | undefined {
+    this.#inTheWay = this.eligible;
+    let left = this.eligible.filter((endpoint) => !isTried(endpoint, call));
+    const canReach = (endpoint: Endpoint): boolean => isReachable(endpoint, nowMs);
+    if (this.#ejected.length > 0 && !this.eligible.some(canReach)) this.#restoreForWant(left, nowMs);
+    left = left.filter(({ isEjected }) => !isEjected);
+    if (left.length === 0) return undefined;
+    const reachable = left.filter(({ avoidUntilMs }) => nowMs >= avoidUntilMs);
+    const free = (reachable.length > 0 ? reachable : left).filter((each) => this.#hasRoom(each, call));
+    if (free.length === 0) return 'busy';
+    if (reachable.length === 0) this.chosenBy = 'last-resort';
+    // A call that failed in the local zone has a better chance in another.
+    const isNearGood = call.tried === undefined && nowMs >= this.#anywhereUntilMs;
+    const near = isNearGood ? free.filter((endpoint) => this.#preferred.includes(endpoint)) : [];
+    return this.#chosen(this.#balancer.pick(near.length > 0 ? near : free, nowMs, call.terms.key), nowMs);
+  }
+
+  #hasRoom(endpoint: Endpoint, call: Chooser): boolean {
+    return !takesPlace(call.terms) || !this.isFull(endpoint);
+  }
+
+  /** Restores an ejected instance when all others refuse connections: a flaky one is better than none. */
+  #restoreForWant(left: readonly Endpoint[], nowMs: number): void {
+    const soonest = soonestProbed(left.filter((endpoint) => isRestorable(endpoint, nowMs)));
+    if (soonest !== undefined) this.#restore(soonest, 'no other instance responds', nowMs);
+  }
+
+  #restoreSurplus(nowMs: number): void {
+    while (this.#ejected.length > this.#ejectedMax) {
+      const soonest = must(soonestProbed(this.#ejected), 'ejected instance');
+      this.#restore(soonest, 'too few instances are left', nowMs);
+    }
+  }
+
+  #restore(endpoint: Endpoint, why: string, nowMs: number): void {
+    endpoint.breaker.close(nowMs);
+    endpoint.recent.clear();
+    endpoint.silences = 0;
+    endpoint.warmUp(nowMs);
+    this.#sort();
+    this.#report({ type: 'restored', instance: endpoint.instance.id, why });
+  }
+
+  #eject(endpoint: Endpoint, why: string, nowMs: number): void {
+    const forMs = endpoint.breaker.open(why, nowMs, this.#prng.fraction());
+    this.#sort();
+    const { id: instance, host, port } = endpoint.instance;
+    this.#report({ type: 'ejected', instance, address: authorityOf({ host, port }), why, forMs });
+  }
+
+  get #ejectedMax(): number {
+    return Math.floor(this.eligible.length / 2);
+  }
+
+  #canSpare(endpoint: Endpoint, nowMs: number): boolean {
+    if (!this.#ejects) return false;
+    if (endpoint.isEjected || this.#ejected.length >= this.#ejectedMax) return false;
+    if (!this.eligible.includes(endpoint)) return false;
+    return this.eligible.some((other) => other !== endpoint && isReachable(other, nowMs));
+  }
+
+  #sort(): void {
+    this.#ejected = this.eligible.filter(({ isEjected }) => isEjected);
+    this.#usable =
+      this.#ejected.length === 0 ? this.eligible : this.eligible.filter(({ isEjected }) => !isEjected);
+    // A key belongs to one instance, wherever its callers are.
+    const isByKey = this.#balance === 'ring-hash';
+    this.#preferred = isByKey ? this.#usable : preferredZone(this.#usable, this.eligible, this.#zone);
+  }
+}
+
+function isTried({ instance }: Endpoint, { tried }: Chooser): boolean {
+  return tried?.includes(instance.id) === true;
+}
+
+/** Neither ejected nor passed over for a while. */
+function isReachable({ isEjected, avoidUntilMs }: Endpoint, nowMs: number): boolean {
+  return !isEjected && nowMs >= avoidUntilMs;
+}
+
+/** Whether only its ejection keeps the instance from being tried. */
+function isRestorable({ isEjected, breaker, avoidUntilMs }: Endpoint, nowMs: number): boolean {
+  return isEjected && !breaker.isProbing && nowMs >= avoidUntilMs;
+}
+
+/** The one that a probe would go to first. */
+function soonestProbed(ejected: readonly Endpoint[]): Endpoint | undefined {
+  return ejected.toSorted((one, two) => one.breaker.probeAtMs - two.breaker.probeAtMs)[0];
+}

@@ -1,0 +1,74 @@
+import type { Timer } from '../../../foundation/host/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { CallContext } from '../context.ts';
+import type { Sending } from '../core/attempt.ts';
+import type { Outcome } from '../core/events.ts';
+import type { Instance } from '../discovery.ts';
+import type { AttemptEnded } from '../events.ts';
+
+/** @internal One attempt as its transport sees it. */
+export interface Target {
+  readonly instance: Instance;
+  /** What is left of the call's deadline. */
+  readonly remainingMs: number;
+  /** 1 for the first of its call. */
+  readonly attempt: number;
+  /** The span id of this attempt. */
+  readonly spanId: string;
+  /** Whether the deadline has passed for the instance, which receives it in whole milliseconds. */
+  readonly isLate: boolean;
+  /**
+   * Requests a resend to the same instance after the connection broke without a response. Returns the attempt
+   * number to send, or undefined if the retry budget is exhausted.
+   */
+  resend(): number | undefined;
+  /**
+   * Called after each chunk of a streamed request, to restart the timeouts of the attempt and the call. While
+   * the caller has yet to supply the next chunk (`isKept`) no time counts, so the transport must bound that
+   * wait.
+   */
+  keptWaiting(isKept: boolean): void;
+  /** Reports the headers of a successful, streamed response, which ends retries. `settled` still follows. */
+  committed(): void;
+  /** Called once when the attempt ends, and never after `abort`. */
+  settled(outcome: Outcome): void;
+}
+
+/**
+ * An instance may abort at the deadline just before this process notices it. The stream's error is then
+ * reported as an exceeded deadline. @internal
+ */
+export function failureOf(target: Target, error: HoldfastError): HoldfastError {
+  if (error.answered || !error.mayHaveExecuted || !target.isLate) return error;
+  return new HoldfastError('deadline_exceeded', "The call's deadline has passed.", { cause: error });
+}
+
+/**
+ * One call as a transport carries it out. The driver calls `send` for each attempt, then exactly one of
+ * `deliver` (this attempt's response is the result) and `fail`. A hedged call has two attempts at a time.
+ * @internal
+ */
+export abstract class Exchange<Sent extends Sending = Sending> {
+  timer: Timer | undefined;
+  timerAtMs = Number.POSITIVE_INFINITY;
+  /** Removes the listener from the caller's abort signal. */
+  release: (() => void) | undefined;
+  /** The request context of the call. */
+  context: CallContext | undefined;
+  /** The finished attempts, recorded only if there is an observer. */
+  ended: AttemptEnded[] | undefined;
+
+  /** For observers: an HTTP method, or over gRPC `package.Service/Method`. */
+  get operation(): string {
+    return '';
+  }
+
+  /** For observers: the HTTP path, with or without the query. */
+  get path(): string {
+    return '';
+  }
+
+  abstract send(target: Target): Sent;
+  abstract deliver(sent: Sent): void;
+  abstract fail(error: HoldfastError): void;
+}

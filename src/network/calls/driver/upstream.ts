@@ -1,0 +1,384 @@
+import type { Host } from '../../../foundation/host/index.ts';
+import {
+  AssertionFailure,
+  describeError,
+  drive,
+  HoldfastError,
+  must,
+  type Observe,
+  unreachable,
+} from '../../../foundation/std/index.ts';
+import type { CallContext } from '../context.ts';
+import type { Attempt, Sending } from '../core/attempt.ts';
+import { Call } from '../core/call.ts';
+import type { Outcome, UpstreamEffect, UpstreamEvent } from '../core/events.ts';
+import { explainUpstream, type UpstreamState } from '../core/explain.ts';
+import type { CallTerms } from '../core/terms.ts';
+import { UpstreamCore } from '../core/upstream.ts';
+import type { Discovery, Instance } from '../discovery.ts';
+import type { AttemptEnded, AttemptResult, CallsEvent, Detail } from '../events.ts';
+import { limits } from '../limits.ts';
+import type { UpstreamPolicy } from '../policy.ts';
+import { newSpanId } from '../trace.ts';
+import type { Exchange, Target } from './exchange.ts';
+
+/** @internal */
+export interface UpstreamOptions {
+  readonly service: string;
+  readonly host: Host;
+  readonly discovery: Discovery;
+  readonly policy?: UpstreamPolicy | undefined;
+  /** The caller's zone. */
+  readonly zone?: string | undefined;
+  readonly observe?: Observe<CallsEvent> | undefined;
+  readonly detail?: Detail | undefined;
+  /** Called with every list of instances, so that connections to others can be closed. */
+  readonly onInstances?: ((instances: readonly Instance[]) => void) | undefined;
+}
+
+/** @internal */
+export interface CallOptions extends CallTerms {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+  /** The request context, for observers. */
+  readonly context?: CallContext | undefined;
+}
+
+/** @internal One upstream service, as a custom transport uses it. */
+export interface Upstream {
+  start(exchange: Exchange, options: CallOptions): Call<Exchange>;
+  /** Cancels the call. Does nothing if it has ended. */
+  cancel(call: Call<Exchange>): void;
+  /** The instances that currently take calls. */
+  readonly instances: readonly Instance[];
+}
+
+type Effect = UpstreamEffect<Exchange>;
+
+/**
+ * Runs the core of one upstream: its timers, its discovery, its attempts through each call's exchange.
+ * @internal
+ */
+export class UpstreamDriver implements Upstream {
+  readonly #options: UpstreamOptions;
+  readonly #core: UpstreamCore<Exchange>;
+  readonly #step: (event: UpstreamEvent<Exchange>) => void;
+  /** Receives the ends of attempts and calls. If undefined, those events are not created. */
+  readonly #observeEnds: Observe<CallsEvent> | undefined;
+  readonly #unwatch: () => void;
+  /** The time of the current event, cached because reading the clock costs as much as a report. */
+  #eventAtMs = 0;
+  #policy: UpstreamPolicy | undefined;
+
+  constructor(options: UpstreamOptions) {
+    this.#options = options;
+    this.#observeEnds = options.detail === 'instances' ? undefined : options.observe;
+    const { service, host, policy, zone } = options;
+    this.#policy = policy;
+    this.#core = new UpstreamCore<Exchange>({ service, seed: host.random.u32(), policy, zone });
+    const step = drive(this.#core, (effect: Effect) => this.#run(effect));
+    this.#step = (event) => {
+      this.#eventAtMs = event.nowMs;
+      step(event);
+    };
+    this.#unwatch = options.discovery.watch(service, (view) => {
+      this.#step({ type: 'view', view, nowMs: host.clock.nowMs() });
+      if (view.status === 'known') options.onInstances?.(view.instances);
+    });
+  }
+
+  /** For observers and tests. */
+  get core(): UpstreamCore<Exchange> {
+    return this.#core;
+  }
+
+  start(exchange: Exchange, options: CallOptions): Call<Exchange> {
+    const nowMs = this.#options.host.clock.nowMs();
+    const call = new Call(exchange, nowMs, nowMs + options.timeoutMs, options);
+    exchange.context = options.context;
+    const inheritedMs = options.context?.deadlineMs;
+    // The timeout was derived from an earlier reading of the clock, so the two are not exactly equal.
+    if (inheritedMs !== undefined && call.deadlineMs > inheritedMs - 1)
+      call.inheritedDeadlineMs = inheritedMs;
+    if (options.signal !== undefined && !this.#obey(options.signal, exchange, call)) return call;
+    this.#step({ type: 'call', call, nowMs });
+    return call;
+  }
+
+  cancel(call: Call<Exchange>): void {
+    const { host, service } = this.#options;
+    const why = `The caller gave up its call of ${service}.`;
+    this.#step({ type: 'cancel', call, nowMs: host.clock.nowMs(), why });
+  }
+
+  get instances(): readonly Instance[] {
+    return this.#core.fleet.eligible.map(({ instance }) => instance);
+  }
+
+  /** Replaces the policy and keeps the state of the instances. */
+  adopt(policy: UpstreamPolicy | undefined): void {
+    this.#policy = policy;
+    this.#step({ type: 'policy', policy, nowMs: this.nowMs });
+  }
+
+  /** Returns a snapshot of the state, for diagnostics. */
+  explain(): UpstreamState {
+    const { service, host } = this.#options;
+    const balance = this.#policy?.balance ?? 'p2c';
+    const inFlightMax = this.#policy?.inFlightMax ?? limits.inFlightMax;
+    return explainUpstream(this.#core, { service, balance, inFlightMax }, host.clock.nowMs());
+  }
+
+  /** Fails the calls in flight. */
+  close(): void {
+    this.#unwatch();
+    this.#step({ type: 'closed', nowMs: this.#options.host.clock.nowMs() });
+  }
+
+  /** False when the signal had been aborted before: then the call has failed already. */
+  #obey(signal: AbortSignal, exchange: Exchange, call: Call<Exchange>): boolean {
+    const why = `The caller gave up its call of ${this.#options.service}.`;
+    if (signal.aborted) {
+      exchange.fail(new HoldfastError('cancelled', why, { cause: signal.reason, mayHaveExecuted: false }));
+      return false;
+    }
+    const abort = () => this.cancel(call);
+    signal.addEventListener('abort', abort, { once: true });
+    exchange.release = () => signal.removeEventListener('abort', abort);
+    return true;
+  }
+
+  #run(effect: Effect): void {
+    switch (effect.type) {
+      case 'send':
+        this.#arm(effect.attempt.call);
+        this.#send(effect.attempt);
+        return;
+      case 'abort':
+        this.#reportAttempt(effect.attempt, effect.why);
+        effect.attempt.sending?.abort();
+        return;
+      case 'wait':
+        this.#arm(effect.call);
+        return;
+      case 'deliver':
+        this.#end(effect.call, undefined);
+        effect.call.token.deliver(must(effect.call.answered?.sending, 'what was sent and answered'));
+        return;
+      case 'fail':
+        this.#end(effect.call, effect.error);
+        effect.call.token.fail(effect.error);
+        return;
+      case 'report':
+        this.#options.observe?.({ ...effect.report, service: this.#options.service });
+        return;
+      default:
+        unreachable(effect);
+    }
+  }
+
+  /** One timer a call. It may still stand for an earlier moment: that wakes the core once too often. */
+  #arm(call: Call<Exchange>): void {
+    const exchange = call.token;
+    if (call.state === 'ended' || exchange.timerAtMs <= call.wakeAtMs) return;
+    const { clock } = this.#options.host;
+    exchange.timer?.cancel();
+    exchange.timerAtMs = call.wakeAtMs;
+    const atMs = call.wakeAtMs;
+    exchange.timer = clock.setTimer(Math.max(0, atMs - clock.nowMs()), () => {
+      const lateMs = clock.nowMs() - atMs;
+      if (lateMs < limits.lateWakeMs) this.#wake(call);
+      else exchange.timer = clock.setTimer(limits.lateGraceMs, () => this.#wake(call));
+    });
+  }
+
+  #wake(call: Call<Exchange>): void {
+    call.token.timerAtMs = Number.POSITIVE_INFINITY;
+    this.#step({ type: 'woken', call, nowMs: this.#options.host.clock.nowMs() });
+  }
+
+  #send(attempt: Attempt<Exchange>): void {
+    const { host, service } = this.#options;
+    const target = new AttemptTarget(this, attempt);
+    const disturbance = host.faults.any
+      ? host.faults.call(service, attempt.endpoint.instance.id)
+      : undefined;
+    if (disturbance === undefined) {
+      this.#hand(attempt, target);
+      return;
+    }
+    // A fault that a drill injected for this instance delays or cuts off the attempt.
+    host.clock.setTimer(disturbance.delayMs, () => {
+      if (!attempt.isUnderWay) return;
+      if (!disturbance.drop) {
+        this.#hand(attempt, target);
+        return;
+      }
+      const text = `The connection to ${target.instance.id} was cut by an injected fault.`;
+      target.settled({ type: 'failed', error: new HoldfastError('unavailable', text) });
+    });
+  }
+
+  /** A transport that throws while sending must fail only its own call. */
+  #hand(attempt: Attempt<Exchange>, target: Target): void {
+    try {
+      attempt.sending = attempt.call.token.send(target);
+    } catch (cause) {
+      if (cause instanceof AssertionFailure) throw cause;
+      attempt.sending = nothingSent;
+      const text = `The request cannot be sent: ${describeError(cause)}`;
+      const options = { cause, mayHaveExecuted: false };
+      const error =
+        cause instanceof HoldfastError ? cause : new HoldfastError('invalid_argument', text, options);
+      target.settled({ type: 'failed', error });
+    }
+  }
+
+  #end(call: Call<Exchange>, error: HoldfastError | undefined): void {
+    const exchange = call.token;
+    exchange.timer?.cancel();
+    exchange.release?.();
+    if (this.#observeEnds === undefined) return;
+    const endedAtMs = this.#eventAtMs;
+    this.#observeEnds({
+      type: 'call-ended',
+      service: this.#options.service,
+      operation: exchange.operation,
+      path: exchange.path,
+      attempts: call.attempts,
+      ended: exchange.ended ?? none,
+      endedAtMs,
+      latencyMs: endedAtMs - call.startedAtMs,
+      error,
+      context: exchange.context,
+    });
+  }
+
+  /** For the targets of attempts. */
+  newSpanId(): string {
+    return newSpanId(this.#options.host.random);
+  }
+
+  /** For the targets of attempts. */
+  get nowMs(): number {
+    return this.#options.host.clock.nowMs();
+  }
+
+  /** For the targets of attempts. */
+  affordsResend(): boolean {
+    return this.#core.budget.spend(this.#options.host.clock.nowMs());
+  }
+
+  /** For the targets of attempts. */
+  keptWaiting(attempt: Attempt<Exchange>, isKept: boolean): void {
+    if (!attempt.isUnderWay) return;
+    this.#step({ type: 'kept-waiting', attempt, isKept, nowMs: this.#options.host.clock.nowMs() });
+  }
+
+  /** For the targets of attempts. */
+  committed(attempt: Attempt<Exchange>): void {
+    this.#step({ type: 'committed', attempt, nowMs: this.#options.host.clock.nowMs() });
+  }
+
+  /** For the targets of attempts. */
+  settled(attempt: Attempt<Exchange>, outcome: Outcome): void {
+    // The attempt was aborted in this step, which has been reported already.
+    if (!attempt.isUnderWay) return;
+    const { nowMs } = this;
+    this.#eventAtMs = nowMs;
+    if (outcome.type === 'failed') this.#reportAttempt(attempt, 'error', outcome.error);
+    else this.#reportAttempt(attempt, outcome.verdict, undefined, outcome.status);
+    this.#step({ type: 'outcome', attempt, outcome, nowMs });
+  }
+
+  #reportAttempt(
+    attempt: Attempt<Exchange>,
+    result: AttemptResult,
+    error?: HoldfastError,
+    status?: number,
+  ): void {
+    if (this.#observeEnds === undefined) return;
+    const endedAtMs = this.#eventAtMs;
+    const exchange = attempt.call.token;
+    const { id: instance, host, port } = attempt.endpoint.instance;
+    const event: AttemptEnded = {
+      type: 'attempt-ended',
+      service: this.#options.service,
+      instance,
+      host,
+      port,
+      operation: exchange.operation,
+      path: exchange.path,
+      attempt: attempt.number,
+      by: attempt.by,
+      passedOver: attempt.passedOver,
+      endedAtMs,
+      latencyMs: endedAtMs - attempt.sentAtMs,
+      // Request chunks sent during the response move the start time, so this can be negative.
+      waitedMs: Math.max(0, (attempt.answeringSinceMs ?? endedAtMs) - attempt.sentAtMs),
+      result,
+      status,
+      error,
+      spanId: attempt.spanId,
+    };
+    // Pushing to an empty array would allocate 17 slots for what is usually one entry.
+    if (exchange.ended === undefined) exchange.ended = [event];
+    else exchange.ended.push(event);
+    this.#observeEnds(event);
+  }
+}
+
+const none: readonly AttemptEnded[] = [];
+
+const nothingSent: Sending = { abort() {} };
+
+/** A class rather than closures: one small object an attempt. */
+class AttemptTarget implements Target {
+  readonly #driver: UpstreamDriver;
+  readonly #attempt: Attempt<Exchange>;
+  #resends = 0;
+
+  constructor(driver: UpstreamDriver, attempt: Attempt<Exchange>) {
+    this.#driver = driver;
+    this.#attempt = attempt;
+  }
+
+  get instance(): Instance {
+    return this.#attempt.endpoint.instance;
+  }
+
+  get remainingMs(): number {
+    return this.#attempt.call.deadlineMs - this.#attempt.sentAtMs;
+  }
+
+  get attempt(): number {
+    return this.#attempt.number;
+  }
+
+  get spanId(): string {
+    this.#attempt.spanId ||= this.#driver.newSpanId();
+    return this.#attempt.spanId;
+  }
+
+  get isLate(): boolean {
+    return this.#driver.nowMs >= this.#attempt.call.deadlineMs - 1;
+  }
+
+  resend(): number | undefined {
+    if (!this.#driver.affordsResend()) return undefined;
+    this.#resends += 1;
+    return this.#attempt.number + this.#resends;
+  }
+
+  keptWaiting(isKept: boolean): void {
+    this.#driver.keptWaiting(this.#attempt, isKept);
+  }
+
+  committed(): void {
+    this.#driver.committed(this.#attempt);
+  }
+
+  settled(outcome: Outcome): void {
+    this.#driver.settled(this.#attempt, outcome);
+  }
+}

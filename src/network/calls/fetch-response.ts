@@ -1,0 +1,95 @@
+import { Readable } from 'node:stream';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { codingsOf, decodeStream, responseTerms } from './http/content-coding.ts';
+import type { Fetched } from './http/fetched.ts';
+import type { ResponseHeaders } from './http/response.ts';
+import { limits } from './limits.ts';
+
+/** Statuses whose response has no body: a Response refuses one (Fetch standard, null body status). */
+const withoutBody = new Set([204, 205, 304]);
+
+/** Closes the connection of a streamed response that was dropped without being read. */
+const abandoned = new FinalizationRegistry<Readable>((source) => source.destroy());
+
+/** The Response that `fetch` would make of what came from `url`. */
+export function responseOf(
+  fetched: Fetched,
+  request: Request,
+  url: URL,
+  redirected: boolean,
+  bytesMax: number = limits.answerBytesMax,
+): Response {
+  const { status, statusText, headers } = fetched;
+  const body = bodyOf(fetched, request, bytesMax);
+  // The constructor refuses some statuses that HTTP allows.
+  const response = new Response(body, { status: Math.min(status, 599), headers: pairs(headers) });
+  const href = url.origin + url.pathname + url.search;
+  return described(response, { status, statusText, url: href, redirected, type: 'basic' });
+}
+
+/** Sets what only `fetch` itself can set on a Response, on its clones too. */
+function described(response: Response, facts: Partial<Response>): Response {
+  const clone = (): Response => described(Response.prototype.clone.call(response), facts);
+  for (const [name, value] of Object.entries({ ...facts, clone })) {
+    Object.defineProperty(response, name, { value, configurable: true });
+  }
+  return response;
+}
+
+function bodyOf(
+  { status, headers, body }: Fetched,
+  request: Request,
+  bytesMax: number,
+): Uint8Array<ArrayBuffer> | ReadableStream<Uint8Array> | null {
+  if (withoutBody.has(status) || request.method === 'HEAD') {
+    if (body instanceof Readable) body.destroy();
+    return null;
+  }
+  // As in fetch, a body in an unknown coding is left as it is.
+  const codings = codingsOf(headers['content-encoding']) ?? [];
+  if (codings.length === 0 && !(body instanceof Readable)) return body as Uint8Array<ArrayBuffer>;
+  const source = body instanceof Readable ? body : Readable.from(body.length === 0 ? [] : [body]);
+  const chunks = decodeStream(source, codings, responseTerms(bytesMax))[Symbol.asyncIterator]();
+  const stream = new ReadableStream({
+    type: 'bytes',
+    async pull(controller) {
+      try {
+        const { done, value } = await chunks.next();
+        // Copied, because a byte stream takes over the memory and a Buffer may share it.
+        if (done !== true) return controller.enqueue(new Uint8Array(value));
+        controller.close();
+        controller.byobRequest?.respond(0);
+      } catch (error) {
+        source.destroy();
+        // This also keeps the request alive, without which its signal would stop following the caller's.
+        throw request.signal.aborted ? request.signal.reason : error;
+      }
+    },
+    cancel: () => void source.destroy(),
+  });
+  abandoned.register(stream, source);
+  return stream;
+}
+
+function pairs(headers: ResponseHeaders): [string, string][] {
+  return Object.entries(headers).flatMap(([name, value]) => {
+    if (value === undefined) return [];
+    const values = typeof value === 'string' ? [value] : value;
+    return values.map((each): [string, string] => [name, each]);
+  });
+}
+
+/** Subresource Integrity: the body must match a digest of the strongest algorithm that is listed. */
+export async function checkIntegrity(response: Response, integrity: string): Promise<void> {
+  const bits = [512, 384, 256].find((each) => integrity.includes(`sha${each}-`));
+  if (bits === undefined) return;
+  const digest = Buffer.from(
+    await crypto.subtle.digest(`SHA-${bits}`, await response.clone().arrayBuffer()),
+  );
+  const listed = integrity.matchAll(new RegExp(`sha${bits}-([^\\s?]+)`, 'g'));
+  if ([...listed].some(([, base64 = '']) => digest.equals(Buffer.from(base64, 'base64')))) return;
+  throw new HoldfastError(
+    'data_loss',
+    `The response of ${response.url} does not match the request's integrity.`,
+  );
+}

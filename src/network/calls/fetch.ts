@@ -1,0 +1,139 @@
+import { authorityOf, HoldfastError } from '../../foundation/std/index.ts';
+import type { Caller, FetchInit, RequestOptions } from './caller.ts';
+import { currentContext } from './context.ts';
+import { checkIntegrity, responseOf } from './fetch-response.ts';
+import type { Fetched } from './http/fetched.ts';
+import { limits } from './limits.ts';
+
+/** Makes one call. With `mayLast` its deadline does not apply to a streamed body. */
+type Send = (
+  service: string,
+  options: RequestOptions,
+  streaming: { readonly mayLast: boolean; readonly silenceMs: number },
+) => Promise<Fetched>;
+
+const redirectStatuses = new Set([301, 302, 303, 307, 308]);
+
+const bodyHeaders = [
+  'content-encoding',
+  'content-language',
+  'content-length',
+  'content-location',
+  'content-type',
+];
+
+/**
+ * A call in the shape of `fetch`. As there, an aborted signal rejects with its reason; every other failure is
+ * a HoldfastError. One deadline covers all redirects.
+ */
+export async function fetchShaped(
+  caller: Caller,
+  input: string | URL | Request,
+  init: FetchInit | undefined,
+  send: Send,
+): Promise<Response> {
+  const request = new Request(input, init);
+  let url = new URL(request.url);
+  if (url.protocol !== 'http:' || url.port !== '') {
+    const text = `Write the address as http://<service>/<path>, not "${request.url}".`;
+    throw new HoldfastError('invalid_argument', text);
+  }
+  const { holdfast = {} } = init ?? {};
+  const { signal } = request;
+  try {
+    let { method } = request;
+    let body = request.body === null ? undefined : await bodyOf(request, caller, holdfast.timeoutMs);
+    const headers = headersOf(request);
+    const totalMs = caller.timeoutMs(holdfast.timeoutMs, currentContext());
+    const deadlineMs = caller.clock.nowMs() + totalMs;
+    const streaming = {
+      mayLast: holdfast.timeoutMs === undefined,
+      silenceMs: Math.max(totalMs, limits.callTimeoutMs),
+    };
+    for (let redirects = 0; ; redirects++) {
+      const timeoutMs = Math.max(1, deadlineMs - caller.clock.nowMs());
+      const options = {
+        ...holdfast,
+        method,
+        path: url.pathname + url.search,
+        headers,
+        body,
+        signal,
+        timeoutMs,
+      };
+      const fetched = await send(url.hostname, options, streaming);
+      const isRedirect = redirectStatuses.has(fetched.status) && request.redirect !== 'manual';
+      const next = isRedirect ? redirectTarget(fetched, url) : undefined;
+      if (next === undefined && !(isRedirect && request.redirect === 'error')) {
+        const response = responseOf(fetched, request, url, redirects > 0, holdfast.responseBytesMax);
+        if (request.integrity !== '') await checkIntegrity(response, request.integrity);
+        return response;
+      }
+      if ('destroy' in fetched.body) fetched.body.destroy();
+      if (next === undefined || request.redirect === 'error') throw badRedirect(url, 'redirect is "error"');
+      if (redirects === limits.redirectsMax) throw badRedirect(url, `the limit is ${redirects} redirects`);
+      if (becomesGet(fetched.status, method)) {
+        [method, body] = ['GET', undefined];
+        for (const name of bodyHeaders) delete headers[name];
+      }
+      url = next;
+    }
+  } catch (error) {
+    throw signal.aborted ? signal.reason : error;
+  }
+}
+
+/** With the defaults of Node's fetch that a server may depend on. */
+function headersOf({ headers }: Request): Record<string, string> {
+  // A range of a compressed body cannot be decompressed.
+  const encodings = headers.has('range') ? 'identity' : 'gzip, deflate';
+  return {
+    accept: '*/*',
+    'accept-encoding': encodings,
+    'user-agent': 'node',
+    ...Object.fromEntries(headers),
+  };
+}
+
+/** Undefined where the redirect leaves the service: a call goes only to the service that it names. */
+function redirectTarget({ headers, instance }: Fetched, from: URL): URL | undefined {
+  if (typeof headers.location !== 'string') return undefined;
+  // Header values are read as Latin-1, and servers write UTF-8 into this one.
+  const to = URL.parse(Buffer.from(headers.location, 'latin1').toString(), from.href);
+  // A service that builds the URL from its Host header names the instance.
+  const isOwn =
+    to?.origin === from.origin ||
+    to?.origin === URL.parse(`${instance.isHttps ? 'https' : 'http'}://${authorityOf(instance)}`)?.origin;
+  return to !== null && isOwn ? new URL(from.origin + to.pathname + to.search) : undefined;
+}
+
+function becomesGet(status: number, method: string): boolean {
+  return status === 303 ? method !== 'GET' && method !== 'HEAD' : status <= 302 && method === 'POST';
+}
+
+function badRedirect({ origin, pathname }: URL, why: string): HoldfastError {
+  const text = `${origin}${pathname} responded with a redirect, but ${why}.`;
+  return new HoldfastError('failed_precondition', text, { mayHaveExecuted: true });
+}
+
+/** Read whole before the call begins, so that it can be sent again; within the time of a call. */
+async function bodyOf(request: Request, caller: Caller, asked: number | undefined): Promise<Uint8Array> {
+  request.signal.throwIfAborted();
+  // An inherited deadline that has expired is reported by the call itself.
+  const timeoutMs = caller.timeoutMs(asked, currentContext()) || limits.callTimeoutMs;
+  const late = Promise.withResolvers<never>();
+  const timer = caller.clock.setTimer(timeoutMs, () => {
+    const text = `The body of the request was not there within ${Math.ceil(timeoutMs)} ms.`;
+    late.reject(new HoldfastError('deadline_exceeded', text, { mayHaveExecuted: false }));
+  });
+  request.signal.addEventListener('abort', late.reject);
+  try {
+    return new Uint8Array(await Promise.race([request.arrayBuffer(), late.promise]));
+  } catch (cause) {
+    if (cause instanceof HoldfastError) throw cause;
+    const text = 'The body of the request could not be read.';
+    throw new HoldfastError('cancelled', text, { cause, mayHaveExecuted: false });
+  } finally {
+    timer.cancel();
+  }
+}

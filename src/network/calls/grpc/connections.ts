@@ -1,0 +1,56 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { authorityOf } from '../../../foundation/std/index.ts';
+import { GrpcConnection } from '../../grpc/index.ts';
+import type { Instance } from '../discovery.ts';
+import { limits } from '../limits.ts';
+
+/**
+ * The HTTP/2 connections to the instances that this process calls over gRPC. A broken one is replaced.
+ * An instance gets a further one while the others are busy: node:http2 writes once for each read of a
+ * connection, so over a single one the caller and the server would take turns.
+ * @internal
+ */
+export class GrpcConnections {
+  readonly #connections = new Map<string, GrpcConnection[]>();
+  /** Replaced or no longer wanted; they end with their last call. */
+  readonly #leaving = new Set<GrpcConnection>();
+  // A connection serves many calls: it must not belong to the request that happened to need it first.
+  readonly #outside = AsyncLocalStorage.snapshot();
+
+  to(instance: Instance): GrpcConnection {
+    const key = `${instance.host} ${instance.port}`;
+    const known = this.#connections.get(key) ?? [];
+    const free = known.find((each) => each.usable && each.callsInFlight < limits.grpcCallsPerConnection);
+    if (free !== undefined) return free;
+    for (const each of known) if (!each.usable) this.#leave(each);
+    const usable = known.filter((each) => each.usable);
+    this.#connections.set(key, usable);
+    if (usable.length >= limits.grpcConnectionsPerInstanceMax)
+      return usable.reduce((least, each) => (each.callsInFlight < least.callsInFlight ? each : least));
+    const where = `${instance.id} at ${authorityOf(instance)}`;
+    const made = this.#outside(() => new GrpcConnection(instance, where));
+    usable.push(made);
+    return made;
+  }
+
+  /** Closes those whose `host port` is not in the set, each after its last call. */
+  retain(addresses: ReadonlySet<string>): void {
+    for (const [key, connections] of this.#connections) {
+      if (addresses.has(key)) continue;
+      this.#connections.delete(key);
+      for (const connection of connections) this.#leave(connection);
+    }
+  }
+
+  close(): void {
+    for (const connection of [...this.#connections.values(), ...this.#leaving].flat()) connection.destroy();
+    this.#connections.clear();
+    this.#leaving.clear();
+  }
+
+  #leave(connection: GrpcConnection): void {
+    for (const each of this.#leaving) if (each.closed) this.#leaving.delete(each);
+    connection.close();
+    if (!connection.closed) this.#leaving.add(connection);
+  }
+}

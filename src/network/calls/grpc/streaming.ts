@@ -1,0 +1,109 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { CallSink, ClientCall } from '../../grpc/index.ts';
+import type { Sending } from '../core/attempt.ts';
+import type { Outcome } from '../core/events.ts';
+import { Exchange, failureOf, type Target } from '../driver/exchange.ts';
+import type { GrpcConnections } from './connections.ts';
+import { MessageQueue } from './queue.ts';
+import { verdictOf } from './verdict.ts';
+
+export interface StreamRequest {
+  readonly path: string;
+  /** The frames to send, in order. Read only once the call has an instance. */
+  readonly frames: AsyncIterable<Buffer>;
+  /** Names and values in turn. */
+  headers(target: Target): readonly string[];
+}
+
+/**
+ * A streaming gRPC call. Request messages are read only once a connection is established. After that the call
+ * cannot move to another instance, because a stream cannot be replayed. Its outcome is known when it ends,
+ * but its latency is the time to the first message, because the application decides its duration.
+ */
+export class StreamExchange extends Exchange {
+  readonly answers = new MessageQueue((reading) => this.#attempt?.setReading(reading));
+  readonly #connections: GrpcConnections;
+  readonly #request: StreamRequest;
+  #attempt: ClientCall | undefined;
+  #error: HoldfastError | undefined;
+  /** Resumes the pump when the stream drains or closes. */
+  #resume: (() => void) | undefined;
+
+  constructor(connections: GrpcConnections, request: StreamRequest) {
+    super();
+    this.#connections = connections;
+    this.#request = request;
+  }
+
+  override get operation(): string {
+    return this.#request.path.slice(1);
+  }
+
+  override send(target: Target): Sending {
+    let hasAnswered = false;
+    const sink: CallSink = {
+      message: (bytes) => {
+        if (!hasAnswered) {
+          hasAnswered = true;
+          target.committed();
+        }
+        this.answers.push(bytes);
+      },
+      ended: (error) => {
+        const failure = error && failureOf(target, error);
+        target.settled(this.#outcome(failure, hasAnswered));
+      },
+    };
+    const { path, headers } = this.#request;
+    const connection = this.#connections.to(target.instance);
+    const attempt = connection.call(path, headers(target), sink);
+    this.#attempt = attempt;
+    connection.whenConnected(() => {
+      if (attempt !== this.#attempt) return;
+      this.#pump(attempt).catch((error) => this.#unreadable(attempt, target, error));
+    });
+    return { abort: () => attempt.cancel() };
+  }
+
+  override deliver(): void {
+    this.#end(this.#error);
+  }
+
+  override fail(error: HoldfastError): void {
+    this.#end(error);
+  }
+
+  /** A first message counts as a response, however the stream ended. */
+  #outcome(error: HoldfastError | undefined, hasAnswered: boolean): Outcome {
+    if (error === undefined) return { type: 'answered', verdict: 'ok', status: 0 };
+    if (!error.answered && !hasAnswered) return { type: 'failed', error };
+    this.#error = error;
+    const verdict = error.answered ? verdictOf(error) : 'failed';
+    return { type: 'answered', verdict, status: error.grpcStatus };
+  }
+
+  #end(error: HoldfastError | undefined): void {
+    this.answers.end(error);
+    this.#resume?.();
+  }
+
+  /** The caller's message iterator threw. The call fails with that error, and the instance is not blamed. */
+  #unreadable(attempt: ClientCall, target: Target, cause: unknown): void {
+    attempt.cancel();
+    const text = 'The messages to send could not be read.';
+    target.settled({ type: 'failed', error: new HoldfastError('cancelled', text, { cause }) });
+  }
+
+  async #pump(attempt: ClientCall): Promise<void> {
+    attempt.onDrain(() => this.#resume?.());
+    for await (const frame of this.#request.frames) {
+      if (this.answers.ended || attempt !== this.#attempt) return;
+      if (attempt.write(frame)) continue;
+      await new Promise<void>((resolve) => {
+        this.#resume = resolve;
+      });
+      if (this.answers.ended) return;
+    }
+    attempt.end();
+  }
+}

@@ -1,0 +1,123 @@
+import type { Dispatcher } from 'undici';
+import type { HoldfastError } from '../../../foundation/std/index.ts';
+import { Exchange, type Target } from '../driver/exchange.ts';
+import { HttpAttempt, type OutgoingMessage } from './attempt.ts';
+import { responseTooLarge } from './content-coding.ts';
+import type { Pools } from './pools.ts';
+import { CallResponse, type ResponseHeaders } from './response.ts';
+import { readRetryAfterMs, verdictOfStatus } from './verdict.ts';
+
+export interface OutgoingRequest {
+  readonly method: Dispatcher.HttpMethod;
+  readonly path: string;
+  readonly body: string | Uint8Array | undefined;
+  /** The request is idempotent and is not part of a retry. */
+  readonly isRepeatable: boolean;
+  /** Limits the response body where it is buffered or decompressed. */
+  readonly responseBytesMax: number;
+  /** The headers of one attempt, in either of undici's forms: by name, or names and values in turn. */
+  headers(target: Target): Record<string, string> | string[];
+}
+
+/** A call over HTTP/1.1 through undici's dispatch: nothing between its parser and the caller's promise. */
+export class HttpExchange extends Exchange<WholeAttempt> {
+  readonly #pools: Pools;
+  readonly request: OutgoingRequest;
+  readonly resolve: (answer: CallResponse) => void;
+  readonly #reject: (error: HoldfastError) => void;
+
+  constructor(
+    pools: Pools,
+    request: OutgoingRequest,
+    resolve: (answer: CallResponse) => void,
+    reject: (error: HoldfastError) => void,
+  ) {
+    super();
+    this.#pools = pools;
+    this.request = request;
+    this.resolve = resolve;
+    this.#reject = reject;
+  }
+
+  override get operation(): string {
+    return this.request.method;
+  }
+
+  override get path(): string {
+    return this.request.path;
+  }
+
+  override send(target: Target): WholeAttempt {
+    const attempt = new WholeAttempt(this.#pools, target, this.request);
+    attempt.begin();
+    return attempt;
+  }
+
+  override deliver(attempt: WholeAttempt): void {
+    this.resolve(
+      new CallResponse(attempt.status, attempt.headers, attempt.body(), this.request.responseBytesMax),
+    );
+  }
+
+  override fail(error: HoldfastError): void {
+    this.#reject(error);
+  }
+}
+
+/** An attempt that buffers the whole response. */
+export class WholeAttempt extends HttpAttempt {
+  status = 0;
+  headers: ResponseHeaders = {};
+  #chunks: Buffer[] | undefined;
+  #only: Buffer | undefined;
+  protected bytes = 0;
+  protected readonly bytesMax: number;
+
+  constructor(pools: Pools, target: Target, request: OutgoingRequest) {
+    const { method, path, body, isRepeatable } = request;
+    const message: OutgoingMessage = {
+      method,
+      path,
+      body: body ?? null,
+      headers: request.headers(target),
+      isRepeatable,
+    };
+    super(pools, target, message);
+    this.bytesMax = request.responseBytesMax;
+  }
+
+  body(): Buffer {
+    if (this.#chunks !== undefined) return Buffer.concat(this.#chunks, this.bytes);
+    return this.#only ?? Buffer.alloc(0);
+  }
+
+  override onResponseStart(
+    _: Dispatcher.DispatchController,
+    status: number,
+    headers: ResponseHeaders,
+  ): void {
+    if (status < 200) return;
+    this.status = status;
+    this.headers = headers;
+  }
+
+  override onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
+    this.bytes += chunk.length;
+    if (this.bytes > this.bytesMax) {
+      const error = responseTooLarge(`The response of ${this.target.instance.id}`, this.bytesMax);
+      this.settle({ type: 'failed', error });
+      controller.abort(new Error('aborted'));
+      return;
+    }
+    if (this.#only === undefined) this.#only = chunk;
+    else if (this.#chunks === undefined) this.#chunks = [this.#only, chunk];
+    else this.#chunks.push(chunk);
+  }
+
+  override onResponseEnd(): void {
+    const { status, headers } = this;
+    const verdict = verdictOfStatus(status);
+    const retryAfterMs = verdict === 'overloaded' ? readRetryAfterMs(headers) : undefined;
+    this.settle({ type: 'answered', verdict, status, retryAfterMs });
+  }
+}

@@ -1,0 +1,90 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { buildConnector, Dispatcher, Pool } from 'undici';
+import { authorityOf, HoldfastError } from '../../../foundation/std/index.ts';
+import { connector } from '../../../foundation/tls/index.ts';
+import type { Instance } from '../discovery.ts';
+import { limits } from '../limits.ts';
+import { loadPool } from './undici.ts';
+
+/** Keep-alive connections, in one pool per instance. An idle pool holds no connection. */
+export class Pools {
+  readonly #pools = new Map<string, Pool>();
+  readonly #outside = AsyncLocalStorage.snapshot();
+  /** The errors of connections that had already carried a response. */
+  readonly #breaksAfterUse = new WeakSet<Error>();
+  readonly #connect = connector(limits.connectTimeoutMs);
+  #closed = false;
+
+  /** Outside the caller's async context: a connection serves many callers, not only its first. */
+  dispatch(
+    instance: Instance,
+    options: Dispatcher.DispatchOptions,
+    handler: Dispatcher.DispatchHandler,
+  ): void {
+    const pool = this.#of(instance);
+    this.#outside(() => pool.dispatch(options, handler));
+  }
+
+  /** Whether the connection that broke with this error had already carried a response. */
+  hadServed(cause: Error): boolean {
+    return this.#breaksAfterUse.has(cause);
+  }
+
+  #of(instance: Instance): Pool {
+    const origin = originOf(instance);
+    const known = this.#pools.get(origin);
+    if (known !== undefined) return known;
+    if (this.#closed) throw new HoldfastError('failed_precondition', 'These calls are closed.');
+    if (!URL.canParse(origin)) {
+      const text = `${instance.id} is listed at ${instance.host}:${instance.port}, which is not an address.`;
+      throw new HoldfastError('unavailable', text, { mayHaveExecuted: false });
+    }
+    const pool = new (loadPool())(origin, {
+      connections: limits.connectionsPerInstanceMax,
+      pipelining: 1,
+      keepAliveTimeout: limits.connectionIdleMs,
+      // Caps a longer timeout that a server offers with Keep-Alive.
+      keepAliveMaxTimeout: limits.connectionIdleMs,
+      connect: this.#connectAndWatch,
+      allowH2: false,
+      maxHeaderSize: limits.responseHeaderBytesMax,
+      // The call's own deadline bounds these: one timer a call.
+      headersTimeout: 0,
+      bodyTimeout: 0,
+    });
+    this.#pools.set(origin, pool);
+    return pool;
+  }
+
+  /** undici hands its handlers the very error that the socket emitted, so it can be known again there. */
+  readonly #connectAndWatch: buildConnector.connector = (options, callback) => {
+    this.#connect(options, (...result: Parameters<buildConnector.Callback>) => {
+      const [, socket] = result;
+      socket?.once('error', (error) => {
+        if (socket.bytesRead > 0) this.#breaksAfterUse.add(error);
+      });
+      callback(...result);
+    });
+  };
+
+  /** Closes the pools of all other instances, after their requests in flight. */
+  retain(instances: Iterable<Instance>): void {
+    const kept = new Set([...instances].map(originOf));
+    for (const [origin, pool] of this.#pools) {
+      if (kept.has(origin)) continue;
+      this.#pools.delete(origin);
+      pool.close().catch(() => {});
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    const pools = [...this.#pools.values()];
+    this.#pools.clear();
+    await Promise.all(pools.map((pool) => pool.destroy()));
+  }
+}
+
+function originOf(instance: Instance): string {
+  return `${instance.isHttps ? 'https' : 'http'}://${authorityOf(instance)}`;
+}

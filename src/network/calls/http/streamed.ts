@@ -1,0 +1,227 @@
+import type { Dispatcher } from 'undici';
+import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import { HoldfastError, must } from '../../../foundation/std/index.ts';
+import { Exchange, type Target } from '../driver/exchange.ts';
+import { limits } from '../limits.ts';
+import { HttpAttempt, type OutgoingMessage } from './attempt.ts';
+import type { Pools } from './pools.ts';
+import type { BodySource, RawHeaders, Relay, ResponseHead } from './relay.ts';
+import type { RequestBody } from './request-body.ts';
+import type { ResponseHeaders } from './response.ts';
+import { readRetryAfterMs, verdictOfStatus } from './verdict.ts';
+
+export interface StreamedRequest {
+  readonly service: string;
+  readonly body: RequestBody;
+  readonly deadlineMs: number;
+  readonly method: string;
+  readonly path: string;
+  /** What one attempt sends. */
+  message(target: Target): OutgoingMessage;
+}
+
+/**
+ * A call over HTTP/1.1 whose response is streamed to an undici handler. The headers of a successful response
+ * commit the call. A failure response is held back until it is known whether a retry follows. Invariant: at
+ * most one response is held back, and none once the call has ended.
+ */
+export class StreamedExchange extends Exchange<StreamedAttempt> {
+  readonly #pools: Pools;
+  readonly #clock: Clock;
+  readonly #request: StreamedRequest;
+  readonly #relay: Relay;
+  #held: StreamedAttempt | undefined;
+  /** The attempt whose response is streamed to the caller. */
+  #passing: StreamedAttempt | undefined;
+  #deadline: Timer | undefined;
+
+  constructor(pools: Pools, clock: Clock, request: StreamedRequest, relay: Relay) {
+    super();
+    this.#pools = pools;
+    this.#clock = clock;
+    this.#request = request;
+    this.#relay = relay;
+  }
+
+  override get operation(): string {
+    return this.#request.method;
+  }
+
+  override get path(): string {
+    return this.#request.path;
+  }
+
+  override send(target: Target): StreamedAttempt {
+    const message = this.#request.message(target);
+    const attempt = new StreamedAttempt(this, this.#pools, target, message);
+    attempt.begin();
+    return attempt;
+  }
+
+  override deliver(attempt: StreamedAttempt): void {
+    if (attempt !== this.#held) {
+      this.#relay.end(attempt.trailers, attempt.rawTrailers);
+      return;
+    }
+    this.#held = undefined;
+    if (this.#relay.isOver) {
+      attempt.discard();
+      return;
+    }
+    // The core ended the call at the headers. The body of a failure response gets the remaining time.
+    const { deadlineMs, service } = this.#request;
+    this.#deadline = this.#clock.setTimer(Math.max(0, deadlineMs - this.#clock.nowMs()), () => {
+      const text = `${service} did not end its response in time.`;
+      this.#relay.fail(new HoldfastError('deadline_exceeded', text));
+    });
+    this.#passing = attempt;
+    attempt.release(this.#relay);
+  }
+
+  override fail(error: HoldfastError): void {
+    this.#relay.fail(error);
+    this.over();
+  }
+
+  /** Discards whatever is still in flight once the caller's handler has ended. */
+  over(): void {
+    this.#deadline?.cancel();
+    this.#held?.discard();
+    this.#held = undefined;
+    if (this.#passing?.hasEnded === false) this.#passing.abort();
+  }
+
+  /** For its attempts: the host's time. */
+  get nowMs(): number {
+    return this.#clock.nowMs();
+  }
+
+  /** Called by an attempt when a successful response begins. */
+  pass(attempt: StreamedAttempt): Relay {
+    this.#passing = attempt;
+    return this.#relay;
+  }
+
+  /** Called by an attempt when a failure response begins. */
+  hold(attempt: StreamedAttempt): void {
+    this.#held?.discard();
+    this.#held = attempt;
+  }
+
+  /** Returns the request body's error, if that caused the attempt to fail. */
+  bodyFailure(cause: Error): HoldfastError | undefined {
+    return this.#request.body.failureFrom(cause);
+  }
+}
+
+/** One streamed attempt. Its response is forwarded, held back or discarded. */
+export class StreamedAttempt extends HttpAttempt implements BodySource {
+  trailers: ResponseHeaders = {};
+  rawTrailers: RawHeaders = null;
+  hasEnded = false;
+  readonly #exchange: StreamedExchange;
+  #heardAtMs = 0;
+  #head: ResponseHead | undefined;
+  #relay: Relay | undefined;
+  /** The chunks of a held response that arrived before its connection was paused, and its error. */
+  #chunks: Buffer[] = [];
+  #error: HoldfastError | undefined;
+
+  constructor(exchange: StreamedExchange, pools: Pools, target: Target, message: OutgoingMessage) {
+    super(pools, target, message);
+    this.#exchange = exchange;
+  }
+
+  /** Nothing came for a while though its reader wants it. */
+  get isStalled(): boolean {
+    if (this.#relay === undefined || this.#relay.paused || this.hasEnded) return false;
+    return this.#exchange.nowMs - this.#heardAtMs >= limits.attemptTimeoutMinMs;
+  }
+
+  override onResponseStart(
+    controller: Dispatcher.DispatchController,
+    status: number,
+    headers: ResponseHeaders,
+    statusText?: string,
+  ): void {
+    if (status < 200 || this.isSettled) return;
+    this.#heardAtMs = this.#exchange.nowMs;
+    this.#head = { status, headers, statusText, raw: controller.rawHeaders ?? null };
+    const verdict = verdictOfStatus(status);
+    if (verdict === 'ok') {
+      this.target.committed();
+      this.#relay = this.#exchange.pass(this);
+      this.#relay.head(this, this.#head);
+      return;
+    }
+    controller.pause();
+    this.#exchange.hold(this);
+    const retryAfterMs = verdict === 'overloaded' ? readRetryAfterMs(headers) : undefined;
+    this.settle({ type: 'answered', verdict, status, retryAfterMs });
+  }
+
+  override onResponseData(_: Dispatcher.DispatchController, chunk: Buffer): void {
+    if (this.isAborted) return;
+    this.#heardAtMs = this.#exchange.nowMs;
+    if (this.#relay === undefined) this.#chunks.push(chunk);
+    else this.#relay.data(chunk);
+  }
+
+  override onResponseEnd(controller: Dispatcher.DispatchController, trailers: ResponseHeaders): void {
+    this.hasEnded = true;
+    this.trailers = trailers;
+    this.rawTrailers = controller.rawTrailers ?? null;
+    if (this.isSettled) this.#relay?.end(trailers, this.rawTrailers);
+    else this.settle({ type: 'answered', verdict: 'ok', status: this.#head?.status });
+  }
+
+  override onResponseError(controller: unknown, cause: Error): void {
+    if (!this.isSettled || this.#head === undefined) {
+      super.onResponseError(controller, cause);
+      return;
+    }
+    this.hasEnded = true;
+    this.#error = this.failureOf(cause);
+    this.#relay?.fail(this.#error);
+  }
+
+  protected override failureOf(cause: Error): HoldfastError {
+    return this.#exchange.bodyFailure(cause) ?? super.failureOf(cause);
+  }
+
+  /** Delivers the held response to the caller. */
+  release(relay: Relay): void {
+    this.#relay = relay;
+    relay.head(this, must(this.#head, 'head of a held answer'));
+    for (const chunk of this.#chunks) relay.data(chunk);
+    this.#chunks = [];
+    if (this.hasEnded) {
+      if (this.#error === undefined) relay.end(this.trailers, this.rawTrailers);
+      else relay.fail(this.#error);
+      return;
+    }
+    // Not while undici's parser may be at work for another connection.
+    queueMicrotask(() => {
+      if (!relay.paused) this.resume();
+    });
+  }
+
+  /** Discards the held response. The connection is kept if the rest has already arrived. */
+  discard(): void {
+    this.#chunks = [];
+    queueMicrotask(() => {
+      this.isAborted = true;
+      this.resume();
+      if (!this.hasEnded) this.abort();
+    });
+  }
+
+  pause(): void {
+    this.controller?.pause();
+  }
+
+  resume(): void {
+    this.#heardAtMs = this.#exchange.nowMs;
+    if (!this.hasEnded) this.controller?.resume();
+  }
+}

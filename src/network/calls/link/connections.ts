@@ -1,0 +1,100 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { Host } from '../../../foundation/host/index.ts';
+import { authorityOf, ignore } from '../../../foundation/std/index.ts';
+import type { Link, Links } from '../../link/index.ts';
+import type { Instance } from '../discovery.ts';
+import { callLinkLimits, linkKinds, linkMetadata } from './wire.ts';
+
+interface Connection {
+  readonly link: Link;
+  inFlight: number;
+  isListed: boolean;
+}
+
+/** The links of a caller, one for each instance that offers them. Each is dialled at its first call. */
+export class LinkConnections {
+  readonly #host: Host;
+  readonly #clusterKey: string | undefined;
+  readonly #connections = new Map<string, Connection>();
+  readonly #byInstance = new WeakMap<Instance, Connection>();
+  readonly #draining = new WeakSet<Link>();
+  readonly #outside = AsyncLocalStorage.snapshot();
+  #links: Links | undefined;
+  #loading: Promise<void> | undefined;
+
+  constructor(host: Host, clusterKey: string | undefined) {
+    this.#host = host;
+    this.#clusterKey = clusterKey;
+  }
+
+  /** Returns the connection for one call, or undefined if that must use HTTP. Pair it with `release`. */
+  acquire(instance: Instance): Connection | undefined {
+    let connection = this.#byInstance.get(instance);
+    if (connection?.isListed !== true) connection = this.#connect(instance);
+    if (connection === undefined) return undefined;
+    const { link } = connection;
+    if (link.peer === undefined || link.silent || this.#draining.has(link)) return undefined;
+    connection.inFlight += 1;
+    return connection;
+  }
+
+  release(connection: Connection): void {
+    connection.inFlight -= 1;
+    if (connection.inFlight === 0 && !connection.isListed) connection.link.close();
+  }
+
+  /** Closes the links to all other instances, each after its calls in flight. */
+  retain(instances: readonly Instance[]): void {
+    const kept = new Set(instances.filter(offersLink).map(authorityOf));
+    for (const [address, connection] of this.#connections) {
+      connection.isListed = kept.has(address);
+      if (connection.isListed || connection.inFlight > 0) continue;
+      connection.link.close();
+      this.#connections.delete(address);
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#loading;
+    const links = this.#links;
+    if (links !== undefined) await new Promise<void>((resolve) => links.close(resolve));
+  }
+
+  #connect(instance: Instance): Connection | undefined {
+    if (!offersLink(instance)) return undefined;
+    const links = this.#links;
+    if (links === undefined) {
+      this.#loading ??= this.#outside(() => this.#load());
+      return undefined;
+    }
+    const address = authorityOf(instance);
+    let connection = this.#connections.get(address);
+    if (connection === undefined && this.#connections.size >= callLinkLimits.linksMax) return undefined;
+    const link = this.#outside(() => links.connect(address));
+    if (connection?.link !== link) connection = { link, inFlight: 0, isListed: true };
+    connection.isListed = true;
+    this.#connections.set(address, connection);
+    this.#byInstance.set(instance, connection);
+    return connection;
+  }
+
+  async #load(): Promise<void> {
+    const { Links } = await import('../../link/index.ts');
+    const session = Buffer.from(this.#host.random.bytes(8)).toString('hex');
+    this.#links = new Links({
+      host: this.#host,
+      // A caller is never dialled, so its address only has to be unique.
+      address: `caller-${session}:1`,
+      session,
+      clusterKey: this.#clusterKey,
+      limits: callLinkLimits,
+      listener: {
+        up: (link) => this.#draining.delete(link),
+        down: ignore,
+        message: (link, kind) => kind === linkKinds.goAway && this.#draining.add(link),
+      },
+    });
+  }
+}
+
+const offersLink = ({ metadata }: Instance): boolean => metadata?.link === linkMetadata.link;

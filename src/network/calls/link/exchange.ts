@@ -1,0 +1,115 @@
+import { authorityOf, HoldfastError } from '../../../foundation/std/index.ts';
+import type { RequestOutcome } from '../../link/index.ts';
+import type { CallContext } from '../context.ts';
+import type { Sending } from '../core/attempt.ts';
+import { Exchange, type Target } from '../driver/exchange.ts';
+import { responseTooLarge } from '../http/content-coding.ts';
+import type { HttpExchange, WholeAttempt } from '../http/exchange.ts';
+import { CallResponse } from '../http/response.ts';
+import { readRetryAfterMs, verdictOfStatus } from '../http/verdict.ts';
+import { limits } from '../limits.ts';
+import { formatTraceparent } from '../trace.ts';
+import type { LinkConnections } from './connections.ts';
+import { decodeResponse, linkKinds, linkRequestBytesMax, tooLargeStatus } from './wire.ts';
+
+/** What a typed client adds to a request, so that it can travel over a link. */
+export interface LinkTerms {
+  /** The method and the path template: `POST /orders/:id`. */
+  readonly route: string;
+  /** The user on whose behalf the call is made, encoded as in its header. */
+  readonly user?: string | undefined;
+}
+
+/** A typed call. Each attempt uses the instance's link if that is up, and HTTP otherwise. */
+export class LinkExchange extends Exchange<LinkAttempt> {
+  readonly connections: LinkConnections;
+  readonly http: HttpExchange;
+  readonly terms: LinkTerms;
+
+  constructor(connections: LinkConnections, http: HttpExchange, terms: LinkTerms) {
+    super();
+    this.connections = connections;
+    this.http = http;
+    this.terms = terms;
+  }
+
+  override get operation(): string {
+    return this.http.operation;
+  }
+
+  override get path(): string {
+    return this.http.path;
+  }
+
+  override send(target: Target): LinkAttempt {
+    return new LinkAttempt(this, target);
+  }
+
+  override deliver({ response, overHttp }: LinkAttempt): void {
+    if (overHttp === undefined) this.http.resolve(response as CallResponse);
+    else this.http.deliver(overHttp);
+  }
+
+  override fail(error: HoldfastError): void {
+    this.http.fail(error);
+  }
+}
+
+class LinkAttempt implements Sending {
+  response: CallResponse | undefined;
+  overHttp: WholeAttempt | undefined;
+  readonly #exchange: LinkExchange;
+  readonly #target: Target;
+  #isAborted = false;
+
+  constructor(exchange: LinkExchange, target: Target) {
+    this.#exchange = exchange;
+    this.#target = target;
+    const { connections, http, terms } = exchange;
+    const body = (http.request.body ?? '') as string;
+    const isSmall = body.length + http.path.length + (terms.user?.length ?? 0) <= linkRequestBytesMax;
+    const connection = isSmall ? connections.acquire(target.instance) : undefined;
+    if (connection === undefined) {
+      this.overHttp = http.send(target);
+      return;
+    }
+    const { trace, inheritedAttempt } = exchange.context as CallContext;
+    const timeoutMs = Math.max(1, Math.floor(target.remainingMs));
+    const attempt = target.attempt + inheritedAttempt - 1;
+    const text =
+      `${terms.route}\n${http.path}\n${timeoutMs}\n${attempt > 1 ? attempt : ''}\n` +
+      `${formatTraceparent(trace, target.spanId)}\n${trace.state ?? ''}\n${terms.user ?? ''}\n${body}`;
+    // The call has its own deadline. The link's slot is freed by the response, or when the link goes down.
+    connection.link.request(linkKinds.call, Buffer.from(text), Number.POSITIVE_INFINITY, (outcome) => {
+      connections.release(connection);
+      if (!this.#isAborted) this.#settle(outcome);
+    });
+  }
+
+  abort(): void {
+    this.#isAborted = true;
+    this.overHttp?.abort();
+  }
+
+  #settle(outcome: RequestOutcome): void {
+    const target = this.#target;
+    if (outcome.kind === 'answered') {
+      const { status, headers, body } = decodeResponse(outcome.payload);
+      if (status === tooLargeStatus) {
+        const error = responseTooLarge(`The response of ${target.instance.id}`, limits.answerBytesMax);
+        target.settled({ type: 'failed', error });
+        return;
+      }
+      this.response = new CallResponse(status, headers, body);
+      const verdict = verdictOfStatus(status);
+      const retryAfterMs = verdict === 'overloaded' ? readRetryAfterMs(headers) : undefined;
+      target.settled({ type: 'answered', verdict, status, retryAfterMs });
+    } else if (outcome.kind === 'down' && outcome.mayHaveBeenDelivered) {
+      const text = `The link to ${target.instance.id} at ${authorityOf(target.instance)} gave no response.`;
+      target.settled({ type: 'failed', error: new HoldfastError('unavailable', text) });
+    } else {
+      // It was not executed, so HTTP may carry the same attempt.
+      this.overHttp = this.#exchange.http.send(target);
+    }
+  }
+}

@@ -1,0 +1,71 @@
+import { create, type DescMethodUnary, fromBinary, toBinary } from '@bufbuild/protobuf';
+import { HoldfastError, must } from '../../foundation/std/index.ts';
+import type { ServerCall } from './server-call.ts';
+import type { GrpcCall } from './service.ts';
+import { compressedFrameOf, FrameReader } from './wire.ts';
+
+export type UnaryHandler = (request: unknown, call: GrpcCall) => unknown;
+
+/** Exactly one message, then the end of the stream. */
+export function readOne(call: ServerCall, take: (message: Buffer) => void): void {
+  const { stream } = call;
+  const reader = new FrameReader();
+  reader.encoding = call.headers['grpc-encoding'];
+  let message: Buffer | undefined;
+  let wireBytes = 0;
+  stream.on('data', (chunk: Buffer) => {
+    if (call.ended) return;
+    wireBytes += chunk.length;
+    try {
+      for (const next of reader.push(chunk)) {
+        if (message !== undefined)
+          throw new HoldfastError('invalid_argument', 'A unary call takes one message.');
+        message = next;
+      }
+      call.holds(reader.unfinishedBytes + (message?.length ?? 0));
+    } catch (error) {
+      call.fail(error);
+    }
+  });
+  stream.on('end', () => {
+    if (call.ended || stream.aborted) return;
+    call.received();
+    // What decompression added stays counted until the call ends: it cost the sender nothing.
+    call.holds(Math.max(0, (message?.length ?? 0) - wireBytes));
+    if (message !== undefined && reader.unfinishedBytes === 0) take(message);
+    else call.fail(new HoldfastError('invalid_argument', 'The call ended in the middle of its message.'));
+  });
+}
+
+export function answerOne(
+  method: DescMethodUnary,
+  handler: UnaryHandler,
+  bytes: Buffer,
+  call: ServerCall,
+): void {
+  // It may have waited before its turn came.
+  if (call.ended) return;
+  const reply = (result: unknown): void => {
+    const { output } = method;
+    const message = create(output, must(result, 'the response') as Record<string, unknown>);
+    call.finish(compressedFrameOf(toBinary(output, message), call.compression));
+  };
+  const fail = (error: unknown): void => call.fail(error);
+  try {
+    const result = handler(parse(method, bytes), call);
+    if (result instanceof Promise) result.then(reply).catch(fail);
+    else reply(result);
+  } catch (error) {
+    fail(error);
+  }
+}
+
+function parse(method: DescMethodUnary, bytes: Buffer): unknown {
+  try {
+    return fromBinary(method.input, bytes);
+  } catch (cause) {
+    throw new HoldfastError('invalid_argument', `The message is not a valid ${method.input.typeName}.`, {
+      cause,
+    });
+  }
+}

@@ -1,0 +1,55 @@
+import { isAuthority } from '../../foundation/std/index.ts';
+import { classes, isToken, space } from './characters.ts';
+import { malformed, type Problem } from './problem.ts';
+
+const hash = 0x23;
+const dot = 0x2e;
+
+/**
+ * Length of the method in a request line whose target ends at `targetEnd`, or 0 when it is none: one space
+ * between its parts, a fragment nowhere.
+ */
+export function methodLengthOf(text: string, targetEnd: number): number {
+  let at = 0;
+  while (at < targetEnd && ((classes[text.charCodeAt(at)] as number) & isToken) !== 0) at++;
+  const length = at;
+  if (at + 1 >= targetEnd || text.charCodeAt(at) !== space) return 0;
+  for (at++; at < targetEnd; at++) {
+    const code = text.charCodeAt(at);
+    if (code === space || code === hash) return 0;
+  }
+  const isVersion =
+    text.startsWith(' HTTP/', targetEnd) &&
+    isDigit(text.charCodeAt(targetEnd + 6)) &&
+    text.charCodeAt(targetEnd + 7) === dot &&
+    isDigit(text.charCodeAt(targetEnd + 8));
+  return isVersion ? length : 0;
+}
+
+const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
+
+interface Target {
+  readonly target: string;
+  /** Only one in absolute form has it. */
+  readonly host: string | undefined;
+}
+
+/** Reads a target that does not begin with a slash (RFC 9112, 3.2.2 to 3.2.4). */
+export function readOtherTarget(method: string, target: string): Target | Problem {
+  if (method === 'CONNECT') {
+    return isAuthority(target) ? { target, host: undefined } : malformed('CONNECT names no host and port.');
+  }
+  if (target === '*' && method === 'OPTIONS') return { target, host: undefined };
+  const [, host, path] = absoluteForm.exec(target) ?? [];
+  if (host === undefined || path === undefined || !isAuthority(host)) return malformed(badTarget);
+  if (path === '' && method === 'OPTIONS') return { target: '*', host };
+  return { target: path.startsWith('/') ? path : `/${path}`, host };
+}
+
+const absoluteForm = /^https?:\/\/([^/?]+)(.*)$/i;
+const badTarget = 'The address is not valid: it begins with / or with http:// and a host.';
+
+/**
+ * `uri-host [":" port]` (RFC 3986, 3.2), never empty (RFC 9110, 4.2.1): no user, path or white space. A comma
+ * could stand there; it is what others make of two Hosts.
+ */

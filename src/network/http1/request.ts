@@ -1,0 +1,131 @@
+import { isAuthority } from '../../foundation/std/index.ts';
+import { type FieldNames, field } from './field-names.ts';
+import {
+  badCoding,
+  badLength,
+  chunked,
+  connectionOptions,
+  isChunked,
+  lengthOf,
+  option,
+  staysOpen,
+} from './framing.ts';
+import { HeadReader, incomplete, refused } from './head.ts';
+import type { Http1Limits } from './limits.ts';
+import { malformed, type Problem } from './problem.ts';
+import { methodLengthOf, readOtherTarget } from './request-line.ts';
+
+/** Reads one request head after another from a connection, and where each body ends (RFC 9112, 6.3). */
+export class RequestReader {
+  readonly head: HeadReader;
+  method = '';
+  /** In origin form, also when it came in absolute form; `*`; or what CONNECT wants to reach. */
+  target = '';
+  isHttp10 = false;
+  /** Bytes, or `chunked`. */
+  bodyLength = 0;
+  /** Of a target in absolute form, else Host. Undefined in an HTTP/1.0 request without one. */
+  host: string | undefined;
+  /** Whether the client wants to go on using the connection. */
+  isKeptAlive = true;
+  /** The protocol to switch to, in lower case. */
+  upgrade: string | undefined;
+  /** The client may wait for 100 Continue before it sends the body. */
+  expectsContinue = false;
+  problem: Problem | undefined;
+
+  constructor(names: FieldNames, limits: Http1Limits) {
+    this.head = new HeadReader(names, limits, 'request');
+  }
+
+  /** As `HeadReader.take`. Once a head has ended, everything here is about that request. */
+  take(bytes: Buffer, from: number): number {
+    const end = this.head.take(bytes, from);
+    if (end === incomplete) return incomplete;
+    this.problem =
+      end === refused ? this.head.problem : (this.#readLine() ?? this.#readFields() ?? this.#readTarget());
+    return this.problem === undefined ? end : refused;
+  }
+
+  /** For the next request. */
+  reset(): void {
+    this.head.reset();
+  }
+
+  #readLine(): Problem | undefined {
+    const { text, lineLength } = this.head;
+    const targetEnd = lineLength - ' HTTP/1.1'.length;
+    const methodLength = methodLengthOf(text, targetEnd);
+    if (methodLength === 0) {
+      return malformed('The first line is not a request: it has a method, an address and HTTP/1.1.');
+    }
+    if (!text.startsWith('1.', lineLength - 3)) {
+      return { status: 505, message: 'Only HTTP/1.1 and HTTP/1.0 are spoken here.' };
+    }
+    this.method = text.slice(0, methodLength);
+    this.target = text.slice(methodLength + 1, targetEnd);
+    this.isHttp10 = text.charCodeAt(lineLength - 1) === 0x30;
+    return undefined;
+  }
+
+  #readFields(): Problem | undefined {
+    const { head } = this;
+    this.host = undefined;
+    let length: number | undefined;
+    let hasCoding = false;
+    let options = 0;
+    let upgrade: string | undefined;
+    let expects = false;
+    for (let index = 0; index < head.fieldCount; index++) {
+      const code = head.codeAt(index);
+      if (code < field.host || code > field.expect) continue;
+      const value = head.valueAt(index);
+      switch (code) {
+        case field.host:
+          if (this.host !== undefined) return malformed('There is more than one Host.');
+          if (!isAuthority(value)) return malformed('Host is not a host name with an optional port.');
+          this.host = value;
+          break;
+        case field.contentLength:
+          if (length !== undefined) return malformed(badLength);
+          length = lengthOf(value);
+          if (length === undefined) return malformed(badLength);
+          break;
+        case field.transferEncoding:
+          if (hasCoding || !isChunked(head, index)) return malformed(badCoding);
+          hasCoding = true;
+          break;
+        case field.connection:
+          options |= connectionOptions(head, value);
+          break;
+        case field.upgrade:
+          upgrade = value.toLowerCase();
+          break;
+        default:
+          expects = value.toLowerCase() === '100-continue';
+      }
+    }
+    if (this.host === undefined && !this.isHttp10) return malformed('Host is missing.');
+    // Two parsers might each trust a different header: request smuggling (RFC 9112, 6.1 and 11.2).
+    if (hasCoding && length !== undefined) {
+      return malformed('There is both a Content-Length and a Transfer-Encoding.');
+    }
+    if (hasCoding && this.isHttp10) return malformed('HTTP/1.0 knows no Transfer-Encoding.');
+    this.bodyLength = hasCoding ? chunked : (length ?? 0);
+    this.isKeptAlive = staysOpen(options, this.isHttp10);
+    // An HTTP/1.0 client knows neither (RFC 9110, 7.8 and 10.1.1).
+    this.upgrade = (options & option.upgrade) !== 0 && !this.isHttp10 ? upgrade : undefined;
+    this.expectsContinue = expects && this.bodyLength !== 0 && !this.isHttp10;
+    return undefined;
+  }
+
+  #readTarget(): Problem | undefined {
+    if (this.target.startsWith('/')) return undefined;
+    const read = readOtherTarget(this.method, this.target);
+    if ('status' in read) return read;
+    this.target = read.target;
+    // Host does not count then (RFC 9112, 3.2.2).
+    this.host = read.host ?? this.host;
+    return undefined;
+  }
+}

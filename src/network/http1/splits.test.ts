@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest';
+import type { Prng } from '../../foundation/std/index.ts';
+import { forSeeds } from '../../foundation/std/testing/index.ts';
+import { FieldNames, field, HeadReader, limits } from './index.ts';
+import { outcomeOf, type ReadOptions } from './testing/messages.ts';
+import { mutatedMessages } from './testing/mutated.ts';
+import { expectSame } from './testing/splits.ts';
+
+function randomPieces(prng: Prng, bytes: Buffer): Buffer[] {
+  const pieces: Buffer[] = [];
+  const lengthMax = 1 + prng.below(60);
+  for (let at = 0; at < bytes.length; ) {
+    const end = at + 1 + prng.below(lengthMax);
+    pieces.push(bytes.subarray(at, end));
+    at = end;
+  }
+  return pieces;
+}
+
+it.each([
+  ['requests', {}],
+  [
+    'requests',
+    { limits: { headBytesMax: 90, fieldsMax: 3, trailerBytesMax: 12, chunkExtensionBytesMax: 3 } },
+  ],
+  ['answers', { answersTo: ['GET'] }],
+] as ['requests' | 'answers', ReadOptions][])('%s with %j: the same in all pieces', (kind, options) => {
+  let whole = 0;
+  let refused = 0;
+  forSeeds(2_000, (prng) => {
+    const bytes = Buffer.from(mutatedMessages(prng, kind), 'latin1');
+    const outcome = outcomeOf([bytes], options);
+    if (outcome.isBetween) whole++;
+    if (outcome.problem !== undefined) refused++;
+    for (let n = 0; n < 4; n++) {
+      const pieces = randomPieces(prng, bytes);
+      expectSame(outcome, outcomeOf(pieces, options), JSON.stringify(pieces.map(String)));
+    }
+  });
+  // Both must be tried often for this to say anything.
+  if (process.env.HOLDFAST_SEED === undefined) expect(Math.min(whole, refused)).toBeGreaterThan(100);
+});
+
+it('what is passed on of a head is read as it was, without what was dropped', () => {
+  const dropped = new Uint8Array(32);
+  for (const code of [field.lookalike, field.connection, field.hop, field.te]) dropped[code] = 1;
+  const names = new FieldNames();
+  forSeeds(2_000, (prng) => {
+    const text = mutatedMessages(prng, 'requests');
+    const head = new HeadReader(names, limits, 'request');
+    if (head.take(Buffer.from(text, 'latin1'), 0) < 0) return;
+    const fieldsOf = ({ fieldCount }: HeadReader, reader: HeadReader): string[] =>
+      Array.from({ length: fieldCount }, (_, at) => `${reader.nameAt(at)}: ${reader.valueAt(at)}`);
+    const kept = fieldsOf(head, head).filter((_, at) => dropped[head.codeAt(at)] === 0);
+    const passed = new HeadReader(names, limits, 'request');
+    const passedText = `GET / HTTP/1.1\r\n${head.linesWithout(dropped)}\r\n`;
+    expect(passed.take(Buffer.from(passedText, 'latin1'), 0)).toBe(passedText.length);
+    expect(fieldsOf(passed, passed)).toEqual(kept);
+  });
+});

@@ -1,0 +1,54 @@
+import type { Clock } from '../../foundation/host/index.ts';
+import type { TokenIssuer } from './issuer.ts';
+import { limits } from './limits.ts';
+import type { Identity } from './verifier.ts';
+
+/**
+ * The header that identifies the user to a service: a short-lived token, signed by a gateway for this service
+ * alone.
+ * @internal
+ */
+export const identityHeader = 'x-holdfast-identity';
+
+/** Claims about the token that a user brought, not about the user. */
+const ofOneToken = new Set(['iss', 'sub', 'aud', 'exp', 'nbf', 'iat', 'jti']);
+
+interface Pass {
+  readonly token: string;
+  readonly renewAtMs: number;
+}
+
+/**
+ * The gateway's word about each user for each service. One is made a while and used for all requests until
+ * then.
+ * @internal
+ */
+export class IdentityTokenCache {
+  readonly #issuer: TokenIssuer;
+  readonly #clock: Clock;
+  /** Gone with the identity they are about. */
+  readonly #passes = new WeakMap<Identity, Map<string, Pass>>();
+
+  constructor(issuer: TokenIssuer, clock: Clock) {
+    this.#issuer = issuer;
+    this.#clock = clock;
+  }
+
+  /** Undefined where it has to be made first. */
+  known(identity: Identity, service: string): string | undefined {
+    const pass = this.#passes.get(identity)?.get(service);
+    return pass !== undefined && this.#clock.nowMs() < pass.renewAtMs ? pass.token : undefined;
+  }
+
+  async make(identity: Identity, service: string): Promise<string> {
+    const { user, claims } = identity;
+    const own = Object.fromEntries(Object.entries(claims).filter(([name]) => !ofOneToken.has(name)));
+    const lifetimeMs = limits.passLifetimeMs;
+    const renewAtMs = this.#clock.nowMs() + lifetimeMs - limits.passRenewedBeforeMs;
+    const token = await this.#issuer.issue({ user, audience: service, lifetimeMs, claims: own });
+    const passes = this.#passes.get(identity) ?? new Map<string, Pass>();
+    passes.set(service, { token, renewAtMs });
+    this.#passes.set(identity, passes);
+    return token;
+  }
+}

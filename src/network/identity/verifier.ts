@@ -1,0 +1,182 @@
+import { errors, type JWTPayload, type JWTVerifyOptions, jwtVerify } from 'jose';
+import type { Clock } from '../../foundation/host/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { KeySource } from './key-source.ts';
+import { limits } from './limits.ts';
+import { type Rejection, rejectionOf } from './rejection.ts';
+
+/** The user of a verified token. */
+export interface Identity {
+  readonly user: string;
+  /** From `iat`, else from `nbf`; 0 if the token has neither. */
+  readonly issuedAtMs: number;
+  readonly expiresAtMs: number;
+  readonly claims: Readonly<Record<string, unknown>>;
+}
+
+export interface VerifierOptions {
+  readonly issuer: string;
+  readonly audience: string;
+  readonly keys: Pick<KeySource, 'keyOf'>;
+  readonly clock: Clock;
+  /** Receives the reason for a rejection, which the error of `verify` does not reveal to the client. */
+  readonly onRejected?: ((rejection: Rejection) => void) | undefined;
+}
+
+/**
+ * Only asymmetric signatures are accepted: with `none` or a shared secret, others than the issuer could sign.
+ */
+const algorithms = [
+  'EdDSA',
+  'Ed25519',
+  ...['ES', 'PS', 'RS'].flatMap((name) => [256, 384, 512].map((bits) => name + bits)),
+];
+
+const requiredClaims = ['exp', 'sub'];
+
+const notSigned = 'The credentials are not a signed JWT; opaque and encrypted tokens cannot be verified.';
+const revoked = "The token was issued before its user's tokens were revoked.";
+const undated = "The user's tokens were revoked, and this one has no iat or nbf to show that it is newer.";
+
+/**
+ * Verifies tokens and caches the verdicts, because a signature costs a hundred times as much as the rest of a
+ * request. A verdict is kept until the token expires or its user's tokens are revoked. A rejection is kept
+ * briefly, so that repeating a bad token costs the sender more than the verifier.
+ */
+export class TokenVerifier {
+  readonly #options: VerifierOptions;
+  readonly #good = new Map<string, Identity>();
+  #goodCharacters = 0;
+  /**
+   * Expiry times of cached rejections. They are kept apart from valid tokens, because any client can flood
+   * them.
+   */
+  readonly #bad = new Map<string, number>();
+  /** Tokens of these users count only if they were issued after that. */
+  readonly #revoked = new Map<string, number>();
+
+  constructor(options: VerifierOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the cached verdict: the identity, `null` for a bad token, or undefined if there is none. */
+  known(token: string): Identity | null | undefined {
+    const identity = this.#good.get(token);
+    const untilMs = identity?.expiresAtMs ?? this.#bad.get(token);
+    if (untilMs === undefined) return undefined;
+    if (this.#options.clock.wallMs() < untilMs) return identity ?? null;
+    this.#forget(token);
+    this.#bad.delete(token);
+    return undefined;
+  }
+
+  /** Rejects with `unauthenticated`, or with `unavailable` when the issuer's keys cannot be had. */
+  async verify(token: string): Promise<Identity> {
+    const known = this.known(token);
+    if (known !== undefined) return known ?? refuse();
+    const identity = await this.verifyIgnoringRevocation(token);
+    if (this.#isRevoked(identity))
+      return this.#reject({ kind: 'revoked', reason: identity.issuedAtMs === 0 ? undated : revoked });
+    this.#remember(token, identity);
+    return identity;
+  }
+
+  /** Like `verify`, but accepts a revoked token. The result says whose it was, and grants nothing. */
+  async verifyIgnoringRevocation(token: string): Promise<Identity> {
+    if (this.known(token) === null) return refuse();
+    const { issuer, audience, keys, clock } = this.#options;
+    if (token.length > limits.tokenCharactersMax) {
+      const reason = `The token has ${token.length} characters; the limit is ${limits.tokenCharactersMax}.`;
+      return this.#reject({ kind: 'size', reason });
+    }
+    if (!form.test(token)) return this.#reject({ kind: 'malformed', reason: notSigned });
+    const currentDate = new Date(clock.wallMs());
+    const clockTolerance = limits.clockToleranceS;
+    const options = { issuer, audience, algorithms, clockTolerance, currentDate, requiredClaims };
+    try {
+      const payload = await claimsOf(token, keys, options);
+      // A token that does not say when it was issued must be assumed to predate any revocation.
+      const { sub, nbf = 0, iat = nbf, exp = 0 } = payload;
+      return { user: String(sub), issuedAtMs: iat * 1_000, expiresAtMs: exp * 1_000, claims: payload };
+    } catch (error) {
+      if (error instanceof HoldfastError) throw error;
+      if (!(error instanceof errors.JOSEError)) throw withoutKeys(error);
+      this.#bad.set(token, clock.wallMs() + limits.refusedKeptMs);
+      dropFirst(this.#bad, limits.refusedKept);
+      return this.#reject(rejectionOf(error, token, options));
+    }
+  }
+
+  /** Revokes all of the user's tokens issued until now, or until the given time. */
+  revoke(user: string, untilMs: number = this.#options.clock.wallMs()): void {
+    this.#revoked.delete(user);
+    this.#revoked.set(user, Math.max(untilMs, this.#revoked.get(user) ?? 0));
+    dropFirst(this.#revoked, limits.revocationsKept);
+    for (const [token, identity] of this.#good) {
+      if (this.#isRevoked(identity)) this.#forget(token);
+    }
+  }
+
+  #reject(rejection: Rejection): never {
+    this.#options.onRejected?.(rejection);
+    return refuse();
+  }
+
+  #remember(token: string, identity: Identity): void {
+    this.#forget(token);
+    this.#good.set(token, identity);
+    this.#goodCharacters += token.length;
+    for (const oldest of this.#good.keys()) {
+      if (this.#good.size <= limits.tokensKept && this.#goodCharacters <= limits.tokenCharactersKept)
+        return;
+      this.#forget(oldest);
+    }
+  }
+
+  #forget(token: string): void {
+    if (this.#good.delete(token)) this.#goodCharacters -= token.length;
+  }
+
+  #isRevoked({ user, issuedAtMs }: Identity): boolean {
+    const revokedMs = this.#revoked.get(user);
+    return revokedMs !== undefined && issuedAtMs <= revokedMs;
+  }
+}
+
+/** A token without `kid` matches every key of its type, as during a key rotation: each one is tried. */
+async function claimsOf(
+  token: string,
+  keys: VerifierOptions['keys'],
+  options: JWTVerifyOptions,
+): Promise<JWTPayload> {
+  try {
+    return (await jwtVerify(token, keys.keyOf, options)).payload;
+  } catch (error) {
+    if (!(error instanceof errors.JWKSMultipleMatchingKeys)) throw error;
+    for await (const key of error) {
+      try {
+        return (await jwtVerify(token, key, options)).payload;
+      } catch (failure) {
+        if (!(failure instanceof errors.JWSSignatureVerificationFailed)) throw failure;
+      }
+    }
+    throw new errors.JWSSignatureVerificationFailed();
+  }
+}
+
+const form = /^[\w-]+\.[\w-]+\.[\w-]+$/;
+
+function dropFirst(map: Map<string, unknown>, sizeMax: number): void {
+  if (map.size <= sizeMax) return;
+  const [first] = map.keys();
+  map.delete(first as string);
+}
+
+function refuse(): never {
+  throw new HoldfastError('unauthenticated', 'The token is not valid, or not any more: sign in again.');
+}
+
+function withoutKeys(cause: unknown): HoldfastError {
+  const text = 'The token issuer cannot be reached: no user can be recognised for now.';
+  return new HoldfastError('unavailable', text, { cause, mayHaveExecuted: false });
+}

@@ -1,0 +1,90 @@
+import type { Clock } from '../../../foundation/host/index.ts';
+import type { Link, LinkStream } from '../link.ts';
+import { StallWatch } from './stall-watch.ts';
+
+export const lengthBytes = 4;
+
+/** @internal */
+export interface ChunkSenderOptions {
+  readonly clock: Clock;
+  /** The next chunk, undefined after the last. */
+  readonly next: () => Uint8Array | undefined;
+  /** The stream is aborted if the receiver consumes nothing for this long. */
+  readonly stallMs: number;
+  /** Called once: all of it was handed over, or it broke off. */
+  readonly done: () => void;
+}
+
+/**
+ * Sends chunks over a stream of their own, one a turn, as fast as the peer takes them. Each goes with its
+ * length.
+ * @internal
+ */
+export class ChunkSender {
+  readonly #options: ChunkSenderOptions;
+  readonly #watch: StallWatch;
+  #stream: LinkStream | undefined;
+  #pending: Uint8Array | undefined;
+  #isOver = false;
+  #isTurnDue = false;
+
+  constructor(options: ChunkSenderOptions) {
+    this.#options = options;
+    this.#watch = new StallWatch(options.clock, options.stallMs, () => this.#giveUp());
+  }
+
+  /** Opens the stream with `kind` and `head`. Without a link, the transfer ends shortly. */
+  start(link: Link | undefined, kind: number, head: Uint8Array): void {
+    this.#stream = link?.openStream(kind, head, {
+      data: () => {},
+      writable: () => this.#turn(),
+      closed: () => this.#end(),
+    });
+    if (this.#stream === undefined) this.#options.clock.setTimer(0, () => this.#end());
+    else this.#turn();
+  }
+
+  #turn(): void {
+    if (this.#isTurnDue || this.#isOver) return;
+    this.#isTurnDue = true;
+    this.#options.clock.setTimer(0, () => {
+      this.#isTurnDue = false;
+      this.#write();
+    });
+  }
+
+  #write(): void {
+    if (this.#isOver || this.#stream === undefined) return;
+    const framed = this.#pending ?? framedChunk(this.#options.next());
+    if (framed === undefined) {
+      this.#stream.end();
+      this.#end();
+      return;
+    }
+    const isTaken = this.#stream.write(framed);
+    this.#pending = isTaken ? undefined : framed;
+    if (!isTaken) return;
+    this.#watch.moved();
+    this.#turn();
+  }
+
+  #giveUp(): void {
+    this.#stream?.reset('Nothing more was taken for too long.');
+    this.#end();
+  }
+
+  #end(): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#watch.stop();
+    this.#options.done();
+  }
+}
+
+function framedChunk(chunk: Uint8Array | undefined): Uint8Array | undefined {
+  if (chunk === undefined) return undefined;
+  const framed = Buffer.allocUnsafe(lengthBytes + chunk.byteLength);
+  framed.writeUInt32LE(chunk.byteLength, 0);
+  framed.set(chunk, lengthBytes);
+  return framed;
+}

@@ -1,0 +1,219 @@
+import { createHmac } from 'node:crypto';
+import type { Connection, ConnectionHandlers } from '../../foundation/host/index.ts';
+import { HoldfastError, ignore, must, type Observe } from '../../foundation/std/index.ts';
+import { parseAddress } from './address.ts';
+import type { LinkHost } from './channel.ts';
+import { adopts, follows, isArbiter, seenOf } from './core/contest.ts';
+import type { Introduction, Refusal } from './core/handshake-events.ts';
+import type { LinkEvent } from './events.ts';
+import { HandshakeTable } from './handshake-table.ts';
+import { HeartbeatTimer } from './heartbeat-timer.ts';
+import { isSession } from './hello.ts';
+import { limits as defaults, type LinkLimits } from './limits.ts';
+import type { Link, LinkListener } from './link.ts';
+import { PeerLink } from './peer-link.ts';
+import type { PendingConnection, PendingConnectionOwner } from './pending-connection.ts';
+import { isLasting } from './refusal.ts';
+
+export interface LinksOptions {
+  readonly host: LinkHost;
+  /** The `host:port` at which this process can be dialled, which is also its identity. */
+  readonly address: string;
+  /** Unique for this incarnation of the process: printable ASCII, up to `sessionBytesMax` bytes. */
+  readonly session: string;
+  /** Sent to each peer in the handshake, up to `helloBytesMax` bytes. It is authenticated but not secret. */
+  readonly hello?: (() => Uint8Array) | undefined;
+  /** The key that all processes of the cluster share. Without it, any process without a key can connect. */
+  readonly clusterKey?: string | undefined;
+  readonly listener: LinkListener;
+  readonly limits?: Partial<LinkLimits> | undefined;
+  readonly observe?: Observe<LinkEvent> | undefined;
+  /** The versions it speaks; those of wire.ts unless a test says otherwise. */
+  readonly versions?: { readonly min: number; readonly max: number } | undefined;
+}
+
+/** The links of one process: at most one to each other process, regardless of which side dialled. */
+export class Links {
+  readonly #options: LinksOptions;
+  readonly #limits: LinkLimits;
+  readonly #observe: Observe<LinkEvent>;
+  readonly #heartbeatTimer: HeartbeatTimer;
+  readonly #reception: HandshakeTable;
+  readonly #links = new Map<string, PeerLink>();
+  #adoptions = 0;
+  #closed = false;
+  #done: (() => void) | undefined;
+
+  /** Throws `invalid_argument` for an invalid address, session or key. */
+  constructor(options: LinksOptions) {
+    const { host, address, session, clusterKey, listener, versions, hello } = options;
+    parseAddress(address);
+    this.#options = options;
+    const limits = { ...defaults, ...options.limits };
+    this.#limits = limits;
+    this.#observe = options.observe ?? ignore;
+    if (!isSession(session) || clusterKey === '') {
+      const message =
+        `A session has 1 to ${limits.sessionBytesMax} characters of printable ASCII, ` +
+        'and a cluster key at least one byte.';
+      throw new HoldfastError('invalid_argument', message);
+    }
+    this.#heartbeatTimer = new HeartbeatTimer(host.clock, limits, (pausedMs) => {
+      this.#observe({ type: 'paused', pausedMs });
+      listener.paused?.(pausedMs);
+    });
+    this.#reception = new HandshakeTable({
+      host,
+      limits,
+      address,
+      session,
+      versions,
+      hello: hello ?? (() => new Uint8Array(0)),
+      mac: clusterKey === undefined ? undefined : (bytes) => hmac(clusterKey, bytes),
+      seen: (peer, life) => seenOf(this.#links.get(peer)?.seen, life),
+      owner: this.#owner(),
+      onInput: () => this.#heartbeatTimer.catchUp(),
+      onEmpty: () => this.#gone(),
+    });
+  }
+
+  get address(): string {
+    return this.#options.address;
+  }
+
+  get session(): string {
+    return this.#options.session;
+  }
+
+  /**
+   * Keeps a link to that address until it is closed. An existing link is reused, even one that the peer
+   * dialled. Throws `invalid_argument` for an invalid address, and `resource_exhausted` over `linksMax`.
+   */
+  connect(address: string): Link {
+    parseAddress(address);
+    if (this.#closed) throw new HoldfastError('failed_precondition', 'These links are closed.');
+    const known = this.#links.get(address);
+    const link = known === undefined || known.closed ? this.#add(address) : known;
+    if (link === undefined) {
+      throw new HoldfastError('resource_exhausted', `${this.#tooMany().why} Close some.`);
+    }
+    link.want();
+    return link;
+  }
+
+  /** Takes over a connection that has begun with, or may yet begin with, the magic. */
+  accept(connection: Connection): ConnectionHandlers {
+    return this.#reception.accept(connection);
+  }
+
+  /** Returns the links that are up or wanted. */
+  links(): Iterable<Link> {
+    return [...this.#links.values()].filter((link) => !link.closed);
+  }
+
+  /** Closes every link. `done` is called once all connections are gone, within `closeMs` and a little. */
+  close(done?: () => void): void {
+    const { clock } = this.#options.host;
+    this.#done = done;
+    if (!this.#closed) {
+      this.#closed = true;
+      this.#reception.close();
+      for (const link of [...this.#links.values()]) link.close();
+    }
+    if (this.#reception.isEmpty) clock.setTimer(0, () => this.#gone());
+  }
+
+  #gone(): void {
+    if (!this.#closed) return;
+    const done = this.#done;
+    this.#done = undefined;
+    done?.();
+  }
+
+  #add(address: string): PeerLink | undefined {
+    if (this.#links.size >= this.#limits.linksMax && !this.#links.has(address)) return undefined;
+    const { host, listener } = this.#options;
+    const link = new PeerLink({
+      address,
+      clock: host.clock,
+      random: () => host.random.fraction(),
+      limits: this.#limits,
+      listener,
+      observe: this.#observe,
+      heartbeatTimer: this.#heartbeatTimer,
+      dial: () => this.#reception.dial(address),
+      onForgotten: (forgotten) => {
+        if (this.#links.get(address) === forgotten) this.#links.delete(address);
+      },
+    });
+    this.#links.set(address, link);
+    return link;
+  }
+
+  #owner(): PendingConnectionOwner {
+    return {
+      judge: (greeting, peer, seen) => this.#judge(greeting, peer, seen),
+      settled: (greeting, peer, number) => this.#settled(greeting, peer, number),
+      refused: (greeting, refusal, there) => this.#refused(greeting, refusal, there),
+      failed: (greeting) => this.#dialler(greeting)?.dialFailed(greeting, false),
+    };
+  }
+
+  /** This side is the arbiter. */
+  #judge(_greeting: PendingConnection, peer: Introduction, seen: number): number | Refusal {
+    const link = this.#links.get(peer.address);
+    if (!adopts(link?.present, { session: peer.session, seen })) {
+      return { reason: 'duplicate', why: 'There is a link already.' };
+    }
+    if (link === undefined && this.#links.size >= this.#limits.linksMax) {
+      return this.#tooMany();
+    }
+    return ++this.#adoptions;
+  }
+
+  #settled(greeting: PendingConnection, peer: Introduction, number: number): void {
+    this.#reception.admitted(greeting);
+    const channel = must(greeting.channel, 'the channel of a handshake');
+    const link = this.#links.get(peer.address) ?? this.#add(peer.address);
+    if (link === undefined) {
+      channel.destroy();
+      this.#observe({ type: 'refused', address: peer.address, there: false, ...this.#tooMany() });
+      return;
+    }
+    if (!isArbiter(this.address, peer.address)) {
+      const adoption = { session: peer.session, number };
+      if (!follows(link.seen, adoption)) {
+        channel.destroy();
+        link.dialFailed(greeting, false);
+        return;
+      }
+      link.seen = adoption;
+    }
+    link.stand(channel, peer, number);
+  }
+
+  #tooMany(): Refusal {
+    const why = `There are ${this.#limits.linksMax} links at ${this.address}, which is the bound.`;
+    return { reason: 'busy', why };
+  }
+
+  #refused(greeting: PendingConnection, refusal: Refusal, there: boolean): void {
+    const { address } = greeting;
+    const { reason, why } = refusal;
+    const link = this.#dialler(greeting);
+    const isNews = link === undefined ? reason !== 'duplicate' : link.isNews(refusal, there);
+    if (isNews) this.#observe({ type: 'refused', address, there, reason, why });
+    link?.dialFailed(greeting, isLasting(reason));
+  }
+
+  /** The link that dialled. */
+  #dialler(greeting: PendingConnection): PeerLink | undefined {
+    return greeting.dialled && greeting.address !== undefined
+      ? this.#links.get(greeting.address)
+      : undefined;
+  }
+}
+
+function hmac(key: string, bytes: Uint8Array): Uint8Array {
+  return createHmac('sha256', key).update(bytes).digest();
+}

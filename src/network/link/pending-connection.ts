@@ -1,0 +1,153 @@
+import type { Timer } from '../../foundation/host/index.ts';
+import { unreachable } from '../../foundation/std/index.ts';
+import type { Channel, ChannelUser } from './channel.ts';
+import type { Handshake } from './core/handshake.ts';
+import type { HandshakeEffect, HandshakeEvent, Introduction, Refusal } from './core/handshake-events.ts';
+import type { DownReason } from './link.ts';
+
+/** Receives the result of a handshake. */
+export interface PendingConnectionOwner {
+  /** The verdict of the arbiter: the number of its adoption, or why it refuses. */
+  judge(greeting: PendingConnection, peer: Introduction, seen: number): number | Refusal;
+  /** The channel is the owner's from here on. */
+  settled(greeting: PendingConnection, peer: Introduction, number: number): void;
+  refused(greeting: PendingConnection, refusal: Refusal, there: boolean): void;
+  /** The connection failed or broke before the handshake began. */
+  failed(greeting: PendingConnection, reason: DownReason): void;
+}
+
+export interface PendingConnectionOptions {
+  readonly handshake: Handshake;
+  readonly owner: PendingConnectionOwner;
+  /** What was dialled; undefined for an accepted connection. */
+  readonly expected: string | undefined;
+  readonly setTimer: (delayMs: number, fire: () => void) => Timer;
+  readonly connectMs: number;
+  readonly handshakeMs: number;
+}
+
+/**
+ * A connection until its handshake is over. Invariant: of `settled`, `refused` and `failed` exactly one is
+ * called, once, unless it is given up.
+ */
+export class PendingConnection implements ChannelUser {
+  readonly #options: PendingConnectionOptions;
+  #channel: Channel | undefined;
+  #timer: Timer | undefined;
+  #address: string | undefined;
+  #stands = false;
+  #over = false;
+
+  constructor(options: PendingConnectionOptions) {
+    this.#options = options;
+    this.#address = options.expected;
+  }
+
+  get channel(): Channel | undefined {
+    return this.#channel;
+  }
+
+  get dialled(): boolean {
+    return this.#options.expected !== undefined;
+  }
+
+  /** The peer's address, as dialled or as it claims. */
+  get address(): string | undefined {
+    return this.#address;
+  }
+
+  start(channel: Channel): void {
+    const { connectMs, setTimer } = this.#options;
+    this.#channel = channel;
+    this.#timer = setTimer(connectMs, () => this.#tooSlow());
+    if (!this.dialled) this.opened();
+  }
+
+  /** Aborts the handshake without any callback. */
+  giveUp(): void {
+    if (!this.#end()) return;
+    this.#channel?.destroy();
+  }
+
+  /** Drops the connection at once, without sending anything, because too many handshakes are pending. */
+  turnAway(): void {
+    this.#channel?.destroy();
+    if (!this.#end()) return;
+    const why = 'Too many connections are in the middle of a handshake.';
+    this.#options.owner.refused(this, { reason: 'busy', why }, false);
+  }
+
+  refuse(refusal: Refusal): void {
+    this.#step({ type: 'refuse', refusal });
+  }
+
+  opened(): void {
+    const { handshakeMs, setTimer } = this.#options;
+    this.#stands = true;
+    this.#timer?.cancel();
+    this.#timer = setTimer(handshakeMs, () => this.#tooSlow());
+    this.#step({ type: 'start' });
+  }
+
+  frame(frame: number, kind: number, id: number, payload: Uint8Array): void {
+    this.#step({ type: 'frame', frame, kind, id, payload });
+  }
+
+  broke(reason: DownReason): void {
+    if (!this.#end()) return;
+    const { owner } = this.#options;
+    if (reason.kind !== 'garbage') owner.failed(this, reason);
+    else owner.refused(this, { reason: 'not-a-link', why: reason.message }, false);
+  }
+
+  #tooSlow(): void {
+    if (this.#stands) this.refuse({ reason: 'timeout', why: 'The handshake was not over in time.' });
+    else {
+      this.#channel?.destroy();
+      this.broke({ kind: 'lost', message: 'The connection did not stand in time.' });
+    }
+  }
+
+  #step(event: HandshakeEvent): void {
+    if (this.#over) return;
+    for (const effect of this.#options.handshake.step(event)) this.#run(effect);
+  }
+
+  #run(effect: HandshakeEffect): void {
+    const { owner } = this.#options;
+    switch (effect.type) {
+      case 'send':
+        this.#channel?.out.frame(effect.frame, effect.kind, effect.id, effect.payload);
+        this.#channel?.touch();
+        return;
+      case 'introduced':
+        this.#address = effect.address;
+        this.#channel?.identify(effect.address);
+        return;
+      case 'candidate': {
+        const verdict = owner.judge(this, effect.peer, effect.seen);
+        if (typeof verdict === 'number') this.#step({ type: 'adopt', number: verdict });
+        else this.refuse(verdict);
+        return;
+      }
+      case 'settled':
+        if (this.#end()) owner.settled(this, effect.peer, effect.number);
+        return;
+      case 'refused':
+        if (!this.#end()) return;
+        this.#channel?.finish();
+        owner.refused(this, effect.refusal, effect.there);
+        return;
+      default:
+        unreachable(effect);
+    }
+  }
+
+  /** False when it was over before. */
+  #end(): boolean {
+    if (this.#over) return false;
+    this.#over = true;
+    this.#timer?.cancel();
+    return true;
+  }
+}

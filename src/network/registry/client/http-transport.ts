@@ -1,0 +1,129 @@
+import { describeError, keyHeader } from '../../../foundation/std/index.ts';
+import { memberAgent } from '../../../foundation/tls/index.ts';
+import type { RegistrationResponse } from '../core/announcer-events.ts';
+import { limits } from '../limits.ts';
+import type { PutBody } from '../schemas.ts';
+import type { Position } from '../watch-frame.ts';
+import { formatPosition, paths } from '../wire.ts';
+import { exchange, type HttpRequest } from './exchange.ts';
+import type { PutCall, RegistryTransport, RemoveCall, WatchListener } from './transport.ts';
+
+/** Requests over HTTP/1.1, with one connection for each watch stream. The cores set the time limits. */
+export class HttpTransport implements RegistryTransport {
+  readonly #key: string | undefined;
+  readonly #agent = memberAgent();
+
+  /** `key` goes with every write. */
+  constructor(options: { readonly key?: string | undefined }) {
+    this.#key = options.key;
+  }
+
+  watch(
+    registry: string,
+    service: string,
+    from: Position | undefined,
+    listener: WatchListener,
+  ): () => void {
+    const headers: Record<string, string> = { accept: 'text/event-stream' };
+    if (from !== undefined) headers['last-event-id'] = formatPosition(from);
+    const request = { method: 'GET', url: new URL(paths.watch(service), registry).href, headers } as const;
+    const abort = exchange(this.#agent, request, {
+      started: (status) => {
+        if (status === 200) return listener.opened();
+        abort();
+        listener.ended(`it responded with ${status}`);
+      },
+      received: (chunk) => listener.received(chunk),
+      ended: (error) => listener.ended(error === undefined ? 'it closed the stream' : describeError(error)),
+    });
+    return abort;
+  }
+
+  put(registry: string, request: PutCall, done: (answer: RegistrationResponse) => void): () => void {
+    const { service, instance, leaseMs, sequence } = request;
+    const { id, metadata, ...described } = instance;
+    const body: PutBody = {
+      ...described,
+      metadata: metadata === undefined ? undefined : { ...metadata },
+      leaseMs,
+      sequence,
+    };
+    const path = paths.instance(service, id);
+    return this.#write(
+      registry,
+      { method: 'PUT', path, headers: jsonType, body: JSON.stringify(body) },
+      ({ leaseMs }) => (typeof leaseMs === 'number' ? { result: 'listed', leaseMs } : undefined),
+      done,
+    );
+  }
+
+  remove(registry: string, request: RemoveCall, done: (answer: RegistrationResponse) => void): () => void {
+    const { service, id, incarnation } = request;
+    const path = `${paths.instance(service, id)}?incarnation=${encodeURIComponent(incarnation)}`;
+    return this.#write(
+      registry,
+      { method: 'DELETE', path, headers: {} },
+      ({ removed }) => (typeof removed === 'boolean' ? { result: 'removed' } : undefined),
+      done,
+    );
+  }
+
+  async close(): Promise<void> {
+    this.#agent.destroy();
+  }
+
+  #write(
+    registry: string,
+    { path, ...request }: Omit<HttpRequest, 'url'> & { readonly path: string },
+    read: ReadReply,
+    done: (answer: RegistrationResponse) => void,
+  ): () => void {
+    const headers =
+      this.#key === undefined ? request.headers : { ...request.headers, [keyHeader]: this.#key };
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    let status = 0;
+    return exchange(
+      this.#agent,
+      { ...request, url: new URL(path, registry).href, headers },
+      {
+        started: (code) => {
+          status = code;
+        },
+        received: (chunk) => {
+          bytes += chunk.length;
+          if (bytes <= limits.answerBytesMax) chunks.push(chunk);
+        },
+        ended: (error) => {
+          if (error !== undefined) done({ result: 'failed', why: describeError(error) });
+          else done(interpret(status, Buffer.concat(chunks).toString('utf8'), read));
+        },
+      },
+    );
+  }
+}
+
+const jsonType = { 'content-type': 'application/json' };
+
+/** Returns undefined for a body that is not a registry's. */
+type ReadReply = (body: Readonly<Record<string, unknown>>) => RegistrationResponse | undefined;
+
+/** Converts an HTTP response of the registry for the announcer. */
+function interpret(status: number, text: string, read: ReadReply): RegistrationResponse {
+  const body = Object(parsed(text));
+  const why: string =
+    typeof body.error?.message === 'string' ? body.error.message : `it responded with ${status}`;
+  if (status === 401 || status === 403) return { result: 'key-refused' };
+  if (status === 409) return { result: 'fenced', why };
+  if (status === 429 || status >= 500) return { result: 'failed', why };
+  if (status !== 200) return { result: 'rejected', why };
+  return read(body) ?? { result: 'rejected', why: 'it does not respond like a registry' };
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

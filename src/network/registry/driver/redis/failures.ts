@@ -1,0 +1,63 @@
+import { describeError } from '../../../../foundation/std/index.ts';
+import { limits } from '../../limits.ts';
+
+/** An error whose message explains to an operator why Redis cannot be used. */
+export class RedisFailure extends Error {
+  override readonly name = 'RedisFailure';
+
+  /** Redis has no memory left for what it was to keep. */
+  get isFull(): boolean {
+    return outOfMemory.test(String(this.cause));
+  }
+
+  /** Redis rejected the command because it is not, or no longer, a working primary. */
+  get isNotPrimary(): boolean {
+    return /\b(READONLY|MASTERDOWN|NOREPLICAS|LOADING|UNBLOCKED)\b/.test(String(this.cause));
+  }
+}
+
+const outOfMemory = /\bOOM\b/;
+
+type Explain = (where: string) => string;
+
+/** Patterns match anywhere in Redis' reply, because scripts wrap the errors of the commands they call. */
+const answers: readonly (readonly [RegExp, Explain])[] = [
+  [outOfMemory, (where) => `${where} is full: give it more maxmemory, or remove other data.`],
+  [
+    /\b(READONLY|MASTERDOWN)\b/,
+    (where) => `${where} is a read-only replica: name the primary in REDIS_URL.`,
+  ],
+  [/\bMISCONF\b/, (where) => `${where} takes no writes because it cannot save to its disk: see its log.`],
+  [/\bNOREPLICAS\b/, (where) => `${where} takes no writes because it lacks replicas: see its log.`],
+  [/\bLOADING\b/, (where) => `${where} is still loading its data.`],
+  [/\bBUSY\b/, (where) => `${where} is busy with another client's script.`],
+  [
+    /\b(NOAUTH|WRONGPASS)\b|AUTH failed|without any password configured/,
+    (where) => `${where} refuses the user or the password in REDIS_URL.`,
+  ],
+  [
+    /\bNOPERM\b/,
+    (where) => `The user in REDIS_URL lacks rights on ${where}: the registry runs scripts on its own keys.`,
+  ],
+  [/\bCROSSSLOT\b|\bMOVED\b/, (where) => `${where} is a Redis Cluster, which the registry cannot use.`],
+  [
+    /self.signed|unable to (verify|get local issuer)/,
+    (where) => `${where} has a certificate that is not trusted: name its CA in NODE_EXTRA_CA_CERTS.`,
+  ],
+  [/max number of clients/, (where) => `${where} takes no more connections: raise its maxclients.`],
+];
+
+/** Converts the error of a connection or a command into a readable failure. */
+export function redisFailure(error: unknown, shown: string): RedisFailure {
+  if (error instanceof RedisFailure) return error;
+  const where = `Redis at ${shown}`;
+  const text = describeError(error).replace(/\s+/g, ' ').slice(0, limits.storeReplyCharsMax);
+  for (const [pattern, explain] of answers) {
+    if (pattern.test(text)) return new RedisFailure(explain(where), { cause: error });
+  }
+  return new RedisFailure(`${where} cannot be used: ${text.replace(/\.$/, '')}.`, { cause: error });
+}
+
+export function silence(shown: string, withinMs: number): RedisFailure {
+  return new RedisFailure(`Redis at ${shown} did not respond within ${withinMs} ms.`);
+}

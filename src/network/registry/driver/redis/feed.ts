@@ -1,0 +1,56 @@
+import { after, type Host } from '../../../../foundation/host/index.ts';
+import type { StoredChange } from '../../core/mirror-events.ts';
+import { limits } from '../../limits.ts';
+import type { RedisAddress } from './address.ts';
+import { RedisConnection } from './connection.ts';
+import type { RedisLeases } from './leases.ts';
+import { RedisLink } from './link.ts';
+
+export interface FeedOptions {
+  readonly host: Host;
+  readonly address: RedisAddress;
+  readonly leases: RedisLeases;
+  /** The revision after which to read, or undefined while no list is loaded. */
+  readonly revision: () => number | undefined;
+  readonly onChanges: (changes: readonly StoredChange[]) => void;
+}
+
+/** Follows the store's changes on a separate connection, because its reads block in Redis. */
+export class Feed {
+  readonly #options: FeedOptions;
+  readonly #link: RedisLink;
+
+  constructor(options: FeedOptions) {
+    const { host, address } = options;
+    this.#options = options;
+    this.#link = new RedisLink({
+      host,
+      address,
+      onUp: (connection) => {
+        // A failure has already ended the connection, and the link opens another.
+        this.#follow(connection).catch((error) => connection.fail(error));
+      },
+    });
+  }
+
+  /** Drops the connection for a new one. A demoted primary still serves reads, so nothing else would. */
+  reconnect(): void {
+    const { state } = this.#link;
+    if (state instanceof RedisConnection) state.fail(new Error('its primary may have changed'));
+  }
+
+  close(): void {
+    this.#link.close();
+  }
+
+  async #follow(connection: RedisConnection): Promise<void> {
+    const { host, leases, revision, onChanges } = this.#options;
+    while (this.#link.state === connection) {
+      const from = revision();
+      const changes = from === undefined ? undefined : await leases.follow(connection, from);
+      if (changes !== undefined && this.#link.state === connection) onChanges(changes);
+      // Changes that do not follow on the list would be returned again at once, until the list is reloaded.
+      if (changes?.length !== 0 && revision() === from) await after(host.clock, limits.tickMs);
+    }
+  }
+}

@@ -1,0 +1,97 @@
+import type { Host } from '../../foundation/host/index.ts';
+import type { Observe } from '../../foundation/std/index.ts';
+import type { Instance } from '../calls/index.ts';
+import type { Held, LeasesReport, PutDecision, RemoveDecision } from './core/leases-events.ts';
+import type { Registered } from './instance.ts';
+import type { Change, Position, WatchFrame } from './watch-frame.ts';
+
+/**
+ * Where a registry keeps its leases: the port behind its routes. Each `done` is called once, within a
+ * bounded time.
+ * @internal
+ */
+export interface RegistryStore {
+  put(request: PutRequest, done: (outcome: PutOutcome) => void): void;
+  remove(request: RemoveRequest, done: (outcome: RemoveOutcome) => void): void;
+  /**
+   * Lists the instances of one service or of all. The result reflects every operation completed before the
+   * call.
+   */
+  list(service: string | undefined, done: (outcome: ListOutcome) => void): void;
+  /**
+   * Sends frames to `send`, of one service or of all: first what changed after `from`, or a snapshot when
+   * that is not known any more or would be longer; then `alive` or `settled` if there was no snapshot; then
+   * every change. No change is left out or repeated; a store that lost the thread sends another snapshot
+   * instead. The result ends it. When the store itself cannot go on, it calls `end`, at once where it
+   * cannot even begin, and sends no more.
+   */
+  watch(request: WatchRequest, send: (frame: WatchFrame) => void, end: (why: string) => void): () => void;
+  close(): void;
+}
+
+/** @internal Options common to all stores. */
+export interface StoreOptions {
+  readonly host: Host;
+  readonly observe?: Observe<StoreEvent> | undefined;
+  /** How long after the store began the list counts as incomplete; `limits.warmingMs` by default. */
+  readonly warmingMs?: number | undefined;
+  /** Changes kept for watchers that resume; `limits.historyMax` by default. */
+  readonly historyMax?: number | undefined;
+}
+
+/** @internal */
+export interface PutRequest {
+  readonly service: string;
+  readonly instance: Instance;
+  readonly leaseMs: number;
+  readonly sequence?: number | undefined;
+}
+
+/** @internal */
+export interface RemoveRequest {
+  readonly service: string;
+  readonly id: string;
+  readonly incarnation: string;
+}
+
+/** @internal */
+export interface WatchRequest {
+  readonly service?: string | undefined;
+  readonly from?: Position | undefined;
+}
+
+/**
+ * The store cannot be used for now; `why` is a readable explanation. A put or a removal may still have been
+ * applied.
+ * @internal
+ */
+export interface Unavailable {
+  readonly result: 'unavailable';
+  readonly why: string;
+}
+
+/** @internal */
+export type PutOutcome = PutDecision | Unavailable;
+/** @internal */
+export type RemoveOutcome = RemoveDecision | Unavailable;
+/** @internal */
+export type ListOutcome = Listing | Unavailable;
+
+/** @internal */
+export interface Listing {
+  readonly result: 'listing';
+  readonly position: Position;
+  readonly warming: boolean;
+  readonly instances: readonly Registered[];
+  /** Set during self-preservation, when most leases have expired together. */
+  readonly held?: Held | undefined;
+}
+
+/** @internal What a store reports to its observer. */
+export type StoreEvent =
+  | { readonly type: 'changed'; readonly change: Change }
+  | LeasesReport
+  /** A store of several registries has lost what it knew, or may have: positions start afresh. */
+  | { readonly type: 'began'; readonly epoch: string }
+  | { readonly type: 'store-reached' }
+  | { readonly type: 'store-lost'; readonly why: string };

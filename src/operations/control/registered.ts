@@ -1,0 +1,78 @@
+import { createHmac } from 'node:crypto';
+import { describeError, HoldfastError, must, readAddress } from '../../foundation/std/index.ts';
+import type { Instance } from '../../network/calls/index.ts';
+import { startOf } from '../../network/registry/incarnation/index.ts';
+import { ask } from './ask.ts';
+import type { ProcessRow } from './wire.ts';
+
+/** How a deployment without `holdfast up` is reached. */
+export interface ClusterPlace {
+  /** Base addresses. The first registry that responds is used. */
+  readonly registries: readonly string[];
+  readonly collector: string | undefined;
+  readonly key: string;
+}
+
+/** It registers apart from the gateway whose thread it is. */
+const coordinator = 'gateway-coordinator';
+const waitMs = 3_000;
+
+/** Lists the processes of a deployment from its registry. Rejects with `unavailable` if none responds. */
+export async function registeredProcesses(place: ClusterPlace): Promise<ProcessRow[]> {
+  const { registries, collector, key } = place;
+  const failures: string[] = [];
+  for (const registry of registries) {
+    try {
+      const { services } = await ask<{ services: Record<string, Instance[]> }>({
+        ...addressIn(registry),
+        ...{ key, waitMs, path: '/v1/services' },
+      });
+      const rows = Object.entries(services).flatMap(([service, instances]) =>
+        service === coordinator ? [] : instances.map((instance) => rowOf(service, instance)),
+      );
+      return [
+        serverRow('registry', registry),
+        ...rows.sort((a, b) => a.instance.localeCompare(b.instance, 'en', { numeric: true })),
+        ...(collector === undefined ? [] : [await collectorRow(collector, key)]),
+      ];
+    } catch (error) {
+      failures.push(`${registry} (${describeError(error)})`);
+    }
+  }
+  throw new HoldfastError('unavailable', `No registry responds: ${failures.join(', ')}.`);
+}
+
+/** The console's token. It is the same at every start, and reveals nothing of the key. */
+export function consoleTokenOf(clusterKey: string): string {
+  return createHmac('sha256', clusterKey).update('console').digest('base64url').slice(0, 32);
+}
+
+function rowOf(service: string, instance: Instance): ProcessRow {
+  const { id, incarnation, host, port, state, weight, zone, metadata } = instance;
+  const startMs = startOf(incarnation);
+  return {
+    ...{ role: service === 'gateway' ? service : 'service', service, instance: id, pid: null },
+    ...{ host, port, incarnation, state, zone: zone ?? null, weight: weight === 1 ? null : weight },
+    ...{ restarts: 0, since: startMs === undefined ? '' : new Date(startMs).toISOString(), problem: null },
+    ...((metadata?.external ?? metadata?.probed) !== undefined && { external: true }),
+  };
+}
+
+/** The registry and the collector do not register. */
+function serverRow(role: 'registry' | 'collector', url: string): ProcessRow {
+  const instance = { id: role, incarnation: '', ...addressIn(url), state: 'ready', weight: 1 } as const;
+  return { ...rowOf(role, instance), role };
+}
+
+async function collectorRow(url: string, key: string): Promise<ProcessRow> {
+  const row = serverRow('collector', url);
+  return ask({ ...addressIn(url), key, waitMs, path: '/ready' }).then(
+    () => row,
+    (error: unknown) => ({ ...row, state: 'stopped', problem: describeError(error) }),
+  );
+}
+
+function addressIn(url: string): { readonly host: string; readonly port: number } {
+  const { hostname, port } = new URL(url);
+  return must(readAddress(`${hostname}:${port || 80}`), 'the address in a URL');
+}

@@ -1,0 +1,152 @@
+import type { Fault } from '../../foundation/host/index.ts';
+import { authorityOf } from '../../foundation/std/index.ts';
+import type { ProcessSpec } from '../topology/index.ts';
+
+/** The protocol between `up` and the other commands: JSON over HTTP on loopback, with the cluster key. */
+
+/**
+ * The states that a process reports. `ejected`: it is healthy, but an operator took it out of load balancing.
+ */
+export const reportedStates = ['starting', 'ready', 'ejected', 'draining'] as const;
+export type ReportedState = (typeof reportedStates)[number];
+export type ProcessState = ReportedState | 'stopped' | 'paused' | 'backing-off';
+
+/** One row of `holdfast ps`, and of `ps --json`. */
+export interface ProcessRow {
+  /** `service`, or which of the platform's own servers it is. */
+  readonly role: ProcessSpec['role'];
+  readonly service: string;
+  readonly instance: string;
+  /** Null if it does not run, or if the row comes from a registry. */
+  readonly pid: number | null;
+  /** Set only in rows that come from a registry. */
+  readonly host?: string;
+  readonly incarnation?: string;
+  readonly port: number;
+  /** Where it runs, and its share of the traffic; null where the topology does not say. */
+  readonly zone: string | null;
+  readonly weight: number | null;
+  readonly state: ProcessState;
+  /** How often it was started again. */
+  readonly restarts: number;
+  /** Since when it is in this state: ISO 8601, UTC. From a registry: its start, or empty. */
+  readonly since: string;
+  /** Why it does not run, or ran into trouble before; null when there is nothing to say. */
+  readonly problem: string | null;
+  /** Set for a `command` service, which has none of Holdfast's endpoints. */
+  readonly external?: boolean;
+}
+
+/** Whether a process runs, and so may respond to requests. */
+export const isRunning = ({ pid, host, state }: ProcessRow): boolean =>
+  pid !== null || (host !== undefined && state !== 'stopped');
+
+/** `http://127.0.0.1:8080` */
+export const urlOf = ({ host = '127.0.0.1', port }: Pick<ProcessRow, 'host' | 'port'>): string =>
+  `http://${authorityOf({ host, port })}`;
+
+export interface ProcessList {
+  readonly id: string;
+  readonly pid: number;
+  readonly startedAt: string;
+  readonly config: string;
+  /** `up` is shutting down. */
+  readonly draining: boolean;
+  /** The address of the console, with its token; null without one. */
+  readonly console: string | null;
+  readonly processes: readonly ProcessRow[];
+  /** The latest events, in order. Drills report their own actions separately. */
+  readonly events: readonly ProcessEvent[];
+}
+
+/** An operator's action, from any client, or an unrequested exit of a process. */
+export interface ProcessEvent {
+  /** Milliseconds since the Unix epoch. */
+  readonly atMs: number;
+  readonly kind: 'action' | 'died';
+  /** `kill echo-a-1` */
+  readonly text: string;
+}
+
+export const actions = ['stop', 'start', 'restart', 'kill', 'pause', 'resume', 'eject', 'restore'] as const;
+export type Action = (typeof actions)[number];
+
+export interface ActRequest {
+  readonly action: Action;
+  /** Services or instances. */
+  readonly names: readonly string[];
+}
+
+export interface ActResult {
+  readonly instance: string;
+  readonly ok: boolean;
+  /** One sentence. */
+  readonly text: string;
+  /** The command that undoes it, or what stands in its way: `npx holdfast resume echo-a-1`. */
+  readonly undo?: string | undefined;
+}
+
+export interface ActResponse {
+  readonly results: readonly ActResult[];
+}
+
+export interface DownResponse {
+  readonly stopped: number;
+  readonly tookMs: number;
+}
+
+/** A running system and its drills. */
+export interface SystemRow {
+  readonly name: string;
+  /** One line; null when it says nothing. */
+  readonly summary: string | null;
+  readonly services: readonly string[];
+  readonly drills: readonly { readonly name: string; readonly summary: string }[];
+}
+
+export interface SystemList {
+  readonly systems: readonly SystemRow[];
+  /** Why faults may not be injected here, or null if they may. */
+  readonly refusal: string | null;
+}
+
+/** The client holds the drill as long as the response is open. When it closes, all faults are removed. */
+export interface DrillRequest {
+  readonly drill: string;
+  readonly system: string;
+}
+
+/** Faults by instance. A plan replaces all active faults. */
+export type FaultPlan = Readonly<Record<string, readonly Fault[]>>;
+
+/** `healed`: all processes are ready again and have no fault. */
+export interface HealResponse {
+  readonly healed: boolean;
+}
+
+export interface StopResponse extends HealResponse {
+  /** Which drill was stopped; null when there was none. */
+  readonly stopped: DrillRequest | null;
+}
+
+/** Paths of the control server. */
+export const paths = {
+  processes: '/v1/processes',
+  systems: '/v1/systems',
+  act: '/v1/act',
+  down: '/v1/down',
+  /** POST: a DrillRequest. */
+  drill: '/v1/drill',
+  /** POST: a DrillRequest. `up` runs it as `holdfast drill` does, and responds once it has begun. */
+  drillStart: '/v1/drill/start',
+  /**
+   * POST: a DrillEvent from the drill's client. GET: all events of the current or last drill, then new ones.
+   */
+  drillEvents: '/v1/drill/events',
+  /** POST: an ActRequest, refused once the drill is over. */
+  drillAct: '/v1/drill/act',
+  /** POST: a FaultPlan. */
+  drillFaults: '/v1/drill/faults',
+  drillHeal: '/v1/drill/heal',
+  drillStop: '/v1/drill/stop',
+} as const;

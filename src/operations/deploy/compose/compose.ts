@@ -1,0 +1,151 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { defaults } from '../limits.ts';
+import type { Deployment, Workload } from '../plan.ts';
+import { header, yamlText } from '../yaml.ts';
+import {
+  after,
+  bash,
+  type Container,
+  confined,
+  healthcheck,
+  literal,
+  type Part,
+  secretsVolume,
+} from './container.ts';
+import { elkPart, withLogstash } from './elk.ts';
+import { postgresPart, postgresUrl } from './postgres.ts';
+import { clusterNodes, redisClusterPart, redisUrls, registryNode, registryRedisPart } from './redis.ts';
+
+const makeSecrets = `
+cd /data
+for name in cluster-key postgres-password database-password redis-password; do
+  if [ -s $name ]; then continue; fi
+  od -An -N32 -tx1 /dev/urandom | tr -d ' \\n' > new
+  sync new && mv new $name && sync .
+done
+`;
+
+/** Bash starts much faster than Node, and every container is checked every few seconds. */
+function check(path: string | undefined): object {
+  const connect = 'exec 3<>/dev/tcp/$HOST/$PORT';
+  if (path === undefined) return healthcheck(connect);
+  const escaped = path.replace(/["$`\\]/g, encodeURIComponent);
+  return healthcheck(`${connect}
+printf "GET %s HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n" "${escaped}" >&3
+read -r _ status _ <&3
+[ $status -lt 400 ]
+`);
+}
+
+/** Returns the text of a Compose file. Throws `failed_precondition` if two containers would share a name. */
+export function renderCompose(deployment: Deployment, image: string): string {
+  const { name, workloads } = deployment;
+  const databases = workloads.flatMap((each) => (each.postgresVariable ? each.name : []));
+  const onRedis = workloads.filter((each) => each.redisVariable).map(({ spec }) => spec.role);
+  const parts = [
+    appPart(deployment, image),
+    ...(databases.length > 0 ? [postgresPart(databases)] : []),
+    ...(onRedis.includes('registry') ? [registryRedisPart()] : []),
+    ...(onRedis.some((role) => role !== 'registry') ? [redisClusterPart()] : []),
+    ...(workloads.some(({ spec }) => spec.role === 'collector') ? [elkPart()] : []),
+  ];
+  const containers = parts.flatMap((part) => Object.entries(part.containers));
+  const names = containers.map(([container]) => container);
+  const clash = names.find((each, index) => names.indexOf(each) !== index);
+  if (clash !== undefined) {
+    const text = `Compose needs the name ${clash} for a database: give the service another name.`;
+    throw new HoldfastError('failed_precondition', text);
+  }
+  const volumes = containers.flatMap(([, each]) =>
+    (each.volumes ?? []).flatMap((mount) => /^\w[\w-]*/.exec(mount) ?? []),
+  );
+  const file = {
+    name,
+    ...Object.assign({}, ...parts.map(({ fragments }) => fragments)),
+    services: Object.fromEntries(containers),
+    volumes: Object.fromEntries(volumes.map((volume) => [volume, {}])),
+  };
+  return `${header('compose')}# Start it with: docker compose up --build\n${yamlText(file, true)}`;
+}
+
+function appPart({ workloads }: Deployment, image: string): Part {
+  const shared = {
+    image,
+    pull_policy: 'never',
+    ...confined(),
+    stop_grace_period: `${defaults.stopGraceS}s`,
+    healthcheck: check('/ready'),
+  };
+  const { HOST, HOLDFAST_REGISTRY, HOLDFAST_COLLECTOR } = workloads[0]?.env ?? {};
+  const variables: Record<string, string | undefined> = {
+    ...{ HOST, HOLDFAST_REGISTRY, HOLDFAST_COLLECTOR, DATA_DIR: '' },
+    HOLDFAST_SECRETS: '/secrets',
+    CLUSTER_KEY: '{secret:cluster-key}',
+    // The project's network is a bridge inside one machine.
+    HOLDFAST_TRUSTED_NETWORK: 'true',
+  };
+  const servers = workloads.flatMap(({ spec }) =>
+    /^(registry|collector)$/.test(spec.role) ? spec.role : [],
+  );
+  const containers = workloads.flatMap((workload) =>
+    workload.instances.map((instance) => {
+      const own = Object.entries(variablesOf(workload, instance));
+      const environment = {
+        '<<': variables,
+        ...Object.fromEntries(own.filter(([name, value]) => variables[name] !== value)),
+      };
+      return [instance, { '<<': shared, ...containerOf(workload, instance, servers), environment }];
+    }),
+  );
+  const secrets = {
+    // The one image is built here, since every other container waits for this one.
+    build: '.',
+    image,
+    pull_policy: 'build',
+    ...confined(),
+    restart: 'no',
+    network_mode: 'none',
+    entrypoint: bash(makeSecrets),
+    healthcheck: { disable: true },
+    volumes: ['secrets:/data'],
+  };
+  return {
+    fragments: { 'x-app': shared, 'x-variables': variables },
+    containers: { secrets, ...Object.fromEntries(containers) },
+  };
+}
+
+function containerOf(workload: Workload, instance: string, servers: readonly string[]): Container {
+  const { spec, port, readyPath, volumeGiB, postgresVariable, redisVariable } = workload;
+  const command = ['holdfast', 'run', instance];
+  return {
+    command,
+    ...((spec.role === 'gateway' || spec.role === 'console') && { ports: [`127.0.0.1:${port}:${port}`] }),
+    ...(readyPath !== '/ready' && { healthcheck: check(readyPath) }),
+    volumes: [secretsVolume, ...(volumeGiB === undefined ? [] : [`${instance}:/data`])],
+    depends_on: {
+      ...after('completed_successfully', ['secrets', ...(postgresVariable ? ['postgres-setup'] : [])]),
+      ...after('healthy', servers.includes(spec.role) ? [] : servers),
+      ...after('healthy', redisVariable ? redisNodesOf(workload) : []),
+    },
+    ...(spec.role === 'collector' && withLogstash(command)),
+  };
+}
+
+const redisNodesOf = ({ spec }: Workload): readonly string[] =>
+  spec.role === 'registry' ? [registryNode] : clusterNodes;
+
+function variablesOf(workload: Workload, instance: string): Record<string, string> {
+  const { name, spec, port, instances, hasPeers, postgresVariable, redisVariable } = workload;
+  const given = (variable: string) => [variable, `\${${variable}:?${name} needs it: set it in .env}`];
+  return {
+    ...Object.fromEntries(Object.entries(workload.env).map(([key, value]) => [key, literal(value)])),
+    ...(hasPeers && {
+      HOLDFAST_ADVERTISE_HOST: instance,
+      HOLDFAST_PEERS: instances.map((each) => `${each}:${port}`).join(),
+    }),
+    ...(postgresVariable && { [postgresVariable]: postgresUrl(name) }),
+    ...(redisVariable && { [redisVariable]: redisUrls(redisNodesOf(workload)) }),
+    ...Object.fromEntries(spec.deploy?.secrets?.map(given) ?? []),
+  };
+}

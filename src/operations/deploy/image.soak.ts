@@ -1,0 +1,58 @@
+// The image of a user's project, from the packed package and the Dockerfile that `init` writes; and the
+// default command of the repository's image. Needs podman.
+
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { freePort } from '../../application/service/testing/index.ts';
+import { bin, Podman, repository, run } from './testing/podman.ts';
+import { patiently } from './testing/visit.ts';
+
+const podman = new Podman();
+const confined = ['--network=host', '--read-only', '--cap-drop=ALL'];
+const get = async (url: string) => (await fetch(url)).json();
+
+async function start(...args: string[]): Promise<string> {
+  const id = await podman.run('run', '-d', ...confined, ...args);
+  onTestFinished(async () => void (await podman.run('rm', '-fv', '-t', '0', id)), 60_000);
+  return id;
+}
+
+it('runs a service of a new project, and stops it on SIGTERM', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-project-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }), 300_000);
+  // Packing rewrites package.json for a moment, so it is done in a copy.
+  const [copy, project] = [join(folder, 'copy'), join(folder, 'shop')];
+  await run('cp', ['-a', repository, copy]);
+  await run(process.execPath, [bin, 'init', project]);
+  await run('npm', ['pack', '--pack-destination', project], { cwd: copy });
+  const tarball = readdirSync(project).find((name) => name.endsWith('.tgz'));
+  await run('npm', ['install', `./${tarball}`], { cwd: project });
+  for (const target of ['compose', 'kubernetes']) {
+    await run(join(project, 'node_modules/.bin/holdfast'), ['render', target], { cwd: project });
+  }
+  await run('docker-compose', ['--profile=elk', 'config'], { cwd: project });
+  await run('chmod', ['755', folder]);
+  await podman.build(project, 'localhost/shop:dev');
+
+  const port = await freePort();
+  const variables = [`PORT=${port}`, 'HOST=127.0.0.1', 'DATA_DIR=/data', 'HOLDFAST_REGISTRY=none'];
+  const flags = ['-v=/data', ...variables.map((each) => `-e=${each}`)];
+  const id = await start(...flags, 'localhost/shop:dev', 'holdfast', 'run', 'payments');
+  await expect.poll(() => get(`http://127.0.0.1:${port}/ready`), patiently).toEqual({ status: 'ready' });
+  const facts = await podman.run('exec', id, 'bash', '-c', 'set -- /compiled/*/*; echo $UID $#');
+  const [user, compiledFiles] = facts.split(' ').map(Number);
+  expect(user).toBe(1000);
+  expect(compiledFiles).toBeGreaterThan(500);
+  await podman.run('stop', id);
+  expect(await podman.run('inspect', '--format={{.State.ExitCode}}', id)).toBe('0');
+});
+
+it("runs a kvs replica on port 8090 by default, in the repository's image", async () => {
+  await podman.build(repository, 'localhost/holdfast:dev');
+  const id = await start('-e=HOST=127.26.8.1', 'localhost/holdfast:dev');
+  await expect.poll(() => podman.run('healthcheck', 'run', id), patiently).toBe('');
+  await fetch('http://127.26.8.1:8090/kvs/greeting', { method: 'PUT', body: '{"value":"hello"}' });
+  expect(await get('http://127.26.8.1:8090/kvs/greeting')).toMatchObject({ value: 'hello' });
+});

@@ -1,0 +1,131 @@
+import { HoldfastError, must } from '../../foundation/std/index.ts';
+import type { ProcessSpec, Topology } from '../topology/index.ts';
+import { defaults } from './limits.ts';
+
+/** A service or platform server, as Compose and Kubernetes both see it. */
+export interface Workload {
+  readonly name: string;
+  readonly spec: ProcessSpec;
+  readonly instances: readonly string[];
+  /** Every instance has its own address, so all use the same port. */
+  readonly port: number;
+  /** Whether its instances are given each other's addresses, which therefore have to be stable. */
+  readonly hasPeers: boolean;
+  readonly volumeGiB: number | undefined;
+  /** The variables that `holdfast run` expects to hold the URLs of PostgreSQL and of Redis. */
+  readonly postgresVariable: string | undefined;
+  readonly redisVariable: string | undefined;
+  /** Undefined for a command without a health path: only its port can be checked. */
+  readonly readyPath: string | undefined;
+  /** Its variables besides secrets and its own addresses. */
+  readonly env: Readonly<Record<string, string>>;
+}
+
+export interface Deployment {
+  /** A DNS label: the Compose project, and the Kubernetes namespace. */
+  readonly name: string;
+  readonly workloads: readonly Workload[];
+}
+
+/** The first instance of each service that would use SQLite if it declares a database. */
+export function unknownStorage({ processes }: Topology): ProcessSpec[] {
+  return [...Map.groupBy(processes, ({ service }) => service).values()]
+    .flatMap((specs) => specs[0] ?? [])
+    .filter((spec) => spec.role === 'service' && !hasVariable(spec, 'DATABASE_URL'));
+}
+
+/**
+ * Plans a deployment. `onSqlite` names those of `unknownStorage` that declare a database. Throws
+ * `failed_precondition`, with one line for each service that cannot run on several machines.
+ */
+export function planDeployment(
+  topology: Topology,
+  name: string,
+  onSqlite: readonly string[] = [],
+): Deployment {
+  const groups = [...Map.groupBy(topology.processes, ({ service }) => service).values()];
+  const workloads = groups.map((specs) => workloadOf(specs, topology, onSqlite));
+  const problems = workloads.flatMap((workload) => problemOf(workload, onSqlite) ?? []);
+  if (problems.length > 0) throw new HoldfastError('failed_precondition', problems.join('\n'));
+  return { name, workloads };
+}
+
+function workloadOf(
+  specs: readonly ProcessSpec[],
+  topology: Topology,
+  onSqlite: readonly string[],
+): Workload {
+  const spec = must(specs[0], 'an instance');
+  const { role, service: name, program } = spec;
+  const port = portOf(spec);
+  const keepsFiles = role === 'collector' || onSqlite.includes(name) || uses(spec, 'data');
+  const volumeGiB = spec.deploy?.volumeGiB ?? (keepsFiles ? defaults.volumeGiB : undefined);
+  const coordinates = role === 'gateway' && topology.gateway.routes.some((route) => route.transaction);
+  const engineVariable = (engine: string, isNeeded: boolean, own: string): string | undefined => {
+    if (uses(spec, engine)) return `HOLDFAST_${engine.toUpperCase()}`;
+    return isNeeded && !hasVariable(spec, own) ? own : undefined;
+  };
+  const addressOf = (server: ProcessSpec['role']): string | undefined => {
+    const found = topology.processes.find((each) => each.role === server);
+    return found && `${server}:${portOf(found)}`;
+  };
+  const [registry, collector, gateway] = [
+    addressOf('registry'),
+    addressOf('collector'),
+    addressOf('gateway'),
+  ];
+  return {
+    name,
+    spec,
+    instances: specs.map(({ instance }) => instance),
+    port,
+    hasPeers: uses(spec, 'addresses'),
+    volumeGiB,
+    postgresVariable: engineVariable('postgres', coordinates, 'DATABASE_URL'),
+    redisVariable: engineVariable('redis', role === 'registry', 'REDIS_URL'),
+    readyPath: program?.command === undefined ? '/ready' : program.health,
+    env: {
+      HOST: '0.0.0.0',
+      PORT: String(port),
+      // An empty value hides the image's, so that a write without a volume fails instead of being lost.
+      DATA_DIR: volumeGiB === undefined ? '' : '/data',
+      HOLDFAST_REGISTRY: registry === undefined ? 'none' : `http://${registry}`,
+      ...(collector !== undefined && { HOLDFAST_COLLECTOR: `http://${collector}` }),
+      ...(uses(spec, 'gateway') && { HOLDFAST_GATEWAY: gateway ?? '' }),
+    },
+  };
+}
+
+function problemOf(workload: Workload, onSqlite: readonly string[]): string | undefined {
+  const { name, spec, instances, volumeGiB, hasPeers } = workload;
+  const { instancesMax } = spec.deploy ?? {};
+  const count = Math.max(instances.length, instancesMax ?? 1);
+  const apart = 'but machines share no files';
+  if (count > 1 && onSqlite.includes(name)) {
+    const remedy = "Give it env: { DATABASE_URL: '{postgres}' }, or run one instance.";
+    return `${count} instances of ${name} would share a SQLite database, ${apart}. ${remedy}`;
+  }
+  if (count > 1 && uses(spec, 'data')) {
+    const remedy = 'Keep that data in a database, or run one instance.';
+    return `${count} instances of ${name} would share the folder {data}, ${apart}. ${remedy}`;
+  }
+  if (instancesMax === undefined) return undefined;
+  if (volumeGiB !== undefined || hasPeers) {
+    return `${name} has a volume or a fixed list of peers, so it cannot be scaled: remove instancesMax.`;
+  }
+  return instancesMax < instances.length
+    ? `${name} has ${instances.length} instances, more than its instancesMax of ${instancesMax}.`
+    : undefined;
+}
+
+const portOf = ({ port }: ProcessSpec): number => port || defaults.port;
+
+const variablesOf = (spec: ProcessSpec): ProcessSpec['env'] => ({ ...spec.env, ...spec.deploy?.env });
+
+function uses(spec: ProcessSpec, placeholder: string): boolean {
+  return Object.values(variablesOf(spec)).some((value) => value.includes(`{${placeholder}}`));
+}
+
+function hasVariable(spec: ProcessSpec, name: string): boolean {
+  return Boolean(variablesOf(spec)[name]) || spec.deploy?.secrets?.includes(name) === true;
+}

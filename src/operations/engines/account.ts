@@ -1,0 +1,37 @@
+import { spawnSync } from 'node:child_process';
+import { HoldfastError } from '../../foundation/std/index.ts';
+
+/** How the engines' programs are started: PostgreSQL refuses to run as root. */
+export interface Account {
+  /** The user to switch to, who must own the data. */
+  readonly owner?: { readonly uid: number; readonly gid: number };
+  /** A command to put before the program. */
+  readonly prefix: readonly string[];
+}
+
+/**
+ * Root switches to the user `postgres`, or else `nobody`. If that user cannot reach one of the paths, as
+ * under /root, the programs only appear to be that user, in a user namespace. Throws `failed_precondition`
+ * if that is not possible either.
+ */
+export function chooseAccount(paths: readonly string[]): Account {
+  if (process.getuid?.() !== 0) return { prefix: [] };
+  const id = (flag: string, name: string): number =>
+    Number.parseInt(spawnSync('id', [flag, name], { encoding: 'utf8' }).stdout, 10);
+  const name = id('-u', 'postgres') > 0 ? 'postgres' : 'nobody';
+  const owner = { uid: id('-u', name), gid: id('-g', name) };
+  if (!(owner.uid > 0)) {
+    const text =
+      'PostgreSQL does not run as root, and there is no user postgres. Run this as another user.';
+    throw new HoldfastError('failed_precondition', text);
+  }
+  const hidden = paths.find((path) => spawnSync('test', ['-x', path], owner).status !== 0);
+  if (hidden === undefined) return { owner, prefix: [] };
+  const options = ['--user', `--map-user=${owner.uid}`, `--map-group=${owner.gid}`];
+  if (spawnSync('unshare', [...options, 'true']).status === 0) return { prefix: ['unshare', ...options] };
+  throw new HoldfastError(
+    'failed_precondition',
+    `The engines do not run as root, and the user ${name} cannot reach ${hidden}. ` +
+      'Run this as another user, or choose a folder such as --data /var/tmp/holdfast.',
+  );
+}

@@ -1,0 +1,88 @@
+import { randomBytes, randomInt } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import * as z from 'zod';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { EngineName } from '../topology/index.ts';
+import { limits } from './limits.ts';
+
+export const loopback = '127.0.0.1';
+
+/** An engine, or the store that PostgreSQL's failover depends on. */
+export type NodeKind = EngineName | 'etcd';
+
+const port = z.int().min(1).max(65_535);
+const schema = z.object({
+  version: z.literal(1),
+  password: z.string().regex(/^\w+$/),
+  postgres: z.array(z.object({ port, api: port })).length(limits.postgresNodes),
+  etcd: z.array(z.object({ port, peer: port })).length(1),
+  redis: z.array(z.object({ port, bus: port })).length(limits.redisNodes),
+});
+
+/** The ports and the password of the engines. They never change, since the nodes store them in their data. */
+export type Layout = z.infer<typeof schema>;
+
+export const enginesFolder = (dataFolder: string): string => join(dataFolder, 'engines');
+const layoutFile = (dataFolder: string): string => join(enginesFolder(dataFolder), 'layout.json');
+export const nodeName = (engine: NodeKind, index: number): string => `${engine}-${index + 1}`;
+
+/** Throws `failed_precondition` if the file is missing or damaged. */
+export function readLayout(dataFolder: string): Layout {
+  const file = layoutFile(dataFolder);
+  try {
+    return schema.parse(JSON.parse(readFileSync(file, 'utf8')));
+  } catch (cause) {
+    const remedy = `Restore it, or remove ${enginesFolder(dataFolder)} to start with empty engines.`;
+    throw new HoldfastError('failed_precondition', `${file} is missing or damaged. ${remedy}`, { cause });
+  }
+}
+
+/** Reads the layout, or makes one on the first start. `reserved` are the topology's own ports. */
+export async function openLayout(dataFolder: string, reserved: readonly number[]): Promise<Layout> {
+  const folder = enginesFolder(dataFolder);
+  const file = layoutFile(dataFolder);
+  const hasData = (engine: EngineName): boolean => existsSync(join(folder, nodeName(engine, 0)));
+  if (existsSync(file) || hasData('postgres') || hasData('redis')) return readLayout(dataFolder);
+  const taken = new Set(reserved);
+  const password = randomBytes(24).toString('hex');
+  const etcd = [{ port: await freePort(taken), peer: await freePort(taken) }];
+  const layout: Layout = { version: 1, password, etcd, postgres: [], redis: [] };
+  while (layout.postgres.length < limits.postgresNodes) {
+    layout.postgres.push({ port: await freePort(taken), api: await freePort(taken) });
+  }
+  while (layout.redis.length < limits.redisNodes) {
+    const port = await freePort(taken);
+    layout.redis.push({ port, bus: port + limits.busPortOffset });
+  }
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(`${file}.new`, `${JSON.stringify(layout, null, 2)}\n`, { mode: 0o600, flush: true });
+  renameSync(`${file}.new`, file);
+  return layout;
+}
+
+/** The value of an engine's placeholder. Each service has a PostgreSQL database of its own name. */
+export function engineUrl(layout: Layout, engine: EngineName, service: string): string {
+  const addresses = layout[engine].map(({ port }) => `${loopback}:${port}`);
+  if (engine === 'postgres') return `postgres://postgres:${layout.password}@${addresses.join()}/${service}`;
+  return addresses.map((address) => `redis://:${layout.password}@${address}`).join();
+}
+
+async function freePort(taken: Set<number>): Promise<number> {
+  for (let tries = 0; tries < limits.portTriesMax; tries++) {
+    const port = randomInt(limits.portMin, limits.portMax + 1);
+    const pair = [port, port + limits.busPortOffset];
+    if (pair.some((each) => taken.has(each))) continue;
+    taken.add(port);
+    if ((await Promise.all(pair.map(isFree))).every(Boolean)) return port;
+  }
+  throw new HoldfastError('unavailable', `No port from ${limits.portMin} to ${limits.portMax} is free.`);
+}
+
+function isFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen({ host: loopback, port, exclusive: true }, () => server.close(() => resolve(true)));
+  });
+}

@@ -1,0 +1,52 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { EngineName } from '../topology/index.ts';
+
+/** Absolute paths. Those of an engine that is not needed are empty. */
+export interface Programs {
+  readonly postgresFolder: string;
+  readonly patroni: string;
+  readonly etcd: string;
+  readonly redis: string;
+}
+
+/** Finds the programs of these engines. Throws one `failed_precondition` that names all that are missing. */
+export function findPrograms(engines: readonly EngineName[], path: string): Programs {
+  if (process.platform === 'win32') {
+    throw new HoldfastError('failed_precondition', '--engines does not run on Windows. Use WSL.');
+  }
+  const folders = path.split(delimiter).flatMap((folder) => (folder === '' ? [] : resolve(folder)));
+  // Debian and Red Hat keep PostgreSQL's server programs out of PATH.
+  const packaged = globSync(['/usr/lib/postgresql/*/bin', '/usr/pgsql-*/bin']).sort((one, other) =>
+    other.localeCompare(one, 'en', { numeric: true }),
+  );
+  const missing: [what: string, packages: string][] = [];
+  const find = (engine: EngineName, name: string, packages: string, more: string[] = []): string => {
+    if (!engines.includes(engine)) return '';
+    const found = [...folders, ...more]
+      .map((folder) => join(folder, name))
+      .find((file) => existsSync(file));
+    if (found === undefined) missing.push([name, packages]);
+    return found ?? '';
+  };
+  const initdb = find('postgres', 'initdb', 'postgresql', packaged);
+  const patroni = find('postgres', 'patroni', 'patroni python3-etcd');
+  const etcd = find('postgres', 'etcd', 'etcd-server');
+  const redis = find('redis', 'redis-server', 'redis-server');
+  if (patroni !== '' && lacksEtcdClient(patroni)) missing.push(["Patroni's etcd client", 'python3-etcd']);
+  if (missing.length > 0) {
+    const names = new Intl.ListFormat('en').format(missing.map(([what]) => what));
+    const install = `sudo apt-get install ${missing.map(([, packages]) => packages).join(' ')}`;
+    const text = `--engines cannot find ${names}. On Debian or Ubuntu: ${install}`;
+    throw new HoldfastError('failed_precondition', text);
+  }
+  return { postgresFolder: initdb && dirname(realpathSync(initdb)), patroni, etcd, redis };
+}
+
+function lacksEtcdClient(patroni: string): boolean {
+  const python = /^#! ?(\/\S*python[\d.]*)\s/.exec(readFileSync(patroni, 'latin1'))?.[1];
+  if (python === undefined) return false;
+  return spawnSync(python, ['-c', 'import etcd'], { stdio: 'ignore' }).status !== 0;
+}

@@ -1,0 +1,163 @@
+import { fileURLToPath } from 'node:url';
+import type { Config, Service, ServiceOf, ServiceOverride, System } from './config.ts';
+import { withContractRoutes } from './contracts.ts';
+import type { SystemDrill } from './drill.ts';
+import type { Route } from './gateway.ts';
+import type { DataPath } from './problem.ts';
+
+/** A service that runs the default export of a file, made with `defineService`. */
+export interface ModuleService extends ServiceOverride, Pick<Service, 'api'> {
+  /** The file, relative to the config: `./orders.ts`. */
+  readonly module: string | URL;
+  readonly command?: undefined;
+}
+
+/** Any program that serves HTTP on the port in `PORT`. It is health-checked and registered on its behalf. */
+export interface CommandService extends ServiceOverride {
+  /** A shell command, run in the config's folder: `node dist/server.js`. */
+  readonly command: string;
+  /** A path that responds 2xx or 3xx when it is healthy. By default any status below 500 for `/` counts. */
+  readonly health?: string | undefined;
+  /** Globs of the files that restart it under `up --watch`. By default they follow from the command. */
+  readonly watch?: readonly string[] | undefined;
+  readonly module?: undefined;
+}
+
+/** A service that the config lists directly, without a system. It takes free ports unless it names some. */
+export type AppService = ModuleService | CommandService;
+
+/** The contents of `holdfast.config.ts`. */
+export interface AppConfig<Systems extends readonly System[] = readonly [], Name extends string = string>
+  extends Omit<Config, 'systems' | 'services' | 'gateway'> {
+  readonly systems?: Systems | undefined;
+  /** The application's own services, and overrides for those of the systems. */
+  readonly services?:
+    | {
+        readonly [Each in Name]?:
+          | (Each extends ServiceOf<Systems[number]> ? ServiceOverride : AppService)
+          | undefined;
+      }
+    | undefined;
+  /** Routes to the application's own services. By default `/<name>` leads to each without `api`. */
+  readonly routes?: readonly Route<NoInfer<Name>>[] | undefined;
+  /** Clients for drills of the application's own services. By default they request each health path. */
+  readonly drill?: SystemDrill<NoInfer<Name>> | undefined;
+  /** Command lines that `up` suggests, as in a system. By default they request each health path. */
+  readonly try?: System['try'];
+  readonly gateway?: Config<readonly [...Systems, System<NoInfer<Name>>]>['gateway'];
+}
+
+/**
+ * Describes the topology of `holdfast.config.ts`. The argument is returned unchanged, and checked on loading.
+ *
+ * @example
+ * export default defineConfig({
+ *   services: { orders: { module: './orders.ts', instances: 2 }, legacy: { command: 'node app.js' } },
+ * });
+ */
+export function defineConfig<
+  const Systems extends readonly System[] = readonly [],
+  Name extends string = ServiceOf<Systems[number]>,
+>(config: AppConfig<Systems, Name>): AppConfig<Systems, Name> & WithSystems<Systems> {
+  return config as AppConfig<Systems, Name> & WithSystems<Systems>;
+}
+
+type WithSystems<Systems> = Systems extends readonly [] ? unknown : { readonly systems: Systems };
+
+/** A config of any systems and services. */
+export type AnyConfig = AppConfig<readonly System[], string>;
+
+/** A service as the layout sees it. */
+export interface PlannedService extends Service {
+  readonly program?: Program | undefined;
+}
+
+/** The program of a runner: `src/servers/module` takes the first kind, `src/servers/command` the second. */
+export type Program =
+  | { readonly module: string; readonly command?: undefined }
+  | Pick<CommandService, 'command' | 'health' | 'watch' | 'module'>;
+
+const runners = {
+  module: new URL('../../servers/module/main.ts', import.meta.url),
+  command: new URL('../../servers/command/main.ts', import.meta.url),
+};
+
+export interface Expanded {
+  readonly config: Config;
+  /** Maps a path in the expanded config to the path that the user wrote. */
+  writtenPath(path: DataPath): DataPath;
+}
+
+/** Turns the services that a config lists directly into one more system, called `app`. */
+export function expandApp(written: AnyConfig): Expanded {
+  const { config, writtenPath } = withApp(written);
+  const systems = config.systems.map(withContractRoutes);
+  return {
+    config: { ...config, systems },
+    writtenPath(path) {
+      const [root, index, key, position] = path as readonly [unknown, number, unknown, number];
+      const isAdded = root === 'systems' && key === 'routes' && !config.systems[index]?.routes?.[position];
+      const service = isAdded ? systems[index]?.routes?.[position]?.service : undefined;
+      return writtenPath(service === undefined ? path : ['systems', index, 'services', service, 'api']);
+    },
+  };
+}
+
+function withApp(config: AnyConfig): Expanded {
+  const { systems = [], services = {}, routes, drill, try: tries, ...rest } = config;
+  const entries = Object.entries(services);
+  const own = entries.filter((entry): entry is [string, AppService] => isAppService(entry[1]));
+  const overrides = Object.fromEntries(entries.filter(([, service]) => !isAppService(service)));
+  if (own.length === 0) return { config: { ...rest, systems, services }, writtenPath: (path) => path };
+  let name = 'app';
+  while (systems.some((system) => system.name === name)) name = `my-${name}`;
+  // A service with a contract exposes only its operations, and its health for the default drill.
+  const defaults = own.map(([service, options]): Route => {
+    if (options.command !== undefined || options.api === undefined)
+      return { prefix: `/${service}`, service };
+    return { prefix: `/_services/${service}`, path: '/health', service };
+  });
+  const routed = routes ?? defaults;
+  const probes = own.map(([name, service]) => ({
+    service: name,
+    prefix: routed.find((route) => route.service === name && (routes === undefined || isPlain(route)))
+      ?.prefix,
+    health: service.command === undefined ? '/health' : service.health,
+  }));
+  const app: System = {
+    name,
+    summary: 'the services that the config lists',
+    services: Object.fromEntries(own.map(([name, service]) => [name, planned(service)])),
+    routes: routed,
+    drill: drill ?? { clients: async () => (await import('./health-drill.ts')).healthDrill(probes) },
+    try:
+      tries ??
+      probes.slice(0, 5).flatMap(({ prefix, health = '/' }) => {
+        return prefix === undefined ? [] : `curl {gateway}${prefix.replace(/\/$/, '')}${health}`;
+      }),
+  };
+  return {
+    config: { ...rest, systems: [...systems, app], services: overrides },
+    writtenPath: (path) => (path[0] === 'systems' && path[1] === systems.length ? path.slice(2) : path),
+  };
+}
+
+export function isAppService(service: object | undefined): service is AppService {
+  const { module, command } = (service ?? {}) as Partial<Record<'module' | 'command', unknown>>;
+  return module !== undefined || command !== undefined;
+}
+
+/** Whether a route passes every request under its prefix on, with no conditions. */
+function isPlain(route: Route): boolean {
+  return Object.keys(route).every((key) => key === 'prefix' || key === 'service');
+}
+
+function planned(service: AppService): PlannedService {
+  const port = service.port ?? (service.ports === undefined ? 0 : undefined);
+  if (service.command !== undefined) {
+    const { command, health, watch } = service;
+    return { ...service, port, main: runners.command, program: { command, health, watch } };
+  }
+  const module = service.module instanceof URL ? fileURLToPath(service.module) : service.module;
+  return { ...service, port, main: runners.module, program: { module } };
+}

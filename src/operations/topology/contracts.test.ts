@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import { z } from 'zod';
+import { defineApi } from '../../application/api/index.ts';
+import { resolveTopology } from './index.ts';
+
+const api = defineApi('orders', {
+  place: { http: 'POST /orders', auth: 'required', input: z.string(), idempotencyKey: (id) => id },
+  list: { http: 'GET /orders' },
+  purge: {},
+});
+const gateway = { auth: { service: 'orders' } };
+const services = { orders: { module: './orders.ts', api } };
+const place = { path: '/orders', methods: ['POST'], service: 'orders', idempotent: true, auth: 'required' };
+const list = { path: '/orders', methods: ['GET'], service: 'orders', idempotent: true };
+
+it('routes the public operations of a contract, and its health', () => {
+  const health = { prefix: '/_services/orders', path: '/health', service: 'orders' };
+  expect(resolveTopology({ services, gateway }).gateway.routes).toEqual([health, place, list]);
+  const main = new URL('file:///main.ts');
+  const systems = [{ name: 'shop', services: { orders: { main, port: 0, api } } }];
+  expect(resolveTopology({ systems, gateway }).gateway.routes).toEqual([place, list]);
+});
+
+it('lets a written route add terms to an operation', () => {
+  const routes = [{ path: '/orders', methods: ['POST'], service: 'orders', rateLimit: { perS: 5 } }];
+  const merged = { ...place, rateLimit: { perS: 5 } };
+  expect(resolveTopology({ services, gateway, routes }).gateway.routes).toEqual([merged, list]);
+});
+
+it('reports a mistake at the contract', () => {
+  expect(() => resolveTopology({ services })).toThrow(/^services.orders.api: .*who issues the tokens/);
+  expect(() => resolveTopology({ services: { shop: services.orders } })).toThrow(/shop.api: .*of orders/);
+  const wrong = { orders: { module: './orders.ts', api: {} as never } };
+  expect(() => resolveTopology({ services: wrong })).toThrow('defineApi');
+});

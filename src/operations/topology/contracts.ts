@@ -1,0 +1,36 @@
+import type { Api } from '../../application/api/index.ts';
+import type { System } from './config.ts';
+import type { Route } from './gateway.ts';
+
+/** Returns the contracts that a system's services name. */
+export function apisOf({ services }: System): Api[] {
+  return Object.values(services).flatMap(({ api }) => api ?? []);
+}
+
+/**
+ * Appends a route for each public operation. A written route with the same service, path and method keeps its
+ * place and inherits the operation's terms, so it can add a rate limit or CORS.
+ */
+export function withContractRoutes(system: System): System {
+  const routes = [...(system.routes ?? [])];
+  for (const [service, { api }] of Object.entries(system.services)) {
+    for (const { method, path, isPublic, isRetryable, operation } of api?.bindings ?? []) {
+      if (!isPublic) continue;
+      const { auth } = operation;
+      const route: Route = {
+        path,
+        methods: [method],
+        service,
+        idempotent: isRetryable,
+        ...(auth && { auth }),
+      };
+      const index = routes.findIndex(
+        (each) =>
+          each.service === service && !each.prefix && each.path === path && each.methods?.join() === method,
+      );
+      if (index < 0) routes.push(route);
+      else routes[index] = { ...route, ...routes[index] } as Route;
+    }
+  }
+  return apisOf(system).length === 0 ? system : { ...system, routes };
+}

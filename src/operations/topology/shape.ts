@@ -1,0 +1,107 @@
+import * as z from 'zod';
+import { didYouMean } from '../../foundation/std/index.ts';
+import { type DataPath, type Problem, show } from './problem.ts';
+
+/** Building blocks for config schemas: zod schemas with custom error messages and metadata for editors. */
+
+/** The keywords that JSON Schema has for a value (draft 2020-12). */
+type JsonSchema = Readonly<Record<string, unknown>>;
+
+/** The argument of an error function. `input` is the invalid value. */
+export type Failure = { readonly input?: unknown };
+
+/** A value that is tested as a whole: `what` ends the sentence "it must be". */
+export function leaf<T>(
+  what: string,
+  test: (value: unknown) => boolean,
+  json: JsonSchema = {},
+): z.ZodType<T> {
+  const schema = z.custom<T>(test, {
+    error: ({ input }: Failure) =>
+      input === undefined ? `is missing: it must be ${what}` : `must be ${what}, not ${show(input)}`,
+  });
+  return schema.meta(json);
+}
+
+export function wholeNumber(min: number, max: number, remark = ''): z.ZodType<number> {
+  const isIn = (value: unknown): boolean =>
+    Number.isInteger(value) && (value as number) >= min && (value as number) <= max;
+  const json = { type: 'integer', minimum: min, maximum: max };
+  return leaf(`a whole number from ${min} to ${max}${remark}`, isIn, json);
+}
+
+export function numberUpTo(max: number, what: string): z.ZodType<number> {
+  const isIn = (value: unknown): boolean =>
+    Number.isFinite(value) && (value as number) > 0 && (value as number) <= max;
+  return leaf(`${what}, more than 0 and at most ${max}`, isIn, {
+    type: 'number',
+    exclusiveMinimum: 0,
+    maximum: max,
+  });
+}
+
+export function textLike(what: string, pattern: RegExp): z.ZodType<string> {
+  const test = (value: unknown): boolean => typeof value === 'string' && pattern.test(value);
+  return leaf(what, test, { type: 'string', pattern: pattern.source });
+}
+
+export function oneOf<const T extends string>(...values: readonly T[]): z.ZodType<T> {
+  const known = values.map((value) => JSON.stringify(value)).join(', ');
+  return leaf(`one of ${known}`, (value) => values.includes(value as T), { enum: values });
+}
+
+export const yesOrNo = leaf<boolean>('true or false', (value) => typeof value === 'boolean', {
+  type: 'boolean',
+});
+
+export function list<T>(what: string, item: z.ZodType<T>, lengthMax: number): z.ZodType<T[]> {
+  return z
+    .array(item, { error: ({ input }: Failure) => `must be a list of ${what}, not ${show(input)}` })
+    .max(lengthMax, { error: `can hold at most ${lengthMax} ${what}` });
+}
+
+/** An object with exactly these keys. The message of an unknown-keys issue has one line for each key. */
+export function object<Shape extends z.ZodRawShape>(what: string, shape: Shape) {
+  const known = Object.keys(shape);
+  return z.strictObject(shape, {
+    error: (issue) => {
+      if (issue.code !== 'unrecognized_keys') return `must be ${what}, not ${show(issue.input)}`;
+      const unknown = (issue as { keys?: readonly string[] }).keys ?? [];
+      return unknown.map((key) => unknownKey(key, known)).join('\n');
+    },
+  });
+}
+
+function unknownKey(key: string, known: readonly string[]): string {
+  const guess = didYouMean(key, known);
+  return guess === '' ? `is not known here. Known: ${known.join(', ')}.` : `is not known here.${guess}`;
+}
+
+export function record<T>(what: string, key: z.ZodType<string>, value: z.ZodType<T>) {
+  return z.record(key, value, {
+    error: (issue) => `must be an object of ${what}, not ${show(issue.input)}`,
+  });
+}
+
+type Issue = z.core.$ZodIssue;
+
+/** Each issue as a sentence with its path; `prefix` leads to the value that was checked. */
+export function problemsOf(issue: Issue, prefix: DataPath = []): Problem[] {
+  const path = [...prefix, ...issue.path.map((key) => (typeof key === 'number' ? key : String(key)))];
+  if (issue.code === 'unrecognized_keys') {
+    const messages = issue.message.split('\n');
+    return issue.keys.map((key, index) => ({
+      path: [...path, key],
+      atKey: true,
+      message: messages[index] ?? 'is not known here.',
+    }));
+  }
+  if (issue.code === 'invalid_key') {
+    return issue.issues.map(({ message }) => ({ path, atKey: true, message }));
+  }
+  if (issue.code === 'invalid_union') {
+    // `{ ... } or false`: what is wrong with the object says more than that it is not false.
+    return (issue.errors[0] ?? []).flatMap((inner) => problemsOf(inner, path));
+  }
+  return [{ path, message: issue.message }];
+}

@@ -1,0 +1,54 @@
+import type { Api } from '../../application/api/index.ts';
+import type { Program } from './app.ts';
+import type { DeployOptions, System, SystemCommand, SystemLoad } from './config.ts';
+import type { SystemDrill } from './drill.ts';
+import type { GatewayConfig } from './gateway.ts';
+import type { NetworkConfig } from './network.ts';
+
+/** @internal A config worked out: every process that is to run, with everything it needs to be started. */
+export interface Topology {
+  readonly production: boolean;
+  /** Undefined if the config does not set it. */
+  readonly faults: boolean | undefined;
+  /** Addresses and TLS, if the config sets any. */
+  readonly network?: NetworkConfig | undefined;
+  /** The systems that were chosen. */
+  readonly systems: readonly ResolvedSystem[];
+  /** The registry first, then the services in the order they were written, then the other servers. */
+  readonly processes: readonly ProcessSpec[];
+  /** Routes of the chosen systems, and how the gateway calls their services. */
+  readonly gateway: GatewayConfig;
+}
+
+/** @internal */
+export interface ResolvedSystem {
+  readonly name: string;
+  readonly summary: string | undefined;
+  readonly services: readonly string[];
+  /** The contracts of its services. */
+  readonly apis?: readonly Api[] | undefined;
+  readonly commands: readonly SystemCommand[];
+  readonly load: SystemLoad | undefined;
+  readonly drill: SystemDrill | undefined;
+  readonly demo: System['demo'];
+  readonly try: readonly string[];
+}
+
+/** @internal */
+export interface ProcessSpec {
+  readonly role: 'registry' | 'service' | 'gateway' | 'collector' | 'console' | 'engine';
+  readonly service: string;
+  /** Stable across restarts: `echo-a-1`; servers such as `registry` are their own instance. */
+  readonly instance: string;
+  readonly main: URL;
+  /** What `main` runs, for a service that the config lists directly. */
+  readonly program?: Program | undefined;
+  /** 0: a free port, chosen when it is started. */
+  readonly port: number;
+  /** Undefined if the config does not set it. */
+  readonly weight?: number | undefined;
+  readonly zone?: string | undefined;
+  readonly env: Readonly<Record<string, string>>;
+  readonly args: readonly string[];
+  readonly deploy?: DeployOptions | undefined;
+}

@@ -1,0 +1,15 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { StallGuard } from './stall-guard.ts';
+
+it('takes a response that arrived while this process was paused', async () => {
+  const { port1, port2 } = new MessageChannel();
+  onTestFinished(() => port1.close());
+  const guard = new StallGuard('node', nodeHost({ faultsAllowed: false }).clock, 20);
+  // After this phase of the event loop, timers come before input.
+  await new Promise(setImmediate);
+  const response = guard.run(() => new Promise((resolve) => port2.once('message', resolve)));
+  port1.postMessage('hit');
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 40);
+  expect(await response).toBe('hit');
+});

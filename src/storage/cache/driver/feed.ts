@@ -1,0 +1,148 @@
+import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import { drive, ignore, MalformedBytes, type Observe, unreachable } from '../../../foundation/std/index.ts';
+import { type Link, type LinkHost, Links } from '../../../network/link/index.ts';
+import type { Cache } from '../cache.ts';
+import { type Changed, Follower, type FollowerEffect, type FollowerEvent } from '../core/follower.ts';
+import type { FeedEvent } from '../events.ts';
+import { limits } from '../limits.ts';
+import { decodeGrant, decodeTold, encodeNumber, messageKinds } from '../wire.ts';
+
+export interface InvalidationFeedOptions {
+  readonly host: LinkHost;
+  /** This process's address, `host:port`, which identifies it to the source. */
+  readonly address: string;
+  /** The source's address. */
+  readonly source: string;
+  /** Unique for this incarnation of the process, in printable ASCII. */
+  readonly session: string;
+  readonly clusterKey?: string | undefined;
+  /** The cache, which must have no other feed. */
+  readonly cache: Pick<Cache<unknown>, 'invalidate' | 'clear' | 'trustUntil'>;
+  /** Called when these keys have changed and were evicted. `all` means that any key may have changed. */
+  readonly onInvalidated?: ((keys: Changed) => void) | undefined;
+  readonly observe?: Observe<FeedEvent> | undefined;
+}
+
+/**
+ * Applies a source's invalidations to a cache. While its lease is expired, the source no longer waits for it,
+ * so the cache is bypassed.
+ */
+export class InvalidationFeed {
+  readonly #options: InvalidationFeedOptions;
+  readonly #clock: Clock;
+  readonly #observe: Observe<FeedEvent>;
+  readonly #links: Links;
+  readonly #link: Link;
+  readonly #follower = new Follower();
+  readonly #step: (event: FollowerEvent) => void;
+  #asking: Timer | undefined;
+  /** Set while the cache is in use. */
+  #lapse: Timer | undefined;
+  #isClosed = false;
+
+  constructor(options: InvalidationFeedOptions) {
+    const { host, address, session, clusterKey, source, cache, observe = ignore } = options;
+    this.#options = options;
+    this.#clock = host.clock;
+    this.#observe = observe;
+    this.#step = drive(this.#follower, (effect) => this.#run(effect));
+    cache.trustUntil(Number.NEGATIVE_INFINITY);
+    this.#links = new Links({
+      host,
+      address,
+      session,
+      clusterKey,
+      observe: (event) => observe({ type: 'link', event }),
+      listener: {
+        up: (_link, peer) => {
+          this.#step({ type: 'up', session: peer.session });
+          this.#ask();
+        },
+        down: () => this.#asking?.cancel(),
+        message: (_link, kind, payload) => this.#message(kind, payload),
+      },
+    });
+    this.#link = this.#links.connect(source);
+  }
+
+  /** Whether the cache is in use, which is while the source reports every change to it. */
+  get isLive(): boolean {
+    return this.#lapse !== undefined && this.#follower.isLive(this.#clock.nowMs());
+  }
+
+  /** Bypasses the cache from now on, and notifies the source so that it stops waiting for this process. */
+  close(done: () => void): void {
+    this.#isClosed = true;
+    this.#stopServing();
+    this.#link.send(messageKinds.leave, new Uint8Array(0));
+    this.#links.close(done);
+  }
+
+  /** The time is cut to whole milliseconds: a lease may end early, never late. */
+  #ask(): void {
+    this.#link.send(messageKinds.ask, encodeNumber(Math.floor(this.#clock.nowMs())));
+    this.#asking = this.#clock.setTimer(limits.renewMs, () => this.#ask());
+  }
+
+  #message(kind: number, payload: Uint8Array): void {
+    const event = eventOf(kind, payload, this.#clock.nowMs());
+    if (event === undefined) this.#observe({ type: 'garbage', address: this.#options.source });
+    else this.#step(event);
+  }
+
+  #run(effect: FollowerEffect): void {
+    switch (effect.type) {
+      case 'drop':
+        this.#drop(effect.keys);
+        return;
+      case 'confirm':
+        this.#link.send(messageKinds.confirm, encodeNumber(effect.number));
+        return;
+      case 'trust':
+        this.#trust(effect.untilMs);
+        return;
+      default:
+        unreachable(effect);
+    }
+  }
+
+  #drop(keys: Changed): void {
+    const { cache, onInvalidated } = this.#options;
+    if (keys === 'all') {
+      cache.clear();
+      if (this.#lapse !== undefined) this.#observe({ type: 'missed' });
+    } else for (const key of keys) cache.invalidate(key);
+    onInvalidated?.(keys);
+  }
+
+  #trust(untilMs: number): void {
+    // The listener for the preceding change may have closed the feed.
+    if (this.#isClosed) return;
+    const isNews = this.#lapse === undefined;
+    this.#options.cache.trustUntil(untilMs);
+    this.#lapse?.cancel();
+    this.#lapse = this.#clock.setTimer(untilMs - this.#clock.nowMs(), () => {
+      this.#stopServing();
+      this.#observe({ type: 'lapsed' });
+    });
+    if (isNews) this.#observe({ type: 'live' });
+  }
+
+  #stopServing(): void {
+    this.#lapse?.cancel();
+    this.#lapse = undefined;
+    this.#options.cache.trustUntil(Number.NEGATIVE_INFINITY);
+    this.#options.cache.clear();
+  }
+}
+
+/** Undefined for what is no message of a source. */
+function eventOf(kind: number, payload: Uint8Array, nowMs: number): FollowerEvent | undefined {
+  try {
+    if (kind === messageKinds.grant) return { type: 'granted', ...decodeGrant(payload), nowMs };
+    return kind === messageKinds.told ? { type: 'told', ...decodeTold(payload) } : undefined;
+  } catch (error) {
+    if (error instanceof MalformedBytes) return undefined;
+    throw error;
+  }
+}

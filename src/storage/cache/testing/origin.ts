@@ -1,0 +1,56 @@
+import type { Host } from '../../../foundation/host/index.ts';
+import type { Simulation } from '../../../verification/simulator/index.ts';
+import { InvalidationSource, type SourceEvent } from '../index.ts';
+import type { Ledger } from './ledger.ts';
+
+export const originName = 'origin';
+export const port = 7000;
+
+/** A request for the value of a key, and its response. */
+export interface OriginRequest {
+  readonly id: number;
+  readonly key: string;
+}
+
+export interface OriginResponse {
+  readonly id: number;
+  readonly value: number | undefined;
+}
+
+/** One incarnation of the process that owns the values. */
+export class Origin {
+  readonly source: InvalidationSource;
+  readonly events: SourceEvent[] = [];
+  readonly #ledger: Ledger;
+
+  constructor(simulation: Simulation, host: Host, ledger: Ledger) {
+    this.#ledger = ledger;
+    this.source = new InvalidationSource({
+      host,
+      address: `${originName}:${port}`,
+      session: `origin-${host.random.u32()}`,
+      clusterKey: 'the key',
+      observe: (event) => this.events.push(event),
+    });
+    host.network.listen(
+      { host: originName, port },
+      (connection) => this.source.accept(connection),
+      (outcome) => {
+        if (!outcome.ok) throw new Error(outcome.failure.message);
+      },
+    );
+    simulation.onMessage(originName, (message, from) => {
+      const { id, key } = message as OriginRequest;
+      simulation.send(originName, from, { id, value: ledger.written(key) } satisfies OriginResponse);
+    });
+  }
+
+  /** Writes the next value; `done` when it may be spoken of. */
+  write(key: string, done: () => void = () => {}): void {
+    const value = this.#ledger.write(key);
+    this.source.publish([key], () => {
+      this.#ledger.acknowledge(key, value);
+      done();
+    });
+  }
+}

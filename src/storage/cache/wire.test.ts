@@ -1,0 +1,58 @@
+import { describe, expect, it } from 'vitest';
+import { MalformedBytes } from '../../foundation/std/index.ts';
+import { forSeeds } from '../../foundation/std/testing/index.ts';
+import { limits } from './limits.ts';
+import {
+  decodeGrant,
+  decodeNumber,
+  decodeTold,
+  encodeGrant,
+  encodeNumber,
+  encodeTold,
+  messageKinds,
+} from './wire.ts';
+
+const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
+
+describe('messages between a source and its followers', () => {
+  it('are as processes of other versions know them', () => {
+    expect(messageKinds).toEqual({ ask: 1, grant: 2, told: 3, confirm: 4, leave: 5 });
+    expect(hex(encodeNumber(300))).toBe('ac02');
+    expect(hex(encodeGrant({ askedMs: 300, leaseMs: 1_000, number: 7 }))).toBe('ac02e80707');
+    expect(hex(encodeTold(7, ['Tux', 'ä']))).toBe('07000354757802c3a4');
+    expect(hex(encodeTold(7, Array(limits.keysToldMax + 1).fill('k')))).toBe('0701');
+  });
+
+  it('say what they were made of', () => {
+    expect(decodeNumber(encodeNumber(2 ** 40))).toBe(2 ** 40);
+    const grant = { askedMs: 12, leaseMs: 34, number: 56 };
+    expect(decodeGrant(encodeGrant(grant))).toEqual(grant);
+    const keys = ['', 'Tux', '😀/"\0'];
+    expect(decodeTold(encodeTold(3, keys))).toEqual({ number: 3, keys });
+  });
+
+  it('name no more keys than their bounds allow', () => {
+    const all = { number: 3, keys: 'all' };
+    expect(decodeTold(encodeTold(3, Array(limits.keysToldMax).fill('k'))).keys).toHaveLength(
+      limits.keysToldMax,
+    );
+    expect(decodeTold(encodeTold(3, Array(limits.keysToldMax + 1).fill('k')))).toEqual(all);
+    expect(decodeTold(encodeTold(3, ['k'.repeat(limits.charactersToldMax + 1)]))).toEqual(all);
+  });
+
+  it('are read whole or refused, whatever comes', () => {
+    forSeeds(2_000, (prng) => {
+      const bytes = prng.bytes(prng.below(12));
+      for (const decode of [decodeNumber, decodeGrant, decodeTold]) {
+        try {
+          decode(bytes);
+        } catch (error) {
+          expect(error).toBeInstanceOf(MalformedBytes);
+        }
+      }
+    });
+    expect(() => decodeNumber(new Uint8Array([1, 2]))).toThrow(MalformedBytes);
+    expect(() => decodeTold(new Uint8Array([7, 1, 0]))).toThrow(MalformedBytes);
+    expect(() => decodeTold(new Uint8Array([7, 2]))).toThrow(MalformedBytes);
+  });
+});

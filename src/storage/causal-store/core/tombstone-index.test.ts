@@ -1,0 +1,47 @@
+import { expect, it } from 'vitest';
+import { forSeeds, shuffled } from '../../../foundation/std/testing/index.ts';
+import { limits } from '../limits.ts';
+import { id, vector, write } from '../testing/records.ts';
+import type { Write } from './record.ts';
+import { TombstoneIndex } from './tombstone-index.ts';
+
+const tombstone = (word: string): Write => write(word, { key: `k${word}`, value: undefined });
+
+const names = (writes: readonly Write[]): string[] =>
+  writes.map(({ origin, sequence }) => `${origin.slice(0, 1)}${sequence}`).sort();
+
+it('gives those that everybody has, in whatever order they came, each once', () => {
+  forSeeds(50, (prng) => {
+    const tombstoneIndex = new TombstoneIndex(() => true);
+    for (const word of shuffled(prng, ['a1', 'a2', 'a5', 'b3', 'b4'])) tombstoneIndex.add(tombstone(word));
+    expect(names(tombstoneIndex.take(vector('a2 b2')))).toEqual(['a1', 'a2']);
+    expect(names(tombstoneIndex.take(vector('a2 b3')))).toEqual(['b3']);
+    tombstoneIndex.add(tombstone('a3'));
+    expect(names(tombstoneIndex.take(vector('a9 b9')))).toEqual(['a3', 'a5', 'b4']);
+    expect([tombstoneIndex.take(vector('a9 b9')), tombstoneIndex.size]).toEqual([[], 0]);
+  });
+});
+
+it('leaves out those that do not decide any more', () => {
+  const tombstoneIndex = new TombstoneIndex(({ sequence }) => sequence !== 2);
+  for (const word of ['a1', 'a2', 'a3']) tombstoneIndex.add(tombstone(word));
+  expect(names(tombstoneIndex.take(vector('a9')))).toEqual(['a1', 'a3']);
+});
+
+it('keeps no more than twice those that decide, and some', () => {
+  let current = 0;
+  const tombstoneIndex = new TombstoneIndex(({ sequence }) => sequence === current);
+  for (let sequence = 1; sequence < 20 * limits.gravesSweptMin; sequence++) {
+    current = sequence;
+    tombstoneIndex.add(tombstone(`a${sequence}`));
+    expect(tombstoneIndex.size).toBeLessThanOrEqual(limits.gravesSweptMin);
+  }
+});
+
+it('takes them from the end of a stream to its beginning as quickly', () => {
+  const tombstoneIndex = new TombstoneIndex(() => true);
+  const count = 100_000;
+  // Searched for its place each of them would pass all that are there: five thousand million steps.
+  for (let sequence = count; sequence > 0; sequence--) tombstoneIndex.add(tombstone(`a${sequence}`));
+  expect(tombstoneIndex.take(new Map([[id('a'), count]])).length).toBe(count);
+});

@@ -1,0 +1,66 @@
+import type { Clock } from '../../../foundation/host/index.ts';
+import type { Journal } from '../../journal/index.ts';
+import type { Ledger } from '../core/ledger.ts';
+import { Scan } from '../core/scan.ts';
+import { limits } from '../limits.ts';
+
+export interface ShorteningOptions {
+  readonly clock: Clock;
+  readonly journal: Journal;
+  readonly ledger: Ledger;
+  /** Size of the snapshot that the journal started from, or 0 if there was none. */
+  readonly snapshotBytes: number;
+  readonly failed: (message: string) => void;
+  /** The store has been read: what was forgotten meanwhile can go. */
+  readonly scanned: () => void;
+}
+
+/**
+ * Replaces a grown journal with a snapshot, so that a start need not read all of it. It does so once the
+ * records after the last snapshot exceed twice its size. A failure is retried only after a delay, because
+ * each attempt reads the whole store.
+ */
+export class Compactor {
+  readonly #options: ShorteningOptions;
+  #snapshotBytes: number;
+  #notBeforeMs = 0;
+
+  constructor(options: ShorteningOptions) {
+    this.#options = options;
+    this.#snapshotBytes = options.snapshotBytes;
+  }
+
+  whenDue(): void {
+    const { clock, journal, ledger, failed } = this.#options;
+    const dueBytes = Math.max(ledger.buffers.journalBytesMin, 2 * this.#snapshotBytes);
+    if (journal.bytesSinceSnapshot < dueBytes || clock.nowMs() < this.#notBeforeMs) return;
+    // Only the journal has the received chunks of a peer's snapshot, and the quarantined writes.
+    if (ledger.isStaging || ledger.quarantines.length > 0) return;
+    const { intake, state, buffers } = ledger;
+    const scan = new Scan(state, { tail: () => intake.waiting(), buffers });
+    const isTaken = journal.snapshot(
+      () => chunksOf(scan, ledger.identityNote()),
+      (outcome) => {
+        scan.close();
+        this.#options.scanned();
+        if (outcome.ok) {
+          this.#snapshotBytes = outcome.bytes;
+          return;
+        }
+        this.#notBeforeMs = clock.nowMs() + limits.shortenRetryMs;
+        failed(outcome.failure.message);
+      },
+    );
+    if (!isTaken) scan.close();
+  }
+}
+
+/** Yields the replica's identity, and then its whole state. */
+function chunksOf(scan: Scan, identity: Uint8Array): () => Uint8Array | undefined {
+  let first: Uint8Array | undefined = identity;
+  return () => {
+    const chunk = first ?? scan.next();
+    first = undefined;
+    return chunk;
+  };
+}

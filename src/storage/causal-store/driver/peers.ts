@@ -1,0 +1,216 @@
+import type { Connection, ConnectionHandlers, Host } from '../../../foundation/host/index.ts';
+import type { Observe } from '../../../foundation/std/index.ts';
+import { MalformedBytes } from '../../../foundation/std/index.ts';
+import {
+  ChunkReceiver,
+  ChunkSender,
+  type Link,
+  type LinkEvent,
+  type LinkStream,
+  Links,
+  type MessageTraces,
+} from '../../../network/link/index.ts';
+import type { Incoming } from '../core/events.ts';
+import type { Scan } from '../core/scan.ts';
+import { limits } from '../limits.ts';
+import {
+  decodeSnapshotHead,
+  encodeSnapshotHead,
+  messageKinds,
+  type SnapshotHead,
+  snapshotStream,
+} from '../messages.ts';
+
+/** Events from peers, as passed to the core. */
+export interface PeerListener {
+  up(address: string): void;
+  down(address: string): void;
+  silent(address: string): void;
+  heard(address: string): void;
+  paused(pausedMs: number): void;
+  message(from: string, kind: number, payload: Uint8Array): void;
+  /** Returns false to refuse the snapshot. */
+  snapshotBegins(incoming: Incoming): boolean;
+  snapshotChunk(incoming: Incoming, chunk: Uint8Array): void;
+  /** Whether the journal has capacity for more of the snapshot. */
+  canStage(): boolean;
+  snapshotLost(incoming: Incoming): void;
+  snapshotSent(to: string, scan: Scan): void;
+  /** The next message of records for a peer, when there is something to send. */
+  nextRecords(address: string): Uint8Array | 'too-far-behind' | undefined;
+  /** The peer's missing records have to be sent as a snapshot. */
+  behind(address: string): void;
+}
+
+export interface PeersOptions {
+  readonly host: Host;
+  readonly address: string;
+  readonly session: string;
+  readonly clusterKey: string | undefined;
+  /** No records are queued while more than this waits to be sent. */
+  readonly queueBytesMax: number;
+  readonly listener: PeerListener;
+  readonly traces: MessageTraces;
+  readonly observe: Observe<LinkEvent>;
+}
+
+/** The links to the other replicas. */
+export class Peers {
+  readonly #options: PeersOptions;
+  readonly #links: Links;
+  readonly #dialled = new Map<string, Link>();
+  /** By address: a message that did not fit any more. */
+  readonly #unsent = new Map<string, Uint8Array>();
+  readonly #up = new Map<string, Link>();
+  readonly #receivers = new Set<ChunkReceiver>();
+  #isFlushDue = false;
+
+  constructor(options: PeersOptions) {
+    this.#options = options;
+    const { host, address, session, clusterKey, observe, listener, traces } = options;
+    this.#links = new Links({
+      host,
+      address,
+      session,
+      ...(clusterKey === undefined ? {} : { clusterKey }),
+      observe,
+      listener: {
+        up: (link) => {
+          this.#up.set(link.address, link);
+          listener.up(link.address);
+        },
+        down: (link) => {
+          this.#up.delete(link.address);
+          this.#unsent.delete(link.address);
+          traces.answered(link.address);
+          listener.down(link.address);
+        },
+        silent: (link) => listener.silent(link.address),
+        heard: (link) => listener.heard(link.address),
+        paused: (pausedMs) => listener.paused(pausedMs),
+        message: ({ address: from }, kind, payload, traceparent) =>
+          traces.received(from, traceparent, () => listener.message(from, kind, payload)),
+        stream: (link, kind, payload, stream) =>
+          kind === snapshotStream ? this.#receive(link.address, payload, stream) : undefined,
+        drained: (link) => this.#flushTo(link),
+      },
+    });
+  }
+
+  accept(connection: Connection): ConnectionHandlers {
+    return this.#links.accept(connection);
+  }
+
+  /** Keeps links to these, and dials no other. */
+  keep(addresses: readonly string[]): void {
+    const wanted = new Set(addresses);
+    for (const [address, link] of this.#dialled) {
+      if (wanted.has(address)) continue;
+      this.#dialled.delete(address);
+      link.close();
+    }
+    for (const address of wanted) {
+      if (!this.#dialled.has(address)) this.#dialled.set(address, this.#links.connect(address));
+    }
+  }
+
+  send(to: string, kind: number, payload: Uint8Array): void {
+    const link = this.#up.get(to);
+    // Records leave capacity for control messages. A link that exceeds even that bound is unusable.
+    if (link !== undefined && !link.send(kind, payload)) this.cutOff(to);
+    if (kind === messageKinds.ack) this.#options.traces.answered(to);
+  }
+
+  /** No tombstone can be collected during the scan, so a peer that stops reading is abandoned. */
+  sendSnapshot(to: string, head: SnapshotHead, scan: Scan): void {
+    const { host, listener } = this.#options;
+    const sender = new ChunkSender({
+      clock: host.clock,
+      next: () => scan.next(),
+      stallMs: limits.snapshotStallMs,
+      done: () => listener.snapshotSent(to, scan),
+    });
+    sender.start(this.#up.get(to), snapshotStream, encodeSnapshotHead(head));
+  }
+
+  /** Closes the link. It is dialled again the next time that links are maintained. */
+  cutOff(address: string): void {
+    this.#up.get(address)?.close();
+    this.#dialled.get(address)?.close();
+    this.#dialled.delete(address);
+  }
+
+  /** More has got to the disk: snapshots on their way in may go on. */
+  resumeSnapshots(): void {
+    for (const receiver of this.#receivers) receiver.resume();
+  }
+
+  /** Sends any pending records together at the end of this turn. */
+  flushSoon(): void {
+    if (this.#isFlushDue || this.#up.size === 0) return;
+    this.#isFlushDue = true;
+    this.#options.host.clock.setTimer(0, () => {
+      this.#isFlushDue = false;
+      for (const link of this.#up.values()) {
+        this.#flushTo(link);
+        link.flush();
+      }
+      this.#options.traces.flushed();
+    });
+  }
+
+  close(done: () => void): void {
+    this.#links.close(done);
+  }
+
+  /**
+   * Returns undefined to refuse a snapshot that was not requested. A disk slower than the link applies
+   * backpressure. A sender that stalls is abandoned, because another may have the snapshot.
+   */
+  #receive(from: string, head: Uint8Array, stream: LinkStream): ChunkReceiver | undefined {
+    const { host, listener } = this.#options;
+    const incoming = incomingOf(from, head);
+    if (incoming === undefined || !listener.snapshotBegins(incoming)) return undefined;
+    const receiver = new ChunkReceiver({
+      clock: host.clock,
+      stream,
+      chunkBytesMax: limits.snapshotChunkBytesMax,
+      stallMs: limits.snapshotStallMs,
+      chunk: (chunk) => listener.snapshotChunk(incoming, chunk),
+      hasRoom: () => listener.canStage(),
+      closed: () => {
+        this.#receivers.delete(receiver);
+        // After the last chunk this has no effect.
+        listener.snapshotLost(incoming);
+      },
+    });
+    this.#receivers.add(receiver);
+    return receiver;
+  }
+
+  #flushTo(link: Link): void {
+    const { address } = link;
+    while (link.queuedBytes < this.#options.queueBytesMax) {
+      const payload = this.#unsent.get(address) ?? this.#options.listener.nextRecords(address);
+      if (payload === undefined) return;
+      if (payload === 'too-far-behind') {
+        this.#options.listener.behind(address);
+        return;
+      }
+      if (!link.send(messageKinds.records, payload, this.#options.traces.send())) {
+        this.#unsent.set(address, payload);
+        return;
+      }
+      this.#unsent.delete(address);
+    }
+  }
+}
+
+function incomingOf(from: string, head: Uint8Array): Incoming | undefined {
+  try {
+    return { from, ...decodeSnapshotHead(head) };
+  } catch (error) {
+    if (error instanceof MalformedBytes) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,368 @@
+import type { Connection, ConnectionHandlers, Host, Timer } from '../../../foundation/host/index.ts';
+import { drive, HoldfastError, type Observe } from '../../../foundation/std/index.ts';
+import { type LinkEvent, type MessageTraces, parseAddress } from '../../../network/link/index.ts';
+import { AppendQueue, type Journal } from '../../journal/index.ts';
+import type {
+  Effect,
+  Event,
+  Quarantine,
+  Report,
+  Request,
+  RequestResult,
+  ViewChangeResult,
+} from '../core/events.ts';
+import { stampsPerMs } from '../core/ledger.ts';
+import { versionOf } from '../core/record.ts';
+import type { Replica } from '../core/replica.ts';
+import type { Page } from '../core/sorted-keys.ts';
+import { limits } from '../limits.ts';
+import { decodeToken, encodeToken } from '../token.ts';
+import { Compactor } from './compactor.ts';
+import { Peers } from './peers.ts';
+import { writeQuarantine } from './quarantine-file.ts';
+
+/** The events that the store reports to its observer. */
+export type StoreEvent =
+  | Report
+  | { readonly type: 'link'; readonly event: LinkEvent }
+  /** The total number of starts of all replicas. After `startsMax`, no replica can start. */
+  | { readonly type: 'many-starts'; readonly starts: number; readonly startsMax: number }
+  | { readonly type: 'quarantine-failed'; readonly message: string }
+  | { readonly type: 'journal-snapshot-failed'; readonly message: string };
+
+/**
+ * The result of a request. A value is JSON text. Pass the token to the client, which sends it with its next
+ * request.
+ */
+export type StoreResult =
+  | { readonly kind: 'found'; readonly value: string; readonly token: string }
+  | { readonly kind: 'absent'; readonly token: string }
+  | {
+      readonly kind: 'created' | 'replaced' | 'deleted';
+      readonly token: string;
+      /** False if the write is durable here, but the requested copies were not confirmed. */
+      readonly isReplicated: boolean;
+    }
+  | { readonly kind: 'uncovered' }
+  /** The disk has not taken it in time; it may still take effect. */
+  | { readonly kind: 'unsettled' }
+  | { readonly kind: 'refused'; readonly why: 'full' | 'busy' };
+
+/** The write that determines a key's value at a replica. */
+export interface KeyVersion {
+  /** JSON as text; null for a delete. */
+  readonly value: string | null;
+  /** By the store's clock, which may run ahead, in milliseconds since the Unix epoch. */
+  readonly writtenMs: number;
+  /** The incarnation of the replica that wrote it, and the write's sequence number there. */
+  readonly life: string;
+  readonly sequence: number;
+}
+
+type KeyRequest = {
+  readonly key: string;
+  /** The last token that the client received; initially the empty string. */
+  readonly token: string;
+};
+
+/** The durability options of a write. */
+type Keeping = {
+  /** The number of disks, including this one, that must have the write before it is confirmed. */
+  readonly copies?: number | undefined;
+  /** The trace in which those show that get a copy, by W3C Trace Context. */
+  readonly traceparent?: string | undefined;
+};
+
+export interface StoreParts {
+  readonly host: Host;
+  readonly replica: Replica;
+  readonly journal: Journal | undefined;
+  /** Size of the snapshot that the journal started from. */
+  readonly snapshotBytes: number;
+  readonly folder: string | undefined;
+  readonly address: string;
+  readonly session: string;
+  readonly clusterKey: string | undefined;
+  readonly traces: MessageTraces;
+  /** False for a store that has no other replicas: it has no links. */
+  readonly hasPeers: boolean;
+  readonly observe: Observe<StoreEvent>;
+}
+
+/** A running replica of the causal store: its core, journal, links and clock. */
+export class CausalStore {
+  readonly #parts: StoreParts;
+  readonly #replica: Replica;
+  readonly #group: number;
+  readonly #appends: AppendQueue;
+  readonly #peers: Peers | undefined;
+  readonly #compactor: Compactor | undefined;
+  readonly #step: (event: Event) => void;
+  #timer: Timer | undefined;
+  #timerMs = Number.POSITIVE_INFINITY;
+  #isClosed = false;
+
+  constructor(parts: StoreParts) {
+    this.#parts = parts;
+    const { host, replica, journal, address, session, clusterKey, traces, observe } = parts;
+    this.#replica = replica;
+    this.#group = replica.ledger.group;
+    this.#step = drive(replica, (effect) => this.#run(effect));
+    this.#appends = new AppendQueue({
+      clock: host.clock,
+      journal,
+      onDurable: (appends) => {
+        this.#do({ type: 'durable', appends });
+        this.#peers?.resumeSnapshots();
+      },
+      onRefusing: (refusing) => this.#do({ type: 'disk', refusing }),
+    });
+    if (journal !== undefined) {
+      const failed = (message: string): void => observe({ type: 'journal-snapshot-failed', message });
+      const { snapshotBytes } = parts;
+      const { ledger } = replica;
+      const scanned = (): void => this.#do({ type: 'journal-scanned' });
+      this.#compactor = new Compactor({
+        clock: host.clock,
+        journal,
+        ledger,
+        snapshotBytes,
+        failed,
+        scanned,
+      });
+    }
+    if (!parts.hasPeers) return;
+    this.#peers = new Peers({
+      host,
+      address,
+      session,
+      clusterKey,
+      traces,
+      queueBytesMax: replica.ledger.buffers.linkQueueBytesMax,
+      observe: (event) => observe({ type: 'link', event }),
+      listener: {
+        up: (peer) => this.#do({ type: 'peer-up', address: peer }),
+        down: (peer) => this.#do({ type: 'peer-down', address: peer }),
+        silent: (peer) => this.#do({ type: 'peer-silent', address: peer, silentMs: limits.cutMs }),
+        heard: (peer) => this.#do({ type: 'peer-heard', address: peer }),
+        paused: (pausedMs) => this.#do({ type: 'paused', pausedMs }),
+        message: (from, kind, payload) => this.#do({ type: 'message', from, kind, payload }),
+        snapshotBegins: (incoming) => {
+          this.#do({ type: 'snapshot-begins', incoming });
+          return replica.isTaking(incoming);
+        },
+        canStage: () => (journal?.queuedBytes ?? 0) < limits.stageQueueBytesMax,
+        snapshotChunk: (incoming, chunk) => this.#do({ type: 'snapshot-chunk', incoming, chunk }),
+        snapshotLost: (incoming) => this.#do({ type: 'snapshot-lost', incoming }),
+        snapshotSent: (to, scan) => this.#do({ type: 'snapshot-sent', to, scan }),
+        nextRecords: (peer) => replica.exchange.nextRecords(peer),
+        behind: (peer) => this.#do({ type: 'peer-behind', address: peer }),
+      },
+    });
+  }
+
+  /** Begins to live: once, right after it was made. */
+  start(): void {
+    this.#do({ type: 'start' });
+    this.#keepLinks();
+  }
+
+  /** The core, for checkers and metrics. It must not be changed. */
+  get replica(): Replica {
+    return this.#replica;
+  }
+
+  /**
+   * Reads a key. If the replica has applied the token's dependencies, `done` is called at once. Otherwise it
+   * is called later, with `uncovered` if they do not arrive within the causal wait.
+   */
+  get(ask: KeyRequest, done: (answer: StoreResult) => void): void {
+    const token = decodeToken(ask.token, this.#group);
+    const answer = token === 'unknown' ? undefined : this.#replica.clients.read(ask.key, token);
+    if (answer !== undefined) done(this.#told(answer));
+    else this.#request({ kind: 'get', key: ask.key, token, id: done });
+  }
+
+  /**
+   * Writes a key. `done` is called when it is durable on this disk, and on `copies` disks if those confirm in
+   * time. `value` must be JSON text. Throws `invalid_argument` for a key or value that is too long.
+   */
+  put(ask: KeyRequest & Keeping & { readonly value: string }, done: (answer: StoreResult) => void): void {
+    const { key, value, copies, traceparent } = ask;
+    checkSizes(key, value);
+    this.#parts.traces.begin(traceparent);
+    this.#request({
+      kind: 'put',
+      key,
+      value,
+      copies,
+      token: decodeToken(ask.token, this.#group),
+      id: done,
+    });
+  }
+
+  delete(ask: KeyRequest & Keeping, done: (answer: StoreResult) => void): void {
+    const { key, copies, traceparent } = ask;
+    checkSizes(key, '');
+    this.#parts.traces.begin(traceparent);
+    this.#request({ kind: 'delete', key, copies, token: decodeToken(ask.token, this.#group), id: done });
+  }
+
+  /** Lists the keys with a value that begin with `prefix` and sort after `after`, in code-unit order. */
+  page(prefix: string, after: string | undefined, most: number): Page {
+    return this.#replica.ledger.state.table.page(prefix, after, Math.min(most, limits.pageKeysMax));
+  }
+
+  /**
+   * Returns a key's local version, regardless of any token. Undefined if no write is known, or its tombstone
+   * was collected.
+   */
+  version(key: string): KeyVersion | undefined {
+    const write = this.#replica.ledger.state.table.get(key);
+    if (write === undefined) return undefined;
+    const { stamp, origin: life, sequence } = versionOf(write);
+    return { value: write.value ?? null, writtenMs: stamp / stampsPerMs, life, sequence };
+  }
+
+  /** Members that are alive in this replica's opinion, in the order in which they joined. */
+  view(): string[] {
+    return this.#replica.view(this.#parts.host.clock.nowMs());
+  }
+
+  /** The number of members, alive or not, which is the maximum number of copies of a write. */
+  get members(): number {
+    return this.#replica.ledger.state.members.present().length;
+  }
+
+  /** Names a replica, or takes one out. Throws `invalid_argument` when it is named by no `host:port`. */
+  changeView(address: string, present: boolean, done: (answer: ViewChangeResult) => void): void {
+    if (present) parseAddress(address);
+    this.#do({ type: 'view-change', change: { id: done, address, present } });
+    this.#keepLinks();
+  }
+
+  /** Takes a connection that a peer has opened. */
+  accept(connection: Connection): ConnectionHandlers {
+    if (this.#peers !== undefined) return this.#peers.accept(connection);
+    connection.destroy();
+    return { received: () => {}, closed: () => {} };
+  }
+
+  /** Call it when the journal has made records durable, or has free space again. */
+  journalMoved(): void {
+    this.#appends.retrySoon();
+  }
+
+  /** Flushes pending writes and closes. Requests in flight get no result. */
+  close(done: () => void): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    const { journal } = this.#parts;
+    const closeJournal = (): void => (journal === undefined ? done() : journal.close(done));
+    if (this.#peers === undefined) closeJournal();
+    else this.#peers.close(closeJournal);
+  }
+
+  #request(request: Request): void {
+    this.#do({ type: 'request', request });
+  }
+
+  #do(event: EventWithoutTime): void {
+    if (this.#isClosed) return;
+    const { clock } = this.#parts.host;
+    this.#step({ nowMs: clock.nowMs(), wallMs: clock.wallMs(), ...event } as Event);
+    this.#peers?.flushSoon();
+    this.#arm();
+  }
+
+  #run(effect: Effect): void {
+    switch (effect.type) {
+      case 'append':
+        this.#appends.append(effect.bytes);
+        break;
+      case 'answer':
+        (effect.id as (answer: StoreResult) => void)(this.#told(effect.answer));
+        break;
+      case 'view-answer':
+        (effect.id as (answer: ViewChangeResult) => void)(effect.answer);
+        this.#keepLinks();
+        break;
+      case 'send':
+        this.#peers?.send(effect.to, effect.kind, effect.payload);
+        break;
+      case 'send-snapshot':
+        this.#peers?.sendSnapshot(effect.to, effect.head, effect.scan);
+        break;
+      case 'cut-off':
+        this.#peers?.cutOff(effect.peer);
+        break;
+      case 'quarantine':
+        this.#setAside(effect.quarantine);
+        break;
+      case 'report':
+        this.#parts.observe(effect.report);
+        break;
+    }
+  }
+
+  #told(answer: RequestResult): StoreResult {
+    if (!('token' in answer)) return answer;
+    return { ...answer, token: encodeToken(this.#group, answer.token) };
+  }
+
+  #arm(): void {
+    const { clock } = this.#parts.host;
+    const wakeAtMs = this.#replica.wakeAtMs;
+    if (wakeAtMs >= this.#timerMs) return;
+    this.#timer?.cancel();
+    this.#timerMs = wakeAtMs;
+    this.#timer = clock.setTimer(wakeAtMs - clock.nowMs(), () => {
+      this.#timerMs = Number.POSITIVE_INFINITY;
+      this.#do({ type: 'wake' });
+      this.#keepLinks();
+      this.#compactor?.whenDue();
+    });
+  }
+
+  #keepLinks(): void {
+    this.#peers?.keep(this.#replica.contacts());
+  }
+
+  /**
+   * Retries until the file is written. Meanwhile the journal, which also has the writes, is not compacted.
+   */
+  #setAside(quarantine: Quarantine, isRetry = false): void {
+    const { host, folder, observe } = this.#parts;
+    const { origin } = quarantine;
+    const kept = (): void => this.#do({ type: 'quarantine-kept', origin });
+    if (folder === undefined) {
+      observe({ type: 'quarantine-failed', message: 'This store keeps nothing on a disk.' });
+      host.clock.setTimer(0, kept);
+      return;
+    }
+    writeQuarantine(host.disk, folder, quarantine, (message) => {
+      if (message === undefined) {
+        kept();
+        return;
+      }
+      if (!isRetry) observe({ type: 'quarantine-failed', message });
+      host.clock.setTimer(limits.quarantineRetryMs, () => {
+        if (!this.#isClosed) this.#setAside(quarantine, true);
+      });
+    });
+  }
+}
+
+function checkSizes(key: string, value: string): void {
+  const { keyCharactersMax, valueCharactersMax } = limits;
+  if (key.length > keyCharactersMax || value.length > valueCharactersMax) {
+    const text = `A key has at most ${keyCharactersMax} characters, a value ${valueCharactersMax}.`;
+    throw new HoldfastError('invalid_argument', text);
+  }
+  if (key.isWellFormed() && value.isWellFormed()) return;
+  // Encoding it as UTF-8, for the disk and the peers, would change the text.
+  throw new HoldfastError('invalid_argument', 'A key or a value has half a character (a lone surrogate).');
+}
+
+type WithoutTime<E> = E extends Event ? Omit<E, 'nowMs' | 'wallMs'> : never;
+type EventWithoutTime = WithoutTime<Event>;

@@ -1,0 +1,50 @@
+import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
+import type { Dot } from './core/record.ts';
+import { limits } from './limits.ts';
+import { readDots, writeDots } from './wire.ts';
+
+/**
+ * A client carries a token from each response to its next request. It is a sparse version vector, as opaque
+ * base64url text. Version byte, then the shard groups it covers, each with its dots.
+ */
+const tokenVersion = 1;
+const writer = new ByteWriter();
+
+/** The token of a client that has seen nothing yet is the empty text. */
+export function encodeToken(group: number, dots: readonly Dot[]): string {
+  if (dots.length === 0) return '';
+  writer.u8(tokenVersion);
+  writer.varint(1);
+  writer.varint(group);
+  writeDots(writer, dots);
+  return writer.takeText();
+}
+
+/**
+ * The dots of a token that this group has to cover. `unknown`: the text is no token of ours, or speaks of
+ * other groups, of which this one knows nothing.
+ * @internal
+ */
+export function decodeToken(text: string, group: number): readonly Dot[] | 'unknown' {
+  if (text === '') return noDots;
+  if (text.length > limits.tokenCharactersMax || !/^[\w-]+$/.test(text)) return 'unknown';
+  try {
+    const reader = new ByteReader(Buffer.from(text, 'base64url'));
+    if (reader.u8() !== tokenVersion || reader.varint() !== 1 || reader.varint() !== group)
+      return 'unknown';
+    const dots = readDots(reader);
+    reader.end();
+    if (
+      dots.length > limits.tokenEntriesMax ||
+      new Set(dots.map(({ origin }) => origin)).size < dots.length
+    ) {
+      return 'unknown';
+    }
+    return dots;
+  } catch (error) {
+    if (error instanceof MalformedBytes) return 'unknown';
+    throw error;
+  }
+}
+
+const noDots: readonly Dot[] = [];

@@ -1,0 +1,122 @@
+import { Kysely, type KyselyPlugin } from 'kysely';
+import type { ReadonlyKysely } from 'kysely/readonly';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { type DialectOptions, dialectOf } from './dialect.ts';
+import { applyMigrations, checkVersion, type Migrations, schemaVersion } from './migrate.ts';
+import { withRetries } from './retry.ts';
+import type { DatabaseStatus } from './telemetry.ts';
+import {
+  ManualTransactionBuilder,
+  noOutbox,
+  type Outbox,
+  RetryingTransactionBuilder,
+  type Transaction,
+  type TransactionParts,
+} from './transaction.ts';
+
+/**
+ * A Kysely instance on SQLite or PostgreSQL. A write is durable when its promise resolves. An operation that
+ * fails because of the database is retried within the request's deadline, and then rejects with
+ * `unavailable`, having had no effect. For the one exception, see `isOutcomeUnknown`.
+ */
+export class Database<Tables> extends Kysely<Tables> {
+  readonly #options: DialectOptions;
+  readonly #plugins: KyselyPlugin[];
+  readonly #fresh: Kysely<Tables>;
+  readonly #exclusive: Kysely<Tables>;
+  readonly #parts: TransactionParts;
+
+  /** Applications get an instance from `defineService` or `openDatabase`. */
+  constructor(options: DialectOptions, plugins: KyselyPlugin[]) {
+    super({ dialect: dialectOf(options), plugins });
+    this.#options = options;
+    this.#plugins = plugins;
+    this.#fresh = this.#with({ stalenessMsMax: 0 });
+    this.#exclusive = this.#with({ kind: 'exclusive' });
+    this.#parts = {
+      outbox: noOutbox,
+      retry: (attempt) => withRetries(options.host, attempt, options.telemetry.countRetry),
+    };
+  }
+
+  /**
+   * Starts a transaction, serializable by default. Its callback runs again after a serialization failure, a
+   * deadlock or a lost connection, so it must have no effects outside the transaction.
+   */
+  override transaction(): RetryingTransactionBuilder<Tables> {
+    return new RetryingTransactionBuilder(super.transaction(), this.#parts);
+  }
+
+  /** Starts a transaction that the caller ends. It is not retried. */
+  override startTransaction(): ManualTransactionBuilder<Tables> {
+    return new ManualTransactionBuilder(super.startTransaction(), this.#parts.outbox);
+  }
+
+  /** Sets where `tx.publish` stores events. `holdfast/events` calls this. */
+  useOutbox(outbox: Outbox): void {
+    this.#parts.outbox = outbox;
+  }
+
+  /** Runs a transaction that no other exclusive transaction overlaps, on any instance. It is retried too. */
+  exclusively<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
+    return new RetryingTransactionBuilder(this.#exclusive.transaction(), this.#parts).execute(work);
+  }
+
+  /**
+   * Sends reads to replicas where there are any. A read sees everything that was committed before it began,
+   * or more than `stalenessMsMax` before it began.
+   */
+  replica({ stalenessMsMax = 0 }: { readonly stalenessMsMax?: number } = {}): ReadonlyKysely<Tables> {
+    if (!(stalenessMsMax >= 0)) {
+      throw new HoldfastError('internal', `stalenessMsMax must be 0 or more, not ${stalenessMsMax}.`);
+    }
+    const reader = stalenessMsMax === 0 ? this.#fresh : this.#with({ stalenessMsMax });
+    return reader as unknown as ReadonlyKysely<Tables>;
+  }
+
+  /**
+   * Resolves when everything read so far is durable. On SQLite a read can see another instance's commit just
+   * before it is flushed, so await this before handing out a position that a client will resume from.
+   */
+  settled(): Promise<void> {
+    return this.#options.engine.settled();
+  }
+
+  /**
+   * Applies the pending migrations of `owner`, a service or a library, in one transaction. Rejects with
+   * `failed_precondition` if one fails, or if the schema is newer than the list.
+   */
+  async migrate(owner: string, migrations: Migrations): Promise<void> {
+    // The usual start finds nothing to do, and takes no lock.
+    if (checkVersion(owner, await this.schemaVersion(owner), migrations) === 'current') return;
+    const migrator = this.#with({ kind: 'migration' }).withoutPlugins();
+    const { system } = this.#options.engine;
+    await this.#parts.retry(() =>
+      migrator.transaction().execute((tx) => applyMigrations(tx, system, owner, migrations)),
+    );
+  }
+
+  /** Returns how many migrations of `owner` have been applied. */
+  schemaVersion(owner: string): Promise<number> {
+    return schemaVersion(this.withoutPlugins(), this.#options.engine.system, owner);
+  }
+
+  /** Returns the role, lag and share of reads of each server, as of the last health check. */
+  status(): DatabaseStatus {
+    return this.#options.telemetry.status();
+  }
+
+  /** Not supported: session state would survive neither a failover nor a connection pooler. */
+  override connection(): never {
+    throw new HoldfastError('unimplemented', 'A connection cannot be reserved: use transaction() instead.');
+  }
+
+  /** Closes all connections. A service does this itself when it stops. */
+  override destroy(): Promise<void> {
+    return this.#options.engine.close();
+  }
+
+  #with(options: Partial<DialectOptions>): Kysely<Tables> {
+    return new Kysely({ dialect: dialectOf({ ...this.#options, ...options }), plugins: this.#plugins });
+  }
+}

@@ -1,0 +1,72 @@
+import type { KyselyPlugin } from 'kysely';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
+import { Database } from './database.ts';
+import type { Engine } from './engine.ts';
+import { DatabaseUnavailable } from './errors.ts';
+import { limits } from './limits.ts';
+import type { AnyTables, Migrations } from './migrate.ts';
+import type { DatabasePlace } from './place.ts';
+import type { DatabaseHost } from './retry.ts';
+import { DatabaseTelemetry, type TelemetryOptions } from './telemetry.ts';
+
+/** The `database` option of a service definition. */
+export interface DatabaseDefinition<Tables = AnyTables> {
+  readonly migrations: Migrations<Tables>;
+  /** Kysely plugins, such as `CamelCasePlugin`. They do not apply to migrations. */
+  readonly plugins?: readonly KyselyPlugin[] | undefined;
+  /** PostgreSQL cancels a statement that runs longer than this. The default is 5,000. */
+  readonly statementTimeoutMs?: number | undefined;
+}
+
+export interface OpenOptions<Tables> extends Omit<DatabaseDefinition, 'migrations'>, TelemetryOptions {
+  readonly host: DatabaseHost;
+  /** Receives a line whenever a server changes its role. */
+  readonly log?: Logger | undefined;
+  /** The migrations to apply, and the name under which their version is recorded. */
+  readonly schema?: { readonly owner: string; readonly migrations: Migrations<Tables> } | undefined;
+}
+
+/**
+ * Opens a database outside a service, for a script or a test. Rejects with `failed_precondition` if it cannot
+ * be reached or migrated. The caller closes it with `destroy()`.
+ */
+export async function openDatabase<Tables = AnyTables>(
+  place: DatabasePlace,
+  options: OpenOptions<Tables>,
+): Promise<Database<Tables>> {
+  let engine: Engine | undefined;
+  try {
+    engine = await openEngine(place, options);
+    return await openDatabaseOn(engine, options);
+  } catch (error) {
+    await engine?.close();
+    if (error instanceof HoldfastError && !(error instanceof DatabaseUnavailable)) throw error;
+    const what = 'url' in place ? 'The database at DATABASE_URL' : `The database ${place.file}`;
+    const why = describeError(error instanceof DatabaseUnavailable ? error.cause : error);
+    throw new HoldfastError('failed_precondition', `${what} cannot be opened: ${why}`, { cause: error });
+  }
+}
+
+export async function openDatabaseOn<Tables = AnyTables>(
+  engine: Engine,
+  options: OpenOptions<Tables>,
+): Promise<Database<Tables>> {
+  const { host, schema, plugins = [] } = options;
+  const telemetry = new DatabaseTelemetry(engine, host.clock, options);
+  const database = new Database<Tables>({ engine, host, telemetry }, [...plugins]);
+  if (schema !== undefined) await database.migrate(schema.owner, schema.migrations);
+  return database;
+}
+
+/** Only the engine that is used is loaded. */
+export async function openEngine(place: DatabasePlace, options: OpenOptions<AnyTables>): Promise<Engine> {
+  const { host, log, statementTimeoutMs = limits.statementTimeoutMs } = options;
+  if (!Number.isInteger(statementTimeoutMs) || statementTimeoutMs < 1 || statementTimeoutMs > 2 ** 30) {
+    const text = `statementTimeoutMs must be a whole number from 1 to ${2 ** 30}, not ${statementTimeoutMs}.`;
+    throw new HoldfastError('invalid_argument', text);
+  }
+  if ('file' in place) return (await import('./sqlite/engine.ts')).openSqlite(place.file, host.clock);
+  const { openPostgres } = await import('./postgres/engine.ts');
+  return openPostgres(place.url, { clock: host.clock, log, statementTimeoutMs });
+}

@@ -1,0 +1,88 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Meter } from '../../../foundation/telemetry/index.ts';
+import { sql } from '../index.ts';
+import { databaseAcceptance, idleAcceptance } from '../testing/acceptance.ts';
+import { add, openNotes, removing, textsIn } from '../testing/open.ts';
+import { FaultyProxy, newPostgres, startPgBouncer } from '../testing/postgres/index.ts';
+
+databaseAcceptance('PostgreSQL', newPostgres);
+idleAcceptance('PostgreSQL', newPostgres);
+
+async function behindProxy() {
+  const proxy = await FaultyProxy.start((await removing(newPostgres())).place.url);
+  onTestFinished(() => proxy.close());
+  return { proxy, db: await openNotes({ url: proxy.url }) };
+}
+
+describe('a lost connection', () => {
+  it.each(['request', 'response'] as const)('at the %s of COMMIT stores the change once', async (what) => {
+    const { proxy, db } = await behindProxy();
+    await add(db, 'a');
+    const increment = (on: Pick<typeof db, 'updateTable'>) =>
+      on.updateTable('notes').set({ count: sql`count + 1` }).returning('count').execute();
+    const [alone] = await Promise.all([increment(db), proxy.loseNextCommit(what)]);
+    const [within] = await Promise.all([db.transaction().execute(increment), proxy.loseNextCommit(what)]);
+    expect([alone, within]).toEqual([[{ count: 1 }], [{ count: 2 }]]);
+    expect(await db.selectFrom('notes').select('count').execute()).toEqual([{ count: 2 }]);
+  });
+
+  it('before or during a transaction costs a retry', async () => {
+    const { proxy, db } = await behindProxy();
+    proxy.cut();
+    expect(await textsIn(db)).toEqual([]);
+    let attempts = 0;
+    await db.exclusively(async (tx) => {
+      await add(tx, 'a');
+      if (++attempts === 1) proxy.cut();
+      await add(tx, 'b');
+    });
+    expect([attempts, await textsIn(db)]).toEqual([2, ['a', 'b']]);
+  });
+});
+
+it('a deadlock is retried', async () => {
+  const meter = new Meter();
+  const db = await openNotes((await removing(newPostgres())).place, { meter });
+  await Promise.all([add(db, 'a'), add(db, 'b')]);
+  const bothLocked = Promise.withResolvers<void>();
+  let locked = 0;
+  const lockInOrder = (...texts: string[]) =>
+    db
+      .transaction()
+      .setIsolationLevel('read committed')
+      .execute(async (tx) => {
+        for (const text of texts) {
+          await tx.updateTable('notes').set({ count: sql`count + 1` }).where('text', '=', text).execute();
+          if (++locked === 2) bothLocked.resolve();
+          await bothLocked.promise;
+        }
+      });
+  await Promise.all([lockInOrder('a', 'b'), lockInOrder('b', 'a')]);
+  expect(await db.selectFrom('notes').select('count').execute()).toEqual([{ count: 2 }, { count: 2 }]);
+  const retries = meter.collect().find(({ name }) => name === 'holdfast.db.retries');
+  expect(retries?.points).toMatchObject([{ value: 1 }]);
+});
+
+it('the statement timeout ends a slow query, but not a migration', async () => {
+  const db = await openNotes((await removing(newPostgres())).place, { statementTimeoutMs: 500 });
+  const slow = sql`SELECT pg_sleep(0.7)`;
+  await expect(slow.execute(db)).rejects.toMatchObject({ code: 'unavailable', cause: { code: '57014' } });
+  await db.migrate('slow', [(tx) => slow.execute(tx)]);
+});
+
+it.each([
+  ['with default settings', []],
+  ['in transaction mode', ['pool_mode = transaction']],
+])('it works behind PgBouncer %s', async (_, settings) => {
+  const { url } = (await removing(newPostgres())).place;
+  const { place } = await removing(startPgBouncer(url, settings));
+  const [first, second] = await Promise.all([openNotes(place), openNotes(place)]);
+  await Promise.all(
+    [...'abcdefgh'].flatMap((text) => [add(first, text), second.exclusively((tx) => add(tx, `${text}2`))]),
+  );
+  expect(await textsIn(first)).toHaveLength(16);
+  expect(first.status()).toMatchObject({ isReady: true, servers: [{ role: 'primary' }] });
+  if (settings.length > 0) return;
+  const { rows } = await sql`SELECT current_setting('statement_timeout') AS timeout`.execute(first);
+  expect(rows).toEqual([{ timeout: '5s' }]);
+});

@@ -1,0 +1,85 @@
+import type { Clock } from '../../../foundation/host/index.ts';
+import type { BeginOptions, Engine, Result, ServerState, Session, Statement } from '../engine.ts';
+import { OutcomeUnknown } from '../errors.ts';
+import { Cluster, type ClusterOptions } from './cluster.ts';
+import { failureOf } from './errors.ts';
+import { Replicas } from './replicas.ts';
+import { begin } from './transaction.ts';
+
+/** Connects to the hosts of `url`. Rejects if none of them is a primary. */
+export async function openPostgres(url: string, options: ClusterOptions): Promise<Engine> {
+  const cluster = new Cluster(url, options);
+  try {
+    await cluster.start();
+  } catch (error) {
+    await cluster.close();
+    throw error;
+  }
+  return new PostgresEngine(cluster, options.clock);
+}
+
+class PostgresEngine implements Engine {
+  readonly system = 'postgresql';
+  readonly #cluster: Cluster;
+  readonly #clock: Clock;
+  readonly #replicas: Replicas;
+
+  constructor(cluster: Cluster, clock: Clock) {
+    this.#cluster = cluster;
+    this.#clock = clock;
+    this.#replicas = new Replicas(cluster, clock);
+  }
+
+  async read(statement: Statement, stalenessMsMax?: number): Promise<Result> {
+    const replica = stalenessMsMax === undefined ? undefined : await this.#replicas.choose(stalenessMsMax);
+    const server = replica?.server ?? this.#cluster.primary('read');
+    const connection = replica?.connection ?? (await server.acquire());
+    try {
+      const result = await server.query(connection, statement);
+      connection.release();
+      return result;
+    } catch (error) {
+      const failure = failureOf(error);
+      connection.release(failure === 'connection');
+      // A conflict on a replica is one with recovery, which would cancel the retry as well.
+      const isServerAtFault = failure === 'connection' || failure === 'conflict';
+      if (replica !== undefined && isServerAtFault) this.#replicas.skip(server, 'failure');
+      throw server.translate(error, { isWrite: false });
+    }
+  }
+
+  async run(statement: Statement): Promise<Result> {
+    const server = this.#cluster.primary('write');
+    const connection = await server.acquire();
+    try {
+      const result = await server.query(connection, statement);
+      connection.release();
+      return result;
+    } catch (error) {
+      const failure = failureOf(error);
+      connection.release(failure === 'connection' || failure === 'read-only');
+      throw failure === 'connection'
+        ? new OutcomeUnknown(error)
+        : server.translate(error, { isWrite: true });
+    }
+  }
+
+  begin(options: BeginOptions): Promise<Session> {
+    return begin(this.#cluster, this.#clock, options);
+  }
+
+  /** PostgreSQL shows a commit to readers only after flushing it. */
+  async settled(): Promise<void> {}
+
+  isReady(): boolean {
+    return this.#cluster.isWritable;
+  }
+
+  servers(): readonly ServerState[] {
+    return this.#cluster.states();
+  }
+
+  close(): Promise<void> {
+    return this.#cluster.close();
+  }
+}

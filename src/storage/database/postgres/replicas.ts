@@ -1,0 +1,116 @@
+import { after, type Clock } from '../../../foundation/host/index.ts';
+import { limits } from '../limits.ts';
+import type { Cluster } from './cluster.ts';
+import type { PostgresConnection } from './connection.ts';
+import type { Position } from './core/positions.ts';
+import type { Server } from './server.ts';
+
+export interface Reader {
+  readonly server: Server;
+  readonly connection: PostgresConnection;
+}
+
+interface Skipped {
+  readonly reason: 'lag' | 'failure';
+  /** When the replica is tried again, in the background. */
+  readonly retryAtMs: number;
+}
+
+/** The result is NULL once the server has been promoted. */
+const replayedSql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() - '0/0' END AS lsn`;
+
+/** Chooses, round-robin, a replica that has replayed everything that a read must see. */
+export class Replicas {
+  readonly #cluster: Cluster;
+  readonly #clock: Clock;
+  readonly #skipped = new Map<Server, Skipped>();
+  #turn = 0;
+  #inFlight: Promise<unknown> = Promise.resolve();
+  /** A request for the position that has not been sent yet. */
+  #next: Promise<Position> | undefined;
+
+  constructor(cluster: Cluster, clock: Clock) {
+    this.#cluster = cluster;
+    this.#clock = clock;
+  }
+
+  /** Returns undefined if the read should go to the primary. The caller releases the connection. */
+  async choose(stalenessMsMax: number): Promise<Reader | undefined> {
+    const cluster = this.#cluster;
+    const replicas = cluster.servers.filter((server) => cluster.roleOf(server) === 'replica');
+    if (replicas.length === 0) return undefined;
+    const sinceMs = this.#clock.nowMs() - stalenessMsMax;
+    const known = stalenessMsMax > 0 ? cluster.positions.requiredFor(sinceMs) : undefined;
+    const position = known ?? (await this.#currentPosition());
+    const usable = replicas.filter((server) => this.#isUsable(server, position));
+    const endMs = this.#clock.nowMs() + limits.replicaWaitMs;
+    const first = this.#turn++;
+    for (let index = 0; index < usable.length; index++) {
+      const server = usable[(first + index) % usable.length] as Server;
+      const connection = await this.#reach(server, position, endMs);
+      if (connection !== undefined) return { server, connection };
+    }
+    return undefined;
+  }
+
+  skip(server: Server, reason: Skipped['reason']): void {
+    this.#skipped.set(server, { reason, retryAtMs: this.#clock.nowMs() + limits.probeMs });
+  }
+
+  /**
+   * Reads share one request to the primary. A read never joins a request that was already sent, because its
+   * response could miss a commit that was acknowledged before the read began.
+   */
+  #currentPosition(): Promise<Position> {
+    if (this.#next !== undefined) return this.#next;
+    const next = this.#inFlight.then(() => {
+      this.#next = undefined;
+      return this.#cluster.primary('read').position();
+    });
+    this.#next = next;
+    this.#inFlight = next.catch(() => {});
+    return next;
+  }
+
+  #isUsable(server: Server, position: Position): boolean {
+    const replayed = server.health?.position;
+    if (replayed?.timeline !== position.timeline) return false;
+    const skipped = this.#skipped.get(server);
+    if (skipped === undefined) return true;
+    if (this.#clock.nowMs() >= skipped.retryAtMs) {
+      // No read waits for this attempt, so a replica that stays behind costs reads nothing.
+      this.skip(server, skipped.reason);
+      void this.#currentPosition()
+        .then((current) => this.#reach(server, current, this.#clock.nowMs() + limits.replicaWaitMs))
+        .then((connection) => {
+          connection?.release();
+          if (connection !== undefined) this.#skipped.delete(server);
+        })
+        .catch(() => {});
+    }
+    // A lagging replica still serves the reads that it is known to be recent enough for.
+    return skipped.reason === 'lag' && replayed.lsn >= position.lsn;
+  }
+
+  /** Returns a connection on which `position` is visible, or skips the replica. */
+  async #reach(server: Server, { lsn }: Position, endMs: number): Promise<PostgresConnection | undefined> {
+    let connection: PostgresConnection | undefined;
+    try {
+      connection = await server.acquire();
+      for (let pauseMs = 0; connection.replayedLsn < lsn; pauseMs = 2 * pauseMs || 1) {
+        const leftMs = endMs - this.#clock.nowMs();
+        if (pauseMs > 0 && leftMs <= 0) break;
+        if (pauseMs > 0) await after(this.#clock, Math.min(pauseMs, leftMs));
+        const row = await connection.command<{ lsn: string | null }>(replayedSql, limits.connectTimeoutMs);
+        connection.replayedLsn = BigInt(row.lsn ?? -1);
+      }
+      if (connection.replayedLsn >= lsn) return connection;
+      connection.release();
+      this.skip(server, 'lag');
+    } catch {
+      connection?.release(true);
+      this.skip(server, 'failure');
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,152 @@
+import type { Clock } from '../../../foundation/host/index.ts';
+import type { Result, Statement } from '../engine.ts';
+import { DatabaseUnavailable } from '../errors.ts';
+import { limits } from '../limits.ts';
+import type { ServerAddress } from '../place.ts';
+import type { PostgresConnection } from './connection.ts';
+import type { Position } from './core/positions.ts';
+import { failureOf } from './errors.ts';
+import { ConnectionPool, type PoolOptions } from './pool.ts';
+
+/** The result of a health check. */
+export interface Health {
+  readonly mode: 'writable' | 'read-only' | 'standby';
+  readonly systemId: string;
+  readonly timelineId: number;
+  /** The WAL position that a primary has flushed, or a standby has replayed. */
+  readonly position: Position;
+  /** See `epochSql`. */
+  readonly epoch: string;
+}
+
+/** With asynchronous commit, an acknowledged transaction may not be flushed yet. */
+const primaryLsnSql = `CASE current_setting('synchronous_commit')
+  WHEN 'off' THEN pg_current_wal_insert_lsn() ELSE pg_current_wal_flush_lsn() END - '0/0'`;
+const primaryTimelineSql = `('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int`;
+
+/** The control file learns of a new timeline late; the WAL receiver needs the role pg_read_all_stats. */
+const standbyTimelineSql = `GREATEST((SELECT received_tli FROM pg_stat_wal_receiver),
+  (pg_control_checkpoint()).timeline_id, (pg_control_recovery()).min_recovery_end_timeline)`;
+
+/**
+ * Identifies a period in which no transaction id is reused. A failover ends one, and so does crash recovery,
+ * which keeps the timeline but resets the statistics.
+ */
+export const epochSql = `concat_ws(' ', CASE WHEN NOT pg_is_in_recovery() THEN ${primaryTimelineSql} END,
+  extract(epoch FROM pg_postmaster_start_time()),
+  extract(epoch FROM pg_stat_get_bgwriter_stat_reset_time()))`;
+
+const healthSql = `SELECT
+  CASE WHEN standby THEN 'standby' WHEN current_setting('transaction_read_only')::bool THEN 'read-only'
+    ELSE 'writable' END AS mode,
+  CASE WHEN standby THEN pg_last_wal_replay_lsn() - '0/0' ELSE ${primaryLsnSql} END AS lsn,
+  CASE WHEN standby THEN ${standbyTimelineSql} ELSE ${primaryTimelineSql} END AS timeline_id,
+  (pg_control_system()).system_identifier::text AS system_id, ${epochSql} AS epoch
+  FROM pg_is_in_recovery() AS standby`;
+
+const positionSql = `SELECT ${primaryLsnSql} AS lsn, ${primaryTimelineSql} AS timeline_id`;
+
+interface HealthRow extends Pick<Health, 'mode' | 'epoch'> {
+  readonly lsn: string;
+  readonly timeline_id: number;
+  readonly system_id: string;
+}
+
+/** One host of `DATABASE_URL`. */
+export class Server {
+  readonly name: string;
+  /** Undefined while the server is down. */
+  health: Health | undefined;
+  /** Why the last health check failed. */
+  error: unknown;
+  readonly #clock: Clock;
+  readonly #pool: ConnectionPool;
+  /** One connection of its own, so that health checks do not queue behind slow statements. */
+  readonly #control: ConnectionPool;
+
+  constructor({ name, url }: ServerAddress, options: PoolOptions) {
+    this.name = name;
+    this.#clock = options.clock;
+    this.#pool = new ConnectionPool(url, limits.connectionsMax, options);
+    this.#control = new ConnectionPool(url, 1, options);
+  }
+
+  async probe(): Promise<void> {
+    const before = this.health?.mode;
+    try {
+      const requestedAtMs = this.#clock.nowMs();
+      const row = await this.#ask<HealthRow>(healthSql);
+      const { mode, epoch, system_id: systemId, timeline_id: timelineId } = row;
+      const position = { timeline: `${systemId}/${timelineId}`, lsn: BigInt(row.lsn), requestedAtMs };
+      this.health = { mode, epoch, systemId, timelineId, position };
+    } catch (error) {
+      this.health = undefined;
+      this.error = error;
+    }
+    const mode = this.health?.mode;
+    // A session keeps the read-only setting that it started with.
+    if (mode === 'read-only') this.#control.reset();
+    // Reads that hang on a failed replica are retried elsewhere.
+    if (mode !== before && (before === 'read-only' || before === 'standby')) this.#pool.reset();
+  }
+
+  /** Queries a primary's current position. */
+  async position(): Promise<Position> {
+    const [systemId, requestedAtMs] = [this.health?.systemId, this.#clock.nowMs()];
+    const row = await this.#ask<HealthRow>(positionSql).catch(throwTransient);
+    return { timeline: `${systemId}/${row.timeline_id}`, lsn: BigInt(row.lsn), requestedAtMs };
+  }
+
+  acquire(): Promise<PostgresConnection> {
+    return this.#pool.acquire().catch(throwTransient);
+  }
+
+  /** Runs a statement, and rejects with the error of `pg`. */
+  async query(connection: PostgresConnection, statement: Statement, timeoutMs?: number): Promise<Result> {
+    const { rows, rowCount, command } = await connection.query(statement, timeoutMs);
+    if (command === 'SELECT' || rowCount === null) return { rows, server: this.name };
+    return { rows, numAffectedRows: BigInt(rowCount), server: this.name };
+  }
+
+  /** Converts an error of `pg`, for an operation that is known to have had no effect. */
+  translate(error: unknown, { isWrite }: { readonly isWrite: boolean }): unknown {
+    const failure = failureOf(error);
+    if (failure === 'statement' || (failure === 'read-only' && !isWrite)) return error;
+    // The next health check must see what a new session sees.
+    if (failure === 'read-only') this.#control.reset();
+    return new DatabaseUnavailable(error, { isTransient: failure !== 'refused' });
+  }
+
+  /** Fails all statements in flight. */
+  disconnect(): void {
+    this.#pool.reset();
+  }
+
+  async close(): Promise<void> {
+    const closed = Promise.all([this.#pool.close(), this.#control.close()]);
+    this.#control.reset();
+    const timer = this.#clock.setTimer(limits.responseGraceMs, () => this.#pool.reset());
+    await closed;
+    timer.cancel();
+  }
+
+  async #ask<Row>(sql: string, isRetry = false): Promise<Row> {
+    const connection = await this.#control.acquire();
+    const startMs = this.#clock.nowMs();
+    try {
+      const row = await connection.command<Row>(sql, limits.connectTimeoutMs);
+      connection.release();
+      return row;
+    } catch (error) {
+      connection.release(true);
+      // One closed connection does not mean that the server is down.
+      const hasTimedOut = this.#clock.nowMs() - startMs >= limits.connectTimeoutMs / 2;
+      if (isRetry || hasTimedOut) throw error;
+      return this.#ask(sql, true);
+    }
+  }
+}
+
+function throwTransient(error: unknown): never {
+  throw new DatabaseUnavailable(error, { isTransient: true });
+}

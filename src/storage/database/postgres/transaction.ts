@@ -1,0 +1,149 @@
+import { after, type Clock } from '../../../foundation/host/index.ts';
+import type { BeginOptions, Result, Session, Statement } from '../engine.ts';
+import { DatabaseUnavailable, OutcomeUnknown } from '../errors.ts';
+import { limits } from '../limits.ts';
+import { retryDeadlineMs } from '../retry.ts';
+import type { Cluster } from './cluster.ts';
+import type { PostgresConnection } from './connection.ts';
+import { failureOf } from './errors.ts';
+import { epochSql, type Server } from './server.ts';
+
+/** The advisory lock of exclusive transactions. It must not change: earlier releases take it too. */
+const exclusiveLock = 4_023_985_117;
+
+export async function begin(cluster: Cluster, clock: Clock, options: BeginOptions): Promise<Session> {
+  const server = cluster.primary(options.accessMode === 'read only' ? 'read' : 'write');
+  const epoch = server.health?.epoch;
+  const connection = await server.acquire();
+  const transaction = new PostgresTransaction({ cluster, clock, server, connection, epoch }, options);
+  // Otherwise the first statement follows BEGIN without waiting for its response.
+  if (options.kind !== undefined) await transaction.locked();
+  return transaction;
+}
+
+function beginSql({ kind, isolationLevel = 'serializable', accessMode }: BeginOptions): string {
+  const id = 'pg_current_xact_id() AS id';
+  if (accessMode === 'read only') return `BEGIN ISOLATION LEVEL ${isolationLevel} READ ONLY`;
+  if (kind === undefined) return `BEGIN ISOLATION LEVEL ${isolationLevel}; SELECT ${id}`;
+  const timeout = kind === 'migration' ? `SET LOCAL statement_timeout = ${limits.migrationMsMax};` : '';
+  const lock = `pg_advisory_xact_lock(${exclusiveLock})`;
+  // A stricter level would take its snapshot before the lock is granted.
+  return `BEGIN ISOLATION LEVEL READ COMMITTED; ${timeout} SELECT ${lock}, ${id}`;
+}
+
+interface Parts {
+  readonly cluster: Cluster;
+  readonly clock: Clock;
+  readonly server: Server;
+  readonly connection: PostgresConnection;
+  /** The server's epoch from before the transaction began. */
+  readonly epoch: string | undefined;
+}
+
+class PostgresTransaction implements Session {
+  readonly #parts: Parts;
+  readonly #isWrite: boolean;
+  readonly #timeoutMs: number | undefined;
+  /** A read-only transaction has no id. */
+  readonly #begun: Promise<{ readonly id: string } | undefined>;
+  #isBroken = false;
+
+  constructor(parts: Parts, options: BeginOptions) {
+    this.#parts = parts;
+    this.#isWrite = options.accessMode !== 'read only';
+    this.#timeoutMs = options.kind === 'migration' ? limits.migrationMsMax : undefined;
+    parts.connection.batchWrites();
+    this.#begun = parts.connection.command(beginSql(options), this.#timeoutMs);
+    this.#begun.catch(() => {});
+  }
+
+  async locked(): Promise<void> {
+    await this.#begun.catch((error: unknown) => this.#abandon(error));
+  }
+
+  async query(statement: Statement): Promise<Result> {
+    const { server, connection } = this.#parts;
+    try {
+      return await server.query(connection, statement, this.#timeoutMs);
+    } catch (error) {
+      // If BEGIN failed, this error is only its consequence.
+      const cause = await this.#begun.then(() => error, beginError);
+      const failure = failureOf(cause);
+      this.#isBroken ||= failure === 'connection' || failure === 'read-only';
+      throw server.translate(cause, { isWrite: this.#isWrite });
+    }
+  }
+
+  async commit(): Promise<void> {
+    const { server, connection } = this.#parts;
+    const begun = await this.#begun.catch((error: unknown) => this.#abandon(error));
+    if (connection.failure !== undefined) this.#abandon(connection.failure);
+    try {
+      await connection.command('COMMIT', this.#timeoutMs);
+      connection.release();
+    } catch (error) {
+      const failure = failureOf(error);
+      const wasRolledBack = failure === 'conflict' || failure === 'statement';
+      connection.release(!wasRolledBack);
+      // An internal error, unlike a violated constraint, may come after the commit record.
+      const isInternal = String((error as { code?: unknown }).code).startsWith('XX');
+      if (wasRolledBack && !isInternal) throw server.translate(error, { isWrite: true });
+      if (begun === undefined) return;
+      const outcome = await this.#resolve(begun.id);
+      if (outcome === 'aborted')
+        throw new DatabaseUnavailable(error, { isTransient: failure !== 'refused' });
+      if (outcome === 'unknown') throw new OutcomeUnknown(error);
+    }
+  }
+
+  async rollback(): Promise<void> {
+    const { connection } = this.#parts;
+    if (!this.#isBroken) {
+      await connection.command('ROLLBACK').catch(() => {
+        this.#isBroken = true;
+      });
+    }
+    connection.release(this.#isBroken);
+  }
+
+  /** Closing the connection rolls the transaction back. */
+  #abandon(error: unknown): never {
+    this.#parts.connection.release(true);
+    throw this.#parts.server.translate(beginError(error), { isWrite: this.#isWrite });
+  }
+
+  /** Queries the transaction's outcome after the response to its COMMIT was lost. */
+  async #resolve(id: string): Promise<'committed' | 'aborted' | 'unknown'> {
+    const { clock } = this.#parts;
+    const endMs = retryDeadlineMs(clock);
+    for (;;) {
+      const status = await this.#askStatus(id).catch(() => 'in progress' as const);
+      if (status !== 'in progress') return status;
+      if (clock.nowMs() + limits.backoffMsMax >= endMs) return 'unknown';
+      await after(clock, limits.backoffMsMax);
+    }
+  }
+
+  async #askStatus(id: string): Promise<'committed' | 'aborted' | 'in progress' | 'unknown'> {
+    const { cluster, epoch } = this.#parts;
+    const connection = await cluster.primary('write').acquire();
+    // In another epoch the id may belong to another transaction. The WAL message makes this statement wait
+    // for synchronous replicas, as the interrupted COMMIT would have.
+    const sql = `SELECT CASE WHEN ${epochSql} = $1 THEN pg_xact_status($2) END AS status,
+      pg_logical_emit_message(true, 'holdfast', '')`;
+    try {
+      const { rows } = await connection.query({ sql, parameters: [epoch, id] }, limits.connectTimeoutMs);
+      connection.release();
+      return rows[0].status ?? 'unknown';
+    } catch (error) {
+      connection.release(true);
+      throw error;
+    }
+  }
+}
+
+/** A standby refuses a serializable BEGIN as unsupported, which here means the same as read-only. */
+function beginError(error: unknown): unknown {
+  const isStandby = (error as { code?: unknown }).code === '0A000';
+  return isStandby ? Object.assign(error as Error, { code: '25006' }) : error;
+}

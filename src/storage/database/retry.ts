@@ -1,0 +1,32 @@
+import { after, type Clock, type Host } from '../../foundation/host/index.ts';
+import { currentContext } from '../../network/calls/index.ts';
+import { DatabaseUnavailable } from './errors.ts';
+import { limits } from './limits.ts';
+
+export type DatabaseHost = Pick<Host, 'clock' | 'random'>;
+
+/** The time at which an operation that starts now stops waiting for the database. */
+export function retryDeadlineMs(clock: Clock): number {
+  const deadlineMs = currentContext()?.deadlineMs;
+  if (deadlineMs === undefined) return clock.nowMs() + limits.retryMs;
+  return Math.min(deadlineMs - limits.deadlineMarginMs, clock.nowMs() + limits.retryMsMax);
+}
+
+/** Repeats `attempt` after transient failures until the deadline, with exponential backoff and jitter. */
+export async function withRetries<T>(
+  { clock, random }: DatabaseHost,
+  attempt: () => Promise<T>,
+  onRetry: () => void,
+): Promise<T> {
+  const endMs = retryDeadlineMs(clock);
+  for (let backoffMs = 1; ; backoffMs = Math.min(2 * backoffMs, limits.backoffMsMax)) {
+    try {
+      return await attempt();
+    } catch (error) {
+      const isTransient = error instanceof DatabaseUnavailable && error.isTransient;
+      if (!isTransient || clock.nowMs() + backoffMs >= endMs) throw error;
+    }
+    onRetry();
+    await after(clock, backoffMs * (0.5 + random.u32() / 2 ** 33));
+  }
+}

@@ -1,0 +1,205 @@
+import { closeSync, mkdirSync, openSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { after, type Clock, type Timer } from '../../../foundation/host/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
+import type { BeginOptions, Engine, Result, ServerState, Session, Statement } from '../engine.ts';
+import { DatabaseUnavailable, OutcomeUnknown } from '../errors.ts';
+import { limits } from '../limits.ts';
+import { inMemory } from '../place.ts';
+import { SqliteConnection } from './connection.ts';
+import { WriteAheadLog } from './write-ahead-log.ts';
+import { WriteLock } from './write-lock.ts';
+
+/** Opens a file that all instances on this machine may share. */
+export async function openSqlite(file: string, clock: Clock): Promise<Engine> {
+  if (file !== inMemory) {
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+    // The file may hold secrets, and SQLite gives its log the same mode. An existing file is not opened
+    // here: closing a descriptor would drop the POSIX locks that this process holds on it.
+    try {
+      closeSync(openSync(file, 'wx', 0o600));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    }
+  }
+  const engine = new SqliteEngine(file, clock);
+  await engine.open().catch(async (error: unknown) => {
+    await engine.close();
+    throw error;
+  });
+  return engine;
+}
+
+/** Result codes (sqlite.org/rescode.html): busy and locked; read-only, I/O error, full and cannot open. */
+const busyCodes: readonly number[] = [5, 6];
+const storageCodes: readonly number[] = [8, 10, 13, 14];
+
+const resultCode = (error: unknown): number => ((error as { errcode?: number }).errcode ?? 0) & 0xff;
+
+class SqliteEngine implements Engine {
+  readonly system = 'sqlite';
+  readonly #file: string;
+  readonly #name: string;
+  readonly #clock: Clock;
+  readonly #lock: WriteLock;
+  readonly #writer: SqliteConnection;
+  /** Reads need not wait for an open transaction. A database in memory cannot have a second connection. */
+  #reader: SqliteConnection | undefined;
+  #log: WriteAheadLog | undefined;
+  #storageError: { readonly error: unknown; readonly untilMs: number } | undefined;
+
+  constructor(file: string, clock: Clock) {
+    this.#file = file;
+    this.#name = basename(file);
+    this.#clock = clock;
+    this.#lock = new WriteLock(clock);
+    this.#writer = new SqliteConnection(file);
+  }
+
+  async open(): Promise<void> {
+    // The last pragma reads, which makes SQLite create the log.
+    const pragmas = 'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA data_version;';
+    await this.#whenFree(() => this.#writer.native.exec(pragmas));
+    if (this.#file === inMemory) return;
+    const reader = new SqliteConnection(this.#file);
+    this.#reader = reader;
+    await this.#whenFree(() => reader.native.exec(pragmas));
+    this.#log = new WriteAheadLog(reader.native, await open(`${this.#file}-wal`, 'r+'));
+  }
+
+  read(statement: Statement): Promise<Result> {
+    const reader = this.#reader;
+    return reader === undefined ? this.run(statement) : this.#query(reader, statement);
+  }
+
+  async run(statement: Statement): Promise<Result> {
+    await this.#lock.acquire(this.#clock.nowMs() + limits.busyMs);
+    const result = await this.#query(this.#writer, statement).finally(() => this.#lock.release());
+    await this.#flushCommit();
+    return result;
+  }
+
+  async begin({ kind, accessMode }: BeginOptions): Promise<Session> {
+    const [writer, clock] = [this.#writer, this.#clock];
+    const endMs = clock.nowMs() + (kind === 'migration' ? limits.migrationMsMax : limits.busyMs);
+    const isReadOnly = accessMode === 'read only';
+    await this.#lock.acquire(endMs);
+    try {
+      await this.#whenFree(() => writer.exec(isReadOnly ? 'BEGIN' : 'BEGIN IMMEDIATE'), endMs);
+    } catch (error) {
+      this.#lock.release();
+      throw error;
+    }
+    if (isReadOnly) writer.native.exec('PRAGMA query_only = ON');
+    return this.#session(isReadOnly);
+  }
+
+  async settled(): Promise<void> {
+    await this.#flush().catch((error: unknown) => {
+      throw new DatabaseUnavailable(error, { isTransient: false });
+    });
+  }
+
+  isReady(): boolean {
+    return this.#clock.nowMs() >= (this.#storageError?.untilMs ?? 0);
+  }
+
+  servers(): readonly ServerState[] {
+    if (this.isReady()) return [{ name: this.#name, role: 'primary' }];
+    return [{ name: this.#name, role: 'down', error: describeError(this.#storageError?.error) }];
+  }
+
+  async close(): Promise<void> {
+    await this.#log?.close();
+    this.#reader?.close();
+    this.#writer.close();
+  }
+
+  /** The caller holds the write lock and has begun a transaction. */
+  #session(isReadOnly: boolean): Session {
+    const [writer, clock] = [this.#writer, this.#clock];
+    let isOpen = true;
+    let idleUntilMs = clock.nowMs() + limits.idleInTransactionMsMax;
+    const end = (): void => {
+      if (!isOpen) return;
+      isOpen = false;
+      timer.cancel();
+      try {
+        if (writer.native.isOpen && writer.native.isTransaction) writer.exec('ROLLBACK');
+        if (writer.native.isOpen && isReadOnly) writer.native.exec('PRAGMA query_only = OFF');
+      } finally {
+        this.#lock.release();
+      }
+    };
+    const watch = (): Timer =>
+      clock.setTimer(idleUntilMs - clock.nowMs(), () => {
+        if (clock.nowMs() >= idleUntilMs) end();
+        else timer = watch();
+      });
+    let timer = watch();
+    const query = async (statement: Statement): Promise<Result> => {
+      try {
+        if (isOpen) return { ...writer.query(statement), server: this.#name };
+      } catch (error) {
+        throw isReadOnly ? error : this.#translate(error);
+      } finally {
+        idleUntilMs = clock.nowMs() + limits.idleInTransactionMsMax;
+      }
+      const why = `The transaction was idle for ${limits.idleInTransactionMsMax} ms and was rolled back.`;
+      throw new DatabaseUnavailable(new Error(why), { isTransient: false });
+    };
+    return {
+      query,
+      commit: async () => {
+        await query({ sql: 'COMMIT', parameters: [] }).finally(end);
+        // Even a transaction that changed nothing may have read a commit that is not yet durable.
+        await (isReadOnly ? this.settled() : this.#flushCommit());
+      },
+      rollback: async () => end(),
+    };
+  }
+
+  async #query(connection: SqliteConnection, statement: Statement): Promise<Result> {
+    return { ...(await this.#whenFree(() => connection.query(statement))), server: this.#name };
+  }
+
+  /** The commit is already visible, so a failed flush does not mean that the write had no effect. */
+  async #flushCommit(): Promise<void> {
+    await this.#flush().catch((error: unknown) => {
+      throw new OutcomeUnknown(error);
+    });
+    this.#storageError = undefined;
+  }
+
+  async #flush(): Promise<void> {
+    try {
+      await this.#whenFree(() => this.#log?.flush());
+    } catch (error) {
+      const cause = error instanceof DatabaseUnavailable ? error.cause : error;
+      this.#storageError = { error: cause, untilMs: this.#clock.nowMs() + limits.storageErrorMs };
+      throw cause;
+    }
+  }
+
+  /** Retries while another process writes. SQLite's own busy timeout would block the event loop. */
+  async #whenFree<T>(work: () => T | Promise<T>, endMs = this.#clock.nowMs() + limits.busyMs): Promise<T> {
+    for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, limits.backoffMsMax / 2)) {
+      try {
+        return await work();
+      } catch (error) {
+        const isBusy = busyCodes.includes(resultCode(error));
+        if (!isBusy || this.#clock.nowMs() >= endMs) throw this.#translate(error);
+      }
+      await after(this.#clock, pauseMs);
+    }
+  }
+
+  #translate(error: unknown): unknown {
+    const code = resultCode(error);
+    if (storageCodes.includes(code)) {
+      this.#storageError = { error, untilMs: this.#clock.nowMs() + limits.storageErrorMs };
+    } else if (!busyCodes.includes(code)) return error;
+    return new DatabaseUnavailable(error, { isTransient: false });
+  }
+}

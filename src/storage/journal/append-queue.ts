@@ -1,0 +1,82 @@
+import type { Clock } from '../../foundation/host/index.ts';
+import type { Journal } from './journal.ts';
+
+/** @internal */
+export type Refusing = 'full' | 'busy' | undefined;
+
+/** @internal */
+export interface AppendsOptions {
+  readonly clock: Clock;
+  /** Undefined where nothing is kept: what is appended is at once as durable as it will be. */
+  readonly journal: Journal | undefined;
+  /** Called with the number of further appends that have become durable. */
+  readonly onDurable: (appends: number) => void;
+  readonly onRefusing: (refusing: Refusing) => void;
+}
+
+/**
+ * Connects a core to the journal. A core relies on its appends, so records that the journal refuses for lack
+ * of capacity wait here, in order, and the core is signalled to accept no more work. Records that become
+ * durable together are reported together.
+ * @internal
+ */
+export class AppendQueue {
+  readonly #options: AppendsOptions;
+  #refused: Uint8Array[] = [];
+  #refusing: Refusing;
+  #durable = 0;
+  #isRetryDue = false;
+
+  constructor(options: AppendsOptions) {
+    this.#options = options;
+  }
+
+  append(bytes: Uint8Array): void {
+    if (this.#refused.length > 0 || !this.#give(bytes)) {
+      this.#refused.push(bytes);
+      this.#tell();
+    }
+  }
+
+  /** Retries after the current event, which signalled that the journal may have capacity again. */
+  retrySoon(): void {
+    if (this.#refused.length === 0 || this.#isRetryDue) return;
+    this.#isRetryDue = true;
+    this.#options.clock.setTimer(0, () => {
+      this.#isRetryDue = false;
+      this.#retry();
+    });
+  }
+
+  #retry(): void {
+    let given = 0;
+    while (given < this.#refused.length && this.#give(this.#refused[given] as Uint8Array)) given++;
+    this.#refused.splice(0, given);
+    this.#tell();
+  }
+
+  #give(bytes: Uint8Array): boolean {
+    const { journal } = this.#options;
+    if (journal !== undefined) return journal.append(bytes, this.#onDurable);
+    this.#onDurable();
+    return true;
+  }
+
+  readonly #onDurable = (): void => {
+    if (this.#durable++ > 0) return;
+    this.#options.clock.setTimer(0, () => {
+      const appends = this.#durable;
+      this.#durable = 0;
+      this.#options.onDurable(appends);
+    });
+  };
+
+  #tell(): void {
+    const refusing = this.#refused.length === 0 ? undefined : this.#options.journal?.refusing;
+    // A stopped journal accepts nothing more, and there is no core left to notify.
+    const told = refusing === 'stopped' ? undefined : refusing;
+    if (told === this.#refusing) return;
+    this.#refusing = told;
+    this.#options.clock.setTimer(0, () => this.#options.onRefusing(this.#refusing));
+  }
+}

@@ -1,0 +1,36 @@
+import type { DiskFailure } from '../../foundation/host/index.ts';
+import type { Damage } from './damage.ts';
+
+/** What a journal reports to its observer. */
+export type JournalEvent =
+  /** A completed write, with the records that waited for it. */
+  | {
+      readonly type: 'committed';
+      readonly records: number;
+      readonly bytes: number;
+      readonly durationMs: number;
+    }
+  /** The next segment is at hand: what was refused for want of it can be taken. */
+  | { readonly type: 'segment-made' }
+  /** A segment is begun. */
+  | { readonly type: 'segment'; readonly number: number; readonly bytes: number }
+  | {
+      readonly type: 'snapshot';
+      readonly position: number;
+      readonly bytes: number;
+      readonly durationMs: number;
+    }
+  /** The snapshot was aborted, and the journal continues as before. */
+  | { readonly type: 'snapshot-failed'; readonly position: number; readonly failure: DiskFailure }
+  | { readonly type: 'damage'; readonly damage: Damage }
+  /**
+   * The disk has no space, or the process no descriptor. The journal retries, and reports `room` on success.
+   */
+  | { readonly type: 'full' }
+  | { readonly type: 'room' }
+  | { readonly type: 'fatal'; readonly failure: DiskFailure };
+
+/** @internal Whether an append that was refused is worth trying again after this. */
+export function makesRoom({ type }: JournalEvent): boolean {
+  return type === 'committed' || type === 'segment-made' || type === 'room';
+}

@@ -1,0 +1,79 @@
+import { assert, must } from '../../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
+import type { StateMachine } from '../machine.ts';
+import type { Log } from './log.ts';
+import { type Applied, Requests } from './requests.ts';
+
+/** @internal Called for every applied entry, so that tests can check it. */
+export type WatchApplied = (index: number, term: number, command: Uint8Array | undefined) => void;
+
+/** The state in a snapshot: chunks for the state machine, and for the deduplication table. */
+export interface StateChunks {
+  readonly state: readonly Uint8Array[];
+  readonly requests: readonly Uint8Array[];
+}
+
+/** Made when it is needed: a view kept with each entry would cost more than the entry. */
+function commandOf({ encoded, commandBytes }: { encoded: Uint8Array; commandBytes: number }): Uint8Array {
+  return encoded.subarray(encoded.byteLength - commandBytes);
+}
+
+const empty = new Uint8Array(0);
+
+/**
+ * The state machine and how far the log has taken it. Only committed entries take effect, each once and in
+ * order, so that no two replicas ever apply different ones at an index (Raft, 5.4.3: State Machine Safety).
+ * State and index change in one step.
+ */
+export class AppliedState {
+  readonly #machine: StateMachine;
+  readonly #requests: Requests;
+  readonly #watch: WatchApplied | undefined;
+  #index = 0;
+
+  constructor(machine: StateMachine, requestsMax: number, watch: WatchApplied | undefined) {
+    this.#machine = machine;
+    this.#requests = new Requests(requestsMax);
+    this.#watch = watch;
+  }
+
+  /** Index of the last applied entry. */
+  get index(): number {
+    return this.#index;
+  }
+
+  /** Lets the log take effect up to `commit`; `applied` gets what came of the entry at each index. */
+  advance(log: Log, commit: number, applied: (index: number, effect: Applied) => void): void {
+    while (this.#index < commit) {
+      const index = this.#index + 1;
+      const entry = must(log.entryAt(index), 'a committed entry');
+      this.#watch?.(index, entry.term, entry.kind === 'command' ? commandOf(entry) : undefined);
+      this.#index = index;
+      if (entry.kind === 'command') applied(index, this.#take(commandOf(entry), entry.request, index));
+      else applied(index, { index, result: empty });
+    }
+  }
+
+  /** Chunks of the machine, then of the requests, as of now. */
+  snapshot(): {
+    readonly state: () => Uint8Array | undefined;
+    readonly requests: () => Uint8Array | undefined;
+  } {
+    return { state: this.#machine.snapshot(), requests: this.#requests.snapshot() };
+  }
+
+  restore(index: number, chunks: StateChunks): void {
+    this.#requests.restore(chunks.requests);
+    this.#machine.restore(chunks.state);
+    this.#index = index;
+  }
+
+  #take(command: Uint8Array, request: string, index: number): Applied {
+    const answered = request === '' ? undefined : this.#requests.answerOf(request);
+    if (answered !== undefined) return answered;
+    const result = this.#machine.apply(command, index);
+    assert(result.byteLength <= limits.resultBytesMax, 'a result is at most 64 KiB long');
+    if (request !== '') this.#requests.keep(request, index, result);
+    return { index, result };
+  }
+}

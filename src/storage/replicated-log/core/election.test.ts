@@ -1,0 +1,119 @@
+import { describe, expect, it } from 'vitest';
+import { Prng } from '../../../foundation/std/index.ts';
+import { forSeeds } from '../../../foundation/std/testing/index.ts';
+import { limits } from '../limits.ts';
+import { entries, seats } from '../testing/entries.ts';
+import { Election } from './election.ts';
+import { PersistentState } from './persistent-state.ts';
+
+function electionOf(id: number, { log = '', seed = 1 } = {}) {
+  const state = new PersistentState({ id, seats: seats(1, 2, 3), append: () => {}, batchBytesMax: 1_000 });
+  state.replayEntries(1, entries(log));
+  return { state, election: new Election(state, new Prng(seed)) };
+}
+
+const { candidaciesAtOnce, candidacyDoublingsMax, electionMs, electionStepMs, lostLeaderStepMs } = limits;
+
+describe('an election', () => {
+  it('is due after a while, each rank in a span of its own: the highest id first', () => {
+    forSeeds(50, (prng) => {
+      for (const [rank, id] of [3, 2, 1].entries()) {
+        const { election } = electionOf(id, { seed: prng.u32() });
+        expect(election.atMs).toBe(Number.POSITIVE_INFINITY);
+        election.postpone(1_000);
+        const turn = (election.atMs - 1_000 - electionMs) / electionStepMs;
+        expect(Math.floor(turn)).toBe(rank);
+        election.hasten(1_000);
+        expect(Math.floor((election.atMs - 1_000) / lostLeaderStepMs)).toBe(rank);
+      }
+    });
+  });
+
+  it('is never put off by bad news', () => {
+    const { election } = electionOf(1);
+    election.postpone(0);
+    const { atMs } = election;
+    election.hasten(atMs - 1);
+    expect(election.atMs).toBe(atMs);
+    election.stop();
+    expect(election.atMs).toBe(Number.POSITIVE_INFINITY);
+  });
+
+  it('waits longer after candidacies that came to nothing, until somebody leads', () => {
+    const { election } = electionOf(3);
+    const waits = (): number => {
+      election.postpone(0);
+      return Math.floor(election.atMs / electionMs);
+    };
+    const waitsAfterEach = Array.from({ length: 9 }, () => {
+      election.stand(true, false);
+      election.stand(false, false);
+      return waits();
+    });
+    expect(waitsAfterEach.slice(0, candidaciesAtOnce)).toEqual([1, 1]);
+    expect(waitsAfterEach.at(candidaciesAtOnce)).toBeGreaterThanOrEqual(2);
+    const longest = 2 ** candidacyDoublingsMax;
+    expect(waitsAfterEach.at(-1)).toBeGreaterThanOrEqual(longest);
+    expect(waitsAfterEach.at(-1)).toBeLessThan(2 * longest);
+    election.settle();
+    expect(waits()).toBe(1);
+  });
+
+  it('asks with the own log, before it begins in the next term', () => {
+    const { election, state } = electionOf(1, { log: '1 2' });
+    state.vote({ term: 5, vote: undefined });
+    const last = { term: 2, index: 2 };
+    expect(election.stand(true, false)).toMatchObject({
+      term: 6,
+      last,
+      isPreVote: true,
+      isHandover: false,
+    });
+    expect(election.stand(false, true)).toMatchObject({
+      term: 5,
+      last,
+      isPreVote: false,
+      isHandover: true,
+    });
+  });
+
+  it('is won by more than half of the voters, each counted once, and of this election only', () => {
+    const { election } = electionOf(1);
+    election.stand(false, false);
+    election.count(1);
+    election.count(9);
+    expect(election.isWon).toBe(false);
+    election.count(2);
+    expect(election.isWon).toBe(true);
+    election.stand(false, false);
+    expect(election.isWon).toBe(false);
+  });
+});
+
+describe('a vote', () => {
+  it('is for a log that is no less up-to-date: by term, then by length', () => {
+    const { election } = electionOf(1, { log: '1 2 2' });
+    const isUpToDate = (term: number, index: number): boolean =>
+      election.isUpToDate({ term, index }, undefined);
+    expect([isUpToDate(2, 3), isUpToDate(2, 4), isUpToDate(3, 1)]).toEqual([true, true, true]);
+    expect([isUpToDate(2, 2), isUpToDate(1, 9)]).toEqual([false, false]);
+  });
+
+  it('is not for a log below what was forgotten', () => {
+    const { election } = electionOf(1, { log: '1' });
+    const floor = { term: 2, index: 4 };
+    expect(election.isUpToDate({ term: 2, index: 3 }, floor)).toBe(false);
+    expect(election.isUpToDate({ term: 2, index: 4 }, floor)).toBe(true);
+  });
+
+  it('is given once in a term', () => {
+    const { election, state } = electionOf(1);
+    expect([election.isFreeFor(2), election.isFreeFor(3)]).toEqual([true, true]);
+    state.vote({ term: 1, vote: 2 });
+    expect([election.isFreeFor(2), election.isFreeFor(3)]).toEqual([true, false]);
+    state.vote({ term: 2, vote: 'nobody' });
+    expect(election.isFreeFor(2)).toBe(false);
+    state.vote({ term: 3, vote: undefined });
+    expect(election.isFreeFor(3)).toBe(true);
+  });
+});

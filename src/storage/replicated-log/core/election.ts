@@ -1,0 +1,95 @@
+import type { Prng } from '../../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
+import type { Message } from '../messages.ts';
+import { comparePositions, type Position } from './entry.ts';
+import type { PersistentState } from './persistent-state.ts';
+
+export type RequestVote = Extract<Message, { kind: 'request-vote' }>;
+
+/**
+ * Leader election (Raft, 5.2, 5.4.1). A replica casts at most one vote in a term, and only for a log that is
+ * at least as up to date, so a term has at most one leader, which has every committed entry. A candidate
+ * first runs a pre-vote (thesis, 9.6), so that a partitioned replica cannot depose a healthy leader. A higher
+ * id campaigns sooner, which makes it preferred but not required.
+ */
+export class Election {
+  readonly #state: PersistentState;
+  readonly #prng: Prng;
+  readonly #votes = new Set<number>();
+  #atMs = Number.POSITIVE_INFINITY;
+  /** Candidacies since there last was a leader. */
+  #candidacies = 0;
+
+  constructor(state: PersistentState, prng: Prng) {
+    this.#state = state;
+    this.#prng = prng;
+  }
+
+  /** The time at which the election timeout expires. */
+  get atMs(): number {
+    return this.#atMs;
+  }
+
+  /** A leader was heard, or a vote given: time begins anew. */
+  postpone(nowMs: number): void {
+    const { candidaciesAtOnce, candidacyDoublingsMax, electionMs, electionStepMs } = limits;
+    const doublings = Math.min(Math.max(0, this.#candidacies - candidaciesAtOnce), candidacyDoublingsMax);
+    this.#atMs = nowMs + (electionMs + this.#turnMs(electionStepMs)) * 2 ** doublings;
+  }
+
+  /** Records that there is a leader. */
+  settle(): void {
+    this.#candidacies = 0;
+  }
+
+  /** The leader's process is gone, it seems. */
+  hasten(nowMs: number): void {
+    this.#atMs = Math.min(this.#atMs, nowMs + this.#turnMs(limits.lostLeaderStepMs));
+  }
+
+  stop(): void {
+    this.#atMs = Number.POSITIVE_INFINITY;
+  }
+
+  /** Starts a candidacy and returns the vote request. The candidate's own vote counts from the start. */
+  stand(isPreVote: boolean, isHandover: boolean): RequestVote {
+    if (!isPreVote) this.#candidacies++;
+    this.#votes.clear();
+    this.#votes.add(this.#state.id);
+    const { term, log } = this.#state;
+    return {
+      kind: 'request-vote',
+      term: isPreVote ? term + 1 : term,
+      last: log.last,
+      isPreVote,
+      isHandover,
+    };
+  }
+
+  count(from: number): void {
+    this.#votes.add(from);
+  }
+
+  get isWon(): boolean {
+    return this.#state.membership.isMajority(({ id }) => this.#votes.has(id));
+  }
+
+  /** Whether a candidate's log has every committed entry, as far as this replica knows. */
+  isUpToDate(last: Position, floor: Position | undefined): boolean {
+    if (floor !== undefined && comparePositions(last, floor) < 0) return false;
+    return comparePositions(last, this.#state.log.last) >= 0;
+  }
+
+  /** Whether this replica has its vote of the present term still to give, or gave it to him. */
+  isFreeFor(candidate: number): boolean {
+    const { vote } = this.#state.ballot;
+    return vote === undefined || vote === candidate;
+  }
+
+  /** Each rank has its own time slot, so that two replicas rarely become candidates at once. */
+  #turnMs(stepMs: number): number {
+    const { id, membership } = this.#state;
+    const rank = membership.voters.filter((voter) => voter.id > id).length;
+    return stepMs * (rank + this.#prng.fraction());
+  }
+}

@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest';
+import { forSeeds } from '../../../foundation/std/testing/index.ts';
+import { seats } from '../testing/entries.ts';
+import { Membership } from './membership.ts';
+
+const withLearner = [...seats(1, 2), { id: 3, address: 'r3', isVoter: false }];
+
+describe('the members', () => {
+  it('are those of the last entry about them, until it is cut off', () => {
+    const membership = new Membership(seats(1));
+    membership.change(3, seats(1, 2));
+    membership.change(7, seats(1, 2, 3));
+    expect([membership.index, membership.seats]).toEqual([7, seats(1, 2, 3)]);
+    membership.truncate(8);
+    expect(membership.index).toBe(7);
+    membership.truncate(7);
+    expect([membership.index, membership.seats]).toEqual([3, seats(1, 2)]);
+    membership.truncate(1);
+    expect([membership.index, membership.seats]).toEqual([0, seats(1)]);
+  });
+
+  it('are known as they were at any index that the log still has', () => {
+    const membership = new Membership(seats(1));
+    membership.change(3, seats(1, 2));
+    membership.change(7, seats(1, 2, 3));
+    expect([2, 3, 6, 7, 99].map((index) => membership.seatsAt(index).length)).toEqual([1, 2, 2, 3, 3]);
+    membership.dropUntil(5);
+    expect([5, 7].map((index) => membership.seatsAt(index).length)).toEqual([2, 3]);
+    expect(() => membership.seatsAt(2)).toThrow('the seats at the base of the log');
+    membership.truncate(6);
+    expect(membership.seats).toEqual(seats(1, 2));
+  });
+
+  it('begin anew behind a snapshot', () => {
+    const membership = new Membership(seats(1));
+    membership.change(3, seats(1, 2));
+    membership.reset(50, seats(4, 5));
+    expect([membership.index, membership.seats]).toEqual([50, seats(4, 5)]);
+    membership.truncate(51);
+    expect(membership.seats).toEqual(seats(4, 5));
+  });
+
+  it('count in majorities only when they vote', () => {
+    const membership = new Membership(withLearner);
+    expect(membership.voters).toEqual(seats(1, 2));
+    expect([1, 3, 9].map((id) => membership.isVoter(id))).toEqual([true, false, false]);
+    expect(membership.isMajority(({ id }) => id !== 2)).toBe(false);
+    expect(membership.isMajority(({ id }) => id !== 3)).toBe(true);
+    expect(membership.reachedByMajority(({ id }) => id)).toBe(1);
+  });
+
+  it('are found by id and by address', () => {
+    const membership = new Membership(withLearner);
+    expect(membership.seatOf(2)).toBe(membership.at('r2'));
+    expect([membership.seatOf(4), membership.at('r4')]).toEqual([undefined, undefined]);
+  });
+
+  it('have reached what more than half of them have', () => {
+    forSeeds(100, (prng) => {
+      const ids = Array.from({ length: 1 + prng.below(7) }, (_, index) => index + 1);
+      const membership = new Membership(seats(...ids));
+      const reached = new Map(ids.map((id) => [id, prng.below(10)]));
+      const most = membership.reachedByMajority(({ id }) => reached.get(id) ?? 0);
+      const have = (number: number): boolean =>
+        membership.isMajority(({ id }) => (reached.get(id) ?? 0) >= number);
+      expect([have(most), have(most + 1)]).toEqual([true, false]);
+    });
+  });
+
+  it('that are none have reached nothing, and are no majority', () => {
+    const membership = new Membership([]);
+    expect(membership.isMajority(() => true)).toBe(false);
+    expect(membership.reachedByMajority(() => 5)).toBe(0);
+  });
+});

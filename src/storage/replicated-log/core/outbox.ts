@@ -1,0 +1,58 @@
+import { must } from '../../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
+import { encodeMessage, type Message, messageKinds } from '../messages.ts';
+import type { Member } from './entry.ts';
+import type { Effect, Report } from './events.ts';
+import type { PersistentState } from './persistent-state.ts';
+
+/** The result of a step: its effects in order, and the time at which it happens. */
+export class Outbox {
+  nowMs = 0;
+  /** Addresses of those that can be reached. */
+  readonly linked = new Set<string>();
+  #effects: Effect[] = [];
+  #state: PersistentState | undefined;
+
+  /** Whose mark messages carry, and whose disk promises wait for. */
+  belongTo(state: PersistentState): void {
+    this.#state = state;
+  }
+
+  begin(nowMs: number): void {
+    this.nowMs = nowMs;
+    this.#effects = [];
+  }
+
+  get effects(): readonly Effect[] {
+    return this.#effects;
+  }
+
+  push(effect: Effect): void {
+    this.#effects.push(effect);
+  }
+
+  report(report: Report): void {
+    this.#effects.push({ type: 'report', report });
+  }
+
+  send(to: string, message: Message): void {
+    if (!this.linked.has(to)) return;
+    const payload = encodeMessage(message, must(this.#state, 'whose outbox this is'));
+    this.#effects.push({ type: 'send', to, kind: messageKinds[message.kind], payload });
+  }
+
+  /**
+   * Sends a message once all records appended so far are durable. It is dropped if another term has begun by
+   * then: its statement about the log may no longer be true, and would count for the old term's leader. On a
+   * full disk, votes and heartbeat responses are dropped so that they do not pile up; they will be requested
+   * again. Acknowledgements of entries are bounded by how many entries a leader sends.
+   */
+  promise(to: Member, message: Message): void {
+    const state = this.#state;
+    if (message.kind !== 'appended' && (state?.waiting ?? 0) >= limits.promisesMax) return;
+    const term = state?.term;
+    state?.whenDurable(() => {
+      if (state.term === term) this.send(to.address, message);
+    });
+  }
+}

@@ -1,0 +1,197 @@
+import { describe, expect, it } from 'vitest';
+import { MalformedBytes } from '../../../foundation/std/index.ts';
+import { forSeeds } from '../../../foundation/std/testing/index.ts';
+import { decodeRecord, type LogRecord } from '../records.ts';
+import { entries, entry, seats, wordOf, wordsOf } from '../testing/entries.ts';
+import { membersEntry } from '../wire.ts';
+import { PersistentState } from './persistent-state.ts';
+
+/** One with the records that it has given to its journal. */
+function fresh(batchBytesMax = 1_000): { state: PersistentState; records: LogRecord[] } {
+  const records: LogRecord[] = [];
+  const append = (record: Uint8Array): void => void records.push(decodeRecord(record));
+  const state = new PersistentState({ id: 1, seats: seats(1, 2, 3), append, batchBytesMax });
+  return { state, records };
+}
+
+function replayed(records: readonly LogRecord[]): PersistentState {
+  const { state } = fresh();
+  for (const record of records) state.replay(record);
+  return state;
+}
+
+function add(state: PersistentState, text: string): void {
+  for (const each of entries(text)) state.add(each);
+}
+
+function shown(record: LogRecord | undefined): string {
+  if (record?.kind !== 'entries') return record?.kind ?? 'none';
+  return `${record.first}: ${record.entries.map(wordOf).join(' ')}`;
+}
+
+describe('what a replica must never forget', () => {
+  it('is the same again after it was read from the journal', () => {
+    forSeeds(100, (prng) => {
+      const { state, records } = fresh(1 + prng.below(50));
+      state.begin();
+      for (let step = 0; step < 60; step++) {
+        const die = prng.below(8);
+        const { last, base } = state.log;
+        if (die === 0) state.vote({ term: state.term + 1, vote: prng.below(3) || 'nobody' });
+        else if (die === 1 && last.index > base.index) {
+          state.truncate(base.index + 1 + prng.below(last.index - base.index));
+          // What was cut off is gone from the disk only with what a leader has in its place.
+          state.add(entry(`${last.term + 1}`));
+        } else if (die === 2) state.add(membersEntry(last.term, seats(1, prng.below(9) + 2)));
+        else if (die === 3) state.marks.hear(2 + prng.below(2), prng.below(100));
+        else add(state, `${last.term}c${step}`);
+        if (prng.chance(0.5)) state.write();
+      }
+      state.write();
+      state.writeMarks();
+      state.durable(records.length);
+      const again = replayed(records);
+      expect(wordsOf(again.log)).toBe(wordsOf(state.log));
+      expect([again.ballot, again.owner, again.mark]).toEqual([state.ballot, 1, state.mark]);
+      expect(again.membership.seats).toEqual(state.membership.seats);
+      expect(again.marks.all()).toEqual(state.marks.all());
+      expect(again.hasUnwritten).toBe(false);
+    });
+  });
+
+  it('is written in records of so many bytes', () => {
+    const { state, records } = fresh(2 * entry('1a').encoded.byteLength);
+    add(state, '1a 1b 1c');
+    expect(records).toEqual([]);
+    expect(state.hasUnwritten).toBe(true);
+    state.write();
+    expect(records.map(shown)).toEqual(['1: 1a 1b', '3: 1c']);
+    state.write();
+    expect(records.length).toBe(2);
+  });
+
+  it('has what was cut off written over', () => {
+    const { state, records } = fresh();
+    add(state, '1a 1b 1c');
+    state.write();
+    state.truncate(2);
+    add(state, '2d');
+    state.write();
+    expect(shown(records.at(-1))).toBe('2: 2d');
+    expect(wordsOf(replayed(records).log)).toBe('1a 2d');
+  });
+
+  it('is a promise once it is durable, in the order in which it was appended', () => {
+    const { state } = fresh();
+    const told: string[] = [];
+    state.whenDurable(() => told.push('nothing to wait for'));
+    state.vote({ term: 1, vote: 2 });
+    state.whenDurable(() => told.push('vote'));
+    add(state, '1a');
+    state.write();
+    state.whenDurable(() => told.push('entry'));
+    expect([told, state.mark]).toEqual([['nothing to wait for'], 0]);
+    state.durable(1);
+    expect([told.slice(1), state.mark, state.isAllDurable]).toEqual([['vote'], 1, false]);
+    state.durable(1);
+    expect([told.slice(2), state.mark, state.isAllDurable]).toEqual([['entry'], 2, true]);
+  });
+
+  it('counts votes and entries as promises, and nothing else', () => {
+    const { state, records } = fresh();
+    state.begin();
+    state.begin();
+    state.marks.hear(2, 7);
+    state.writeMarks();
+    state.durable(records.length);
+    expect([records.map(shown), state.mark]).toEqual([['owner', 'marks'], 0]);
+  });
+
+  it('goes on counting where others say that it was', () => {
+    const { state, records } = fresh();
+    state.countFrom(9);
+    state.countFrom(4);
+    state.vote({ term: 1, vote: 2 });
+    state.durable(records.length);
+    expect([state.mark, replayed(records).mark, records.length]).toEqual([10, 10, 2]);
+  });
+
+  it('is blank until the first vote or entry', () => {
+    const { state } = fresh();
+    state.begin();
+    expect(state.isBlank).toBe(true);
+    add(state, '1');
+    expect(state.isBlank).toBe(false);
+    const other = fresh().state;
+    other.vote({ term: 1, vote: undefined });
+    expect(other.isBlank).toBe(false);
+  });
+});
+
+describe('a snapshot of it', () => {
+  it('says what holds at an index, with all promises that are on their way', () => {
+    const { state } = fresh();
+    add(state, '1 1x');
+    state.add(membersEntry(1, seats(1, 2)));
+    state.vote({ term: 2, vote: 3 });
+    state.write();
+    state.marks.hear(2, 5);
+    expect(state.head(2)).toEqual({
+      id: 1,
+      ballot: { term: 2, vote: 3 },
+      mark: 2,
+      marks: new Map([[2, 5]]),
+      base: { term: 1, index: 2 },
+      seats: seats(1, 2, 3),
+    });
+    expect(state.head(3).seats).toEqual(seats(1, 2));
+  });
+
+  it('stands for all records before it; those that it covers are passed over', () => {
+    const { state, records } = fresh();
+    add(state, '1a 1b 1c');
+    state.write();
+    const again = replayed([]);
+    again.replayHead(state.head(2));
+    for (const record of records) again.replay(record);
+    expect([again.log.base, wordsOf(again.log)]).toEqual([{ term: 1, index: 2 }, '1c']);
+  });
+
+  it('has nothing missing behind it', () => {
+    const state = replayed([]);
+    expect(() => state.replayEntries(2, entries('1b'))).toThrow(MalformedBytes);
+  });
+
+  it('of another replica takes the place of the log, and of nothing else', () => {
+    const { state, records } = fresh();
+    state.vote({ term: 3, vote: 2 });
+    add(state, '1a 1b');
+    state.reset({ term: 2, index: 9 }, seats(4, 5));
+    expect([state.log.last, state.membership.seats]).toEqual([{ term: 2, index: 9 }, seats(4, 5)]);
+    expect([state.ballot, state.hasUnwritten]).toEqual([{ term: 3, vote: 2 }, false]);
+    add(state, '3c');
+    state.write();
+    expect(shown(records.at(-1))).toBe('10: 3c');
+  });
+
+  /**
+   * A full disk holds records back while a snapshot makes room for them: they come behind it in the journal,
+   * and say what was before it.
+   */
+  it('is not harmed by records that waited for room while it was written', () => {
+    const { state, records } = fresh(1);
+    add(state, '1 2a');
+    state.write();
+    const waiting = records.length;
+    add(state, '2b 2c');
+    state.write();
+    state.truncate(3);
+    add(state, '3d');
+    state.write();
+    const again = replayed([]);
+    again.replayHead(state.head(3));
+    for (const record of records.slice(waiting)) again.replay(record);
+    expect(wordsOf(again.log)).toBe(wordsOf(state.log).split(' ').slice(3).join(' '));
+    expect(again.log.last).toEqual(state.log.last);
+  });
+});

@@ -1,0 +1,212 @@
+import { MalformedBytes, must } from '../../../foundation/std/index.ts';
+import { encodeRecord, type LogRecord, type SnapshotHead } from '../records.ts';
+import type { Ballot } from './ballot.ts';
+import type { Entry, Position, Seat } from './entry.ts';
+import { Log } from './log.ts';
+import { Marks } from './marks.ts';
+import { Membership } from './membership.ts';
+
+export interface PersistentStateOptions {
+  readonly id: number;
+  /** The membership at the first start. */
+  readonly seats: readonly Seat[];
+  readonly append: (record: Uint8Array) => void;
+  /** Maximum size of the entries in one record. */
+  readonly batchBytesMax: number;
+}
+
+/**
+ * Raft's persistent state (figure 2), and how much of it is durable. A change applies in memory at once. The
+ * journal makes records durable in order, and code that depends on one waits with `whenDurable`.
+ */
+export class PersistentState {
+  readonly id: number;
+  readonly log = new Log();
+  readonly membership: Membership;
+  marks = new Marks();
+  readonly #options: PersistentStateOptions;
+  #ballot: Ballot = { term: 0, vote: undefined };
+  #owner: number | undefined;
+  /** The last entry passed to the journal. */
+  #written = 0;
+  /** Promises that are durable, ever. */
+  #mark = 0;
+  /** Whether each record that is not durable yet is a promise. */
+  #underWay: boolean[] = [];
+  #waiting: { readonly records: number; readonly run: () => void }[] = [];
+  /** Records that have become durable since the start. */
+  #durable = 0;
+
+  constructor(options: PersistentStateOptions) {
+    this.id = options.id;
+    this.#options = options;
+    this.membership = new Membership(options.seats);
+  }
+
+  get ballot(): Ballot {
+    return this.#ballot;
+  }
+
+  get term(): number {
+    return this.#ballot.term;
+  }
+
+  get mark(): number {
+    return this.#mark;
+  }
+
+  /** Whose journal it is; undefined for one that is new. */
+  get owner(): number | undefined {
+    return this.#owner;
+  }
+
+  /** Whether the disk has never held a vote or an entry. */
+  get isBlank(): boolean {
+    return this.#ballot.term === 0 && this.log.lastIndex === 0;
+  }
+
+  get hasUnwritten(): boolean {
+    return this.#written < this.log.lastIndex;
+  }
+
+  /** The number of `whenDurable` callbacks that wait for the disk. */
+  get waiting(): number {
+    return this.#waiting.length;
+  }
+
+  get isAllDurable(): boolean {
+    return this.#underWay.length === 0;
+  }
+
+  /** Marks the journal as belonging to a replica. */
+  begin(): void {
+    if (this.#owner !== undefined) return;
+    this.#owner = this.id;
+    this.#append({ kind: 'owner', id: this.id });
+  }
+
+  vote(ballot: Ballot): void {
+    this.#ballot = ballot;
+    this.#append({ kind: 'ballot', ballot });
+  }
+
+  /** Others remember more promises than this disk does: from here on it counts from there. */
+  countFrom(mark: number): void {
+    if (mark <= this.#mark) return;
+    this.#mark = mark;
+    this.#append({ kind: 'marks', marks: new Map([...this.marks.all(), [this.id, mark]]) });
+  }
+
+  /** Puts an entry at the end of the log; it is written with the next `write`. */
+  add(entry: Entry): void {
+    this.log.append(entry);
+    if (entry.kind === 'members') this.membership.change(this.log.lastIndex, entry.seats);
+  }
+
+  /** Truncates the log from `index` on. The next write records this on disk. */
+  truncate(index: number): void {
+    this.log.truncate(index);
+    this.membership.truncate(index);
+    this.#written = Math.min(this.#written, index - 1);
+  }
+
+  /** Hands to the journal what has been put into the log since the last time. */
+  write(): void {
+    while (this.hasUnwritten) {
+      const first = this.#written + 1;
+      const entries = this.log.batch(first, this.#options.batchBytesMax);
+      this.#written += entries.length;
+      this.#append({ kind: 'entries', first, entries });
+    }
+  }
+
+  writeMarks(): void {
+    this.#append({ kind: 'marks', marks: this.marks.take() });
+  }
+
+  /** Runs once all that was appended so far is durable; at once when it is. */
+  whenDurable(run: () => void): void {
+    const records = this.#durable + this.#underWay.length;
+    if (records === this.#durable) run();
+    else this.#waiting.push({ records, run });
+  }
+
+  /** Records that this many further records are durable. */
+  durable(records: number): void {
+    for (const isPromise of this.#underWay.splice(0, records)) if (isPromise) this.#mark++;
+    this.#durable += records;
+    const first = this.#waiting.findIndex((each) => each.records > this.#durable);
+    for (const { run } of this.#waiting.splice(0, first < 0 ? this.#waiting.length : first)) run();
+  }
+
+  /** Replaces the log with another replica's snapshot. */
+  reset(base: Position, seats: readonly Seat[]): void {
+    this.log.reset(base);
+    this.membership.reset(base.index, seats);
+    this.#written = base.index;
+  }
+
+  /** Returns the head of a snapshot of everything up to `index`. */
+  head(index: number): SnapshotHead {
+    const { id, ballot, log, membership, marks } = this;
+    return {
+      id,
+      ballot,
+      // Includes the pending writes, because the snapshot counts only once they are durable.
+      mark: this.#mark + this.#underWay.filter((isPromise) => isPromise).length,
+      marks: marks.all(),
+      base: { index, term: must(log.termAt(index), 'the term of what is applied') },
+      seats: membership.seatsAt(index),
+    };
+  }
+
+  replayHead(head: SnapshotHead): void {
+    this.#owner = head.id;
+    this.#ballot = head.ballot;
+    this.#mark = head.mark;
+    this.marks = new Marks(head.marks);
+    this.reset(head.base, head.seats);
+  }
+
+  replay(record: LogRecord): void {
+    switch (record.kind) {
+      case 'owner':
+        this.#owner = record.id;
+        break;
+      case 'ballot':
+        this.#ballot = record.ballot;
+        this.#mark++;
+        break;
+      case 'marks':
+        this.marks = new Marks(record.marks);
+        this.#mark = Math.max(this.#mark, record.marks.get(this.id) ?? 0);
+        break;
+      case 'entries':
+        this.replayEntries(record.first, record.entries);
+        this.#mark++;
+        break;
+    }
+  }
+
+  /**
+   * Replaces the entries from `first` on, skipping those that a snapshot covers. A snapshot may reflect
+   * records that follow it in the journal, because they waited for disk space. Each of those is then replayed
+   * on top of its own effect, and entries that the last of them truncated must not reappear.
+   */
+  replayEntries(first: number, entries: readonly Entry[]): void {
+    const { log } = this;
+    const from = Math.max(first, log.base.index + 1);
+    if (from > log.lastIndex + 1) throw new MalformedBytes('Entries of the log are missing.');
+    if (from <= log.lastIndex) this.truncate(from);
+    for (const entry of entries.slice(from - first)) {
+      if (entry.term < log.last.term) break;
+      this.add(entry);
+    }
+    this.#written = log.lastIndex;
+  }
+
+  #append(record: LogRecord): void {
+    this.#underWay.push(record.kind === 'ballot' || record.kind === 'entries');
+    this.#options.append(encodeRecord(record));
+  }
+}

@@ -1,0 +1,281 @@
+import { type Core, MalformedBytes, Prng } from '../../../foundation/std/index.ts';
+import { type LogBuffers, limits } from '../limits.ts';
+import type { StateMachine } from '../machine.ts';
+import { decodeMessage } from '../messages.ts';
+import { AppliedState, type WatchApplied } from './applied-state.ts';
+import { Consensus, type Role } from './consensus.ts';
+import { Election } from './election.ts';
+import type { Member, Seat } from './entry.ts';
+import type { Effect, Event } from './events.ts';
+import { Outbox } from './outbox.ts';
+import { PersistentState } from './persistent-state.ts';
+import { type DiskCondition, Recovery } from './recovery.ts';
+
+export interface ReplicaOptions {
+  readonly id: number;
+  /** All members at the first start. */
+  readonly seats: readonly Seat[];
+  readonly seed: number;
+  readonly machine: StateMachine;
+  readonly buffers: LogBuffers;
+  /** How long a replica with an intact disk waits for peers that might remember more than it does. */
+  readonly recallPatienceMs: number;
+  readonly watch?: WatchApplied | undefined;
+}
+
+/**
+ * One Raft replica (Ongaro and Ousterhout, USENIX ATC 2014; Ongaro's thesis, 2014). `consensus.ts` has roles
+ * and terms, `persistent-state.ts` the durable state, and `recovery.ts` what follows the loss of it.
+ *
+ * Invariant: a vote or the acknowledgement of an entry is sent only once it is durable.
+ * @internal
+ */
+export class Replica implements Core<Event, Effect> {
+  readonly state: PersistentState;
+  readonly applied: AppliedState;
+  readonly #options: ReplicaOptions;
+  readonly #outbox = new Outbox();
+  readonly #election: Election;
+  readonly #consensus: Consensus;
+  #recovery: Recovery | undefined;
+  #isStranger = false;
+  #marksAtMs = Number.POSITIVE_INFINITY;
+  #shown: Shown = { role: 'follower', term: 0, leader: undefined, isLeading: false, seatsAt: 0 };
+
+  constructor(options: ReplicaOptions) {
+    const { id, seats, machine, buffers } = options;
+    this.#options = options;
+    const outbox = this.#outbox;
+    this.state = new PersistentState({
+      id,
+      seats,
+      batchBytesMax: buffers.batchBytesMax,
+      append: (record) => outbox.push({ type: 'append', record }),
+    });
+    outbox.belongTo(this.state);
+    this.applied = new AppliedState(machine, buffers.requestsMax, options.watch);
+    this.#election = new Election(this.state, new Prng(options.seed));
+    this.#consensus = new Consensus({
+      state: this.state,
+      applied: this.applied,
+      outbox,
+      buffers,
+      election: this.#election,
+      floor: () => this.#recovery?.floor,
+    });
+  }
+
+  get role(): Role {
+    return this.#consensus.role;
+  }
+
+  get leader(): Member | undefined {
+    return this.#consensus.leader;
+  }
+
+  /** A leader whose state machine has everything that was ever committed. */
+  get isLeading(): boolean {
+    const { lead } = this.#consensus;
+    return lead !== undefined && this.applied.index >= lead.first;
+  }
+
+  /** Entries of the log that a follower does not have yet, as the leader knows. */
+  lagOf(id: number): number | undefined {
+    const match = this.#consensus.lead?.matchOf(id);
+    return match === undefined ? undefined : this.state.log.lastIndex - match;
+  }
+
+  /** The time of the next wake-up. */
+  get wakeAtMs(): number {
+    const recallAtMs = this.#recovery?.wakeAtMs ?? Number.POSITIVE_INFINITY;
+    return Math.min(this.#consensus.wakeAtMs, recallAtMs, this.#marksAtMs);
+  }
+
+  step(event: Event): readonly Effect[] {
+    this.#outbox.begin(event.nowMs);
+    this.#take(event);
+    // A new proposal or read has not been written or sent yet, so it cannot have enabled any progress.
+    if (event.type === 'propose' || event.type === 'read') return this.#outbox.effects;
+    this.#consensus.settle();
+    this.#noteMarks();
+    this.#showStatus();
+    return this.#outbox.effects;
+  }
+
+  #take(event: Event): void {
+    const consensus = this.#consensus;
+    switch (event.type) {
+      case 'start':
+        this.#start(event.condition);
+        break;
+      case 'wake':
+        this.#wake();
+        break;
+      case 'flush':
+        consensus.lead?.flush();
+        break;
+      case 'link-up':
+        this.#outbox.linked.add(event.address);
+        consensus.lead?.linkUp(event.address);
+        this.#recovery?.askAgain();
+        this.#recollect();
+        break;
+      case 'link-down':
+        this.#outbox.linked.delete(event.address);
+        consensus.linkDown(event.address);
+        break;
+      case 'message':
+        this.#receive(event.from, event.kind, event.payload);
+        break;
+      case 'paused':
+        if (this.#recovery?.isUnderWay === false) consensus.paused(event.pausedMs);
+        break;
+      case 'durable':
+        this.state.durable(event.records);
+        this.#trustAgain();
+        break;
+      case 'disk':
+        consensus.diskRefuses(event.refusing);
+        break;
+      case 'propose':
+        consensus.propose(event.proposal);
+        break;
+      case 'read':
+        consensus.read(event.asker);
+        break;
+      case 'change':
+        consensus.change(event.asker, event.change);
+        break;
+      case 'snapshot-sent':
+        consensus.lead?.snapshotSent(event.to);
+        break;
+      case 'snapshot-received':
+        this.#install(event);
+        break;
+      case 'snapshot-saved':
+        consensus.saved();
+        break;
+      case 'doubt-noted':
+        this.#recovery?.noted();
+        this.#recollect();
+        break;
+      case 'shortened':
+        this.#shorten(event.index);
+        break;
+    }
+  }
+
+  #start(condition: DiskCondition): void {
+    this.#recovery = new Recovery(this.state, condition, this.#options.recallPatienceMs);
+    this.#recovery.start(this.#outbox.nowMs);
+    if (condition === 'doubted') this.#outbox.report({ type: 'doubt', why: 'damaged' });
+    this.#recollect();
+  }
+
+  #wake(): void {
+    if (this.#outbox.nowMs >= this.#marksAtMs) {
+      this.#marksAtMs = Number.POSITIVE_INFINITY;
+      // On a full disk they would only pile up.
+      if (this.state.marks.isChanged && !this.#consensus.isRefused) this.state.writeMarks();
+    }
+    if (this.#recovery?.isUnderWay === true) this.#recollect();
+    else this.#consensus.wake();
+  }
+
+  /** Queries the peers that have not responded, and rejoins once enough of them have. */
+  #recollect(): void {
+    const recovery = this.#recovery;
+    const outbox = this.#outbox;
+    if (recovery?.isUnderWay !== true) return;
+    for (const { address } of recovery.due(outbox.nowMs)) outbox.send(address, { kind: 'recall' });
+    const wasBlank = recovery.condition === 'blank';
+    const verdict = recovery.judge(outbox.nowMs);
+    if (verdict === 'forgotten') {
+      outbox.report({ type: 'doubt', why: wasBlank ? 'blank' : 'old-copy' });
+      outbox.push({ type: 'note-doubt' });
+    }
+    if (verdict === 'stranger' && !this.#isStranger) outbox.report({ type: 'stranger' });
+    this.#isStranger = verdict === 'stranger';
+    if (verdict !== 'done') return;
+    outbox.report({ type: 'recollected', tookMs: outbox.nowMs - recovery.sinceMs });
+    this.state.begin();
+    this.#election.postpone(outbox.nowMs);
+    this.state.whenDurable(() => this.#trustAgain());
+  }
+
+  /** The disk has everything again that it may have forgotten. */
+  #trustAgain(): void {
+    if (this.state.isAllDurable && this.#recovery?.catchUp() === true) {
+      this.#outbox.push({ type: 'clear-doubt' });
+    }
+  }
+
+  #receive(from: string, kind: number, payload: Uint8Array): void {
+    let decoded: ReturnType<typeof decodeMessage>;
+    try {
+      decoded = decodeMessage(kind, payload);
+    } catch (error) {
+      if (!(error instanceof MalformedBytes)) throw error;
+      this.#outbox.report({ type: 'malformed', from, what: error.message });
+      return;
+    }
+    const { sender, message } = decoded;
+    if (message.kind === 'recall') {
+      this.#tellWhatIsKnown(from, sender.id);
+      return;
+    }
+    this.state.marks.hear(sender.id, sender.mark);
+    if (message.kind === 'recalled') {
+      this.#recovery?.answered(from, message);
+      this.#recollect();
+    } else if (this.#recovery?.isUnderWay === false) {
+      // Also accepts a sender that is not a member yet: the entry that adds it may be in this very message.
+      this.#consensus.hear({ id: sender.id, address: from }, message);
+    }
+  }
+
+  #tellWhatIsKnown(to: string, id: number): void {
+    const { term, log, isBlank, membership, marks } = this.state;
+    const { last } = log;
+    const mark = marks.of(id);
+    this.#outbox.send(to, { kind: 'recalled', term, last, isBlank, mark, seats: membership.seats });
+  }
+
+  #install({ from, received }: Extract<Event, { type: 'snapshot-received' }>): void {
+    if (this.#recovery?.isUnderWay !== false) return;
+    this.#consensus.install({ id: received.head.id, address: from }, received);
+  }
+
+  /** Entries covered by a snapshot are kept in memory only for followers that lag slightly. */
+  #shorten(index: number): void {
+    const { log, membership } = this.state;
+    const { trailingEntriesMax, trailingBytesMax } = this.#options.buffers;
+    log.dropUntil(Math.min(index, log.beyond(trailingEntriesMax, trailingBytesMax)));
+    membership.dropUntil(log.base.index);
+  }
+
+  #noteMarks(): void {
+    if (this.#marksAtMs !== Number.POSITIVE_INFINITY || !this.state.marks.isChanged) return;
+    this.#marksAtMs = this.#outbox.nowMs + limits.marksDelayMs;
+  }
+
+  /** Called after every step. Reports the status only if it has changed. */
+  #showStatus(): void {
+    const { membership, term } = this.state;
+    const shown = this.#shown;
+    const { role, leader, isLeading } = this;
+    const isSame = shown.role === role && shown.leader === leader?.id && shown.isLeading === isLeading;
+    if (isSame && shown.term === term && shown.seatsAt === membership.index) return;
+    this.#shown = { role, term, leader: leader?.id, isLeading, seatsAt: membership.index };
+    this.#outbox.push({ type: 'status' });
+  }
+}
+
+/** The last reported status. */
+interface Shown {
+  readonly role: Role;
+  readonly term: number;
+  readonly leader: number | undefined;
+  readonly isLeading: boolean;
+  readonly seatsAt: number;
+}

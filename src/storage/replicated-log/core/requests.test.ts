@@ -1,0 +1,55 @@
+import { describe, expect, it } from 'vitest';
+import { forSeeds, randomText } from '../../../foundation/std/testing/index.ts';
+import { limits } from '../limits.ts';
+import { chunksOf } from '../testing/core-disk.ts';
+import { Requests } from './requests.ts';
+
+const bytes = (text: string): Uint8Array => Buffer.from(text);
+
+function textOf(requests: Requests, request: string): string | undefined {
+  const answered = requests.answerOf(request);
+  return answered && `${answered.index} ${Buffer.from(answered.result)}`;
+}
+
+describe('remembered requests', () => {
+  it('make room for new ones, the oldest first', () => {
+    const requests = new Requests(2);
+    for (const [at, name] of ['a', 'b', 'c'].entries()) requests.keep(name, at, bytes(name));
+    expect(['a', 'b', 'c'].map((name) => textOf(requests, name))).toEqual([undefined, '1 b', '2 c']);
+  });
+
+  it('take so many bytes at most', () => {
+    const requests = new Requests(limits.requestsMax);
+    const result = new Uint8Array(limits.resultBytesMax);
+    const fit = limits.requestBytesMax / limits.resultBytesMax;
+    for (let at = 0; at <= fit; at++) requests.keep(`q${at}`, at, result);
+    expect([requests.answerOf('q0'), requests.answerOf('q1')?.index]).toEqual([undefined, 1]);
+  });
+
+  it('are the same after a snapshot, also in what they forget next', () => {
+    forSeeds(50, (prng) => {
+      const requests = new Requests(20);
+      const names = Array.from({ length: 30 }, (_, at) => `${at}${randomText(prng)}`);
+      for (const [at, name] of names.entries()) requests.keep(name, at, prng.bytes(prng.below(50)));
+      const next = requests.snapshot();
+      requests.keep('later', 99, bytes('x'));
+      const again = new Requests(20);
+      again.keep('before', 1, bytes('y'));
+      again.restore(chunksOf(next));
+      again.keep('later', 99, bytes('x'));
+      for (const name of [...names, 'later', 'before']) {
+        expect(textOf(again, name)).toEqual(textOf(requests, name));
+      }
+    });
+  });
+
+  it('come in several chunks when there are many', () => {
+    const requests = new Requests(limits.requestsMax);
+    for (let at = 0; at < 10; at++) requests.keep(`q${at}`, at, new Uint8Array(limits.resultBytesMax));
+    const chunks = chunksOf(requests.snapshot());
+    expect(chunks.length).toBeGreaterThan(2);
+    for (const chunk of chunks) {
+      expect(chunk.byteLength).toBeLessThan(limits.batchBytesMax + limits.resultBytesMax + 1_000);
+    }
+  });
+});

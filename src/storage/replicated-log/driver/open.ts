@@ -1,0 +1,265 @@
+import type { Host } from '../../../foundation/host/index.ts';
+import { HoldfastError, ignore, MalformedBytes, type Observe } from '../../../foundation/std/index.ts';
+import { type HandleTraced, MessageTraces } from '../../../network/link/index.ts';
+import {
+  type Journal,
+  type JournalEvent,
+  makesRoom,
+  type OpenOutcome,
+  openJournal,
+  type Replay,
+} from '../../journal/index.ts';
+import type { WatchApplied } from '../core/applied-state.ts';
+import { isMemberId, type Member } from '../core/entry.ts';
+import type { DiskCondition } from '../core/recovery.ts';
+import { Replica } from '../core/replica.ts';
+import { type LogBuffers, limits } from '../limits.ts';
+import type { StateMachine } from '../machine.ts';
+import { decodeRecord } from '../records.ts';
+import { SnapshotReader } from '../snapshot.ts';
+import { RecoveryMarker } from './recovery-marker.ts';
+import { type LogEvent, type LogStatus, ReplicatedLog } from './replicated-log.ts';
+
+export interface ReplicatedLogOptions {
+  readonly host: Host;
+  /** This replica's permanent id, a whole number from 1. */
+  readonly id: number;
+  /**
+   * All replicas at the first start, including this one. Later the log holds the membership, and this list
+   * only updates their addresses.
+   */
+  readonly members: readonly Member[];
+  /** The journal's folder. If undefined, nothing outlives the process. */
+  readonly folder: string | undefined;
+  /** Authenticates peers. Without it, any process that can connect is trusted. */
+  readonly clusterKey?: string | undefined;
+  readonly machine: StateMachine;
+  /** The journal can no longer be trusted to take anything: the process must end. */
+  readonly fatal: (message: string) => void;
+  /** Called after each change of role, term, leader or members. */
+  readonly onStatus?: ((status: LogStatus) => void) | undefined;
+  readonly observe?: Observe<LogEvent | JournalEvent> | undefined;
+  readonly segmentBytes?: number | undefined;
+  /** Buffer and batch sizes; `limits` by default. */
+  readonly buffers?: Partial<LogBuffers> | undefined;
+  /** See `recallPatienceMs` in limits.ts. */
+  readonly recallPatienceMs?: number | undefined;
+  /** Shows in the trace of a proposal that it was taken here. */
+  readonly handleTraced?: HandleTraced | undefined;
+  /** Observes applied entries, for tests. */
+  readonly watch?: WatchApplied | undefined;
+}
+
+export type OpenedLog =
+  | { readonly ok: true; readonly log: ReplicatedLog }
+  /** One sentence about what happened, and one about what to do. */
+  | { readonly ok: false; readonly message: string };
+
+/** Opens a replica: replays its journal, then starts it. `done` is called once, asynchronously. */
+export function openReplicatedLog(options: ReplicatedLogOptions, done: (opened: OpenedLog) => void): void {
+  checkMembers(options);
+  new Opening(options, done).start();
+}
+
+class Opening {
+  readonly #options: ReplicatedLogOptions;
+  readonly #done: (opened: OpenedLog) => void;
+  readonly #buffers: LogBuffers;
+  readonly #note: RecoveryMarker | undefined;
+  #replaying: Replaying;
+  #isDoubted = false;
+  #log: ReplicatedLog | undefined;
+
+  constructor(options: ReplicatedLogOptions, done: (opened: OpenedLog) => void) {
+    const { host, folder } = options;
+    this.#options = options;
+    this.#done = done;
+    this.#buffers = { ...limits, ...options.buffers };
+    this.#note = folder === undefined ? undefined : new RecoveryMarker(host.disk, folder);
+    this.#replaying = this.#newReplaying();
+  }
+
+  start(): void {
+    if (this.#note === undefined) {
+      this.#options.host.clock.setTimer(0, () => this.#live(undefined));
+      return;
+    }
+    this.#note.read((isThere, failure) => {
+      this.#isDoubted = isThere;
+      if (failure === undefined) this.#open('stop');
+      else this.#fail(`The folder ${this.#options.folder} cannot be read: ${failure} See to the disk.`);
+    });
+  }
+
+  /**
+   * Damage is recorded before it is repaired. The peers have what the disk has lost, and the replica does not
+   * participate until they have reported it.
+   */
+  #open(onDamage: 'stop' | 'truncate'): void {
+    const { host, segmentBytes, fatal, observe = ignore } = this.#options;
+    this.#replaying = this.#newReplaying();
+    const options = {
+      disk: host.disk,
+      clock: host.clock,
+      folder: this.#journalFolder,
+      onDamage,
+      segmentBytes,
+      fatal: (failure: { readonly message: string }) => fatal(failure.message),
+      observe: (event: JournalEvent) => {
+        if (makesRoom(event)) this.#log?.journalMoved();
+        observe(event);
+      },
+    };
+    openJournal(options, this.#replaying, (outcome) => this.#opened(outcome, onDamage));
+  }
+
+  #opened(outcome: OpenOutcome, onDamage: 'stop' | 'truncate'): void {
+    if (outcome.ok) {
+      const problem = this.#replaying.finish() ?? this.#wrongOwner();
+      if (problem === undefined) this.#live(outcome.journal);
+      else outcome.journal.close(() => this.#fail(problem));
+      return;
+    }
+    const { kind, message } = outcome.failure;
+    if (kind !== 'damaged') this.#fail(message);
+    else if (onDamage === 'truncate') this.#setAside();
+    else {
+      this.#isDoubted = true;
+      this.#note?.write((failure) => {
+        if (failure === undefined) this.#open('truncate');
+        else this.#fail(`${message} That cannot be written down: ${failure} See to the disk.`);
+      });
+    }
+  }
+
+  /** Not even a beginning is left: the others have all of it. */
+  #setAside(): void {
+    const { host, folder } = this.#options;
+    const aside = `${this.#journalFolder}.damaged-${Math.floor(host.clock.wallMs())}`;
+    host.disk.rename(this.#journalFolder, aside, (renamed) => {
+      if (!renamed.ok) this.#fail(`A damaged journal cannot be moved away: ${renamed.failure.message}`);
+      else host.disk.syncDirectory(folder ?? '.', () => this.#open('stop'));
+    });
+  }
+
+  #live(journal: Journal | undefined): void {
+    const { host, id, members, clusterKey, handleTraced } = this.#options;
+    const { onStatus = ignore, observe = ignore } = this.#options;
+    const { replica, snapshotBytes } = this.#replaying;
+    const own = members.find((member) => member.id === id);
+    const log = new ReplicatedLog({
+      host,
+      replica,
+      condition: this.#conditionOf(replica),
+      journal,
+      note: this.#note,
+      snapshotBytes,
+      buffers: this.#buffers,
+      address: replica.state.membership.seatOf(id)?.address ?? own?.address ?? '',
+      session: Buffer.from(host.random.bytes(8)).toString('hex'),
+      clusterKey,
+      traces: new MessageTraces('log append', handleTraced),
+      onStatus,
+      observe,
+    });
+    this.#log = log;
+    log.start();
+    this.#done({ ok: true, log });
+  }
+
+  #conditionOf({ state }: Replica): DiskCondition {
+    if (this.#isDoubted) return 'doubted';
+    return state.isBlank ? 'blank' : 'whole';
+  }
+
+  #wrongOwner(): string | undefined {
+    const { id, folder } = this.#options;
+    const { owner } = this.#replaying.replica.state;
+    if (owner === undefined || owner === id) return undefined;
+    const what = `The journal in ${folder} belongs to replica ${owner}, and this is ${id}.`;
+    return `${what} Give each a folder of its own.`;
+  }
+
+  #fail(message: string): void {
+    this.#done({ ok: false, message });
+  }
+
+  #newReplaying(): Replaying {
+    const { host, id, members, machine, watch, recallPatienceMs = limits.recallPatienceMs } = this.#options;
+    machine.restore([]);
+    const seats = members.map((member) => ({ ...member, isVoter: true }));
+    const seed = host.random.u32();
+    const buffers = this.#buffers;
+    return new Replaying(new Replica({ id, seats, seed, machine, buffers, recallPatienceMs, watch }));
+  }
+
+  get #journalFolder(): string {
+    return `${this.#options.folder}/log`;
+  }
+}
+
+/** Hands the journal to the replica. Its bytes are whole; whether they make sense shows here. */
+class Replaying implements Replay {
+  readonly replica: Replica;
+  /** Let go of once it is read: it may be large. */
+  #snapshot: SnapshotReader | undefined = new SnapshotReader();
+  snapshotBytes = 0;
+  /** The first inconsistency found. Everything after it is ignored. */
+  #problem: string | undefined;
+
+  constructor(replica: Replica) {
+    this.replica = replica;
+  }
+
+  snapshot(chunk: Uint8Array): void {
+    this.snapshotBytes += chunk.byteLength;
+    this.#read(() => this.#snapshot?.take(Buffer.copyBytesFrom(chunk)));
+  }
+
+  record(bytes: Uint8Array): void {
+    this.#begin();
+    this.#read(() => this.replica.state.replay(decodeRecord(Buffer.copyBytesFrom(bytes))));
+  }
+
+  /** Returns the problem, if any, that prevents the replayed replica from starting. */
+  finish(): string | undefined {
+    this.#begin();
+    if (this.#problem === undefined) return undefined;
+    return `The journal cannot be read by this version: ${this.#problem} Start the version that wrote it.`;
+  }
+
+  /** Called when all chunks of the snapshot have been read. */
+  #begin(): void {
+    const snapshot = this.#snapshot;
+    this.#snapshot = undefined;
+    if (snapshot?.head === undefined) return;
+    const { head, chunks, entries } = snapshot;
+    this.#read(() => {
+      const { state, applied } = this.replica;
+      state.replayHead(head);
+      applied.restore(head.base.index, chunks);
+      state.replayEntries(head.base.index + 1, entries);
+    });
+  }
+
+  #read(read: () => void): void {
+    if (this.#problem !== undefined) return;
+    try {
+      read();
+    } catch (error) {
+      if (!(error instanceof MalformedBytes)) throw error;
+      this.#problem = error.message;
+    }
+  }
+}
+
+function checkMembers({ id, members }: ReplicatedLogOptions): void {
+  const ids = new Set(members.map((member) => member.id));
+  const addresses = new Set(members.map(({ address }) => address));
+  const isFine = ids.has(id) && [...ids].every(isMemberId) && members.length <= limits.membersMax;
+  if (isFine && ids.size === members.length && addresses.size === members.length) return;
+  const text =
+    `The members of a log are up to ${limits.membersMax}, each with an id from 1 to ${limits.memberIdMax} ` +
+    `and an address of its own; ${id}, this replica, must be among them.`;
+  throw new HoldfastError('invalid_argument', text);
+}

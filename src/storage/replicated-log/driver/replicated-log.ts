@@ -1,0 +1,330 @@
+import type { Connection, ConnectionHandlers, Host, Timer } from '../../../foundation/host/index.ts';
+import { drive, HoldfastError, type Observe } from '../../../foundation/std/index.ts';
+import type { LinkEvent, MessageTraces } from '../../../network/link/index.ts';
+import { AppendQueue, type Journal } from '../../journal/index.ts';
+import type { Member, Seat } from '../core/entry.ts';
+import type {
+  Change,
+  ChangeResult,
+  Effect,
+  Event,
+  ProposalResult,
+  ReadResult,
+  Report,
+} from '../core/events.ts';
+import type { DiskCondition } from '../core/recovery.ts';
+import type { Replica } from '../core/replica.ts';
+import { type LogBuffers, limits } from '../limits.ts';
+import { snapshotOf } from '../snapshot.ts';
+import { Peers } from './peers.ts';
+import type { RecoveryMarker } from './recovery-marker.ts';
+import { Snapshots } from './snapshots.ts';
+
+/** The events that the log reports to its observer. */
+export type LogEvent =
+  | Report
+  /** Reported once a second, if something has changed. */
+  | { readonly type: 'progress'; readonly status: LogStatus; readonly lags: readonly FollowerLag[] }
+  | { readonly type: 'link'; readonly event: LinkEvent }
+  | { readonly type: 'snapshot-failed'; readonly message: string }
+  | { readonly type: 'doubt-note-failed'; readonly message: string };
+
+/** The number of the leader's entries that a follower is not known to have. Only the leader reports it. */
+export interface FollowerLag {
+  readonly id: number;
+  readonly entries: number;
+}
+
+export interface LogStatus {
+  readonly id: number;
+  readonly role: 'follower' | 'candidate' | 'leader';
+  /** True for a leader whose state machine has everything that was ever committed. */
+  readonly isLeading: boolean;
+  readonly term: number;
+  readonly leader: Member | undefined;
+  /** The last entry that is committed and has taken effect. */
+  readonly applied: number;
+  /** The last entry in the log here. */
+  readonly last: number;
+  readonly members: readonly Seat[];
+}
+
+export type Proposed = ProposalResult;
+
+export interface LogParts {
+  readonly host: Host;
+  readonly replica: Replica;
+  readonly condition: DiskCondition;
+  readonly journal: Journal | undefined;
+  readonly note: RecoveryMarker | undefined;
+  readonly snapshotBytes: number;
+  readonly buffers: LogBuffers;
+  readonly address: string;
+  readonly session: string;
+  readonly clusterKey: string | undefined;
+  readonly traces: MessageTraces;
+  readonly onStatus: (status: LogStatus) => void;
+  readonly observe: Observe<LogEvent>;
+}
+
+/** A running replica of the log: its core, journal, links and clock. */
+export class ReplicatedLog {
+  readonly #parts: LogParts;
+  readonly #replica: Replica;
+  readonly #appends: AppendQueue;
+  readonly #peers: Peers;
+  readonly #snapshots: Snapshots | undefined;
+  readonly #step: (event: Event) => void;
+  #timer: Timer | undefined;
+  #timerMs = Number.POSITIVE_INFINITY;
+  #progressTimer: Timer | undefined;
+  #progress = '';
+  #isFlushDue = false;
+  #isClosed = false;
+
+  constructor(parts: LogParts) {
+    this.#parts = parts;
+    const { host, replica, journal, address, session, clusterKey, traces, observe } = parts;
+    const { clock } = host;
+    this.#replica = replica;
+    this.#step = drive(replica, (effect) => this.#run(effect));
+    this.#appends = new AppendQueue({
+      clock,
+      journal,
+      onDurable: (records) => this.#do({ type: 'durable', records }),
+      onRefusing: (refusing) => this.#do({ type: 'disk', refusing }),
+    });
+    if (journal !== undefined) {
+      this.#snapshots = new Snapshots({
+        ...parts,
+        clock,
+        journal,
+        shortened: (index) => this.#do({ type: 'shortened', index }),
+        saved: () => this.#do({ type: 'snapshot-saved' }),
+        failed: (message) => observe({ type: 'snapshot-failed', message }),
+      });
+    }
+    this.#peers = new Peers({
+      host,
+      address,
+      session,
+      clusterKey,
+      traces,
+      observe: (event) => observe({ type: 'link', event }),
+      listener: {
+        up: (peer) => this.#do({ type: 'link-up', address: peer }),
+        down: (peer) => this.#do({ type: 'link-down', address: peer }),
+        paused: (pausedMs) => this.#do({ type: 'paused', pausedMs }),
+        message: (from, kind, payload) => this.#do({ type: 'message', from, kind, payload }),
+        snapshotSent: (to) => this.#do({ type: 'snapshot-sent', to }),
+        snapshotReceived: (from, received) => this.#do({ type: 'snapshot-received', from, received }),
+      },
+    });
+  }
+
+  /** Begins to live: once, right after it was made. */
+  start(): void {
+    this.#keepLinks();
+    this.#do({ type: 'start', condition: this.#parts.condition });
+    this.#tellProgress();
+  }
+
+  /** The core, for checkers and metrics. It must not be changed. */
+  get replica(): Replica {
+    return this.#replica;
+  }
+
+  status(): LogStatus {
+    const { state, applied, role, isLeading, leader } = this.#replica;
+    return {
+      id: state.id,
+      role,
+      isLeading,
+      term: state.term,
+      leader,
+      applied: applied.index,
+      last: state.log.lastIndex,
+      members: state.membership.seats,
+    };
+  }
+
+  /**
+   * Proposes a command at the leader. `done` is called when it is durable on a majority and applied here.
+   * `request` is an idempotency key of 1 to 64 characters: a repeat at any replica gets the first result. The
+   * command is copied. `traceparent` links the replication to a trace. Throws `invalid_argument` for a
+   * command over 1 MiB, or a longer key.
+   */
+  propose(command: Uint8Array, done: (answer: Proposed) => void, request = '', traceparent?: string): void {
+    const { commandBytesMax, requestCharactersMax } = limits;
+    if (command.byteLength > commandBytesMax || request.length > requestCharactersMax) {
+      const text =
+        `A command has at most ${commandBytesMax} bytes, ` +
+        `and a request ${requestCharactersMax} characters.`;
+      throw new HoldfastError('invalid_argument', text);
+    }
+    this.#parts.traces.begin(traceparent);
+    this.#do({ type: 'propose', proposal: { command, request, asker: done } });
+    this.#flushSoon();
+  }
+
+  /**
+   * Calls `done` with `ready` once the local state machine includes every command that was acknowledged
+   * before this call (a linearizable read). Only the leader can serve it.
+   */
+  read(done: (answer: ReadResult) => void): void {
+    this.#do({ type: 'read', asker: done });
+    this.#flushSoon();
+  }
+
+  /** Adds or removes a replica: at the leader, one at a time. */
+  changeMembers(change: Change, done: (answer: ChangeResult) => void): void {
+    this.#do({ type: 'change', asker: done, change });
+    this.#flushSoon();
+  }
+
+  /** Takes a connection that a peer has opened. */
+  accept(connection: Connection): ConnectionHandlers {
+    return this.#peers.accept(connection);
+  }
+
+  /** Call it when the journal has made records durable, or has free space again. */
+  journalMoved(): void {
+    this.#appends.retrySoon();
+  }
+
+  /** Flushes pending writes and closes. Requests in flight get no result. */
+  close(done: () => void): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    this.#progressTimer?.cancel();
+    const { journal } = this.#parts;
+    this.#peers.close(() => (journal === undefined ? done() : journal.close(done)));
+  }
+
+  #do(event: EventWithoutTime): void {
+    if (this.#isClosed) return;
+    this.#step({ ...event, nowMs: this.#parts.host.clock.nowMs() } as Event);
+    this.#arm();
+  }
+
+  #run(effect: Effect): void {
+    switch (effect.type) {
+      case 'append':
+        this.#appends.append(effect.record);
+        break;
+      case 'send':
+        this.#peers.send(effect.to, effect.kind, effect.payload);
+        break;
+      case 'send-snapshot':
+        this.#peers.sendSnapshot(
+          effect.to,
+          effect.term,
+          snapshotOf(this.#replica, this.#parts.buffers, false),
+        );
+        break;
+      case 'save-snapshot':
+        if (this.#snapshots === undefined) this.#later({ type: 'snapshot-saved' });
+        else this.#snapshots.save();
+        break;
+      case 'note-doubt':
+        this.#noteDoubt();
+        break;
+      case 'clear-doubt':
+        this.#parts.note?.clear((failure) => this.#tellOfNote(failure));
+        break;
+      case 'answer':
+        (effect.asker as (answer: ProposalResult) => void)(effect.answer);
+        break;
+      case 'read-answer':
+        (effect.asker as (answer: ReadResult) => void)(effect.answer);
+        break;
+      case 'change-answer':
+        (effect.asker as (answer: ChangeResult) => void)(effect.answer);
+        break;
+      case 'status':
+        this.#keepLinks();
+        this.#parts.onStatus(this.status());
+        break;
+      case 'report':
+        this.#parts.observe(effect.report);
+        break;
+    }
+  }
+
+  /** All proposals of one turn share a record and a message. */
+  #flushSoon(): void {
+    if (this.#isFlushDue || this.#isClosed) return;
+    this.#isFlushDue = true;
+    this.#parts.host.clock.setTimer(0, () => {
+      this.#isFlushDue = false;
+      this.#do({ type: 'flush' });
+      this.#peers.flush();
+    });
+  }
+
+  #later(event: EventWithoutTime): void {
+    this.#parts.host.clock.setTimer(0, () => this.#do(event));
+  }
+
+  #arm(): void {
+    const { clock } = this.#parts.host;
+    const { wakeAtMs } = this.#replica;
+    if (wakeAtMs >= this.#timerMs) return;
+    this.#timer?.cancel();
+    this.#timerMs = wakeAtMs;
+    this.#timer = clock.setTimer(wakeAtMs - clock.nowMs(), () => {
+      this.#timerMs = Number.POSITIVE_INFINITY;
+      this.#do({ type: 'wake' });
+      if (this.#snapshots !== undefined) this.#snapshots.whenDue();
+      // Where nothing is kept, nothing has to be covered by a snapshot.
+      else this.#do({ type: 'shortened', index: this.#replica.applied.index });
+    });
+  }
+
+  #tellProgress(): void {
+    const { host, observe } = this.#parts;
+    this.#progressTimer = host.clock.setTimer(limits.progressEveryMs, () => this.#tellProgress());
+    const { state, applied, role } = this.#replica;
+    const lags = state.membership.seats.flatMap(({ id }) => {
+      const entries = id === state.id ? undefined : this.#replica.lagOf(id);
+      return entries === undefined ? [] : [{ id, entries }];
+    });
+    const progress = [
+      role,
+      state.term,
+      applied.index,
+      state.log.lastIndex,
+      ...lags.map((lag) => lag.entries),
+    ];
+    if (String(progress) === this.#progress) return;
+    this.#progress = String(progress);
+    observe({ type: 'progress', status: this.status(), lags });
+  }
+
+  #keepLinks(): void {
+    const { state } = this.#replica;
+    const others = state.membership.seats.filter(({ id }) => id !== state.id);
+    this.#peers.keep(others.map(({ address }) => address));
+  }
+
+  /** Tried until it is written: before that the replica promises nothing. */
+  #noteDoubt(): void {
+    const { note, host } = this.#parts;
+    if (note === undefined) {
+      this.#later({ type: 'doubt-noted' });
+      return;
+    }
+    note.write((failure) => {
+      this.#tellOfNote(failure);
+      if (failure === undefined) this.#do({ type: 'doubt-noted' });
+      else if (!this.#isClosed) host.clock.setTimer(limits.shortenRetryMs, () => this.#noteDoubt());
+    });
+  }
+
+  #tellOfNote(failure: string | undefined): void {
+    if (failure !== undefined) this.#parts.observe({ type: 'doubt-note-failed', message: failure });
+  }
+}
+
+type WithoutTime<E> = E extends Event ? Omit<E, 'nowMs'> : never;
+type EventWithoutTime = WithoutTime<Event>;

@@ -1,0 +1,205 @@
+import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
+import type { Entry, Position, Seat } from './core/entry.ts';
+import { readEntries, readSeats, writeSeats } from './wire.ts';
+
+/**
+ * Messages between replicas, named as in the Raft paper where it has a name. Each carries the sender's term,
+ * except the recovery messages, which belong to no term.
+ */
+export type Message =
+  /**
+   * `isPreVote` marks a pre-vote (thesis, 9.6), and `isHandover` an election that the leader requested
+   * (3.10).
+   */
+  | {
+      readonly kind: 'request-vote';
+      readonly term: number;
+      readonly last: Position;
+      readonly isPreVote: boolean;
+      readonly isHandover: boolean;
+    }
+  | {
+      readonly kind: 'vote';
+      readonly term: number;
+      readonly isPreVote: boolean;
+      readonly isGranted: boolean;
+    }
+  | {
+      readonly kind: 'append';
+      readonly term: number;
+      /** The entry before the first. */
+      readonly previous: Position;
+      readonly commit: number;
+      readonly entries: readonly Entry[];
+    }
+  /** All up to `match` is durable, and equal to the leader's log. */
+  | { readonly kind: 'appended'; readonly term: number; readonly match: number }
+  /** The entry before the first is not there: `hint` is the last one that may be the same. */
+  | { readonly kind: 'rejected'; readonly term: number; readonly index: number; readonly hint: Position }
+  | {
+      readonly kind: 'heartbeat';
+      readonly term: number;
+      readonly commit: number;
+      /** A counter that the response echoes, which confirms reads (thesis, 6.4). */
+      readonly round: number;
+    }
+  | { readonly kind: 'heard'; readonly term: number; readonly round: number }
+  | { readonly kind: 'timeout-now'; readonly term: number }
+  /** Requests what the receiver knows of the sender's promises; see `recovery.ts`. */
+  | { readonly kind: 'recall' }
+  | {
+      readonly kind: 'recalled';
+      readonly term: number;
+      readonly last: Position;
+      /** Whether the sender's disk has never held anything. */
+      readonly isBlank: boolean;
+      /** The number of the requester's promises that the responder remembers. */
+      readonly mark: number;
+      readonly seats: readonly Seat[];
+    };
+
+export const messageKinds = {
+  'request-vote': 1,
+  vote: 2,
+  append: 3,
+  appended: 4,
+  rejected: 5,
+  heartbeat: 6,
+  heard: 7,
+  'timeout-now': 8,
+  recall: 9,
+  recalled: 10,
+} as const;
+
+/** The kind of stream that carries a snapshot. */
+export const snapshotStream = 1;
+
+const names = new Map<number, Message['kind']>(
+  Object.entries(messageKinds).map(([name, number]) => [number, name as Message['kind']]),
+);
+
+const writer = new ByteWriter(64 * 1024);
+
+/** The sender, which precedes each message. */
+export interface Sender {
+  readonly id: number;
+  /**
+   * The total number of promises that the sender has made durable. Receivers remember it on the sender's
+   * behalf.
+   */
+  readonly mark: number;
+}
+
+export function encodeMessage(message: Message, { id, mark }: Sender): Uint8Array {
+  writer.varint(id);
+  writer.varint(mark);
+  switch (message.kind) {
+    case 'request-vote':
+      writer.varint(message.term);
+      writePosition(message.last);
+      writer.u8((message.isPreVote ? 1 : 0) + (message.isHandover ? 2 : 0));
+      break;
+    case 'vote':
+      writer.varint(message.term);
+      writer.u8((message.isPreVote ? 1 : 0) + (message.isGranted ? 2 : 0));
+      break;
+    case 'append':
+      writer.varint(message.term);
+      writePosition(message.previous);
+      writer.varint(message.commit);
+      for (const { encoded } of message.entries) writer.bytes(encoded);
+      break;
+    case 'appended':
+      writer.varint(message.term);
+      writer.varint(message.match);
+      break;
+    case 'rejected':
+      writer.varint(message.term);
+      writer.varint(message.index);
+      writePosition(message.hint);
+      break;
+    case 'heartbeat':
+      writer.varint(message.term);
+      writer.varint(message.commit);
+      writer.varint(message.round);
+      break;
+    case 'heard':
+      writer.varint(message.term);
+      writer.varint(message.round);
+      break;
+    case 'timeout-now':
+      writer.varint(message.term);
+      break;
+    case 'recall':
+      break;
+    case 'recalled':
+      writer.varint(message.term);
+      writePosition(message.last);
+      writer.u8(message.isBlank ? 1 : 0);
+      writer.varint(message.mark);
+      writeSeats(writer, message.seats);
+      break;
+  }
+  return writer.take();
+}
+
+/** Throws `MalformedBytes`. Entries refer to the payload. */
+export function decodeMessage(
+  kind: number,
+  payload: Uint8Array,
+): { readonly sender: Sender; readonly message: Message } {
+  const reader = new ByteReader(payload);
+  const sender = { id: reader.varint(), mark: reader.varint() };
+  const message = readMessage(names.get(kind), reader);
+  reader.end();
+  return { sender, message };
+}
+
+function readMessage(kind: Message['kind'] | undefined, reader: ByteReader): Message {
+  if (kind === undefined) throw new MalformedBytes('There is no such message.');
+  if (kind === 'recall') return { kind };
+  const term = reader.varint();
+  switch (kind) {
+    case 'request-vote': {
+      const last = readPosition(reader);
+      const flags = reader.u8();
+      return { kind, term, last, isPreVote: (flags & 1) > 0, isHandover: (flags & 2) > 0 };
+    }
+    case 'vote': {
+      const flags = reader.u8();
+      return { kind, term, isPreVote: (flags & 1) > 0, isGranted: (flags & 2) > 0 };
+    }
+    case 'append':
+      return {
+        kind,
+        term,
+        previous: readPosition(reader),
+        commit: reader.varint(),
+        entries: readEntries(reader),
+      };
+    case 'appended':
+      return { kind, term, match: reader.varint() };
+    case 'rejected':
+      return { kind, term, index: reader.varint(), hint: readPosition(reader) };
+    case 'heartbeat':
+      return { kind, term, commit: reader.varint(), round: reader.varint() };
+    case 'heard':
+      return { kind, term, round: reader.varint() };
+    case 'timeout-now':
+      return { kind, term };
+    case 'recalled': {
+      const last = readPosition(reader);
+      const isBlank = reader.u8() === 1;
+      return { kind, term, last, isBlank, mark: reader.varint(), seats: readSeats(reader) };
+    }
+  }
+}
+
+function writePosition({ term, index }: Position): void {
+  writer.varint(term);
+  writer.varint(index);
+}
+
+function readPosition(reader: ByteReader): Position {
+  return { term: reader.varint(), index: reader.varint() };
+}

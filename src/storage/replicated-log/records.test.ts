@@ -1,0 +1,86 @@
+import { describe, expect, it } from 'vitest';
+import { MalformedBytes } from '../../foundation/std/index.ts';
+import { forSeeds } from '../../foundation/std/testing/index.ts';
+import {
+  decodeChunk,
+  decodeRecord,
+  encodeChunk,
+  encodeRecord,
+  type LogRecord,
+  type SnapshotChunk,
+} from './records.ts';
+import { entries, seats } from './testing/entries.ts';
+import { randomChunk, randomRecord } from './testing/records.ts';
+
+const marks = new Map([[2, 300]]);
+
+/** What stands in journals: it has to be readable for good. */
+const records: readonly (readonly [LogRecord, string])[] = [
+  [{ kind: 'owner', id: 3 }, '010103'],
+  [{ kind: 'ballot', ballot: { term: 300, vote: undefined } }, '02ac0200'],
+  [{ kind: 'ballot', ballot: { term: 1, vote: 'nobody' } }, '020101'],
+  [{ kind: 'ballot', ballot: { term: 1, vote: 3 } }, '020105'],
+  [{ kind: 'entries', first: 300, entries: entries('4 4x') }, '03ac02' + '0104' + '0204000178'],
+  [{ kind: 'marks', marks }, '040102ac02'],
+];
+
+const chunks: readonly (readonly [SnapshotChunk, string])[] = [
+  [
+    {
+      kind: 'head',
+      head: {
+        ...{ id: 3, ballot: { term: 4, vote: 1 }, mark: 9, marks },
+        ...{ base: { term: 2, index: 300 }, seats: seats(1) },
+      },
+    },
+    '01' + '0103' + '0403' + '09' + '0102ac02' + '02ac02' + '010102723101',
+  ],
+  [{ kind: 'state', bytes: Buffer.from('abc') }, '02616263'],
+  [{ kind: 'requests', bytes: Buffer.from('abc') }, '03616263'],
+  [{ kind: 'entries', entries: entries('4') }, '040104'],
+];
+
+const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
+
+describe('the form of records', () => {
+  it.each(records)('%j', (record, bytes) => {
+    expect(hex(encodeRecord(record))).toBe(bytes);
+    expect(decodeRecord(Buffer.from(bytes, 'hex'))).toEqual(record);
+  });
+
+  it('holds any record', () => {
+    forSeeds(300, (prng) => {
+      const record = randomRecord(prng);
+      expect(decodeRecord(encodeRecord(record))).toEqual(record);
+    });
+  });
+
+  it.each([
+    ['of an unknown kind', '05'],
+    ['of another version', '010203'],
+    ['with bytes behind the end', '01010300'],
+  ])('has none %s', (_, bytes) => {
+    expect(() => decodeRecord(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
+  });
+});
+
+describe('the form of snapshots', () => {
+  it.each(chunks)('%j', (chunk, bytes) => {
+    expect(hex(encodeChunk(chunk))).toBe(bytes);
+    expect(decodeChunk(Buffer.from(bytes, 'hex'))).toEqual(chunk);
+  });
+
+  it('holds any chunk', () => {
+    forSeeds(300, (prng) => {
+      const chunk = randomChunk(prng);
+      expect(decodeChunk(encodeChunk(chunk))).toEqual(chunk);
+    });
+  });
+
+  it.each([
+    ['of an unknown kind', '05'],
+    ['with a head of another version', '0102'],
+  ])('has no chunk %s', (_, bytes) => {
+    expect(() => decodeChunk(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
+  });
+});

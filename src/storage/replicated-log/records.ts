@@ -1,0 +1,178 @@
+import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
+import type { Ballot } from './core/ballot.ts';
+import type { Entry, Position, Seat } from './core/entry.ts';
+import { readEntries, readSeats, wireVersion, writeSeats } from './wire.ts';
+
+/**
+ * The contents of a replica's journal: records, and snapshots that begin with a head. A record of entries
+ * replaces all entries from its first index on.
+ */
+export type LogRecord =
+  /** Whose journal it is. */
+  | { readonly kind: 'owner'; readonly id: number }
+  | { readonly kind: 'ballot'; readonly ballot: Ballot }
+  | { readonly kind: 'entries'; readonly first: number; readonly entries: readonly Entry[] }
+  | { readonly kind: 'marks'; readonly marks: ReadonlyMap<number, number> };
+
+export interface SnapshotHead {
+  readonly id: number;
+  readonly ballot: Ballot;
+  /** Promises made durable up to here; see `Marks`. */
+  readonly mark: number;
+  readonly marks: ReadonlyMap<number, number>;
+  /** The last entry that is in the state. */
+  readonly base: Position;
+  /** The seats at that place. */
+  readonly seats: readonly Seat[];
+}
+
+/**
+ * `state`: the state machine's own bytes. `requests`: remembered responses. `entries`: the entries after the
+ * snapshot.
+ */
+export type SnapshotChunk =
+  | { readonly kind: 'head'; readonly head: SnapshotHead }
+  | { readonly kind: 'state'; readonly bytes: Uint8Array }
+  | { readonly kind: 'requests'; readonly bytes: Uint8Array }
+  | { readonly kind: 'entries'; readonly entries: readonly Entry[] };
+
+const kinds = { owner: 1, ballot: 2, entries: 3, marks: 4 } as const;
+const chunkKinds = { head: 1, state: 2, requests: 3, entries: 4 } as const;
+
+const writer = new ByteWriter(64 * 1024);
+
+export function encodeRecord(record: LogRecord): Uint8Array {
+  writer.u8(kinds[record.kind]);
+  switch (record.kind) {
+    case 'owner':
+      writer.varint(wireVersion);
+      writer.varint(record.id);
+      break;
+    case 'ballot':
+      writeBallot(record.ballot);
+      break;
+    case 'entries':
+      writer.varint(record.first);
+      for (const { encoded } of record.entries) writer.bytes(encoded);
+      break;
+    case 'marks':
+      writeMarks(record.marks);
+      break;
+  }
+  return writer.take();
+}
+
+/** Throws `MalformedBytes`. */
+export function decodeRecord(bytes: Uint8Array): LogRecord {
+  const reader = new ByteReader(bytes);
+  const record = readRecord(reader);
+  reader.end();
+  return record;
+}
+
+function readRecord(reader: ByteReader): LogRecord {
+  const kind = reader.u8();
+  switch (kind) {
+    case kinds.owner:
+      checkVersion(reader.varint());
+      return { kind: 'owner', id: reader.varint() };
+    case kinds.ballot:
+      return { kind: 'ballot', ballot: readBallot(reader) };
+    case kinds.entries:
+      return { kind: 'entries', first: reader.varint(), entries: readEntries(reader) };
+    case kinds.marks:
+      return { kind: 'marks', marks: readMarks(reader) };
+    default:
+      throw new MalformedBytes(`There is no kind ${kind} of record.`);
+  }
+}
+
+export function encodeChunk(chunk: SnapshotChunk): Uint8Array {
+  writer.u8(chunkKinds[chunk.kind]);
+  switch (chunk.kind) {
+    case 'head':
+      writeHead(chunk.head);
+      break;
+    case 'state':
+    case 'requests':
+      writer.bytes(chunk.bytes);
+      break;
+    case 'entries':
+      for (const { encoded } of chunk.entries) writer.bytes(encoded);
+      break;
+  }
+  return writer.take();
+}
+
+/** Throws `MalformedBytes`. */
+export function decodeChunk(bytes: Uint8Array): SnapshotChunk {
+  const reader = new ByteReader(bytes);
+  const kind = reader.u8();
+  switch (kind) {
+    case chunkKinds.head: {
+      const head = readHead(reader);
+      reader.end();
+      return { kind: 'head', head };
+    }
+    case chunkKinds.state:
+      return { kind: 'state', bytes: reader.rest() };
+    case chunkKinds.requests:
+      return { kind: 'requests', bytes: reader.rest() };
+    case chunkKinds.entries:
+      return { kind: 'entries', entries: readEntries(reader) };
+    default:
+      throw new MalformedBytes(`There is no kind ${kind} of chunk.`);
+  }
+}
+
+function writeHead({ id, ballot, mark, marks, base, seats }: SnapshotHead): void {
+  writer.varint(wireVersion);
+  writer.varint(id);
+  writeBallot(ballot);
+  writer.varint(mark);
+  writeMarks(marks);
+  writer.varint(base.term);
+  writer.varint(base.index);
+  writeSeats(writer, seats);
+}
+
+function readHead(reader: ByteReader): SnapshotHead {
+  checkVersion(reader.varint());
+  return {
+    id: reader.varint(),
+    ballot: readBallot(reader),
+    mark: reader.varint(),
+    marks: readMarks(reader),
+    base: { term: reader.varint(), index: reader.varint() },
+    seats: readSeats(reader),
+  };
+}
+
+function checkVersion(version: number): void {
+  if (version !== wireVersion) throw new MalformedBytes(`It is of version ${version}, not ${wireVersion}.`);
+}
+
+/** Encodes the vote as 0 for none yet, 1 for an abstention, or else the id plus 2. */
+function writeBallot({ term, vote }: Ballot): void {
+  writer.varint(term);
+  writer.varint(vote === undefined ? 0 : vote === 'nobody' ? 1 : vote + 2);
+}
+
+function readBallot(reader: ByteReader): Ballot {
+  const term = reader.varint();
+  const vote = reader.varint();
+  return { term, vote: vote === 0 ? undefined : vote === 1 ? 'nobody' : vote - 2 };
+}
+
+function writeMarks(marks: ReadonlyMap<number, number>): void {
+  writer.varint(marks.size);
+  for (const [id, mark] of marks) {
+    writer.varint(id);
+    writer.varint(mark);
+  }
+}
+
+function readMarks(reader: ByteReader): Map<number, number> {
+  const count = reader.count(2);
+  return new Map(Array.from({ length: count }, () => [reader.varint(), reader.varint()]));
+}

@@ -1,0 +1,344 @@
+import { drive, must } from '../../../foundation/std/index.ts';
+import type {
+  Change,
+  ChangeResult,
+  Effect,
+  Event,
+  ProposalResult,
+  ReadResult,
+  Received,
+  Report,
+  RequestToken,
+} from '../core/events.ts';
+import { Replica } from '../core/replica.ts';
+import { type LogBuffers, limits } from '../limits.ts';
+import { decodeMessage, type Message } from '../messages.ts';
+import { encodeRecord, type LogRecord } from '../records.ts';
+import { SnapshotReader, snapshotOf } from '../snapshot.ts';
+import { CoreDisk, chunksOf } from './core-disk.ts';
+import { ListMachine } from './list-machine.ts';
+
+export type WithoutTime<E> = E extends Event ? Omit<E, 'nowMs'> : never;
+
+/** A message in flight between two replicas. */
+export type Parcel = { readonly from: string; readonly to: string } & (
+  | { readonly type: 'message'; readonly kind: number; readonly payload: Uint8Array }
+  | { readonly type: 'snapshot'; readonly received: Received }
+);
+
+export interface CoreNetworkOptions {
+  readonly buffers?: Partial<LogBuffers>;
+  /** The initial contents of each replica's journal, by address. */
+  readonly journals?: Readonly<Record<string, readonly LogRecord[]>>;
+  readonly recallPatienceMs?: number;
+}
+
+/** A replica that is up. */
+interface Incarnation {
+  readonly replica: Replica;
+  readonly list: ListMachine;
+  readonly step: (event: Event) => void;
+}
+
+/**
+ * Replica cores without drivers. The test controls time, the disks and the network: nothing becomes durable
+ * or arrives until it says so. Ids follow the order of the addresses, from 1.
+ */
+export class CoreNetwork {
+  nowMs = 0;
+  readonly addresses: string[];
+  /** Sent and not delivered yet, oldest first. */
+  parcels: Parcel[] = [];
+  readonly reports: (Report & { readonly at: string })[] = [];
+  readonly answers = new Map<RequestToken, ProposalResult | ReadResult | ChangeResult>();
+  readonly buffers: LogBuffers;
+  readonly #options: CoreNetworkOptions;
+  readonly #disks = new Map<string, CoreDisk>();
+  readonly #lives = new Map<string, Incarnation>();
+  /** Pending disk operations of each replica, other than appends. */
+  readonly #wishes = new Map<string, ('save-snapshot' | 'note-doubt')[]>();
+  readonly #links = new Set<string>();
+  readonly #founders: number;
+
+  constructor(addresses: readonly string[], options: CoreNetworkOptions = {}) {
+    this.addresses = [...addresses];
+    this.#founders = addresses.length;
+    this.#options = options;
+    this.buffers = { ...limits, ...options.buffers };
+    for (const address of addresses) {
+      const records = (options.journals?.[address] ?? []).map(encodeRecord);
+      const disk = this.disk(address);
+      disk.records = records;
+      disk.durable = records.length;
+    }
+  }
+
+  /** Returns a network whose replicas (all, or the given ones) are up, linked and recovered. */
+  static ready(
+    addresses: readonly string[],
+    options?: CoreNetworkOptions,
+    up: readonly string[] = addresses,
+  ): CoreNetwork {
+    const network = new CoreNetwork(addresses, options);
+    for (const address of up) network.start(address);
+    network.settle();
+    return network;
+  }
+
+  replica(address: string): Replica {
+    return must(this.#lives.get(address), `${address}, up`).replica;
+  }
+
+  texts(address: string): readonly string[] {
+    return must(this.#lives.get(address), `${address}, up`).list.texts;
+  }
+
+  isUp(address: string): boolean {
+    return this.#lives.has(address);
+  }
+
+  disk(address: string): CoreDisk {
+    const disk = this.#disks.get(address) ?? new CoreDisk();
+    this.#disks.set(address, disk);
+    return disk;
+  }
+
+  /**
+   * Replays a replica's journal, and links it to all running replicas. A replica that joins later knows the
+   * earlier ones.
+   */
+  start(address: string): void {
+    const { recallPatienceMs = limits.recallPatienceMs } = this.#options;
+    if (!this.addresses.includes(address)) this.addresses.push(address);
+    const members = this.addresses.slice(0, Math.max(this.#founders, this.idOf(address)));
+    const list = new ListMachine();
+    const replica = new Replica({
+      id: this.idOf(address),
+      seats: members.map((member) => ({ id: this.idOf(member), address: member, isVoter: true })),
+      seed: this.idOf(address),
+      machine: list,
+      buffers: this.buffers,
+      recallPatienceMs,
+    });
+    const condition = this.disk(address).replay(replica);
+    const step = drive(replica, (effect) => this.#run(address, effect));
+    this.#lives.set(address, { replica, list, step });
+    this.do(address, { type: 'start', condition });
+    for (const other of this.addresses)
+      if (other !== address && this.isUp(other)) this.link(address, other);
+  }
+
+  /** Its power is cut. */
+  crash(address: string): void {
+    for (const other of this.addresses) if (other !== address) this.cut(address, other);
+    this.#lives.delete(address);
+    this.#wishes.delete(address);
+    this.disk(address).powerCut();
+  }
+
+  idOf(address: string): number {
+    return this.addresses.indexOf(address) + 1;
+  }
+
+  do(address: string, event: WithoutTime<Event>): void {
+    this.#lives.get(address)?.step({ ...event, nowMs: this.nowMs } as Event);
+  }
+
+  link(one: string, two: string): void {
+    this.#links.add(nameOfLink(one, two));
+    this.do(one, { type: 'link-up', address: two });
+    this.do(two, { type: 'link-up', address: one });
+  }
+
+  /** Cuts a link. Messages in flight are lost. */
+  cut(one: string, two: string): void {
+    if (!this.#links.delete(nameOfLink(one, two))) return;
+    this.parcels = this.parcels.filter(({ from, to }) => nameOfLink(from, to) !== nameOfLink(one, two));
+    this.do(one, { type: 'link-down', address: two });
+    this.do(two, { type: 'link-down', address: one });
+  }
+
+  isolate(address: string): void {
+    for (const other of this.addresses) if (other !== address) this.cut(address, other);
+  }
+
+  /** Completes all pending disk operations of a replica. */
+  sync(address: string): void {
+    const disk = this.disk(address);
+    const records = disk.undurable;
+    disk.durable += records;
+    if (records > 0) this.do(address, { type: 'durable', records });
+    for (const wish of this.#wishes.get(address)?.splice(0) ?? []) {
+      if (wish === 'note-doubt') {
+        disk.isDoubted = true;
+        this.do(address, { type: 'doubt-noted' });
+      } else {
+        this.shorten(address);
+        this.do(address, { type: 'snapshot-saved' });
+      }
+    }
+  }
+
+  /** Its journal is cut short: a snapshot has everything. */
+  shorten(address: string): void {
+    const replica = this.replica(address);
+    const { index } = replica.applied;
+    this.disk(address).shorten(replica, this.buffers);
+    this.do(address, { type: 'shortened', index });
+  }
+
+  /** Returns the snapshot that a leader sends to a follower that lacks compacted entries. */
+  snapshotOf(address: string): Received {
+    const reader = new SnapshotReader();
+    const replica = this.replica(address);
+    for (const chunk of chunksOf(snapshotOf(replica, this.buffers, false))) reader.take(chunk);
+    return must(reader.received(replica.state.term), 'a whole snapshot');
+  }
+
+  deliver(parcel: Parcel): void {
+    const { from, to } = parcel;
+    if (parcel.type === 'message') {
+      this.do(to, { type: 'message', from, kind: parcel.kind, payload: parcel.payload });
+      return;
+    }
+    this.do(to, { type: 'snapshot-received', from, received: parcel.received });
+    this.do(from, { type: 'snapshot-sent', to });
+  }
+
+  /** Takes what one has sent another off its way. */
+  take(from: string, to: string): Parcel[] {
+    const isTheirs = (parcel: Parcel): boolean => parcel.from === from && parcel.to === to;
+    const taken = this.parcels.filter(isTheirs);
+    this.parcels = this.parcels.filter((parcel) => !isTheirs(parcel));
+    return taken;
+  }
+
+  /** Delivers everything, with disks that are done at once, until nothing moves. */
+  settle(delivered: (parcel: Parcel) => void = () => {}): void {
+    for (let round = 0; round < 10_000; round++) {
+      for (const address of this.#lives.keys()) this.sync(address);
+      const parcel = this.parcels.shift();
+      if (parcel === undefined) return;
+      delivered(parcel);
+      this.deliver(parcel);
+    }
+    throw new Error('The replicas do not come to rest.');
+  }
+
+  /** Advances time to this replica's next wake-up, and wakes only it. */
+  wake(address: string): void {
+    this.nowMs = Math.max(this.nowMs, this.replica(address).wakeAtMs);
+    this.do(address, { type: 'wake' });
+  }
+
+  /** Runs all replicas for `ms`, with disks and a network that take no time. */
+  pass(ms: number): void {
+    const untilMs = this.nowMs + ms;
+    for (let turn = 0; turn < 100_000; turn++) {
+      this.settle();
+      const wakeAtMs = Math.min(...[...this.#lives.values()].map(({ replica }) => replica.wakeAtMs));
+      if (wakeAtMs > untilMs) {
+        this.nowMs = untilMs;
+        return;
+      }
+      this.nowMs = Math.max(this.nowMs, wakeAtMs);
+      for (const [address, { replica }] of this.#lives) {
+        if (replica.wakeAtMs <= this.nowMs) this.do(address, { type: 'wake' });
+      }
+    }
+    throw new Error(`Time stands still at ${this.nowMs} ms: somebody wants to be woken again and again.`);
+  }
+
+  /**
+   * Advances time until this replica becomes a candidate. It may wake earlier for other reasons, or never
+   * become one.
+   */
+  stand(address: string): void {
+    const { length } = this.reports;
+    const hasStood = (): boolean => this.reports.slice(length).some(({ type }) => type === 'election');
+    for (let times = 0; times < 5 && !hasStood(); times++) this.wake(address);
+  }
+
+  /**
+   * Makes this replica a candidate before the others. If it is elected, its first entry is still in flight.
+   */
+  elect(address: string, delivered: (parcel: Parcel) => void = () => {}): void {
+    this.stand(address);
+    for (let votes = 0; votes < 1_000; votes++) {
+      for (const each of this.#lives.keys()) this.sync(each);
+      const at = this.parcels.findIndex((parcel) => /vote$/.test(messageIn(parcel)?.kind ?? ''));
+      if (at < 0) return;
+      for (const parcel of this.parcels.splice(at, 1)) {
+        delivered(parcel);
+        this.deliver(parcel);
+      }
+    }
+    throw new Error(`The election of ${address} does not end.`);
+  }
+
+  /**
+   * Proposes a text. The text also serves as the request's id, unless one is given; the response is stored
+   * under that id.
+   */
+  propose(address: string, text: string, request = '', asker: RequestToken = text): void {
+    this.do(address, { type: 'propose', proposal: { asker, command: Buffer.from(text), request } });
+    this.do(address, { type: 'flush' });
+  }
+
+  read(address: string, asker: RequestToken): void {
+    this.do(address, { type: 'read', asker });
+    this.do(address, { type: 'flush' });
+  }
+
+  change(address: string, change: Change, asker: RequestToken = `${change.kind} r${change.id}`): void {
+    this.do(address, { type: 'change', asker, change });
+    this.do(address, { type: 'flush' });
+  }
+
+  #run(at: string, effect: Effect): void {
+    switch (effect.type) {
+      case 'append':
+        this.disk(at).records.push(effect.record);
+        break;
+      case 'send': {
+        const { to, kind, payload } = effect;
+        if (this.#links.has(nameOfLink(at, to)))
+          this.parcels.push({ type: 'message', from: at, to, kind, payload });
+        break;
+      }
+      case 'send-snapshot':
+        this.parcels.push({
+          type: 'snapshot',
+          from: at,
+          to: effect.to,
+          received: this.snapshotOf(at),
+        });
+        break;
+      case 'save-snapshot':
+      case 'note-doubt':
+        this.#wishes.set(at, [...(this.#wishes.get(at) ?? []), effect.type]);
+        break;
+      case 'clear-doubt':
+        this.disk(at).isDoubted = false;
+        break;
+      case 'answer':
+      case 'read-answer':
+      case 'change-answer':
+        this.answers.set(effect.asker, effect.answer);
+        break;
+      case 'report':
+        this.reports.push({ ...effect.report, at });
+        break;
+      case 'status':
+        break;
+    }
+  }
+}
+
+function nameOfLink(one: string, two: string): string {
+  return [one, two].sort().join(' ');
+}
+
+export function messageIn(parcel: Parcel): Message | undefined {
+  return parcel.type === 'message' ? decodeMessage(parcel.kind, parcel.payload).message : undefined;
+}

@@ -1,0 +1,45 @@
+import type { Prng } from '../../../foundation/std/index.ts';
+import { pick, randomNumber } from '../../../foundation/std/testing/index.ts';
+import type { Position } from '../core/entry.ts';
+import { type Message, messageKinds } from '../messages.ts';
+import { randomEntry, randomSeats } from './entries.ts';
+
+const kinds = Object.keys(messageKinds) as Message['kind'][];
+
+/** Any message there can be. */
+export function randomMessage(prng: Prng, kind = pick(prng, kinds)): Message {
+  const term = randomNumber(prng);
+  switch (kind) {
+    case 'request-vote': {
+      const last = randomPosition(prng);
+      return { kind, term, last, isPreVote: prng.chance(0.5), isHandover: prng.chance(0.5) };
+    }
+    case 'vote':
+      return { kind, term, isPreVote: prng.chance(0.5), isGranted: prng.chance(0.5) };
+    case 'append': {
+      const entries = Array.from({ length: prng.below(4) }, () => randomEntry(prng));
+      return { kind, term, previous: randomPosition(prng), commit: randomNumber(prng), entries };
+    }
+    case 'appended':
+      return { kind, term, match: randomNumber(prng) };
+    case 'rejected':
+      return { kind, term, index: randomNumber(prng), hint: randomPosition(prng) };
+    case 'heartbeat':
+      return { kind, term, commit: randomNumber(prng), round: randomNumber(prng) };
+    case 'heard':
+      return { kind, term, round: randomNumber(prng) };
+    case 'timeout-now':
+      return { kind, term };
+    case 'recall':
+      return { kind };
+    case 'recalled': {
+      const last = randomPosition(prng);
+      const mark = randomNumber(prng);
+      return { kind, term, last, isBlank: prng.chance(0.5), mark, seats: randomSeats(prng) };
+    }
+  }
+}
+
+export function randomPosition(prng: Prng): Position {
+  return { term: randomNumber(prng), index: randomNumber(prng) };
+}

@@ -1,0 +1,55 @@
+import type { Prng } from '../../../foundation/std/index.ts';
+import { pick, randomNumber } from '../../../foundation/std/testing/index.ts';
+import type { Ballot } from '../core/ballot.ts';
+import type { LogRecord, SnapshotChunk } from '../records.ts';
+import { randomEntry, randomSeats } from './entries.ts';
+import { randomPosition } from './messages.ts';
+
+/** Any record there can be. */
+export function randomRecord(prng: Prng): LogRecord {
+  switch (prng.below(4)) {
+    case 0:
+      return { kind: 'owner', id: randomNumber(prng) };
+    case 1:
+      return { kind: 'ballot', ballot: randomBallot(prng) };
+    case 2:
+      return { kind: 'marks', marks: randomMarks(prng) };
+    default: {
+      const entries = Array.from({ length: prng.below(4) }, () => randomEntry(prng));
+      return { kind: 'entries', first: randomNumber(prng), entries };
+    }
+  }
+}
+
+/** Any chunk of a snapshot there can be. */
+export function randomChunk(prng: Prng): SnapshotChunk {
+  const bytes = Buffer.from(prng.bytes(prng.below(100)));
+  switch (prng.below(4)) {
+    case 0:
+      return { kind: 'state', bytes };
+    case 1:
+      return { kind: 'requests', bytes };
+    case 2:
+      return { kind: 'entries', entries: [randomEntry(prng), randomEntry(prng)] };
+    default:
+      return {
+        kind: 'head',
+        head: {
+          id: randomNumber(prng),
+          ballot: randomBallot(prng),
+          mark: randomNumber(prng),
+          marks: randomMarks(prng),
+          base: randomPosition(prng),
+          seats: randomSeats(prng),
+        },
+      };
+  }
+}
+
+function randomBallot(prng: Prng): Ballot {
+  return { term: randomNumber(prng), vote: pick(prng, [undefined, 'nobody', 1 + prng.below(65_000)]) };
+}
+
+function randomMarks(prng: Prng): ReadonlyMap<number, number> {
+  return new Map(Array.from({ length: prng.below(4) }, () => [prng.below(99), randomNumber(prng)]));
+}

@@ -1,0 +1,85 @@
+import { describe, expect, it } from 'vitest';
+import type { Prng } from '../../foundation/std/index.ts';
+import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
+import { forSeeds, pick } from '../../foundation/std/testing/index.ts';
+import { Requests } from './core/requests.ts';
+import { decodeMessage, encodeMessage, messageKinds } from './messages.ts';
+import { decodeChunk, decodeRecord, encodeChunk, encodeRecord } from './records.ts';
+import { chunksOf } from './testing/core-disk.ts';
+import { randomEntry } from './testing/entries.ts';
+import { randomMessage } from './testing/messages.ts';
+import { randomChunk, randomRecord } from './testing/records.ts';
+import { readEntries } from './wire.ts';
+
+function randomRequests(prng: Prng): Uint8Array {
+  const requests = new Requests(100);
+  for (let at = prng.below(9); at >= 0; at--) requests.keep(`q${at}`, at, prng.bytes(prng.below(50)));
+  return chunksOf(requests.snapshot())[0] ?? new Uint8Array(0);
+}
+
+const messages = Object.entries(messageKinds).map(
+  ([name, kind]) =>
+    [
+      `messages: ${name}`,
+      (prng: Prng) =>
+        encodeMessage(randomMessage(prng, name as keyof typeof messageKinds), { id: 1, mark: 300 }),
+      (bytes: Uint8Array) => decodeMessage(kind, bytes),
+    ] as const,
+);
+
+/** Whatever comes from a disk or a peer: something whole, and what reads it. */
+const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: Uint8Array) => unknown])[] =
+  [
+    [
+      'entries',
+      (prng) => Buffer.concat([randomEntry(prng).encoded, randomEntry(prng).encoded]),
+      (bytes) => readEntries(new ByteReader(bytes)),
+    ],
+    ...messages,
+    ['records', (prng) => encodeRecord(randomRecord(prng)), decodeRecord],
+    ['chunks of snapshots', (prng) => encodeChunk(randomChunk(prng)), decodeChunk],
+    ['remembered requests', randomRequests, (bytes) => new Requests(100).restore([bytes])],
+  ];
+
+describe.each(formats)('%s', (_, whole, read) => {
+  it('are read as they were written', () => {
+    forSeeds(50, (prng) => {
+      expect(() => read(whole(prng))).not.toThrow();
+    });
+  });
+
+  it('that are damaged in any way are refused as malformed, or mean something else, at once', () => {
+    const before = process.memoryUsage().arrayBuffers;
+    forSeeds(600, (prng) => {
+      const good = whole(prng);
+      const damaged = pick(prng, [flipped, cut, overwritten, garbage])(prng, Buffer.from(good));
+      try {
+        read(damaged);
+      } catch (error) {
+        if (!(error instanceof MalformedBytes)) throw error;
+      }
+    });
+    // A length that lies reserves nothing.
+    expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(64 * 1024 * 1024);
+  }, 5_000);
+});
+
+function flipped(prng: Prng, bytes: Buffer): Buffer {
+  const at = prng.below(bytes.length);
+  if (bytes.length > 0) bytes[at] = (bytes[at] ?? 0) ^ (1 << prng.below(8));
+  return bytes;
+}
+
+function cut(prng: Prng, bytes: Buffer): Buffer {
+  return bytes.subarray(0, prng.below(bytes.length));
+}
+
+/** Numbers that are as large as can be. */
+function overwritten(prng: Prng, bytes: Buffer): Buffer {
+  bytes.fill(0xff, prng.below(bytes.length)).fill(0x0f, bytes.length - prng.below(bytes.length));
+  return bytes;
+}
+
+function garbage(prng: Prng): Buffer {
+  return Buffer.from(prng.bytes(prng.below(200)));
+}

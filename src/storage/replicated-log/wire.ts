@@ -1,0 +1,88 @@
+import { type ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
+import type { Entry, Seat } from './core/entry.ts';
+import { limits } from './limits.ts';
+
+/**
+ * The form of entries, in the journal and in messages alike, so that each is encoded once: `kind term` and,
+ * of a command, `request length command`, of members `count (id address isVoter)*`. Numbers are LEB128,
+ * texts UTF-8 with their length. Version 1; a change needs a new version and a way to read the old.
+ */
+export const wireVersion = 1;
+
+const kinds = { empty: 1, command: 2, members: 3 } as const;
+
+/** Entries live as long as the log keeps them: they have memory of their own. */
+const writer = new ByteWriter();
+
+export function emptyEntry(term: number): Entry {
+  writer.u8(kinds.empty);
+  writer.varint(term);
+  return { kind: 'empty', term, encoded: writer.take() };
+}
+
+/** The command's bytes are copied. */
+export function commandEntry(term: number, command: Uint8Array, request: string): Entry {
+  writer.u8(kinds.command);
+  writer.varint(term);
+  writer.text(request);
+  writer.varint(command.byteLength);
+  writer.bytes(command);
+  const encoded = writer.take();
+  return { kind: 'command', term, request, commandBytes: command.byteLength, encoded };
+}
+
+export function membersEntry(term: number, seats: readonly Seat[]): Entry {
+  writer.u8(kinds.members);
+  writer.varint(term);
+  writeSeats(writer, seats);
+  return { kind: 'members', term, seats, encoded: writer.take() };
+}
+
+/** The entry refers to the bytes that are read. */
+export function readEntry(reader: ByteReader): Entry {
+  const start = reader.position;
+  const kind = reader.u8();
+  const term = reader.varint();
+  switch (kind) {
+    case kinds.empty:
+      return { kind: 'empty', term, encoded: reader.since(start) };
+    case kinds.command: {
+      const request = reader.text();
+      const commandBytes = reader.varint();
+      reader.skip(commandBytes);
+      return { kind: 'command', term, request, commandBytes, encoded: reader.since(start) };
+    }
+    case kinds.members: {
+      const seats = readSeats(reader);
+      return { kind: 'members', term, seats, encoded: reader.since(start) };
+    }
+    default:
+      throw new MalformedBytes(`There is no kind ${kind} of entry.`);
+  }
+}
+
+/** Reads all remaining entries. */
+export function readEntries(reader: ByteReader): Entry[] {
+  const entries: Entry[] = [];
+  while (!reader.done) entries.push(readEntry(reader));
+  return entries;
+}
+
+export function writeSeats(to: ByteWriter, seats: readonly Seat[]): void {
+  to.varint(seats.length);
+  for (const { id, address, isVoter } of seats) {
+    to.varint(id);
+    to.text(address);
+    to.u8(isVoter ? 1 : 0);
+  }
+}
+
+export function readSeats(reader: ByteReader): Seat[] {
+  const count = reader.count(3);
+  if (count > limits.membersMax) throw new MalformedBytes('There are too many members.');
+  return Array.from({ length: count }, () => ({
+    id: reader.varint(),
+    address: reader.text(),
+    isVoter: reader.u8() === 1,
+  }));
+}

@@ -1,6 +1,0 @@
-import { describe } from 'vitest';
-import { newSqlite } from '../database/testing/index.ts';
-import { participantAcceptance, sagaAcceptance } from './testing/acceptance.ts';
-
-describe('sagas on SQLite', () => sagaAcceptance(newSqlite));
-describe('participants on SQLite', () => participantAcceptance(newSqlite));

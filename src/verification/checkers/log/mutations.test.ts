@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest';
+import { Prng } from '../../../foundation/std/index.ts';
+import { checkLog } from './check.ts';
+import { isRight } from './testing/definition.ts';
+import { shortHistory } from './testing/model-log.ts';
+import { mutations } from './testing/mutations.ts';
+
+const seedsMax = 20_000;
+/** Changed histories that are wrong by the definition, of each kind. */
+const wanted = 300;
+
+describe.each(mutations)('$name', ({ changed, kinds }) => {
+  it('is found', () => {
+    let wrong = 0;
+    for (let seed = 0; seed < seedsMax && wrong < wanted; seed++) {
+      const history = changed(shortHistory(seed), new Prng(seed));
+      if (history === undefined) continue;
+      const verdict = checkLog(history);
+      expect(verdict.ok, `seed ${seed}: ${JSON.stringify(verdict)}`).toBe(isRight(history));
+      if (verdict.ok) continue;
+      expect(kinds, `seed ${seed}`).toContain(verdict.violation.kind);
+      wrong++;
+    }
+    expect(wrong).toBe(wanted);
+  });
+});
+
+it('what was not changed is accepted, whole or in part', () => {
+  for (let seed = 0; seed < 5_000; seed++) {
+    const history = shortHistory(seed);
+    expect(checkLog(history), `shortHistory(${seed})`).toEqual({ ok: true });
+    expect(checkLog({ ...history, finals: [] }), `shortHistory(${seed})`).toEqual({ ok: true });
+  }
+});
+
+it('what is wrong in several ways is wrong by the definition, and the other way round', () => {
+  let wrong = 0;
+  for (let seed = 0; seed < 10_000; seed++) {
+    const prng = new Prng(seed);
+    let history = shortHistory(seed);
+    for (let changes = prng.below(4); changes > 0; changes--) {
+      history = mutations[prng.below(mutations.length)]?.changed(history, prng) ?? history;
+    }
+    const verdict = checkLog(history);
+    expect(verdict.ok, `seed ${seed}: ${JSON.stringify(verdict)}`).toBe(isRight(history));
+    if (!verdict.ok) wrong++;
+  }
+  expect(wrong).toBeGreaterThan(4_000);
+  expect(wrong).toBeLessThan(9_000);
+});

@@ -1,0 +1,25 @@
+import type { Prng } from '../../foundation/std/index.ts';
+import type { Station } from './packets.ts';
+import type { DiskProfile } from './profile.ts';
+import type { Internet } from './stream/stack.ts';
+import type { Lifetime, Timeline } from './timeline.ts';
+import type { Recorder } from './trace.ts';
+
+/** A host as the destination of messages. */
+interface Receiver extends Station {
+  receiveMessage(message: unknown, from: string): void;
+}
+
+/** State shared by all hosts of a simulation. */
+export interface World {
+  readonly seed: number;
+  readonly timeline: Timeline;
+  /** Never ends, never pauses. */
+  readonly life: Lifetime;
+  readonly recorder: Recorder;
+  readonly internet: Internet;
+  readonly diskPrng: Prng;
+  readonly diskProfile: () => DiskProfile;
+  readonly hosts: (name: string) => Receiver | undefined;
+  readonly describe: (message: unknown) => string;
+}
