@@ -8,6 +8,7 @@
  * export default implement(Greeter, { handlers: { greet: ({ name }) => `Hello, ${name}` } });
  * ```
  */
+export { type WithDates, withDates } from '../../foundation/schema/index.ts';
 export {
   type CallOptions,
   type Client,

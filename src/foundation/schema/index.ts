@@ -1,49 +1,35 @@
-import type { StandardSchemaV1 } from '@standard-schema/spec';
-
-/** A schema of any library that implements Standard Schema, such as zod or valibot. */
-export type Schema<Input = unknown, Output = Input> = StandardSchemaV1<Input, Output>;
-
-/** What a schema accepts; `void` if there is no schema. */
-export type InputOf<S> = S extends Schema ? StandardSchemaV1.InferInput<S> : Nothing;
-
-/** What a schema yields; `void` if there is no schema. */
-export type OutputOf<S> = S extends Schema ? StandardSchemaV1.InferOutput<S> : Nothing;
-
-/** Unlike `undefined`, it lets a caller omit an argument and a function omit its `return`. */
-type Nothing = ReturnType<() => void>;
-
-export interface FieldProblem {
-  /** The path of the field, such as `items.0.quantity`. It is empty for the value as a whole. */
-  readonly field: string;
-  readonly message: string;
-}
-
-export type Validated<T> =
-  | { readonly value: T; readonly problems?: undefined }
-  | { readonly problems: readonly FieldProblem[] };
-
-const problemsMax = 100;
-const textLengthMax = 300;
-
-export function isSchema(value: unknown): value is Schema {
-  return typeof (value as Partial<Schema> | null | undefined)?.['~standard']?.validate === 'function';
-}
-
-/** Checks a value. The problems are bounded in number and length, because they may be sent to a client. */
-export async function validate<T>(schema: Schema<unknown, T>, value: unknown): Promise<Validated<T>> {
-  const result = await schema['~standard'].validate(value);
-  if (result.issues === undefined) return result;
-  const problems = result.issues.slice(0, problemsMax).map(({ path = [], message }) => {
-    const field = path.map((part) => String(typeof part === 'object' ? part.key : part)).join('.');
-    return { field: field.slice(0, textLengthMax), message: message.slice(0, textLengthMax) };
-  });
-  return { problems };
-}
-
-/** Formats the first few problems as one line. */
-export function describeProblems(problems: readonly FieldProblem[]): string {
-  const shown = problems
-    .slice(0, 5)
-    .map(({ field, message }) => (field ? `${field}: ${message}` : message));
-  return shown.join('; ') + (problems.length > shown.length ? '; and more' : '');
-}
+/**
+ * Schemas, and how values travel as JSON: a value arrives as it was sent, or it is refused with the name of
+ * the field. This folder imports nothing at run time, so a browser can load it.
+ *
+ * Where the receiver validates (the input of a call, an event), it gets `OutputOf<S>`, dates included:
+ *
+ * ```ts
+ * const { problems, value, json } = await encodeInput(schema, given); // the sender stores or sends `json`
+ * const { problems, value } = await validateJson(schema, json); // the receiver gets the same `value`
+ * ```
+ *
+ * Where only the sender validates (an output, the data of an error, a saga's input, a signal), the receiver
+ * gets `Arrived<S>`. A date is a string there, unless the user has wrapped the schema in `withDates`:
+ *
+ * ```ts
+ * const { problems, value: json } = await encodeOutput(schema, given);
+ * const arrived = await decodeOutput(schema, json);
+ * ```
+ *
+ * Without a schema the receiver gets `Json<T>`. `toJson` returns the problems together with an approximation,
+ * for a value that cannot be refused any more, such as the result of a step that has had its effect.
+ */
+export { validateJson } from './dates.ts';
+export { encodeInput } from './input.ts';
+export { type Json, toJson } from './json.ts';
+export { type Arrived, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
+export {
+  describeProblems,
+  type FieldProblem,
+  type InputOf,
+  isSchema,
+  type OutputOf,
+  type Schema,
+  validate,
+} from './schema.ts';

@@ -1,0 +1,73 @@
+import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { type Fields, isObject } from './json.ts';
+import { limits } from './limits.ts';
+import { type Path, pathOf, problemsOf, type Schema, type Validated } from './schema.ts';
+
+/** What zod and valibot add to an issue: the expected type, and the issues of each branch of a union. */
+interface Issue extends StandardSchemaV1.Issue {
+  readonly expected?: unknown;
+  readonly errors?: readonly (readonly Issue[])[];
+  readonly issues?: readonly Issue[];
+}
+
+/**
+ * Validates a value that has arrived as JSON. Where the schema rejects an RFC 3339 timestamp because it
+ * expects a `Date`, it gets the `Date`. A value that is valid as it stands is never reinterpreted.
+ */
+export async function validateJson<T>(schema: Schema<unknown, T>, json: unknown): Promise<Validated<T>> {
+  const { result } = await validateWithDates(schema, json);
+  return result.issues === undefined ? result : { problems: problemsOf(result.issues) };
+}
+
+/** Returns `json` with a `Date` wherever the schema takes or yields one. No transform affects the result. */
+export async function restoreDates(schema: Schema, json: unknown): Promise<unknown> {
+  const { input, result } = await validateWithDates(schema, json);
+  return result.issues === undefined ? overlay(json, result.value) : input;
+}
+
+async function validateWithDates<T>(schema: Schema<unknown, T>, json: unknown) {
+  let input = json;
+  for (let round = 1; ; round++) {
+    const result = await schema['~standard'].validate(input);
+    const paths = result.issues?.flatMap((issue) => datePathsOf(issue, input)) ?? [];
+    if (paths.length === 0 || round === limits.dateRoundsMax) return { input, result };
+    input = withDatesAt(input, paths, 0);
+  }
+}
+
+function datePathsOf(issue: Issue, parent: unknown): Path[] {
+  const path = pathOf(issue);
+  const value = path.reduce((each, key) => (isObject(each) ? each[key as string] : undefined), parent);
+  if (/\bdate\b/i.test(String(issue.expected)) && dateOf(value) !== undefined) return [path];
+  const branches = Array.isArray(issue.errors) ? issue.errors : [issue.issues ?? []];
+  const found = branches.map((issues: readonly Issue[]) => issues.map((each) => datePathsOf(each, value)));
+  // The branch that the value belongs to has no other issues.
+  const best = found.find((branch) => branch.every((paths) => paths.length > 0));
+  return (best ?? found.flat()).flat().map((rest) => [...path, ...rest]);
+}
+
+/** Copies each object on the paths once, so a long list of dates costs linear time. */
+function withDatesAt(value: unknown, paths: readonly Path[], depth: number): unknown {
+  if (!isObject(value)) return dateOf(value) ?? value;
+  const copy = (Array.isArray(value) ? [...value] : { ...value }) as Fields;
+  for (const [key, group] of Map.groupBy(paths, (path) => String(path[depth]))) {
+    if (Object.hasOwn(copy, key)) copy[key] = withDatesAt(copy[key], group, depth + 1);
+  }
+  return copy;
+}
+
+function overlay(json: unknown, parsed: unknown): unknown {
+  if (parsed instanceof Date) return dateOf(json) ?? json;
+  if (!isObject(json) || !isObject(parsed)) return json;
+  if (Array.isArray(json)) return json.map((item, index) => overlay(item, parsed[index]));
+  return Object.fromEntries(Object.entries(json).map(([key, each]) => [key, overlay(each, parsed[key])]));
+}
+
+const timestamp = /^((?:\d{4}|[+-]\d{6})-\d\d-(\d\d))T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/i;
+
+function dateOf(text: unknown): Date | undefined {
+  const [whole, date, day] = (typeof text === 'string' && timestamp.exec(text)) || [];
+  if (whole === undefined || Number.isNaN(Date.parse(whole))) return undefined;
+  // Date.parse reads February 30 as a day in March.
+  return new Date(`${date}T00:00:00Z`).getUTCDate() === Number(day) ? new Date(whole) : undefined;
+}

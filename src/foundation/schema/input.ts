@@ -1,0 +1,79 @@
+import { validateJson } from './dates.ts';
+import { differenceOf } from './difference.ts';
+import { isObject, toJson } from './json.ts';
+import { limits } from './limits.ts';
+import { type FieldProblem, type Path, problemAt, type Schema } from './schema.ts';
+
+export type EncodedInput<T> =
+  | { readonly value: T; readonly json: unknown; readonly problems?: undefined }
+  | { readonly problems: readonly FieldProblem[] };
+
+/**
+ * Validates a value for a receiver that validates it again. Returns what the schema yields, and JSON data
+ * from which `validateJson` yields the same, so that a transform takes effect once. Fields that the schema
+ * ignores are left out, and generated defaults are fixed.
+ */
+export async function encodeInput<T>(schema: Schema<unknown, T>, given: unknown): Promise<EncodedInput<T>> {
+  const checked = await validateJson(schema, given);
+  if (checked.problems !== undefined) return checked;
+  const { value } = checked;
+  const problemsWith = async (json: unknown): Promise<readonly FieldProblem[] | undefined> => {
+    // A transform may throw when it is given its own output.
+    const back = await validateJson(schema, json).catch(() => ({ problems: [problemAt([], changed)] }));
+    if (back.problems !== undefined) return back.problems;
+    const path = differenceOf(value ?? null, back.value ?? null, false);
+    return path && [problemAt(path, changed)];
+  };
+  const output = toJson(value);
+  if ((await problemsWith(output.json ?? null)) === undefined) return { value, json: output.json ?? null };
+  const input = toJson(given);
+  let problems: readonly FieldProblem[] | undefined;
+  const candidates: unknown[] = [withDefaults(input.json, output.json) ?? null, input.json ?? null];
+  for (let json of candidates) {
+    problems = await problemsWith(json);
+    if (problems !== undefined) continue;
+    const unused = new Map(extraFields(json, output.json, []).map((path) => [JSON.stringify(path), path]));
+    if (unused.size > limits.fieldTrialsMax) {
+      return {
+        problems: [problemAt([], `has over ${limits.fieldTrialsMax} fields that the schema drops`)],
+      };
+    }
+    for (const path of unused.values()) {
+      const smaller = without(json, path);
+      if ((await problemsWith(smaller)) === undefined) json = smaller;
+    }
+    return { value, json };
+  }
+  return { problems: [input.problems, output.problems].find(({ length }) => length > 0) ?? problems ?? [] };
+}
+
+const changed = 'would not arrive as it was sent: its schema yields another value each time';
+
+/** Adds the fields that only the output has. */
+function withDefaults(input: unknown, output: unknown): unknown {
+  if (!isObject(input) || !isObject(output)) return input;
+  if (Array.isArray(input)) return input.map((item, index) => withDefaults(item, output[index]));
+  const own = Object.entries(input).map(([key, each]) => [key, withDefaults(each, output[key])]);
+  return { ...output, ...Object.fromEntries(own) };
+}
+
+/** The paths of the fields that only the input has. A path applies to every item of the arrays on it. */
+function extraFields(input: unknown, output: unknown, path: Path): Path[] {
+  if (!isObject(input)) return [];
+  const inner = (key: string | number): unknown => (isObject(output) ? output[key] : undefined);
+  if (Array.isArray(input)) return input.flatMap((item, index) => extraFields(item, inner(index), path));
+  return Object.entries(input).flatMap(([key, each]) => [
+    ...(inner(key) === undefined ? [[...path, key]] : []),
+    ...extraFields(each, inner(key), [...path, key]),
+  ]);
+}
+
+function without(json: unknown, path: Path): unknown {
+  if (!isObject(json)) return json;
+  if (Array.isArray(json)) return json.map((item) => without(item, path));
+  const entries = Object.entries(json).flatMap(([key, each]) => {
+    if (key !== path[0]) return [[key, each]];
+    return path.length === 1 ? [] : [[key, without(each, path.slice(1))]];
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,118 @@
+import { limits } from './limits.ts';
+import { type FieldProblem, problemAt } from './schema.ts';
+
+type Method = (...args: never[]) => unknown;
+
+/** The type of a value after a round trip through JSON. Types in `Kept` are restored by the receiver. */
+export type Json<T, Kept = never> = 0 extends 1 & T
+  ? T
+  : T extends Kept | string | number | boolean
+    ? T
+    : T extends { toJSON(): infer Text }
+      ? Text
+      : T extends bigint | symbol | Method | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>
+        ? never
+        : T extends object
+          ? { [Key in keyof T]: Json<T[Key], Kept> }
+          : T;
+
+export interface Converted {
+  /**
+   * A copy that JSON represents exactly. Where there is a problem it is an approximation: a bigint is a
+   * number or, beyond 2^53, a string; an instance is its own fields; anything else is null or left out.
+   */
+  readonly json: unknown;
+  /** The fields that the copy does not preserve. It is empty if the value can be sent. */
+  readonly problems: readonly FieldProblem[];
+}
+
+export type Fields = Record<string, unknown>;
+
+export const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
+
+export const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
+  isObject(value) && typeof value.toJSON === 'function' && !ArrayBuffer.isView(value);
+
+/**
+ * Converts a value to JSON data and names each field that would change. It never throws. A `Date`, or another
+ * object with `toJSON`, becomes what that returns; an undefined field is left out; and -0 becomes 0.
+ */
+export function toJson(value: unknown): Converted {
+  const problems: FieldProblem[] = [];
+  const path: PropertyKey[] = [];
+  const ancestors = new Set<unknown>();
+  const report = (what: string): undefined => {
+    if (problems.length < limits.problemsMax)
+      problems.push(problemAt(path, `JSON cannot represent ${what}`));
+  };
+  const child = (parent: object, key: string | number): unknown => {
+    path.push(key);
+    const copy = convert(() => (parent as Fields)[key]);
+    if (copy === undefined && typeof key === 'number' && (parent as Fields)[key] === undefined) {
+      report('undefined in an array: use null');
+    }
+    path.pop();
+    return copy;
+  };
+  const copyOf = (object: object): unknown => {
+    if (Array.isArray(object)) return Array.from(object, (_, index) => child(object, index) ?? null);
+    if (ArrayBuffer.isView(object)) return undefined;
+    const entries = Object.keys(object).map((key) => [key, child(object, key)]);
+    return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
+  };
+  const convert = (read: () => unknown): unknown => {
+    let given: unknown;
+    try {
+      given = read();
+      if (ancestors.has(given)) return report('a circular reference');
+      if (given instanceof Date && Number.isNaN(given.getTime())) report('an invalid Date');
+    } catch {
+      return report('a field whose getter throws');
+    }
+    if (!isObject(given)) return scalarOf(given, report);
+    if (path.length >= limits.depthMax) return report(`more than ${limits.depthMax} levels`);
+    ancestors.add(given);
+    try {
+      const own = hasToJson(given) ? given.toJSON() : given;
+      if (!isObject(own)) return scalarOf(own, report);
+      if (!isData(own))
+        report(`an instance of ${own.constructor?.name || 'a class'}: convert it to plain data`);
+      return copyOf(own);
+    } catch {
+      return report('an object whose toJSON throws');
+    } finally {
+      ancestors.delete(given);
+    }
+  };
+  return { json: convert(() => value), problems };
+}
+
+function scalarOf(value: unknown, report: (what: string) => undefined): unknown {
+  switch (typeof value) {
+    case 'number':
+      return Number.isFinite(value) ? value + 0 : (report(String(value)) ?? null);
+    case 'bigint':
+      report('a bigint: convert it to a string or a number');
+      return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+    case 'function':
+    case 'symbol':
+      return report(`a ${typeof value}`);
+    default:
+      return value;
+  }
+}
+
+/** Whether an object is no more than its own fields: it has no methods, accessors or built-in state. */
+export function isData(object: object): boolean {
+  let prototype: object | null = Object.getPrototypeOf(object);
+  if (prototype === Object.prototype || Array.isArray(object)) return true;
+  // The end of the chain is not compared with Object.prototype, because each realm has its own.
+  for (
+    ;
+    prototype !== null && Object.getPrototypeOf(prototype);
+    prototype = Object.getPrototypeOf(prototype)
+  ) {
+    if (Reflect.ownKeys(prototype).some((key) => key !== 'constructor')) return false;
+  }
+  return true;
+}

@@ -1,0 +1,41 @@
+import { restoreDates, validateJson } from './dates.ts';
+import { differenceOf } from './difference.ts';
+import { type Json, toJson } from './json.ts';
+import { type OutputOf, problemAt, type Schema, type Validated } from './schema.ts';
+
+export type WithDates<S extends Schema> = Pick<S, '~standard'> & { readonly keepsDates: true };
+
+/**
+ * Makes the dates in a schema arrive as `Date` objects where they would arrive as strings. Wrap the whole
+ * schema. What is sent and stored stays the same, so senders and receivers can adopt it independently.
+ */
+export function withDates<S extends Schema>(schema: S): WithDates<S> {
+  return { '~standard': schema['~standard'], keepsDates: true };
+}
+
+/** The type that `decodeOutput` returns for a schema; `void` if there is no schema. */
+export type Arrived<S> = Json<OutputOf<S>, S extends { readonly keepsDates: true } ? Date : never>;
+
+const keepsDates = (schema: Schema | undefined): schema is WithDates<Schema> =>
+  (schema as Partial<WithDates<Schema>> | undefined)?.keepsDates === true;
+
+/** Validates a value, if there is a schema, and returns what that yields as JSON data. */
+export async function encodeOutput(
+  schema: Schema | undefined,
+  given: unknown,
+): Promise<Validated<unknown>> {
+  const checked = schema === undefined ? { value: given } : await validateJson(schema, given);
+  if (checked.problems !== undefined) return checked;
+  const { json, problems } = toJson(checked.value);
+  if (problems.length > 0) return { problems };
+  const path = keepsDates(schema) && differenceOf(checked.value, await restoreDates(schema, json), true);
+  if (!path) return { value: json };
+  return {
+    problems: [problemAt(path, 'would not arrive as it was sent: declare dates, and only dates, as such')],
+  };
+}
+
+/** Reads what `encodeOutput` has returned. It changes nothing unless the schema is `withDates`. */
+export async function decodeOutput(schema: Schema | undefined, json: unknown): Promise<unknown> {
+  return keepsDates(schema) ? restoreDates(schema, json) : json;
+}

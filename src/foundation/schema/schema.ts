@@ -1,0 +1,55 @@
+import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { limits } from './limits.ts';
+
+/** A schema of any library that implements Standard Schema, such as zod or valibot. */
+export type Schema<Input = unknown, Output = Input> = StandardSchemaV1<Input, Output>;
+
+/** What a schema accepts; `void` if there is no schema. */
+export type InputOf<S> = S extends Schema ? StandardSchemaV1.InferInput<S> : Nothing;
+
+/** What a schema yields; `void` if there is no schema. */
+export type OutputOf<S> = S extends Schema ? StandardSchemaV1.InferOutput<S> : Nothing;
+
+/** Unlike `undefined`, it lets a caller omit an argument and a function omit its `return`. */
+type Nothing = ReturnType<() => void>;
+
+export interface FieldProblem {
+  /** The path of the field, such as `items.0.quantity`. It is empty for the value as a whole. */
+  readonly field: string;
+  readonly message: string;
+}
+
+export type Validated<T> =
+  | { readonly value: T; readonly problems?: undefined }
+  | { readonly problems: readonly FieldProblem[] };
+
+export function isSchema(value: unknown): value is Schema {
+  return typeof (value as Partial<Schema> | null | undefined)?.['~standard']?.validate === 'function';
+}
+
+/** Checks a value. The problems are bounded in number and length, because they may be sent to a client. */
+export async function validate<T>(schema: Schema<unknown, T>, value: unknown): Promise<Validated<T>> {
+  const result = await schema['~standard'].validate(value);
+  return result.issues === undefined ? result : { problems: problemsOf(result.issues) };
+}
+
+export type Path = readonly PropertyKey[];
+
+export const pathOf = ({ path = [] }: StandardSchemaV1.Issue): Path =>
+  path.map((part) => (typeof part === 'object' ? part.key : part));
+
+export const problemsOf = (issues: readonly StandardSchemaV1.Issue[]): FieldProblem[] =>
+  issues.slice(0, limits.problemsMax).map((issue) => problemAt(pathOf(issue), issue.message));
+
+export const problemAt = (path: Path, message: string): FieldProblem => ({
+  field: path.map(String).join('.').slice(0, limits.textLengthMax),
+  message: message.slice(0, limits.textLengthMax),
+});
+
+/** Formats the first few problems as one line. */
+export function describeProblems(problems: readonly FieldProblem[]): string {
+  const shown = problems
+    .slice(0, 5)
+    .map(({ field, message }) => (field ? `${field}: ${message}` : message));
+  return shown.join('; ') + (problems.length > shown.length ? '; and more' : '');
+}
