@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { codeOfGrpcStatus, describeError, type ErrorCode, errorCodes, HoldfastError } from './index.ts';
+import {
+  codeOfGrpcStatus,
+  describeError,
+  type ErrorCode,
+  errorCodes,
+  HoldfastError,
+  stackOf,
+} from './index.ts';
 
 const codes = Object.keys(errorCodes) as ErrorCode[];
 
@@ -71,10 +78,31 @@ describe('describeError', () => {
     expect(describeError(new Error('with', { cause: 'text' }))).toBe('with: text');
   });
 
+  it('describes a thrown plain object by its message, or else by its scalar fields', () => {
+    expect(describeError({ code: 402, message: 'card expired', cause: new Error('no') })).toBe(
+      'card expired (402): no',
+    );
+    expect(describeError({ error: { message: 'declined' } })).toBe('declined');
+    expect(describeError({ status: 402, apiKey: 'x', request: { a: 1 } })).toBe(
+      '{"status":402,"apiKey":"[redacted]","request":"[...]"}',
+    );
+    expect(describeError(Object.create(null))).toBe('{}');
+  });
+
   it('ends when causes go round in a circle', () => {
     const error = new Error('one');
     const other = new Error('two', { cause: error });
     error.cause = other;
     expect(describeError(error)).toBe('one: two: one: two: one');
   });
+});
+
+it('stackOf joins the stacks of an error and its causes', () => {
+  const error = new Error('outer', {
+    cause: new AggregateError([new TypeError('inner'), { message: 'plain' }]),
+  });
+  expect(stackOf(error)).toMatch(
+    /^Error: outer\n +at .*errors\.test.*Caused by: TypeError: inner\n +at .*Caused by: plain$/s,
+  );
+  expect(stackOf({ message: 'plain' })).toBeUndefined();
 });

@@ -107,23 +107,3 @@ export class HoldfastError extends Error {
     return errorCodes[this.code].grpc;
   }
 }
-
-/** Describes an error in one line: the message and those of its causes, outermost first. */
-export function describeError(error: unknown): string {
-  const parts: string[] = [];
-  let current: unknown = error;
-  for (let depth = 0; depth < 5 && current !== undefined && current !== null; depth++) {
-    const text = current instanceof Error ? messageOf(current) : String(current);
-    // Many a message ends with its cause's already.
-    if (text !== '' && parts.at(-1)?.includes(text) !== true) parts.push(text);
-    current = current instanceof Error ? current.cause : undefined;
-  }
-  return parts.map((part, index) => (index < parts.length - 1 ? part.replace(/\.$/, '') : part)).join(': ');
-}
-
-function messageOf(error: Error): string {
-  // Node reports a failed connection to a name with several addresses as an AggregateError without text.
-  if (error.message !== '') return error.message;
-  if (error instanceof AggregateError) return error.errors.map((inner) => describeError(inner)).join(', ');
-  return (error as NodeJS.ErrnoException).code ?? error.name;
-}

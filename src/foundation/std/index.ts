@@ -4,10 +4,10 @@ export { AssertionFailure, assert, must, unreachable } from './assert.ts';
 export { authorityOf, isAuthority } from './authority.ts';
 export { ByteReader, ByteWriter, MalformedBytes } from './bytes.ts';
 export { type Core, drive } from './core.ts';
+export { describeError, stackOf } from './describe-error.ts';
 export {
   type CodeMeaning,
   codeOfGrpcStatus,
-  describeError,
   type ErrorCode,
   type ErrorOptions,
   errorCodes,

@@ -1,4 +1,4 @@
-import { describeError } from '../std/index.ts';
+import { describeError, stackOf } from '../std/index.ts';
 import { limits } from './limits.ts';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
@@ -25,7 +25,7 @@ const secretNames = new Set([
 export const redacted = '[redacted]';
 
 /** Fields that hold an address, in whose query a secret may stand. */
-const addressNames = new Set(['endpoint', 'path', 'url', 'error']);
+const addressNames = new Set(['endpoint', 'path', 'url', 'error', 'stack']);
 const secretInQuery = /([?&](?:ticket|token|access_token|password|key|secret)=)[^&\s"#]*/gi;
 
 /** Caches whether a name is secret. A program has few names, and every line checks them. */
@@ -47,6 +47,13 @@ export function shownFields(fields: LogFields): LogFields {
     if (value !== undefined && typeof value !== 'function') all[name] = value;
   }
   return all;
+}
+
+/** Adds the stack of the field `error`, with those of its causes, unless the line has one. */
+export function withStack(fields: LogFields): LogFields {
+  return fields.error === undefined || 'stack' in fields
+    ? fields
+    : { ...fields, stack: stackOf(fields.error) };
 }
 
 function shown(name: string, value: unknown): unknown {
@@ -71,7 +78,9 @@ interface Budget {
 }
 
 function shownObject(name: string, value: object, room: Budget): unknown {
-  if (value instanceof Error) return shownText(name, describeError(value));
+  // Some SDKs throw plain objects, which may hold a whole request with its credentials.
+  const isThrown = name === 'error' && typeof (value as Partial<Error>).message === 'string';
+  if (value instanceof Error || isThrown) return shownText(name, describeError(value));
   if (value instanceof URL) return shownText('url', value.href);
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? 'invalid date' : value.toISOString();
   if (ArrayBuffer.isView(value)) return `[${value.byteLength} bytes]`;

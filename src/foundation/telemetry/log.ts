@@ -1,6 +1,6 @@
 import { FileDestination, type LogDestination, standardOutput, writeTo } from './destination.ts';
 import { EcsLines, type LoggedService } from './ecs.ts';
-import { type LogFields, type LogLevel, shownFields } from './fields.ts';
+import { type LogFields, type LogLevel, shownFields, withStack } from './fields.ts';
 import { JsonLines, type JsonLinesOptions } from './json.ts';
 import type { Attributes } from './metrics/metric.ts';
 import { type LoggedTrace, type LogRecord, plainFields } from './record.ts';
@@ -13,7 +13,8 @@ export type LogFormat = 'text' | 'json' | 'ecs';
  * A structured logger. A line has an optional phrase and then its fields in order: `log.info('calling', {
  * service: 'A', endpoint: '/echo' })` writes `service=B calling service=A endpoint=/echo`. The phrase is a
  * few fixed words; user input belongs in fields. An Error is shown with its causes, and fields named like
- * secrets are redacted.
+ * secrets are redacted. At the levels `error` and `fatal`, and for a TypeError or ReferenceError, the field
+ * `error` also yields `stack`.
  */
 export interface Logger {
   /** Whether lines of this level are written. Check it before work that only the line needs. */
@@ -83,6 +84,10 @@ const weights: Readonly<Record<LogLevel, number>> = {
   fatal: 60,
   silent: Number.POSITIVE_INFINITY,
 };
+
+/** Whether the language itself has thrown the error, whose message then says little without a place. */
+const isBug = (error: unknown): boolean =>
+  error instanceof ReferenceError || (error instanceof TypeError && error.cause === undefined);
 
 const noFields: LogFields = {};
 
@@ -191,7 +196,10 @@ class LevelLogger implements Logger {
 
   #write(level: Exclude<LogLevel, 'silent'>, phrase: Phrase, fields: LogFields | undefined): void {
     const lead = typeof phrase === 'string' ? phrase : '';
-    const own = shownFields(typeof phrase === 'string' ? (fields ?? noFields) : phrase);
+    const given = typeof phrase === 'string' ? (fields ?? noFields) : phrase;
+    const own = shownFields(
+      weights[level] >= weights.error || isBug(given.error) ? withStack(given) : given,
+    );
     const text = this.#lines.write(level, lead, own);
     const { take, wallMs, trace } = this.#copies;
     take?.({
