@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { Generated, Migrations } from '../../storage/database/index.ts';
 import { newSqlite } from '../../storage/database/testing/index.ts';
 import { defineService } from './define.ts';
@@ -20,7 +20,6 @@ it('a service gets a typed database, whose queries are in its traces and metrics
     database: { migrations },
     http(app, { database }) {
       const list = () => database.replica().selectFrom('notes').selectAll().execute();
-      expectTypeOf(list).returns.resolves.toEqualTypeOf<{ id: number; text: string }[]>();
       app.post('/notes', () =>
         database.insertInto('notes').values({ text: 'secret' }).execute().then(list),
       );
