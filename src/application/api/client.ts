@@ -1,8 +1,9 @@
-import type { InputOf, OutputOf } from '../../foundation/schema/index.ts';
+import { type Arrived, decodeOutput, type InputOf } from '../../foundation/schema/index.ts';
 import { type ErrorCode, errorCodes, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
 import type { RequestOptions, ResponsePreferences } from '../../network/calls/index.ts';
 import type { Api, Binding, Operation } from './contract.ts';
-import { ApiError, InvalidInput } from './errors.ts';
+import { ApiError, InvalidInput, schemasOfReceived } from './errors.ts';
+import { requestWriter } from './request.ts';
 import { type ErrorEnvelope, type User, userHeader } from './wire.ts';
 
 /** Sends one request to a service. `calls.request` is such a function. */
@@ -19,25 +20,18 @@ export interface CallOptions extends ResponsePreferences, Pick<RequestOptions, '
   readonly user?: (Pick<User, 'id'> & Partial<User>) | undefined;
 }
 
-/** The type of a value after a round trip through JSON. */
-type Json<T> = T extends { toJSON(): infer Text }
-  ? Text
-  : T extends object
-    ? { [Key in keyof T]: Json<T[Key]> }
-    : T;
-
 /** The union of the failures that an operation declares. */
 export type ErrorOf<Op extends Operation> = {
-  [Reason in keyof Op['errors'] & string]: ApiError<Reason, Json<OutputOf<Op['errors'][Reason]>>>;
+  [Reason in keyof Op['errors'] & string]: ApiError<Reason, Arrived<Op['errors'][Reason]>>;
 }[keyof Op['errors'] & string];
 
 export type Result<Op extends Operation> =
-  | { readonly ok: true; readonly value: Json<OutputOf<Op['output']>>; readonly error?: undefined }
+  | { readonly ok: true; readonly value: Arrived<Op['output']>; readonly error?: undefined }
   | { readonly ok: false; readonly error: ErrorOf<Op> };
 
 export interface Call<Op extends Operation> {
   /** Rejects with an `ApiError` for a declared failure, and with a `HoldfastError` for any other. */
-  (input: InputOf<Op['input']>, options?: CallOptions): Promise<Json<OutputOf<Op['output']>>>;
+  (input: InputOf<Op['input']>, options?: CallOptions): Promise<Arrived<Op['output']>>;
   /** The same call, but a declared failure is returned, with its type. */
   result(input: InputOf<Op['input']>, options?: CallOptions): Promise<Result<Op>>;
 }
@@ -57,16 +51,17 @@ export function createClient<A extends Api>(api: A, send: Send, clusterKey?: str
     const { name, method, isRetryable: idempotent } = binding;
     const ownHeaders = binding.isPublic ? undefined : keyHeaders;
     const anonymous = { route: `${method} ${binding.path}` };
+    const write = requestWriter(binding, api.bindings);
     const call = async (input: unknown, options?: CallOptions): Promise<unknown> => {
-      const { path, json } = encode(binding, input);
+      const { path, json } = await write(input);
       const user = options?.user && encodeUser(options.user);
       const given = user === undefined ? ownHeaders : { ...keyHeaders, [userHeader]: user };
       const headers = options?.headers === undefined ? given : { ...options.headers, ...given };
       const needsHttp = options?.headers !== undefined || options?.responseBytesMax !== undefined;
       const link = needsHttp ? undefined : user === undefined ? anonymous : { ...anonymous, user };
       const response = await send(api.name, { idempotent, ...options, method, path, json, headers, link });
-      if (response.status === 200) return response.json();
-      if (response.status !== 204) throw errorOf(response, `${api.name}.${name}`);
+      if (response.status === 200) return decodeOutput(binding.operation.output, response.json());
+      if (response.status !== 204) throw await errorOf(response, api, binding);
       return undefined;
     };
     const result = (input: unknown, options?: CallOptions): Promise<unknown> =>
@@ -85,30 +80,15 @@ export function createClient<A extends Api>(api: A, send: Send, clusterKey?: str
 const encodeUser = ({ id, claims = {} }: NonNullable<CallOptions['user']>): string =>
   Buffer.from(JSON.stringify({ id, claims })).toString('base64url');
 
-function encode({ path, params, hasBody }: Binding, input: unknown): { path: string; json?: unknown } {
-  if (hasBody && params.length === 0) return { path, json: input };
-  const fields = JSON.parse(JSON.stringify(input ?? {})) as Record<string, unknown>;
-  const filled = path.replaceAll(/:(\w+)/g, (_, field: string) => {
-    const text = textOf(fields[field] ?? '');
-    delete fields[field];
-    if (!/^\.{0,2}$/.test(text)) return encodeURIComponent(text);
-    const message = `cannot be "${text}", because it is a segment of the path`;
-    throw new InvalidInput(`Invalid input: ${field} ${message}.`, [{ field, message }]);
-  });
-  if (hasBody) return { path: filled, json: fields };
-  const query = new URLSearchParams();
-  for (const [field, value] of Object.entries(fields)) {
-    for (const item of [value].flat()) query.append(field, textOf(item));
-  }
-  return { path: query.size === 0 ? filled : `${filled}?${query}` };
-}
-
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
-
-function errorOf(response: Received, operation: string): HoldfastError {
+async function errorOf(response: Received, api: Api, { name, operation }: Binding): Promise<HoldfastError> {
   const { code = '', message, fields, reason, data } = envelopeOf(response);
-  const text = message ?? `${operation} responded with status ${response.status}.`;
-  if (reason !== undefined) return new ApiError(reason, data, text);
+  const text = message ?? `${api.name}.${name} responded with status ${response.status}.`;
+  if (reason !== undefined) {
+    const schema = operation.errors?.[reason];
+    const error = new ApiError(reason, await decodeOutput(schema, data), text);
+    schemasOfReceived.set(error, schema);
+    return error;
+  }
   if (fields !== undefined) return new InvalidInput(text, fields);
   const retryAfterS = Number(response.headers?.['retry-after']);
   return new HoldfastError(Object.hasOwn(errorCodes, code) ? (code as ErrorCode) : 'unknown', text, {

@@ -91,6 +91,9 @@ function bind(name: string, operation: Operation): Binding {
   };
 }
 
+/** @internal The routes of the platform. */
+export const reservedPaths = /^\/(health$|ready$|metrics$|_holdfast\/)/;
+
 const options = ['http', 'auth', 'input', 'output', 'errors', 'idempotencyKey', 'idempotent', 'summary'];
 
 function problemOf({ name, path, params, auth, operation }: Binding): string | undefined {
@@ -102,7 +105,7 @@ function problemOf({ name, path, params, auth, operation }: Binding): string | u
   if (http !== undefined && !/^(GET|POST|PUT|PATCH|DELETE) (\/|(\/(:\w+|[\w.~-]+))+)$/.test(http)) {
     return `needs a route such as "GET /orders/:id", not "${http}"`;
   }
-  if (/^\/(health$|ready$|metrics$|_holdfast\/)/.test(path)) return `uses ${path}, which is reserved`;
+  if (reservedPaths.test(path)) return `uses ${path}, which is reserved`;
   if (!['none', 'optional', 'required'].includes(auth)) {
     return `needs auth to be none, optional or required, not "${auth}"`;
   }

@@ -1,4 +1,4 @@
-import type { FieldProblem } from '../../foundation/schema/index.ts';
+import type { FieldProblem, Schema } from '../../foundation/schema/index.ts';
 import { type ErrorCode, errorCodes, HoldfastError } from '../../foundation/std/index.ts';
 
 /** One of the failures that an operation declares in `errors`. The operation had no effect. */
@@ -16,7 +16,10 @@ export class ApiError<Reason extends string = string, Data = unknown> extends Ho
   }
 }
 
-/** A service has rejected the input of a call. */
+/** The schema that has yielded the data of an error that a client received. */
+export const schemasOfReceived = new WeakMap<Error, Schema | undefined>();
+
+/** The service has rejected the input of a call, or the client could not send it. */
 export class InvalidInput extends HoldfastError {
   readonly fields: readonly FieldProblem[];
 

@@ -2,7 +2,8 @@ import type { Schema } from '../../foundation/schema/index.ts';
 import { describeError, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
 import type { Api, Binding } from './contract.ts';
 import { statusOf } from './errors.ts';
-import { type JsonSchema, jsonSchemaOf, resolve } from './json-schema.ts';
+import { hasEmptyForm } from './input.ts';
+import { choicesOf, type JsonSchema, jsonSchemaOf, listOf, resolve, typesOf } from './json-schema.ts';
 
 export interface OpenApiOptions {
   readonly title?: string | undefined;
@@ -56,6 +57,8 @@ type Describe = (schema: Schema, side: 'input' | 'output', part: string) => Comp
 interface Component {
   readonly reference: { readonly $ref: string };
   readonly schema: JsonSchema;
+  /** Resolves the references in `schema`. */
+  readonly root: JsonSchema;
 }
 
 /** Adds a schema and its definitions to the components, because references are relative to the document. */
@@ -78,7 +81,7 @@ function component(
   }
   const { $schema, $defs, ...own } = resolve(root, root);
   schemas[name] = rebase(own);
-  return { reference: { $ref: base }, schema: schemas[name] };
+  return { reference: { $ref: base }, schema: schemas[name], root: { $defs: schemas } };
 }
 
 function convert(name: string, schema: Schema, side: 'input' | 'output'): JsonSchema {
@@ -119,24 +122,47 @@ function operationOf(binding: Binding, describe: Describe): object {
   };
 }
 
-function requestOf({ params, hasBody }: Binding, { reference, schema }: Component): object {
+function requestOf({ params, hasBody }: Binding, { reference, schema, root }: Component): object {
   if (hasBody && params.length === 0) return { requestBody: { required: true, ...json(reference) } };
-  const { properties = {}, required = [] } = schema;
-  const rest = Object.entries(properties).filter(([name]) => !params.includes(name));
-  const inPath = params.map((name) => ({
-    name,
-    in: 'path',
-    required: true,
-    schema: properties[name] ?? text,
+  const branches = choicesOf(schema, root).filter(({ type }) => type !== 'null');
+  const anyOf = (schemas: readonly JsonSchema[]): JsonSchema => {
+    const distinct = [...new Map(schemas.map((each) => [JSON.stringify(each), each])).values()];
+    return distinct.length > 1 ? { anyOf: distinct } : (distinct[0] ?? text);
+  };
+  const fieldOf = (name: string): JsonSchema =>
+    anyOf(branches.map((each) => each.properties?.[name]).filter((each) => each !== undefined));
+  const isJson = (field: JsonSchema): boolean =>
+    typesOf(field, root).includes('object') && !typesOf(field, root).includes('string');
+  const formOf = (field: JsonSchema): object => (isJson(field) ? json(field) : { schema: field });
+  const inPath = params.map((name) => ({ name, in: 'path', required: true, ...formOf(fieldOf(name)) }));
+  const rests = branches.map(({ properties = {}, required = [], ...own }) => ({
+    ...own,
+    properties: Object.fromEntries(Object.entries(properties).filter(([name]) => !params.includes(name))),
+    required: required.filter((name) => !params.includes(name)),
   }));
   if (hasBody) {
-    const needed = required.filter((name) => !params.includes(name));
-    const body = { ...schema, properties: Object.fromEntries(rest), required: needed };
-    return { parameters: inPath, requestBody: { required: needed.length > 0, ...json(body) } };
+    const required = rests.every((rest) => rest.required.length > 0);
+    return { parameters: inPath, requestBody: { required, ...json(anyOf(rests)) } };
   }
-  const inQuery = rest.map(([name, field]) => {
-    const value = field.type === 'object' ? json(field) : { schema: field };
-    return { name, in: 'query', required: required.includes(name), ...value };
+  const inQuery = [...new Set(rests.flatMap(({ properties }) => Object.keys(properties)))].map((name) => {
+    const field = fieldOf(name);
+    const list = listOf(field, root);
+    const isNeeded = rests.every((rest) => rest.required.includes(name));
+    const notes = [
+      list && isNeeded && !list.minItems && 'Without this parameter the list is empty.',
+      hasEmptyForm(field, root) && 'An empty value is the empty list.',
+      list &&
+        typesOf(list.items || {}, root).some((type) => /object|array/.test(type)) &&
+        'Each item is JSON.',
+    ].filter(Boolean);
+    const required = isNeeded && (list === undefined || Boolean(list.minItems));
+    return {
+      name,
+      in: 'query',
+      required,
+      ...(notes.length > 0 && { description: notes.join(' ') }),
+      ...formOf(field),
+    };
   });
   return { parameters: [...inPath, ...inQuery] };
 }

@@ -1,10 +1,10 @@
-import { describeProblems, type Schema, validate } from '../../foundation/schema/index.ts';
+import { describeProblems, encodeOutput, type Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { Endpoint, EndpointResponse, ServiceContext } from '../service/index.ts';
 import type { Binding } from './contract.ts';
-import { ApiError, InvalidInput, statusOf } from './errors.ts';
+import { ApiError, InvalidInput, schemasOfReceived, statusOf } from './errors.ts';
 import type { IdempotencyStore } from './idempotency.ts';
-import { inputReader } from './input.ts';
+import { acceptedInput, inputReader } from './input.ts';
 import type { Users } from './users.ts';
 import type { ErrorEnvelope } from './wire.ts';
 
@@ -34,9 +34,7 @@ export function endpointOf(binding: Binding, handler: AnyHandler, parts: Operati
     if (user === undefined && auth === 'required') {
       throw new HoldfastError('unauthenticated', 'Sign in, and send the token through the gateway.');
     }
-    const sent = read(request);
-    const input =
-      operation.input === undefined ? { value: undefined } : await validate(operation.input, sent);
+    const { sent, input } = await acceptedInput(operation.input, read(request));
     if (input.problems !== undefined) {
       const message = `Invalid input: ${describeProblems(input.problems)}`;
       return failure(400, { code: 'invalid_argument', message, fields: input.problems });
@@ -71,8 +69,9 @@ async function declaredFailure({ name, operation }: Binding, error: unknown): Pr
   const { errors = {} } = operation;
   if (hasReason(error) && Object.hasOwn(errors, error.reason)) {
     const { code, message, reason } = error;
+    // A failure that is passed on has been through its schema, whose transforms must not run again.
     const data = await checked(
-      errors[reason] as Schema,
+      schemasOfReceived.get(error) === errors[reason] ? undefined : errors[reason],
       error.data,
       `The data of ${name}'s error ${reason}`,
     );
@@ -86,10 +85,12 @@ async function declaredFailure({ name, operation }: Binding, error: unknown): Pr
 }
 
 /** A handler that breaks its contract is a server error. The details go to the log, not to the caller. */
-async function checked(schema: Schema, value: unknown, what: string): Promise<unknown> {
-  const result = await validate(schema, value);
+async function checked(schema: Schema | undefined, value: unknown, what: string): Promise<unknown> {
+  const result = await encodeOutput(schema, value);
   if (result.problems === undefined) return result.value;
-  throw new Error(`${what} does not match its schema: ${describeProblems(result.problems)}`);
+  throw new Error(
+    `${what} does not match its schema, or cannot be sent: ${describeProblems(result.problems)}`,
+  );
 }
 
 const failure = (status: number, error: ErrorEnvelope['error']): EndpointResponse => ({

@@ -21,6 +21,7 @@
  * for a value that cannot be refused any more, such as the result of a step that has had its effect.
  */
 export { validateJson } from './dates.ts';
+export { differenceOf } from './difference.ts';
 export { encodeInput } from './input.ts';
 export { type Json, toJson } from './json.ts';
 export { type Arrived, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
@@ -31,5 +32,6 @@ export {
   isSchema,
   type OutputOf,
   type Schema,
+  type Validated,
   validate,
 } from './schema.ts';
