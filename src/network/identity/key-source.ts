@@ -1,4 +1,4 @@
-import { createLocalJWKSet, type JSONWebKeySet, type JWTVerifyGetKey } from 'jose';
+import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from 'jose';
 import type { Clock } from '../../foundation/host/index.ts';
 import type { PublicKeys } from './keys.ts';
 import { limits } from './limits.ts';
@@ -14,6 +14,9 @@ export class KeySource {
   #find: JWTVerifyGetKey | undefined;
   #fetching: Promise<void> | undefined;
   #askedAtMs = Number.NEGATIVE_INFINITY;
+  /** When an unknown key last caused a fetch. Any client can send one, so those fetches are rate-limited. */
+  #missedAtMs = Number.NEGATIVE_INFINITY;
+  /** Why the latest fetch failed, if it did. */
   #failure: unknown;
 
   constructor(fetch: () => Promise<PublicKeys>, clock: Clock, retryMs: number = limits.keysRetryMs) {
@@ -25,25 +28,27 @@ export class KeySource {
   /** Returns the key that a token names. Rejects if it does not exist or cannot be fetched. */
   readonly keyOf: JWTVerifyGetKey = async (header, token) => {
     const ageMs = this.#clock.nowMs() - this.#askedAtMs;
-    if (this.#find === undefined || ageMs > limits.keysKeptMs) await this.#refresh();
+    const isDue = ageMs >= (this.#find === undefined ? this.#retryMs : limits.keysKeptMs);
+    if (isDue) await this.#refresh();
+    const find = this.#find;
     try {
-      return await this.#known(header, token);
+      if (find !== undefined) return await find(header, token);
     } catch (error) {
-      if (this.#clock.nowMs() - this.#askedAtMs < this.#retryMs) throw error;
-      await this.#refresh();
-      return this.#known(header, token);
+      if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
+      const nowMs = this.#clock.nowMs();
+      if (nowMs - this.#missedAtMs >= this.#retryMs && !isDue) {
+        this.#missedAtMs = nowMs;
+        void this.#refresh();
+      }
     }
+    // Requests that arrive together all wait for the one fetch.
+    await this.#fetching;
+    // Without the issuer's current keys, it is unknown whether the token is bad.
+    if (this.#find === undefined || this.#failure !== undefined) throw this.#failure;
+    return this.#find(header, token);
   };
 
-  async #known(...asked: Parameters<JWTVerifyGetKey>): Promise<Awaited<ReturnType<JWTVerifyGetKey>>> {
-    if (this.#find === undefined) throw this.#failure;
-    return this.#find(...asked);
-  }
-
   #refresh(): Promise<void> {
-    if (this.#clock.nowMs() - this.#askedAtMs < this.#retryMs && this.#fetching === undefined) {
-      return Promise.resolve();
-    }
     this.#fetching ??= this.#ask().finally(() => {
       this.#fetching = undefined;
     });
@@ -54,6 +59,7 @@ export class KeySource {
     this.#askedAtMs = this.#clock.nowMs();
     try {
       this.#find = keySetOf(await this.#fetch());
+      this.#failure = undefined;
     } catch (error) {
       this.#failure = error;
     }

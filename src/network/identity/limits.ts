@@ -5,7 +5,7 @@ export const limits = {
   /** Maximum valid tokens cached. The least recently verified are evicted first. */
   tokensKept: 65_536,
   tokenCharactersKept: 64 * 1024 * 1024,
-  /** Maximum invalid tokens cached, and for how long: a missing key may have been fetched meanwhile. */
+  /** Maximum invalid tokens cached, and for how long. */
   refusedKept: 1_024,
   refusedKeptMs: 10_000,
   /** Tolerated clock skew between issuer and verifier. */

@@ -160,6 +160,27 @@ describe('keys', () => {
     expect(fetched()).toBe(2);
   });
 
+  it('accept all tokens of a new key that arrive together, right after a fetch', async () => {
+    const { verifier, issue, keys, fetched } = await stage();
+    await verifier.verify(await issue());
+    keys.rotate(await createSigningKey());
+    const tokens = await Promise.all(['a', 'b', 'c'].map((user) => issue({ user })));
+    await Promise.all(tokens.map((token) => verifier.verify(token)));
+    expect(fetched()).toBe(2);
+  });
+
+  it('report a new key as unavailable while the issuer is down, and accept it afterwards', async () => {
+    const { verifier, issue, keys, clock, answerKeys } = await stage();
+    await verifier.verify(await issue());
+    keys.rotate(await createSigningKey());
+    const token = await issue();
+    answerKeys(() => Promise.reject(new Error('down')));
+    expect(await refused(verifier, token)).toBe('unavailable');
+    answerKeys(async () => keys.publicKeys);
+    clock.atMs += 5_000;
+    expect(await refused(verifier, token)).toBe('accepted');
+  });
+
   it('go on counting while their issuer is away; without any nobody is recognised', async () => {
     const { verifier, issue, clock, answerKeys } = await stage();
     await verifier.verify(await issue());
@@ -194,4 +215,12 @@ describe('a pass', () => {
     expect(passes.known(identity, 'chat')).toBeUndefined();
     expect(await refused(chat, pass)).toBe('accepted');
   });
+});
+
+it('keeps the later of two revocations that arrive out of order', async () => {
+  const { verifier, issue, clock } = await stage();
+  const token = await issue();
+  verifier.revoke('7');
+  verifier.revoke('7', clock.wallMs() - 60_000);
+  expect(await refused(verifier, token)).toBe('unauthenticated');
 });

@@ -101,16 +101,22 @@ export class TokenVerifier {
     } catch (error) {
       if (error instanceof HoldfastError) throw error;
       if (!(error instanceof errors.JOSEError)) throw withoutKeys(error);
-      this.#bad.set(token, clock.wallMs() + limits.refusedKeptMs);
-      dropFirst(this.#bad, limits.refusedKept);
+      // A token whose key is unknown, or that is not valid yet, may be valid a moment later.
+      const isEarly = error instanceof errors.JWTClaimValidationFailed && error.claim === 'nbf';
+      if (!(error instanceof errors.JWKSNoMatchingKey || isEarly)) {
+        this.#bad.set(token, clock.wallMs() + limits.refusedKeptMs);
+        dropFirst(this.#bad, limits.refusedKept);
+      }
       return this.#reject(rejectionOf(error, token, options));
     }
   }
 
   /** Revokes all of the user's tokens issued until now, or until the given time. */
   revoke(user: string, untilMs: number = this.#options.clock.wallMs()): void {
+    const latestMs = Math.max(untilMs, this.#revoked.get(user) ?? 0);
+    // Deleting moves the user to the end of the eviction order.
     this.#revoked.delete(user);
-    this.#revoked.set(user, Math.max(untilMs, this.#revoked.get(user) ?? 0));
+    this.#revoked.set(user, latestMs);
     dropFirst(this.#revoked, limits.revocationsKept);
     for (const [token, identity] of this.#good) {
       if (this.#isRevoked(identity)) this.#forget(token);
