@@ -22,3 +22,26 @@ it('names every line that is not an assignment, without showing it', () => {
     'line 2, 3 must be NAME=value with its quotes closed, or a # comment.',
   );
 });
+
+it.each([
+  ['A=k9#Tq', 'k9#Tq'],
+  ['A=#fff', '#fff'],
+  ['A=x # why', 'x'],
+  ['A= # why', ''],
+  ['A="x # y"# why', 'x # y'],
+  ['A={"a":"#"}', '{"a":"#"}'],
+  ['A="1\\n2"', '1\n2'],
+  ["A='1\\n2'", '1\\n2'],
+])('reads %s without a warning', (line, A) => {
+  expect(parseEnvFile(Buffer.from(line), expect.unreachable)).toEqual({ A });
+});
+
+it.each(['A="x"y', 'A="{\\"a\\":1}"', "A='it's'", 'A="x"#y"'])('refuses %s, which would be cut', (line) => {
+  expect(() => parseEnvFile(Buffer.from(`\n${line}`))).toThrow('line 2: the value of A goes on after');
+});
+
+it('warns of a comment that may be part of the value', () => {
+  const warnings: string[] = [];
+  expect(parseEnvFile(Buffer.from('A=room #12'), (each) => warnings.push(each))).toEqual({ A: 'room' });
+  expect(warnings).toEqual([expect.stringContaining('line 1: the value of A ends before')]);
+});
