@@ -117,10 +117,16 @@ function withApp(config: AnyConfig): Expanded {
       return { prefix: `/${service}`, service };
     return { prefix: `/_services/${service}`, path: '/health', service };
   });
-  const routed = routes ?? defaults;
+  // Listed routes replace the defaults. A contract's operations are routed regardless, and so is its health.
+  const isReached = (name: string): boolean =>
+    routes?.some((route) => route.service === name && isPlain(route)) ?? false;
+  const healths = defaults.filter(({ path, prefix, service = '' }) => {
+    return path !== undefined && !isReached(service) && !routes?.some((route) => route.prefix === prefix);
+  });
+  const routed = routes === undefined ? defaults : [...routes, ...healths];
   const probes = own.map(([name, service]) => ({
     service: name,
-    prefix: routed.find((route) => route.service === name && (routes === undefined || isPlain(route)))
+    prefix: routed.find((route) => route.service === name && (defaults.includes(route) || isPlain(route)))
       ?.prefix,
     health: service.command === undefined ? '/health' : service.health,
   }));

@@ -10,21 +10,21 @@ const api = defineApi('orders', {
 });
 const gateway = { auth: { service: 'orders' } };
 const services = { orders: { module: './orders.ts', api } };
+const health = { prefix: '/_services/orders', path: '/health', service: 'orders' };
 const place = { path: '/orders', methods: ['POST'], service: 'orders', idempotent: true, auth: 'required' };
 const list = { path: '/orders', methods: ['GET'], service: 'orders', idempotent: true };
 
 it('routes the public operations of a contract, and its health', () => {
-  const health = { prefix: '/_services/orders', path: '/health', service: 'orders' };
   expect(resolveTopology({ services, gateway }).gateway.routes).toEqual([health, place, list]);
   const main = new URL('file:///main.ts');
   const systems = [{ name: 'shop', services: { orders: { main, port: 0, api } } }];
   expect(resolveTopology({ systems, gateway }).gateway.routes).toEqual([place, list]);
 });
 
-it('lets a written route add terms to an operation', () => {
+it('lets a written route add terms to an operation, and keeps the health route', () => {
   const routes = [{ path: '/orders', methods: ['POST'], service: 'orders', rateLimit: { perS: 5 } }];
   const merged = { ...place, rateLimit: { perS: 5 } };
-  expect(resolveTopology({ services, gateway, routes }).gateway.routes).toEqual([merged, list]);
+  expect(resolveTopology({ services, gateway, routes }).gateway.routes).toEqual([merged, health, list]);
 });
 
 it('reports a mistake at the contract', () => {

@@ -69,6 +69,15 @@ it('the document is the answer to every address of the page, and always asked fo
   for (const path of ['/assets/old.js', '/.env', '/toString.js']) expect(await ask(path)).toBeUndefined();
 });
 
+it('serves the document for a navigation to a path with a dot, but not for a missing asset', async () => {
+  const browser = { accept: 'text/html,*/*;q=0.8' };
+  expect(await ask('/users/ann@example.org', undefined, browser)).toMatchObject({
+    text: '<!doctype html>',
+  });
+  for (const path of ['/assets/old.js', '/.env'])
+    expect(await ask(path, undefined, browser)).toBeUndefined();
+});
+
 it('nothing outside the folder is there, by no path and by no link', async () => {
   writeFileSync(join(place, '..', 'holdfast-secret.txt'), 'secret');
   try {

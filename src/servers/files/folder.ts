@@ -44,8 +44,8 @@ export const hasPage = (folder: string): boolean => existsSync(join(folder, 'ind
 
 /**
  * Serves a built page from disk. Returns undefined if there is no such file. On top of what `@fastify/send`
- * does, a path without an extension falls back to `index.html`, `x.js.br` and `x.js.gz` stand in for `x.js`,
- * and no symbolic link leads out of the folder.
+ * does, a browser's navigation or a path without an extension falls back to `index.html`, `x.js.br` and
+ * `x.js.gz` stand in for `x.js`, and no symbolic link leads out of the folder.
  */
 export async function serveFile(folder: string, request: FileRequest): Promise<FileResponse | undefined> {
   const [, path = '', query = ''] = /^([^?]*)(.*)$/s.exec(request.target) ?? [];
@@ -60,7 +60,10 @@ export async function serveFile(folder: string, request: FileRequest): Promise<F
   if (found.statusCode === 500 && found.type === 'error') throw found.metadata.error;
   if (found.statusCode === 400) return { status: 400, headers: { 'content-length': '0' } };
   // A page routes its own addresses, such as `/chats/7`.
-  const isAddress = found.type !== 'file' && !/\.[^/]*$/.test(path);
+  // One with a dot, such as `/users/ann@example.org`, differs from a missing file by its Accept header.
+  const isNavigation =
+    /\btext\/html\b/i.test(request.header('accept') ?? '') && !/^\/assets\/|\/(\.|%2e)/i.test(path);
+  const isAddress = found.type !== 'file' && (isNavigation || !/\.[^/]*$/.test(path));
   if (isAddress) found = await find('/');
   if (found.type !== 'file') return undefined;
   const type = found.headers['Content-Type'] ?? 'application/octet-stream';
