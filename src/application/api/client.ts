@@ -4,7 +4,7 @@ import type { RequestOptions, ResponsePreferences } from '../../network/calls/in
 import type { Api, Binding, Operation } from './contract.ts';
 import { ApiError, InvalidInput, schemasOfReceived } from './errors.ts';
 import { requestWriter } from './request.ts';
-import { type ErrorEnvelope, type User, userHeader } from './wire.ts';
+import { type ErrorEnvelope, operationHeader, type User, userHeader } from './wire.ts';
 
 /** Sends one request to a service. `calls.request` is such a function. */
 export type Send = (service: string, request: RequestOptions) => Promise<Received>;
@@ -49,13 +49,16 @@ export function createClient<A extends Api>(api: A, send: Send, clusterKey?: str
   const keyHeaders = clusterKey === undefined ? undefined : { [keyHeader]: clusterKey };
   const methods = api.bindings.map((binding) => {
     const { name, method, isRetryable: idempotent } = binding;
-    const ownHeaders = binding.isPublic ? undefined : keyHeaders;
+    // Outside the cluster, the gateway would drop the header and a browser would need a preflight for it.
+    const named =
+      keyHeaders && binding.params.length > 0 ? { [operationHeader]: `${api.name}.${name}` } : undefined;
+    const ownHeaders = binding.isPublic ? named : keyHeaders;
     const anonymous = { route: `${method} ${binding.path}` };
     const write = requestWriter(binding, api.bindings);
     const call = async (input: unknown, options?: CallOptions): Promise<unknown> => {
       const { path, json } = await write(input);
       const user = options?.user && encodeUser(options.user);
-      const given = user === undefined ? ownHeaders : { ...keyHeaders, [userHeader]: user };
+      const given = user === undefined ? ownHeaders : { ...keyHeaders, ...named, [userHeader]: user };
       const headers = options?.headers === undefined ? given : { ...options.headers, ...given };
       const needsHttp = options?.headers !== undefined || options?.responseBytesMax !== undefined;
       const link = needsHttp ? undefined : user === undefined ? anonymous : { ...anonymous, user };

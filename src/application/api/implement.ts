@@ -9,7 +9,7 @@ import type { Clients } from './client.ts';
 import type { Api, Operation } from './contract.ts';
 import type { ApiError } from './errors.ts';
 import type { OpenOptions } from './open.ts';
-import type { User } from './wire.ts';
+import { operationHeader, type User } from './wire.ts';
 
 type None = Record<never, never>;
 type Apis = Readonly<Record<string, Api>>;
@@ -109,11 +109,26 @@ export function implement<
       const { openService } = await import('./open.ts');
       const { endpoints, scope, close } = await openService(api, options, context);
       app.addHook('onClose', close);
+      refuseOtherRoutes(app, api);
       addEndpoints(app, endpoints, context);
       if (implementation.link ?? options.http === undefined) await context.serveOverLink?.(endpoints);
       await options.http?.(app, scope);
     },
   };
+}
+
+/** A path parameter may spell a route that the client's contract lacks: a newer one, or one of `http`. */
+function refuseOtherRoutes(app: FastifyInstance, { name, bindings }: Api): void {
+  const paths = new Map(
+    bindings.filter(({ params }) => params.length > 0).map((each) => [`${name}.${each.name}`, each.path]),
+  );
+  if (paths.size === 0) return;
+  app.addHook('onRequest', (request, _reply, done) => {
+    const path = paths.get(request.headers[operationHeader] as string);
+    if (path === undefined || request.is404 || path === request.routeOptions.url) return done();
+    const text = `The parameters of ${path} select another route, ${request.routeOptions.url}.`;
+    done(new HoldfastError('invalid_argument', text));
+  });
 }
 
 function check(api: Api, { handlers, idempotencyRetentionMs = 1 }: OpenOptions): void {

@@ -188,3 +188,19 @@ it('describes the parameters of unions and lists in OpenAPI', () => {
   ]);
   expect(paths['/notes'].get.parameters[1]).toMatchObject({ name: 'tags', required: false });
 });
+
+it('does not run a route outside the contract that a path parameter spells', async () => {
+  const Tags = defineApi('tags', {
+    remove: { http: 'DELETE /tags/:name', input: z.object({ name: z.string() }) },
+  });
+  const ran: string[] = [];
+  await app.start(
+    implement(Tags, {
+      handlers: { remove: ({ name }) => ran.push(name) },
+      http: (routes) => void routes.delete('/tags/all', () => ran.push('everything')),
+    }),
+  );
+  await app.client(Tags).remove({ name: 'one' });
+  await expect(app.client(Tags).remove({ name: 'all' })).rejects.toThrow('select another route');
+  expect(ran).toEqual(['one']);
+});

@@ -22,6 +22,9 @@ export interface User {
 
 export { operationsPath, userHeader } from '../../foundation/std/index.ts';
 
+/** Names the operation that a typed call means, `tags.remove`, if its path has parameters. */
+export const operationHeader = 'x-holdfast-operation';
+
 /** @internal */
 export interface OperationSummary {
   readonly name: string;
