@@ -105,7 +105,7 @@ describe('errors of handlers', () => {
       body: { error: { code: 'internal', message: 'The service failed to respond.' } },
     });
     expect(logged.at(-1)).toMatch(
-      /ERROR service=S endpoint=\/items\/:id status=error error="query failed: no such table: items"\n$/,
+      /ERROR service=S endpoint=\/items\/:id status=error error="query failed: no such table: items" stack=".*Caused by: .*no such table/,
     );
   });
 
@@ -339,7 +339,9 @@ describe('bounds', () => {
       ends.pop()?.();
       await expect.poll(async () => (await ask('/quick')).status).toBe(200);
     }
-    expect(subject?.logged.join('')).not.toContain('ERROR');
+    expect(subject?.logged.filter((line) => line.includes('ERROR'))).toEqual([
+      expect.stringContaining('error="too late" stack='),
+    ]);
   });
 
   it('on requests under way count a handler that waits for a caller who has left, for a while', async () => {

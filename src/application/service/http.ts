@@ -6,7 +6,7 @@ import {
   fastify,
   type onRequestHookHandler,
 } from 'fastify';
-import { AssertionFailure } from '../../foundation/std/index.ts';
+import { AssertionFailure, HoldfastError } from '../../foundation/std/index.ts';
 import { noteHandler } from './abandoned.ts';
 import { AllowedMethods } from './allow.ts';
 import { readBodiesAsJson } from './body.ts';
@@ -107,9 +107,11 @@ class ErrorResponder {
     // Fastify closes the connection after every bad body; one that was read to its end leaves it sound.
     if (request.raw.complete) reply.removeHeader('connection');
     else this.#closeGentlyAfter(request);
+    const context = servedBy(reply.raw)?.context;
+    if (context !== undefined) context.thrown = error;
     if (error instanceof AssertionFailure) {
       this.#crashAfter(error, reply);
-    } else if (answer.status >= 500 && !request.raw.socket.destroyed) {
+    } else if (answer.status >= 500 && !isDueToDisconnect(error, request)) {
       this.#options.log.error({ endpoint: endpointOf(request), status: 'error', error });
     }
     this.send(reply, answer);
@@ -139,6 +141,14 @@ class ErrorResponder {
       onBug(error);
     });
   }
+}
+
+/** A bug is logged even if the caller has left, unlike the errors that its leaving causes. */
+function isDueToDisconnect(error: unknown, { raw }: FastifyRequest): boolean {
+  if (!raw.socket.destroyed) return false;
+  const { name, code } = Object(error) as NodeJS.ErrnoException;
+  const isAbort = name === 'AbortError' || code === 'ECONNRESET' || code === 'ERR_STREAM_PREMATURE_CLOSE';
+  return !raw.complete || isAbort || error instanceof HoldfastError;
 }
 
 /** The route's pattern; the path itself where that is a wildcard, which says nothing. */

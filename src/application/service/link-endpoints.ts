@@ -5,6 +5,7 @@ import {
   authorityOf,
   ignore,
   keyHeader,
+  must,
   readAddress,
   userHeader,
 } from '../../foundation/std/index.ts';
@@ -12,6 +13,7 @@ import {
   CallContext,
   callLimits,
   callLinkLimits,
+  currentContext,
   encodeResponse,
   type LinkRequestLines,
   linkKinds,
@@ -135,6 +137,7 @@ export class LinkEndpoints {
     } catch (error) {
       const { log, onBug } = this.#options;
       const failure = toErrorResponse(error);
+      must(currentContext(), 'the context of a call').thrown = error;
       respond(failure.status, JSON.stringify(defaultErrorBody(failure)), failure.retryAfterS);
       if (error instanceof AssertionFailure) onBug(error);
       else if (failure.status >= 500) log.error({ endpoint: endpoint.path, status: 'error', error });

@@ -58,7 +58,7 @@ class ProcessLifecycle {
       });
       this.#service = service;
     } catch (error) {
-      this.#log.error(error instanceof HoldfastError ? { error: error.message } : stackOf(error));
+      this.#log.error({ error: error instanceof HoldfastError ? error.message : error });
       // A silent log level applies only to the running service, not to a failure to start.
       if (!this.#log.enables('error')) process.stderr.write(`${describeError(error)}\n`);
       this.#exit(1);
@@ -114,7 +114,7 @@ class ProcessLifecycle {
   }
 
   #crash(error: unknown): void {
-    this.#log.fatal(stackOf(error));
+    this.#log.fatal({ error: error instanceof Object ? error : String(error) });
     this.#exit(1);
   }
 
@@ -128,8 +128,4 @@ class ProcessLifecycle {
     // The parent may die at any moment; `disconnect` reports it.
     process.send?.({ type: 'state', ...news }, undefined, {}, () => {});
   }
-}
-
-function stackOf(error: unknown): { readonly error: unknown; readonly stack?: string | undefined } {
-  return error instanceof Error ? { error, stack: error.stack } : { error: String(error) };
 }

@@ -1,4 +1,4 @@
-import { describeError, stackOf } from '../std/index.ts';
+import { describeError, HoldfastError, stackOf } from '../std/index.ts';
 import { limits } from './limits.ts';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
@@ -51,9 +51,21 @@ export function shownFields(fields: LogFields): LogFields {
 
 /** Adds the stack of the field `error`, with those of its causes, unless the line has one. */
 export function withStack(fields: LogFields): LogFields {
+  // An outage or an overload is expected, and would repeat the same stack for every request.
+  if (fields.error instanceof HoldfastError && fields.error.retryable) return fields;
   return fields.error === undefined || 'stack' in fields
     ? fields
     : { ...fields, stack: stackOf(fields.error) };
+}
+
+/** @internal What was thrown, as attributes of a span in OpenTelemetry's names. Secrets are redacted. */
+export function exceptionOf(thrown: unknown): Record<string, string> {
+  const { stack } = withStack({ error: thrown });
+  return {
+    ...(thrown instanceof Error && { 'exception.type': thrown.name }),
+    'exception.message': shownText('error', describeError(thrown)),
+    ...(typeof stack === 'string' && { 'exception.stacktrace': shownText('stack', stack) }),
+  };
 }
 
 function shown(name: string, value: unknown): unknown {

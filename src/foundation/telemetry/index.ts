@@ -23,6 +23,7 @@ export type { Span, SpanKind } from './traces/span.ts';
 
 /** Charts as SVG. Loaded where something is drawn: services, which only log, start without it. */
 export const loadCharts = (): Promise<typeof import('./charts/index.ts')> => import('./charts/index.ts');
+export { exceptionOf } from './fields.ts';
 export type {
   /** @deprecated Use `ReportValue`. */
   ReportValue as Tell,

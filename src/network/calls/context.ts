@@ -33,6 +33,8 @@ export class CallContext {
   /** The span has not ended: finished calls are buffered until the sampling decision is made. */
   isOpen = false;
   calls: CallEnded[] | undefined;
+  /** @internal What the handler threw, for the request's span. */
+  thrown: unknown;
   readonly #deadlineMs: number | undefined;
   #response: ResponseState | undefined;
   readonly #random: Random;

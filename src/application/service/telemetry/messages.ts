@@ -24,18 +24,19 @@ export function messageHandler(host: Host, requests: RequestTelemetry | undefine
     const startedAtMs = clock.nowMs();
     const ended = (isFailed: boolean): void =>
       requests?.messageEnded({ context, name, startedAtMs, isFailed });
+    const failed = (error: unknown): void => {
+      context.thrown = error;
+      ended(true);
+    };
     let result: ReturnType<typeof handle>;
     try {
       result = runInContext(context, handle);
     } catch (error) {
-      ended(true);
+      failed(error);
       throw error;
     }
     if (result instanceof Promise) {
-      result.then(
-        () => ended(false),
-        () => ended(true),
-      );
+      result.then(() => ended(false), failed);
     } else ended(false);
     return result;
   };

@@ -1,6 +1,7 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import {
   type Attributes,
+  exceptionOf,
   telemetryLimits as limits,
   PerSecond,
   Sampler,
@@ -141,6 +142,8 @@ const isOfRequest = (context: CallContext): boolean =>
 
 function servedSpan(context: CallContext, work: ServedWork, offsetMs: number): Span {
   const { name, kind, endedAtMs, durationMs, errorType, attributes } = work;
+  const exception =
+    errorType === undefined || context.thrown === undefined ? undefined : exceptionOf(context.thrown);
   return {
     traceId: context.traceId,
     spanId: context.spanId,
@@ -153,8 +156,9 @@ function servedSpan(context: CallContext, work: ServedWork, offsetMs: number): S
       ...attributes,
       ...(errorType === undefined ? {} : { 'error.type': errorType }),
       ...(context.attempt === 1 ? {} : { 'holdfast.attempt': context.attempt }),
+      ...exception,
     },
-    error: errorType === undefined ? undefined : '',
+    error: errorType === undefined ? undefined : String(exception?.['exception.message'] ?? ''),
   };
 }
 

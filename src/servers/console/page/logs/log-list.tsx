@@ -30,7 +30,8 @@ const LogLine = memo(
             <time>{`${clock(timeMs)}.${String(Math.floor(timeMs) % 1_000).padStart(3, '0')}`}</time>
             <b>{level}</b>
             <span className="who">{senderOf(line)}</span>
-            <code>{body}</code>
+            {/* The stack is shown below, with its line breaks. */}
+            <code>{body.replace(/ stack="(?:[^"\\]|\\.)*"$/, '')}</code>
           </summary>
           <dl>
             {Object.entries((fields ?? {}) as Readonly<Record<string, unknown>>).map(([name, value]) => (

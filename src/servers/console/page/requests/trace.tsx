@@ -55,6 +55,7 @@ function Step({
   readonly durationMs: number;
 }) {
   const { name, isError, statusText, kind } = span;
+  const stack = (span.fields as Readonly<Record<string, unknown>> | undefined)?.['exception.stacktrace'];
   const choice = choiceText(span);
   const left = (afterMs / durationMs) * 100;
   return (
@@ -70,6 +71,7 @@ function Step({
           {duration(span.durationMs)}
         </span>
       </div>
+      {typeof stack === 'string' && <pre className="stack">{stack}</pre>}
     </li>
   );
 }
