@@ -1,5 +1,6 @@
 import type * as http from 'node:http';
 import type { Socket } from 'node:net';
+import { addresseeHeader, needsAddressee } from '../../network/calls/serving/index.ts';
 import type { Connections, ConnectionsOptions } from './connections.ts';
 import { noteSent } from './telemetry/served.ts';
 
@@ -46,6 +47,8 @@ export function countedResponses(
         socket.destroySoon = () => clientErrors.closeGently(socket);
       }
     }
+    const addressee = needsAddressee(status) ? this.req.headers[addresseeHeader] : undefined;
+    if (addressee !== undefined) this.setHeader(addresseeHeader, addressee);
     const answer = writeHead.call(this, status, reason, headers);
     // An event stream lasts as long as the client listens, so its latency ends at the headers.
     if (isEventStream(this, typeof reason === 'object' ? reason : headers)) noteSent(this, clock.nowMs());

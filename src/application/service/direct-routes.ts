@@ -1,7 +1,13 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { AssertionFailure } from '../../foundation/std/index.ts';
-import { type CallContext, contextFromHeaders, runInContext } from '../../network/calls/serving/index.ts';
+import {
+  addresseeHeader,
+  type CallContext,
+  contextFromHeaders,
+  needsAddressee,
+  runInContext,
+} from '../../network/calls/serving/index.ts';
 import { FieldNames, limits as http1Limits, RequestReader } from '../../network/http1/index.ts';
 import { writeBatched } from './batching.ts';
 import { errorHeaders, toErrorResponse } from './errors.ts';
@@ -83,10 +89,12 @@ export class DirectRoutes {
     const segment = target.slice(route?.prefix.length);
     if (route === undefined || !plainSegment.test(segment)) return false;
     const headers = this.#headers();
-    if (headers === undefined || !intake.tryEnter()) return false;
+    if (headers === undefined || intake.isMisdirected(headers) || !intake.tryEnter()) return false;
     const startedAtMs = host.clock.nowMs();
     const context = contextFromHeaders(headers, host.clock, host.random, requests?.startTrace);
-    const reply = new Reply((status, lines, body) => {
+    const reply = new Reply((status, own, body) => {
+      const addressee = needsAddressee(status) ? headers[addresseeHeader] : undefined;
+      const lines = addressee === undefined ? own : `${own}${addresseeHeader}: ${addressee}\r\n`;
       const endedAtMs = host.clock.nowMs();
       const isHeard = socket.writable;
       if (isHeard) writeBatched(socket, this.#textOf(status, lines, body, port.isDraining()), 'utf8');
@@ -121,6 +129,7 @@ export class DirectRoutes {
     } catch (error) {
       const { errorBody, log, onBug } = this.#options;
       const failure = toErrorResponse(error);
+      context.thrown = error;
       for (const [name, value] of Object.entries(errorHeaders(failure))) reply.header(name, value);
       reply.code(failure.status).header('content-type', 'application/json; charset=utf-8');
       reply.send(JSON.stringify(errorBody(failure)));

@@ -28,6 +28,7 @@ const codesByStatus: Readonly<Record<number, ErrorCode>> = {
   409: 'already_exists',
   413: 'out_of_range',
   414: 'out_of_range',
+  421: 'unavailable',
   429: 'resource_exhausted',
   431: 'out_of_range',
   501: 'unimplemented',
@@ -53,7 +54,7 @@ export function toErrorResponse(error: unknown): ErrorResponse {
   }
   const status = (error as { statusCode?: unknown } | null | undefined)?.statusCode;
   if (typeof status === 'number' && status >= 400 && status < 500) {
-    return refusal(status, (error as Error).message.slice(0, 300));
+    return refusal(status, String((error as Error).message ?? 'The request was refused.').slice(0, 300));
   }
   return refusal(500, 'The service failed to respond.');
 }

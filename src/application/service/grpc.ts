@@ -2,6 +2,7 @@ import type { Http2Server, ServerHttp2Session } from 'node:http2';
 import { AssertionFailure, HoldfastError } from '../../foundation/std/index.ts';
 import {
   CallContext,
+  currentContext,
   previousAttemptsHeader,
   readAttempt,
   runInContext,
@@ -63,6 +64,7 @@ export class GrpcSide {
       clock: options.host.clock,
       requestTimeoutMs: options.limits.requestTimeoutMs,
       around: (call, handle) => this.#around(call, handle),
+      isMisdirected: (headers) => options.intake.isMisdirected(headers),
       admit: () => this.#admit(),
       leave: () => options.intake.admission.leave(),
       observe: (event) => this.#observe(event),
@@ -175,6 +177,8 @@ export class GrpcSide {
     }
     const { host, limits, log, onBug } = this.#options;
     const { error } = event;
+    const context = currentContext();
+    if (context !== undefined) context.thrown = error;
     // Deferred, so that the response is sent first.
     if (error instanceof AssertionFailure) host.clock.setTimer(limits.bugAnswerMs, () => onBug(error));
     else log.error({ procedure: event.procedure, status: 'error', error });

@@ -1,6 +1,12 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Host } from '../../foundation/host/index.ts';
-import { type CallContext, contextFromHeaders, runInContext } from '../../network/calls/serving/index.ts';
+import {
+  addresseeHeader,
+  type CallContext,
+  contextFromHeaders,
+  isForAnother,
+  runInContext,
+} from '../../network/calls/serving/index.ts';
 import { AbandonedHandlers } from './abandoned.ts';
 import { Admission } from './admission.ts';
 import { batched } from './batching.ts';
@@ -16,6 +22,8 @@ import { noteServed, Served, servedBy } from './telemetry/served.ts';
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
 export interface IntakeOptions {
+  /** The name of the service. */
+  readonly name: string;
   readonly host: Host;
   readonly limits: ServiceLimits;
   readonly errorBody: ErrorBody;
@@ -95,6 +103,12 @@ export class Intake {
     this.#answer(response, refused ?? this.#tooBusy());
   };
 
+  /** Whether a request names another service, which had this address before. */
+  isMisdirected(headers: IncomingHttpHeaders): boolean {
+    const authority = (headers[':authority'] as string | undefined) ?? headers.host;
+    return isForAnother(this.#options.name, headers[addresseeHeader], authority);
+  }
+
   /** Admits a request that comes over a link, unless the service is full or paused. Pair it with `leave`. */
   tryEnter(): boolean {
     if (this.#pause.isShut || !this.admission.tryEnter()) return false;
@@ -166,6 +180,9 @@ export class Intake {
     const { headers } = request;
     if (headers.host === undefined ? request.httpVersion === '1.1' : !hasOneHost(request)) {
       return refusal(400, 'Send the Host header once, with one host name and an optional port.');
+    }
+    if (this.isMisdirected(headers)) {
+      return refusal(421, `This is ${this.#options.name}, and the request names another service.`);
     }
     if (!toOriginForm(request)) {
       return refusal(400, 'The address is not valid: it begins with / or with http:// and a host.');

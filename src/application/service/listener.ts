@@ -28,6 +28,7 @@ export interface ListenerOptions {
   readonly onRequest: http.RequestListener;
   /** Takes HTTP/2 connections. Without it they are refused. */
   readonly http2: Http2Server | undefined;
+  readonly isMisdirected?: ((headers: http.IncomingHttpHeaders) => boolean) | undefined;
   /** For a front that serves the port. */
   readonly requests: RequestTelemetry | undefined;
   readonly tls?: PortTls | undefined;
@@ -78,11 +79,12 @@ export class PortListener {
         // The intake checks this, and responds in the service's own error format.
         requireHostHeader: false,
         // An Upgrade to another protocol is ignored, not refused (RFC 9110, 7.8). A request without a valid
-        // Host is not upgraded, so that the intake rejects it.
+        // Host, or for another service, is not upgraded, so that the intake rejects it.
         shouldUpgradeCallback: (request) =>
           this.#acceptWebSocket !== undefined &&
           request.headers.upgrade?.toLowerCase() === 'websocket' &&
           hasOneHost(request) &&
+          options.isMisdirected?.(request.headers) !== true &&
           tls?.refusalOf(request) === undefined,
         ServerResponse: countedResponses(connections, options, () => this.#isDraining),
       },
@@ -161,6 +163,10 @@ export class PortListener {
     this.#second = createTcpServer(options, (socket) => this.server.emit('connection', socket));
     this.#second.maxConnections = this.server.maxConnections;
     return this.#second.on('error', () => {});
+  }
+
+  get hasFront(): boolean {
+    return this.#front !== undefined;
   }
 
   /** Requests in flight at the front. */

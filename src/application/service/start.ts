@@ -4,6 +4,7 @@ import type { Accept } from '../../foundation/host/index.ts';
 import { type AssertionFailure, assert, must } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { Instance, InstanceState } from '../../network/calls/index.ts';
+import { addresseeMetadata } from '../../network/calls/serving/index.ts';
 import { addCallsRoute } from './calls.ts';
 import { ClientErrors } from './client-errors.ts';
 import { ServiceDatabase } from './database.ts';
@@ -114,7 +115,14 @@ class Service implements RunningService {
     this.#telemetry = new ServiceTelemetry({ ...definition, service: definition.name, env, log, host });
     this.#clientErrors = new ClientErrors({ clock, limits, errorBody });
     const { requests } = this.#telemetry;
-    this.#intake = new Intake({ host, limits, errorBody, clientErrors: this.#clientErrors, requests });
+    this.#intake = new Intake({
+      name: this.name,
+      host,
+      limits,
+      errorBody,
+      clientErrors: this.#clientErrors,
+      requests,
+    });
     const onBug = (error: AssertionFailure): void => this.#onBug(error);
     this.#serving = { host, limits, errorBody, log, requests, intake: this.#intake, onBug };
   }
@@ -164,7 +172,10 @@ class Service implements RunningService {
       { host: announcedHost(this.#env), port: this.#port },
       this.#registry.incarnation,
     );
-    this.#registry.metadata = this.metadata;
+    // A front writes its own responses, which do not repeat the addressee.
+    this.#registry.metadata = this.#listener?.hasFront
+      ? this.metadata
+      : { ...this.metadata, ...addresseeMetadata };
     if (this.#definition.announce !== false) {
       this.#registry.announce(this.name, this.instance, this.#port, 'ready');
     }
@@ -279,6 +290,7 @@ class Service implements RunningService {
       limits: this.#limits,
       clientErrors: this.#clientErrors,
       onRequest: this.#intake.onRequest,
+      isMisdirected: (headers) => this.#intake.isMisdirected(headers),
       http2: this.#grpc?.http2,
       tls: this.#tls,
       requests: this.#telemetry.requests,
@@ -340,7 +352,7 @@ class Service implements RunningService {
   }
 
   #onBug(error: AssertionFailure): void {
-    this.log.fatal({ error, stack: error.stack });
+    this.log.fatal({ error });
     if (this.#options.onBug !== undefined) {
       this.#options.onBug(error);
       return;

@@ -3,6 +3,7 @@ import type { Transport } from '@connectrpc/connect';
 import type { Dispatcher } from 'undici';
 import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import { addresseeHeader } from './addressee.ts';
 import type {
   Caller,
   CallPreferences,
@@ -238,6 +239,7 @@ class ProcessCalls implements Calls, Caller {
       traceparent: formatTraceparent(trace, target.spanId),
       [timeoutHeader]: String(Math.max(1, Math.floor(target.remainingMs))),
     };
+    if (target.addressee !== undefined) headers[addresseeHeader] = target.addressee;
     const overall = target.attempt + inheritedAttempt - 1;
     if (overall > 1) headers[attemptHeader] = String(overall);
     if (trace.state !== undefined) headers.tracestate = trace.state;

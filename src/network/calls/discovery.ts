@@ -32,6 +32,9 @@ export interface Instance {
   readonly metadata?: Readonly<Record<string, string>> | undefined;
 }
 
+/** Whether the instance comes from a registry, unlike one at a fixed address. */
+export const isRegistered = ({ incarnation }: Instance): boolean => incarnation !== 'fixed';
+
 /** A discovery that never changes: addresses given by hand. */
 export function fixedDiscovery(services: Readonly<Record<string, readonly Instance[]>>): Discovery {
   return {

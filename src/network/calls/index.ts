@@ -1,3 +1,4 @@
+export { addresseeHeader, misdirection } from './addressee.ts';
 export type {
   CallPreferences,
   Calls,

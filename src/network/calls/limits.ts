@@ -52,6 +52,8 @@ export const limits = {
   /** An instance that refused is passed over for base x 2^n, at most the cap, if others are there. */
   unreachableBaseMs: 250,
   unreachableMaxMs: 4_000,
+  /** The first messages of a gRPC stream that are kept, in case the instance refuses the stream. */
+  streamReplayBytesMax: 64 * 1024,
   /** The cap on how long an instance is skipped after it sends Retry-After. */
   retryAfterMaxMs: 10_000,
   /** Calls in flight from this process to one instance, excluding streams. */

@@ -1,9 +1,10 @@
+import { addresseeHeader } from './addressee.ts';
 import { attemptHeader, previousAttemptsHeader, timeoutHeader } from './context.ts';
 
 export type HeaderValue = string | string[];
 
-/** The headers that carry an attempt's deadline and number. */
-export const attemptNames: ReadonlySet<string> = new Set([timeoutHeader, attemptHeader]);
+/** The headers that carry an attempt's addressee, deadline and number. */
+export const attemptNames: ReadonlySet<string> = new Set([addresseeHeader, timeoutHeader, attemptHeader]);
 
 /** The same for gRPC, plus gRPC's own names. Over HTTP those pass through, because gRPC-Web needs them. */
 export const grpcAttemptNames: ReadonlySet<string> = new Set([

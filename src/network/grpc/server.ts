@@ -13,6 +13,8 @@ export interface GrpcServerOptions extends CallTerms {
   readonly services: readonly GrpcService[];
   /** Runs each call's handler, for example inside the context its headers give. */
   readonly around?: ((call: ServerCall, handle: () => void) => void) | undefined;
+  /** Whether a call is meant for another server. Its stream is refused, so it may be sent elsewhere. */
+  readonly isMisdirected?: ((headers: http2.IncomingHttpHeaders) => boolean) | undefined;
   /** Called before each call, except for exempt services. An error rejects the call. */
   readonly admit?: (() => HoldfastError | undefined) | undefined;
   /** Takes the calls of all other procedures, to pass them on; by default they are refused. */
@@ -86,7 +88,11 @@ export class GrpcServer {
   ): void => {
     // A reset by the caller is an ordinary end of a call; `close` follows and is acted on.
     stream.on('error', () => {});
-    const { forward, prefersForward } = this.#options;
+    const { forward, prefersForward, isMisdirected } = this.#options;
+    if (isMisdirected?.(headers)) {
+      stream.close(refusedStream);
+      return;
+    }
     const path = headers[':path'] ?? '';
     const procedure = forward && prefersForward?.(path) ? undefined : this.#procedures.get(path);
     const contentTypes = forward !== undefined && procedure === undefined ? anyGrpc : protobufGrpc;
@@ -150,6 +156,9 @@ export class GrpcServer {
     for (const done of idle) done();
   }
 }
+
+/** REFUSED_STREAM (RFC 9113, section 7). */
+const refusedStream = 7;
 
 /** gRPC-Web and gRPC with JSON are other protocols, whatever their names begin with. */
 const protobufGrpc = /^application\/grpc(\+proto)?(;|$)/;

@@ -56,7 +56,8 @@ export type Outcome =
       /** The instance's Retry-After. */
       readonly retryAfterMs?: number | undefined;
     }
-  | { readonly type: 'failed'; readonly error: HoldfastError };
+  /** `isMisdirected`: another service has the instance's address, and did not execute the request. */
+  | { readonly type: 'failed'; readonly error: HoldfastError; readonly isMisdirected?: true };
 
 /** @internal */
 export type UpstreamEffect<Token> =

@@ -174,6 +174,11 @@ export class Fleet {
     if (bad >= limits.zoneFailuresMin && bad > good) this.#anywhereUntilMs = nowMs + limits.zoneAvoidedMs;
   }
 
+  /** Ejects an instance whose address another service has taken. */
+  misdirected(endpoint: Endpoint, nowMs: number): void {
+    if (this.#canSpare(endpoint, nowMs)) this.#eject(endpoint, 'another service has its address', nowMs);
+  }
+
   /** Applies a probe's result: restores the instance or ejects it for longer. */
   probed(endpoint: Endpoint, isGood: boolean, why: string, nowMs: number): void {
     if (isGood) {

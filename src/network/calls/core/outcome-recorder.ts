@@ -33,6 +33,7 @@ export class OutcomeRecorder {
       endpoint.refused(attempt.sentAtMs, nowMs);
       // The instance is skipped anyway, and is retried sooner than an ejected one.
       if (attempt.isProbe) this.#fleet.probed(endpoint, false, 'it cannot be reached', nowMs);
+      else if (outcome.type === 'failed' && outcome.isMisdirected) this.#fleet.misdirected(endpoint, nowMs);
       return;
     }
     endpoint.reached(nowMs);

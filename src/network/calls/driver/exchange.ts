@@ -9,6 +9,8 @@ import type { AttemptEnded } from '../events.ts';
 /** @internal One attempt as its transport sees it. */
 export interface Target {
   readonly instance: Instance;
+  /** The value of the header that names the service, if the instance gets one. */
+  readonly addressee: string | undefined;
   /** What is left of the call's deadline. */
   readonly remainingMs: number;
   /** 1 for the first of its call. */

@@ -8,6 +8,7 @@ import {
   type Observe,
   unreachable,
 } from '../../../foundation/std/index.ts';
+import { addresseeOf } from '../addressee.ts';
 import type { CallContext } from '../context.ts';
 import type { Attempt, Sending } from '../core/attempt.ts';
 import { Call } from '../core/call.ts';
@@ -199,7 +200,7 @@ export class UpstreamDriver implements Upstream {
 
   #send(attempt: Attempt<Exchange>): void {
     const { host, service } = this.#options;
-    const target = new AttemptTarget(this, attempt);
+    const target = new AttemptTarget(this, attempt, service);
     const disturbance = host.faults.any
       ? host.faults.call(service, attempt.endpoint.instance.id)
       : undefined;
@@ -336,9 +337,11 @@ const nothingSent: Sending = { abort() {} };
 class AttemptTarget implements Target {
   readonly #driver: UpstreamDriver;
   readonly #attempt: Attempt<Exchange>;
+  readonly addressee: string | undefined;
   #resends = 0;
 
-  constructor(driver: UpstreamDriver, attempt: Attempt<Exchange>) {
+  constructor(driver: UpstreamDriver, attempt: Attempt<Exchange>, service: string) {
+    this.addressee = addresseeOf(service, attempt.endpoint.instance);
     this.#driver = driver;
     this.#attempt = attempt;
   }

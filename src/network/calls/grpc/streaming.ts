@@ -3,6 +3,7 @@ import type { CallSink, ClientCall } from '../../grpc/index.ts';
 import type { Sending } from '../core/attempt.ts';
 import type { Outcome } from '../core/events.ts';
 import { Exchange, failureOf, type Target } from '../driver/exchange.ts';
+import { limits } from '../limits.ts';
 import type { GrpcConnections } from './connections.ts';
 import { MessageQueue } from './queue.ts';
 import { verdictOf } from './verdict.ts';
@@ -17,8 +18,8 @@ export interface StreamRequest {
 
 /**
  * A streaming gRPC call. Request messages are read only once a connection is established. After that the call
- * cannot move to another instance, because a stream cannot be replayed. Its outcome is known when it ends,
- * but its latency is the time to the first message, because the application decides its duration.
+ * moves only if the instance refuses it while its first messages are still kept. Its outcome is known when it
+ * ends, but its latency is the time to the first message, because the application decides its duration.
  */
 export class StreamExchange extends Exchange {
   readonly answers = new MessageQueue((reading) => this.#attempt?.setReading(reading));
@@ -26,6 +27,11 @@ export class StreamExchange extends Exchange {
   readonly #request: StreamRequest;
   #attempt: ClientCall | undefined;
   #error: HoldfastError | undefined;
+  #frames: AsyncIterator<Buffer> | undefined;
+  #next: Promise<IteratorResult<Buffer>> | undefined;
+  /** All frames sent so far; undefined once they are too many. */
+  #sent: Buffer[] | undefined = [];
+  #sentBytes = 0;
   /** Resumes the pump when the stream drains or closes. */
   #resume: (() => void) | undefined;
 
@@ -40,6 +46,10 @@ export class StreamExchange extends Exchange {
   }
 
   override send(target: Target): Sending {
+    if (this.#sent === undefined) {
+      const text = 'The stream was refused, and has sent too much to be repeated at another instance.';
+      throw new HoldfastError('unavailable', text, { retryable: false, mayHaveExecuted: false });
+    }
     let hasAnswered = false;
     const sink: CallSink = {
       message: (bytes) => {
@@ -94,16 +104,26 @@ export class StreamExchange extends Exchange {
     target.settled({ type: 'failed', error: new HoldfastError('cancelled', text, { cause }) });
   }
 
+  /** Sends the frames of earlier attempts, then new ones. Every attempt waits for the same next frame. */
   async #pump(attempt: ClientCall): Promise<void> {
     attempt.onDrain(() => this.#resume?.());
-    for await (const frame of this.#request.frames) {
-      if (this.answers.ended || attempt !== this.#attempt) return;
+    const isOver = (): boolean => this.answers.ended || attempt !== this.#attempt;
+    this.#frames ??= this.#request.frames[Symbol.asyncIterator]();
+    for (const frame of this.#sent ?? []) attempt.write(frame);
+    while (!isOver()) {
+      this.#next ??= this.#frames.next();
+      const { done, value: frame } = await this.#next;
+      if (isOver()) break;
+      if (done) return attempt.end();
+      this.#next = undefined;
+      this.#sentBytes += frame.length;
+      if (this.#sentBytes > limits.streamReplayBytesMax) this.#sent = undefined;
+      this.#sent?.push(frame);
       if (attempt.write(frame)) continue;
       await new Promise<void>((resolve) => {
         this.#resume = resolve;
       });
-      if (this.answers.ended) return;
     }
-    attempt.end();
+    if (this.answers.ended) await this.#frames.return?.();
   }
 }

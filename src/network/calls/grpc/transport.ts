@@ -19,6 +19,7 @@ import {
   formatTimeout,
   isCompression,
 } from '../../grpc/index.ts';
+import { addresseeHeader } from '../addressee.ts';
 import type { Caller, TransportOptions } from '../caller.ts';
 import { type CallContext, previousAttemptsHeader } from '../context.ts';
 import type { Target } from '../driver/exchange.ts';
@@ -207,6 +208,7 @@ function travellingHeaders(
       traceparent,
     };
     if (preferences.compression !== undefined) headers['grpc-encoding'] = preferences.compression;
+    if (target.addressee !== undefined) headers[addresseeHeader] = target.addressee;
     const previous = target.attempt + context.inheritedAttempt - 2;
     if (previous > 0) headers[previousAttemptsHeader] = String(previous);
     if (tracestate !== undefined) headers.tracestate = tracestate;

@@ -1,5 +1,6 @@
 import type { Dispatcher } from 'undici';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { addresseeHeader, misdirection } from '../addressee.ts';
 import { attemptHeader } from '../context.ts';
 import type { Sending } from '../core/attempt.ts';
 import type { Outcome } from '../core/events.ts';
@@ -95,6 +96,15 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
   protected failureOf(cause: Error): HoldfastError {
     if (this.#isDispatching && !this.#hasLeft) return requestFailure(cause);
     return transportFailure(cause, this.target.instance, this.#hasLeft);
+  }
+
+  /** Ends the attempt as not executed if the response comes from another service. */
+  protected endsMisdirected(status: number, headers: ResponseHeaders): boolean {
+    const outcome = misdirection(this.target.instance, status, headers[addresseeHeader] !== undefined);
+    if (outcome === undefined) return false;
+    this.settle(outcome);
+    this.abort();
+    return true;
   }
 
   protected settle(outcome: Outcome): void {

@@ -96,7 +96,7 @@ class FetchedAttempt extends WholeAttempt {
     if (status < 200 || this.isSettled) return;
     super.onResponseStart(controller, status, headers);
     this.#statusText = statusText;
-    if (verdictOfStatus(status) !== 'ok') return;
+    if (this.isSettled || verdictOfStatus(status) !== 'ok') return;
     const length = headers['content-length'];
     this.#isEventStream = /^text\/event-stream/i.test(String(headers['content-type']));
     if (this.#isEventStream || Number(length) > this.bytesMax) this.#beginStream();

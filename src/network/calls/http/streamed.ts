@@ -144,7 +144,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     headers: ResponseHeaders,
     statusText?: string,
   ): void {
-    if (status < 200 || this.isSettled) return;
+    if (status < 200 || this.isSettled || this.endsMisdirected(status, headers)) return;
     this.#heardAtMs = this.#exchange.nowMs;
     this.#head = { status, headers, statusText, raw: controller.rawHeaders ?? null };
     const verdict = verdictOfStatus(status);

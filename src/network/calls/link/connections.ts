@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Host } from '../../../foundation/host/index.ts';
 import { authorityOf, ignore } from '../../../foundation/std/index.ts';
 import type { Link, Links } from '../../link/index.ts';
-import type { Instance } from '../discovery.ts';
+import { type Instance, isRegistered } from '../discovery.ts';
 import { callLinkLimits, linkKinds, linkMetadata } from './wire.ts';
 
 interface Connection {
@@ -34,6 +34,8 @@ export class LinkConnections {
     if (connection === undefined) return undefined;
     const { link } = connection;
     if (link.peer === undefined || link.silent || this.#draining.has(link)) return undefined;
+    // Another process has the address. HTTP names the service, so it finds out whether that matters.
+    if (isRegistered(instance) && link.peer.session !== instance.incarnation) return undefined;
     connection.inFlight += 1;
     return connection;
   }

@@ -1,4 +1,5 @@
 // What a process needs to serve requests. Unlike the folder's index, it does not load the client.
+export { addresseeHeader, addresseeMetadata, isForAnother, needsAddressee } from '../addressee.ts';
 export {
   CallContext,
   contextFromHeaders,

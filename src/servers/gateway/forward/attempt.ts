@@ -1,5 +1,5 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { Sending, Target } from '../../../network/calls/index.ts';
+import { addresseeHeader, misdirection, type Sending, type Target } from '../../../network/calls/index.ts';
 import type { ConnectionUser, InstanceConnection } from './connection.ts';
 import { attemptFailure } from './failure.ts';
 import type { Forwarding } from './forwarding.ts';
@@ -65,7 +65,16 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
 
   answered(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean {
     const { writer } = this.#forwarding.client;
-    const { status } = connection.reader;
+    const { status, head } = connection.reader;
+    // The refusal of an upgrade does not repeat the addressee.
+    const hasAddressee = status < 400 || this.mayUpgrade || head.valueOf(addresseeHeader) !== undefined;
+    const misdirected = misdirection(this.target.instance, status, hasAddressee);
+    if (misdirected !== undefined) {
+      this.#letGo();
+      this.#forwarding.attemptFailed(this, misdirected.error);
+      this.#settle(misdirected);
+      return false;
+    }
     const verdict = verdictOf(status);
     const isWhole = connection.bodyEnd.hasCome;
     if (verdict === 'ok') {
@@ -76,9 +85,11 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
       return !writer.needsBytes;
     }
     connection.socket.pause();
-    const head = this.#forwarding.headOf(connection);
-    this.#held = { head, bytes: from < to ? [bytes.subarray(from, to)] : [] };
-    const retryAfterMs = verdict === 'overloaded' ? retryAfterMsOf(connection.reader.head) : undefined;
+    this.#held = {
+      head: this.#forwarding.headOf(connection),
+      bytes: from < to ? [bytes.subarray(from, to)] : [],
+    };
+    const retryAfterMs = verdict === 'overloaded' ? retryAfterMsOf(head) : undefined;
     this.#forwarding.answeredBadly(this, status);
     this.#settle({ type: 'answered', verdict, status, retryAfterMs });
     return false;

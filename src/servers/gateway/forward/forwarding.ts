@@ -1,6 +1,7 @@
 import { writeBatched } from '../../../application/service/index.ts';
 import type { HoldfastError } from '../../../foundation/std/index.ts';
 import {
+  addresseeHeader,
   type Call,
   Exchange,
   formatTraceparent,
@@ -75,6 +76,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   #call: Call<Exchange> | undefined;
   /** Of the request's body: what has come, and may be wanted by another attempt or is still to be sent. */
   #body: Buffer[] = [];
+  #bodyBytes = 0;
   #hasLostBody = false;
   /** Where the body goes now. */
   #sending: InstanceConnection | undefined;
@@ -154,9 +156,10 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   /** A part of the request's body; false when no more should come for now. */
   takeBody(bytes: Buffer): boolean {
     const sending = this.#sending;
-    if (this.isRepeatable || sending === undefined) this.#body.push(bytes);
+    this.#body.push(bytes);
+    this.#bodyBytes += bytes.length;
     if (sending === undefined) return false;
-    if (!this.isRepeatable) this.#hasLostBody = true;
+    this.#releaseLargeBody();
     const isTaken = sending.socket.write(bytes);
     sending.hasWholeRequest = this.client.hasWholeRequest;
     // The instance's time runs while it does not take what is there, and from when it has all.
@@ -189,7 +192,8 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     const attempt = number > 1 ? `x-holdfast-attempt: ${number}\r\n` : '';
     const start = `${method} ${path} HTTP/1.1\r\nhost: ${connection.authority}\r\n`;
     const traceparent = `traceparent: ${formatTraceparent(trace, target.spanId)}\r\n`;
-    const text = `${start}${lines}${traceparent}${timeout}${attempt}\r\n`;
+    const addressee = target.addressee === undefined ? '' : `${addresseeHeader}: ${target.addressee}\r\n`;
+    const text = `${start}${lines}${addressee}${traceparent}${timeout}${attempt}\r\n`;
     this.#sending = connection;
     this.#target = target;
     connection.hasWholeRequest = hasWholeRequest;
@@ -202,10 +206,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
       socket.write(text, 'latin1');
       for (const bytes of this.#body) socket.write(bytes);
       socket.uncork();
-      if (!this.isRepeatable) {
-        this.#body = [];
-        this.#hasLostBody = true;
-      }
+      this.#releaseLargeBody();
     }
     this.client.wantsBody();
   }
@@ -292,6 +293,13 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     if (this.#isOver) return;
     this.#over();
     this.client.cutOff();
+  }
+
+  /** A small body is kept even if the request is not idempotent, because it may be refused unexecuted. */
+  #releaseLargeBody(): void {
+    if (this.#bodyBytes <= limits.repeatedBodyBytesMax) return;
+    this.#body = [];
+    this.#hasLostBody = true;
   }
 
   #dropHeld(): void {

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
+  addresseeHeader,
   type CallContext,
   limits as callLimits,
   Exchange,
@@ -134,11 +135,12 @@ export class ForwardedCall extends Exchange {
     else this.#client.fail(error);
   }
 
-  #fieldsFor({ attempt, remainingMs, spanId }: Target): readonly string[] {
+  #fieldsFor({ addressee, attempt, remainingMs, spanId }: Target): readonly string[] {
     const { fields, timeoutMs, context } = this.#options;
     const own = [...fields, 'traceparent', formatTraceparent(context.trace, spanId)];
     // Without a deadline of the client's, the service's own calls keep to their defaults.
     if (timeoutMs !== undefined) own.push('grpc-timeout', formatTimeout(remainingMs));
+    if (addressee !== undefined) own.push(addresseeHeader, addressee);
     if (attempt > 1) own.push(previousAttemptsHeader, String(attempt - 1));
     return own;
   }

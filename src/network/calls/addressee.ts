@@ -1,0 +1,47 @@
+/**
+ * A registration can outlive its instance, and another service can start on the address. So a request to a
+ * registered instance names its addressee, `payments@10.0.0.7:8080`, and any other service refuses it
+ * unexecuted: with status 421 (RFC 9110, 15.5.20), or over gRPC with REFUSED_STREAM (RFC 9113, 8.7).
+ *
+ * A program that does not know the header mostly responds 404 or 405. An instance that is registered with
+ * `addresseeMetadata` repeats the header in those responses, so one without it comes from another program.
+ */
+import { authorityOf, HoldfastError } from '../../foundation/std/index.ts';
+import type { Outcome } from './core/events.ts';
+import { type Instance, isRegistered } from './discovery.ts';
+
+/** @internal */
+export const addresseeHeader = 'x-holdfast-service';
+
+/** @internal */
+export const addresseeMetadata = { named: '1' } as const;
+
+/** @internal Undefined for a fixed address, whose server need not have the name that its caller uses. */
+export const addresseeOf = (service: string, instance: Instance): string | undefined =>
+  isRegistered(instance) ? `${encodeURIComponent(service)}@${authorityOf(instance)}` : undefined;
+
+/** @internal Whether a request is meant for a service other than `name`. */
+export function isForAnother(name: string, addressee: unknown, authority: string | undefined): boolean {
+  if (typeof addressee !== 'string') return false;
+  const [service, address] = addressee.split('@');
+  if (service === encodeURIComponent(name)) return false;
+  // A proxy may have copied the header from a request to itself, which then names another address.
+  return address === authority || address === `${authority}:80`;
+}
+
+/** @internal Whether a response with this status must repeat the header. */
+export const needsAddressee = (status: number): boolean => status === 404 || status === 405;
+
+/** @internal The outcome of an attempt that has reached another program; otherwise undefined. */
+export function misdirection(
+  instance: Instance,
+  status: number,
+  hasAddressee: boolean,
+): Extract<Outcome, { type: 'failed' }> | undefined {
+  const isStranger =
+    needsAddressee(status) && !hasAddressee && instance.metadata?.named === addresseeMetadata.named;
+  if (!(status === 421 || isStranger) || !isRegistered(instance)) return undefined;
+  const text = `${instance.id} is no longer at ${authorityOf(instance)}: another service responds there.`;
+  const error = new HoldfastError('unavailable', text, { mayHaveExecuted: false });
+  return { type: 'failed', error, isMisdirected: true };
+}

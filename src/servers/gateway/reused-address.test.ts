@@ -1,0 +1,39 @@
+import { text } from 'node:stream/consumers';
+import { expect, it } from 'vitest';
+import { startService } from '../../application/service/index.ts';
+import { nodeHost } from '../../foundation/host/node/index.ts';
+import { fixedDiscovery } from '../../network/calls/index.ts';
+import { fixedSource } from './config/index.ts';
+import { gateway } from './service.ts';
+import { afterwards, instance } from './testing/stage.ts';
+
+it.each([421, 404])(
+  'moves a POST with its body on from another program that responds %i',
+  async (status) => {
+    const named: unknown[] = [];
+    const stranger = await instance(async (request, response) => {
+      named.push(request.headers['x-holdfast-service']);
+      await text(request);
+      response.writeHead(status).end();
+    });
+    const real = await instance(async (request, response) => response.end(await text(request)));
+    const up = [stranger, real].map(({ port }) => {
+      const place = { id: `up-${port}`, host: '127.0.0.1', port };
+      return { ...place, incarnation: '1', state: 'ready', weight: 1, metadata: { named: '1' } };
+    });
+    const config = {
+      routes: [{ prefix: '/up', service: 'up' }],
+      services: { up: { balance: 'round-robin' } },
+    };
+    const service = await startService(gateway(fixedSource(config)), {
+      host: nodeHost({ faultsAllowed: false }),
+      env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' },
+      discovery: fixedDiscovery({ up }),
+    });
+    afterwards(() => service.drain(100));
+    for (const body of ['a', 'b', 'c', 'd']) {
+      expect(await (await fetch(`${service.address}/up/x`, { method: 'POST', body })).text()).toBe(body);
+    }
+    expect(named[0]).toBe(`up@127.0.0.1:${stranger.port}`);
+  },
+);
