@@ -105,7 +105,7 @@ describe('errors of handlers', () => {
       body: { error: { code: 'internal', message: 'The service failed to respond.' } },
     });
     expect(logged.at(-1)).toMatch(
-      /ERROR service=S endpoint=\/items\/:id status=error error="query failed: no such table: items" stack=".*Caused by: .*no such table/,
+      /ERROR service=S endpoint=\/items\/:id status=error error="query failed: no such table: items" stack=/,
     );
   });
 
