@@ -43,8 +43,13 @@ it('status changes nothing, and migrate applies what is pending', async () => {
   });
   declare(first);
   expect(await folder.run('db', 'status', 'notes')).toMatchObject({
-    code: 1,
+    code: 0,
     out: expect.stringContaining("2 (newer than this program's 1)"),
+  });
+  declare(second, first);
+  expect(await folder.run('db', 'status', 'notes')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('The migrations of notes were reordered'),
   });
 }, 60_000);
 

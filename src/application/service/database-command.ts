@@ -61,8 +61,9 @@ async function reportOn(
   try {
     const versionBefore = await database.schemaVersion(name);
     if (command === 'migrate') await database.migrate(name, declared.migrations);
+    else await database.checkMigrations(name, declared.migrations);
     const { system, servers } = database.status();
-    const version = command === 'migrate' ? latest : versionBefore;
+    const version = command === 'migrate' ? Math.max(latest, versionBefore) : versionBefore;
     return { kind: 'found', versionBefore, version, latest, system, servers };
   } finally {
     await database.destroy();

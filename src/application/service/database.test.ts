@@ -37,7 +37,7 @@ it('a service gets a typed database, whose queries are in its traces and metrics
   expect(await (await fetch(subject.url('/notes'), { method: 'POST' })).json()).toEqual(stored);
   expect((await fetch(subject.url('/ready'))).status).toBe(200);
   const metrics = await (await fetch(subject.url('/metrics'))).text();
-  expect(metrics).toMatch(/db_client_operation_duration_seconds_count\{.*db_operation_name="INSERT".*\} 2/);
+  expect(metrics).toMatch(/db_client_operation_duration_seconds_count\{.*db_operation_name="INSERT".*\} 3/);
   expect(metrics).toMatch(/holdfast_db_role\{.*"test.sqlite",holdfast_db_role="primary".*\} 1/);
 
   await subject.stop();

@@ -74,9 +74,7 @@ export const run: RunCommand = async (invocation) => {
   else if (found.length === 0 && !hasFailed) out.line('No service declares a database.');
   else if (command === 'migrate') for (const each of found) out.line(migratedText(each));
   else if (found.length > 0) for (const line of statusLines(found, invocation)) out.line(line);
-  return hasFailed || found.some(({ version, latest }) => version > latest)
-    ? exitCodes.failed
-    : exitCodes.fine;
+  return hasFailed ? exitCodes.failed : exitCodes.fine;
 };
 
 /** Starts the service's program, in which `runService` carries out the command instead of serving. */

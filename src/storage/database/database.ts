@@ -2,7 +2,9 @@ import { Kysely, type KyselyPlugin } from 'kysely';
 import type { ReadonlyKysely } from 'kysely/readonly';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { type DialectOptions, dialectOf } from './dialect.ts';
-import { applyMigrations, checkVersion, type Migrations, schemaVersion } from './migrate.ts';
+import { readHistory } from './migrations/history.ts';
+import type { Migrations } from './migrations/list.ts';
+import { Migrator } from './migrations/migrator.ts';
 import { withRetries } from './retry.ts';
 import type { DatabaseStatus } from './telemetry.ts';
 import {
@@ -57,7 +59,7 @@ export class Database<Tables> extends Kysely<Tables> {
     this.#parts.outbox = outbox;
   }
 
-  /** Runs a transaction that no other exclusive transaction overlaps, on any instance. It is retried too. */
+  /** Like `transaction()`, and no other exclusive transaction overlaps it, on any instance. */
   exclusively<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
     return new RetryingTransactionBuilder(this.#exclusive.transaction(), this.#parts).execute(work);
   }
@@ -83,22 +85,25 @@ export class Database<Tables> extends Kysely<Tables> {
   }
 
   /**
-   * Applies the pending migrations of `owner`, a service or a library, in one transaction. Rejects with
-   * `failed_precondition` if one fails, or if the schema is newer than the list.
+   * Applies the pending migrations of `owner`, a service or a library, each in its own transaction. Rejects
+   * with `failed_precondition` if one fails, or as `checkMigrations` does.
    */
   async migrate(owner: string, migrations: Migrations): Promise<void> {
-    // The usual start finds nothing to do, and takes no lock.
-    if (checkVersion(owner, await this.schemaVersion(owner), migrations) === 'current') return;
-    const migrator = this.#with({ kind: 'migration' }).withoutPlugins();
-    const { system } = this.#options.engine;
-    await this.#parts.retry(() =>
-      migrator.transaction().execute((tx) => applyMigrations(tx, system, owner, migrations)),
-    );
+    await new Migrator(this.#options, owner, migrations).migrate();
+    await this.#options.loadCatalog();
+  }
+
+  /**
+   * Rejects with `failed_precondition` if an applied migration of `owner` was edited or moved, or if the list
+   * lacks one that is recorded as breaking. It changes nothing.
+   */
+  async checkMigrations(owner: string, migrations: Migrations): Promise<void> {
+    await new Migrator(this.#options, owner, migrations).check();
   }
 
   /** Returns how many migrations of `owner` have been applied. */
-  schemaVersion(owner: string): Promise<number> {
-    return schemaVersion(this.withoutPlugins(), this.#options.engine.system, owner);
+  async schemaVersion(owner: string): Promise<number> {
+    return (await readHistory(this.withoutPlugins(), this.#options.engine.system, owner)).version;
   }
 
   /** Returns the role, lag and share of reads of each server, as of the last health check. */

@@ -5,23 +5,34 @@ import {
   type Driver,
   PostgresAdapter,
   PostgresIntrospector,
-  PostgresQueryCompiler,
   type QueryResult,
   SqliteAdapter,
   SqliteIntrospector,
-  SqliteQueryCompiler,
   type TransactionSettings,
 } from 'kysely';
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { BeginOptions, Engine, Result, Session, Statement } from './engine.ts';
+import { nameStatement } from './errors.ts';
 import { type Operation, operationOf } from './operation.ts';
 import { type DatabaseHost, withRetries } from './retry.ts';
+import { quoteIdentifier } from './sql-text.ts';
 import type { DatabaseTelemetry } from './telemetry.ts';
+import type { Catalog } from './values/catalog.ts';
+import { compilers } from './values/compiler.ts';
+import type { Differences } from './values/differences.ts';
+import { bindParameters } from './values/parameters.ts';
+import { convertComputed } from './values/results.ts';
+import type { Warn } from './warnings.ts';
 
 export interface DialectOptions extends Pick<BeginOptions, 'kind'> {
   readonly engine: Engine;
   readonly host: DatabaseHost;
   readonly telemetry: DatabaseTelemetry;
+  readonly catalog: Catalog;
+  readonly loadCatalog: () => Promise<void>;
+  /** Only on SQLite. */
+  readonly differences: Differences | undefined;
+  readonly warn: Warn;
   /** If set, only reads are accepted, and they may go to replicas. */
   readonly stalenessMsMax?: number | undefined;
 }
@@ -32,7 +43,7 @@ export function dialectOf(options: DialectOptions): Dialect {
   return {
     createDriver: () => driverOf(options),
     createAdapter: () => (isSqlite ? new ConcurrentSqliteAdapter() : new PostgresAdapter()),
-    createQueryCompiler: () => (isSqlite ? new SqliteQueryCompiler() : new PostgresQueryCompiler()),
+    createQueryCompiler: () => new compilers[options.engine.system](options.catalog, options.warn),
     createIntrospector: (db) => (isSqlite ? new SqliteIntrospector(db) : new PostgresIntrospector(db)),
   };
 }
@@ -46,7 +57,7 @@ class ConcurrentSqliteAdapter extends SqliteAdapter {
 
 function driverOf(options: DialectOptions): Driver {
   const savepoint = (command: string) => async (connection: DatabaseConnection, name: string) => {
-    await connection.executeQuery(CompiledQuery.raw(`${command} "${name.replaceAll('"', '""')}"`));
+    await connection.executeQuery(CompiledQuery.raw(`${command} ${quoteIdentifier(name)}`));
   };
   return {
     init: async () => {},
@@ -68,6 +79,8 @@ class Connection implements DatabaseConnection {
   #session: Session | undefined;
   /** A failed statement fails the whole transaction on both engines, even if the caller catches it. */
   #failure: unknown;
+  /** The catalog to restore if a transaction that changed the schema does not commit. */
+  #tablesBefore: Catalog['tables'] | undefined;
 
   constructor(options: DialectOptions) {
     this.#options = options;
@@ -81,7 +94,11 @@ class Connection implements DatabaseConnection {
       session === undefined
         ? withRetries(host, () => this.#alone(statement, operation), telemetry.countRetry)
         : this.#within(session, statement, operation);
-    return telemetry.measure(operation.name, statement.sql, run) as Promise<QueryResult<R>>;
+    const named = (error: unknown): never => {
+      nameStatement(error, statement);
+      throw error;
+    };
+    return telemetry.measure(operation.name, statement.sql, run).catch(named) as Promise<QueryResult<R>>;
   }
 
   streamQuery(): never {
@@ -92,8 +109,20 @@ class Connection implements DatabaseConnection {
   }
 
   async begin(settings: TransactionSettings): Promise<void> {
-    const { engine, kind } = this.#options;
-    this.#session = await engine.begin({ ...settings, kind });
+    const { engine, kind, catalog } = this.#options;
+    // PostgreSQL's name for snapshot isolation.
+    const isolationLevel =
+      settings.isolationLevel === 'snapshot' ? 'repeatable read' : settings.isolationLevel;
+    const session = await engine.begin({ ...settings, ...(isolationLevel && { isolationLevel }), kind });
+    this.#session = session;
+    if (kind !== 'migration' && kind !== 'rebuild') return;
+    // Another instance may have applied the previous migration.
+    await catalog
+      .load((statement) => session.query(statement))
+      .catch(async (error: unknown) => {
+        await this.rollback();
+        throw error;
+      });
   }
 
   async commit(): Promise<void> {
@@ -104,11 +133,13 @@ class Connection implements DatabaseConnection {
     const session = must(this.#session, 'a transaction to commit');
     this.#session = undefined;
     await this.#options.telemetry.measure('COMMIT', 'COMMIT', () => session.commit() as Promise<undefined>);
+    this.#tablesBefore = undefined;
   }
 
   async rollback(): Promise<void> {
     const session = this.#session;
     this.#session = undefined;
+    if (this.#tablesBefore !== undefined) this.#options.catalog.tables = this.#tablesBefore;
     await session?.rollback();
   }
 
@@ -116,7 +147,11 @@ class Connection implements DatabaseConnection {
     // A rollback to a savepoint makes the transaction usable again.
     if (this.#failure !== undefined && name !== 'ROLLBACK') throw this.#failure;
     try {
-      const result = await session.query(statement);
+      const result = await this.#send(statement, (bound) => session.query(bound));
+      if (changesSchema(name)) {
+        this.#tablesBefore ??= this.#options.catalog.tables;
+        await this.#options.catalog.load((select) => session.query(select));
+      }
       this.#failure = undefined;
       return result;
     } catch (error) {
@@ -127,8 +162,11 @@ class Connection implements DatabaseConnection {
 
   async #alone(statement: Statement, { name, kind }: Operation): Promise<Result> {
     const { engine, telemetry, stalenessMsMax } = this.#options;
+    if (this.#options.kind === 'migration lock') {
+      return this.#send(statement, (bound) => engine.run(bound, 'migration'));
+    }
     if (kind === 'read') {
-      const result = await engine.read(statement, stalenessMsMax);
+      const result = await this.#send(statement, (bound) => engine.read(bound, stalenessMsMax));
       telemetry.countRead(result.server);
       return result;
     }
@@ -136,16 +174,34 @@ class Connection implements DatabaseConnection {
     if (name === 'BEGIN' || name === 'START' || name === 'SAVEPOINT') {
       throw misuse(`${name} would leave a shared connection in a transaction: use transaction() instead.`);
     }
-    if (kind === 'other') return engine.run(statement);
+    if (kind === 'other') {
+      const result = await this.#send(statement, (bound) => engine.run(bound));
+      // The statement has taken effect, so a failure to read the catalog must not be reported as its own.
+      if (changesSchema(name)) await this.#options.loadCatalog().catch(() => {});
+      return result;
+    }
     // An explicit transaction has an id, by which a lost response to its commit can be resolved.
     const session = await engine.begin({ isolationLevel: 'read committed' });
-    const result = await session.query(statement).catch(async (error: unknown) => {
-      await session.rollback();
-      throw error;
-    });
+    const result = await this.#send(statement, (bound) => session.query(bound)).catch(
+      async (error: unknown) => {
+        await session.rollback();
+        throw error;
+      },
+    );
     await session.commit();
     return result;
   }
+
+  /** Converts the values of a statement in both directions. */
+  async #send(statement: Statement, send: (bound: Statement) => Promise<Result>): Promise<Result> {
+    const { engine, catalog, differences } = this.#options;
+    const result = await send(bindParameters(statement, engine.system));
+    convertComputed(result, statement.sql, engine.system, catalog);
+    differences?.check(statement, result);
+    return result;
+  }
 }
+
+const changesSchema = (name: string): boolean => name === 'CREATE' || name === 'ALTER' || name === 'DROP';
 
 const misuse = (text: string): HoldfastError => new HoldfastError('internal', text);

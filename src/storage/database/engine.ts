@@ -8,11 +8,18 @@ export interface Statement {
 export interface Result extends QueryResult<unknown> {
   /** The name of the server that ran the statement. */
   readonly server: string;
+  /** Result columns that come from no table and may need conversion. On PostgreSQL, only NUMERIC ones. */
+  readonly computed?: readonly string[] | undefined;
 }
 
 export interface BeginOptions extends TransactionSettings {
-  /** `exclusive` takes the database-wide lock. `migration` also lifts the usual timeouts. */
-  readonly kind?: 'exclusive' | 'migration' | undefined;
+  /**
+   * - `exclusive` takes the database-wide lock.
+   * - `migration` also takes the migration lock, lifts the usual timeouts, and waits only briefly for locks.
+   * - `rebuild` is a migration on SQLite that checks foreign keys only when it commits.
+   * - `migration lock` takes only that lock, on PostgreSQL, while statements run outside the transaction.
+   */
+  readonly kind?: 'exclusive' | 'migration' | 'rebuild' | 'migration lock' | undefined;
 }
 
 /** An open transaction. It ends with one call of `commit` or `rollback`, even if that call rejects. */
@@ -29,10 +36,12 @@ export interface Session {
  */
 export interface Engine {
   readonly system: 'sqlite' | 'postgresql';
+  /** The PostgreSQL schema that the URL names, unless it is `public`. */
+  readonly schema?: string | undefined;
   /** Reads from the primary, or from a replica that is at most `stalenessMsMax` behind if that is given. */
   read(statement: Statement, stalenessMsMax?: number): Promise<Result>;
   /** Runs a statement that may be forbidden inside a transaction, such as VACUUM. */
-  run(statement: Statement): Promise<Result>;
+  run(statement: Statement, kind?: 'migration'): Promise<Result>;
   begin(options: BeginOptions): Promise<Session>;
   settled(): Promise<void>;
   /** Whether writes are accepted, as far as is known. */

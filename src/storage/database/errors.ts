@@ -1,4 +1,6 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Statement } from './engine.ts';
+import { limits } from './limits.ts';
 
 /** The operation had no effect because of the database, not because of the statement. */
 export class DatabaseUnavailable extends HoldfastError {
@@ -23,3 +25,25 @@ export class OutcomeUnknown extends HoldfastError {
 
 /** Whether the error means that a write may or may not have committed. Callers receive it as HTTP 504. */
 export const isOutcomeUnknown = (error: unknown): error is HoldfastError => error instanceof OutcomeUnknown;
+
+/** A migration on SQLite has to start again as a `rebuild`: foreign keys cannot be turned off midway. */
+export class ForeignKeysEnforced extends Error {}
+
+/**
+ * Makes an error of the driver fit for a log: its cause names the statement, and its message quotes no
+ * parameter. The error keeps its class and its code, by which applications recognize violated constraints.
+ */
+export function nameStatement(failure: unknown, { sql, parameters }: Statement): void {
+  const error = failure instanceof HoldfastError ? failure.cause : failure;
+  // An error of the connection is shared by all its statements.
+  if (!(error instanceof Error) || error.cause !== undefined || 'syscall' in error) return;
+  if (failure !== error && !('severity' in error || 'errcode' in error)) return;
+  const original = error.message;
+  // PostgreSQL quotes a value that it cannot convert: "data exception" is class 22.
+  if (parameters.length > 0 && 'code' in error && String(error.code).startsWith('22')) {
+    error.message = original.replace(/"[\s\S]*"/, '"..."');
+    if (error.stack !== undefined) error.stack = error.stack.replace(original, () => error.message);
+  }
+  const cause = new Error(`in the statement ${sql.slice(0, limits.spanStatementLengthMax)}`);
+  Object.defineProperty(error, 'cause', { value: cause, configurable: true, writable: true });
+}

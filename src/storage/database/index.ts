@@ -17,7 +17,7 @@
 export { type Generated, type Insertable, type RawBuilder, type Selectable, sql } from 'kysely';
 export type { Database } from './database.ts';
 export { isOutcomeUnknown } from './errors.ts';
-export type { AnyTables, Migration, Migrations } from './migrate.ts';
+export type { AnyTables, Migration, Migrations } from './migrations/list.ts';
 export { type DatabaseDefinition, type OpenOptions, openDatabase } from './open.ts';
 export { type DatabasePlace, databasePlace } from './place.ts';
 export type { DatabaseStatus, QueryEnded, ServerStatus } from './telemetry.ts';

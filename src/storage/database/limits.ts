@@ -12,19 +12,29 @@ export const limits = {
   idleInTransactionMsMax: 2_000,
   /** How long a migration may run, or wait for the migration of another instance. */
   migrationMsMax: 3_600_000,
-  /** Characters of a statement that a span records. */
+  /** How long a migration waits for a lock on PostgreSQL, and the mean pause before it tries again. */
+  migrationLockMs: 250,
+  migrationPauseMs: 1_000,
+  /** Distinct warnings that a database reports. */
+  warningsMax: 200,
+  /** Characters of a statement that a span, an error or a warning records. */
   spanStatementLengthMax: 2_000,
 
   /** SQLite: how long a write waits for the write lock. */
   busyMs: 2_000,
   /** SQLite: the total text length of the prepared statements that a connection keeps. */
   preparedLengthMax: 250_000,
+  /** SQLite: bounds of the search for differences from PostgreSQL. */
+  checkedStatementsMax: 2_000,
+  checkedStatementLengthMax: 4_000,
+  checksPerStatementMax: 100,
+  checkedRowsMax: 100,
   /** SQLite: how long a storage error makes the service unready, unless a write succeeds sooner. */
   storageErrorMs: 5_000,
 
   /** Hosts in `DATABASE_URL`. */
   serversMax: 16,
-  /** Pooled connections from one instance to one server. Health checks use one more. */
+  /** Pooled connections from one instance to one server, by default. Health checks use one more. */
   connectionsMax: 10,
   /** How long to wait for a new connection, for a pooled one, and for the response to a health check. */
   connectTimeoutMs: 1_500,

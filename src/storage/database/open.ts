@@ -5,10 +5,13 @@ import { Database } from './database.ts';
 import type { Engine } from './engine.ts';
 import { DatabaseUnavailable } from './errors.ts';
 import { limits } from './limits.ts';
-import type { AnyTables, Migrations } from './migrate.ts';
+import type { AnyTables, Migrations } from './migrations/list.ts';
 import type { DatabasePlace } from './place.ts';
-import type { DatabaseHost } from './retry.ts';
+import { type DatabaseHost, withRetries } from './retry.ts';
 import { DatabaseTelemetry, type TelemetryOptions } from './telemetry.ts';
+import { Catalog } from './values/catalog.ts';
+import { Differences } from './values/differences.ts';
+import { warnerFor } from './warnings.ts';
 
 /** The `database` option of a service definition. */
 export interface DatabaseDefinition<Tables = AnyTables> {
@@ -17,11 +20,13 @@ export interface DatabaseDefinition<Tables = AnyTables> {
   readonly plugins?: readonly KyselyPlugin[] | undefined;
   /** PostgreSQL cancels a statement that runs longer than this. The default is 5,000. */
   readonly statementTimeoutMs?: number | undefined;
+  /** Connections to each PostgreSQL server; 10 by default. The URL's `connection_limit` overrides it. */
+  readonly poolSize?: number | undefined;
 }
 
 export interface OpenOptions<Tables> extends Omit<DatabaseDefinition, 'migrations'>, TelemetryOptions {
   readonly host: DatabaseHost;
-  /** Receives a line whenever a server changes its role. */
+  /** Receives warnings, and a line whenever a server changes its role. */
   readonly log?: Logger | undefined;
   /** The migrations to apply, and the name under which their version is recorded. */
   readonly schema?: { readonly owner: string; readonly migrations: Migrations<Tables> } | undefined;
@@ -54,19 +59,31 @@ export async function openDatabaseOn<Tables = AnyTables>(
 ): Promise<Database<Tables>> {
   const { host, schema, plugins = [] } = options;
   const telemetry = new DatabaseTelemetry(engine, host.clock, options);
-  const database = new Database<Tables>({ engine, host, telemetry }, [...plugins]);
-  if (schema !== undefined) await database.migrate(schema.owner, schema.migrations);
+  const [catalog, warn] = [new Catalog(engine.system), warnerFor(options.log)];
+  const differences = engine.system === 'sqlite' ? new Differences(catalog, warn) : undefined;
+  const loadCatalog = (): Promise<void> =>
+    withRetries(host, () => catalog.load((statement) => engine.read(statement)), telemetry.countRetry);
+  const parts = { engine, host, telemetry, catalog, loadCatalog, differences, warn };
+  const database = new Database<Tables>(parts, [...plugins]);
+  await (schema === undefined ? loadCatalog() : database.migrate(schema.owner, schema.migrations));
   return database;
 }
 
 /** Only the engine that is used is loaded. */
 export async function openEngine(place: DatabasePlace, options: OpenOptions<AnyTables>): Promise<Engine> {
-  const { host, log, statementTimeoutMs = limits.statementTimeoutMs } = options;
-  if (!Number.isInteger(statementTimeoutMs) || statementTimeoutMs < 1 || statementTimeoutMs > 2 ** 30) {
-    const text = `statementTimeoutMs must be a whole number from 1 to ${2 ** 30}, not ${statementTimeoutMs}.`;
+  const {
+    host,
+    log,
+    statementTimeoutMs = limits.statementTimeoutMs,
+    poolSize = limits.connectionsMax,
+  } = options;
+  for (const [name, value] of Object.entries({ statementTimeoutMs, poolSize })) {
+    if (Number.isInteger(value) && value >= 1 && value <= 2 ** 30) continue;
+    const text = `${name} must be a whole number from 1 to ${2 ** 30}, not ${value}.`;
     throw new HoldfastError('invalid_argument', text);
   }
-  if ('file' in place) return (await import('./sqlite/engine.ts')).openSqlite(place.file, host.clock);
+  const warn = warnerFor(log);
+  if ('file' in place) return (await import('./sqlite/engine.ts')).openSqlite(place.file, host.clock, warn);
   const { openPostgres } = await import('./postgres/engine.ts');
-  return openPostgres(place.url, { clock: host.clock, log, statementTimeoutMs });
+  return openPostgres(place.url, { clock: host.clock, log, statementTimeoutMs, poolSize }, warn);
 }

@@ -42,13 +42,6 @@ export class PostgresConnection {
     return (Array.isArray(result) ? result.at(-1) : result).rows[0];
   }
 
-  /** Sends the statements of this turn of the event loop in one write. */
-  batchWrites(): void {
-    const { stream } = this.#client.connection;
-    stream.cork();
-    process.nextTick(() => stream.uncork());
-  }
-
   /** Returns the connection to its pool, or closes it if it is broken or its state is unknown. */
   release(isBroken = false): void {
     if (isBroken) this.abort();

@@ -1,8 +1,10 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { describeError } from '../../../foundation/std/index.ts';
 import { Meter } from '../../../foundation/telemetry/index.ts';
 import { sql } from '../index.ts';
+import { openEngine } from '../open.ts';
 import { databaseAcceptance, idleAcceptance } from '../testing/acceptance.ts';
-import { add, openNotes, removing, textsIn } from '../testing/open.ts';
+import { add, host, openNotes, removing, textsIn } from '../testing/open.ts';
 import { FaultyProxy, newPostgres, startPgBouncer } from '../testing/postgres/index.ts';
 
 databaseAcceptance('PostgreSQL', newPostgres);
@@ -26,6 +28,18 @@ describe('a lost connection', () => {
     expect(await db.selectFrom('notes').select('count').execute()).toEqual([{ count: 2 }]);
   });
 
+  it('during a read repeats the read', async () => {
+    const { proxy, db } = await behindProxy();
+    await sql`CREATE SEQUENCE runs`.execute(db);
+    const slowAtFirst = sql`SELECT run FROM nextval('runs') run, pg_sleep(CASE run WHEN 1 THEN 4 ELSE 0 END)`;
+    const read = slowAtFirst.execute(db);
+    await expect
+      .poll(async () => (await sql`SELECT is_called FROM runs`.execute(db)).rows)
+      .toEqual([{ is_called: true }]);
+    proxy.cut();
+    expect((await read).rows).toEqual([{ run: 2 }]);
+  });
+
   it('before or during a transaction costs a retry', async () => {
     const { proxy, db } = await behindProxy();
     proxy.cut();
@@ -38,6 +52,58 @@ describe('a lost connection', () => {
     });
     expect([attempts, await textsIn(db)]).toEqual([2, ['a', 'b']]);
   });
+});
+
+it.each(['transaction', 'statement'])(
+  'an exclusive transaction loses no update of a concurrent %s',
+  async (how) => {
+    const db = await openNotes((await removing(newPostgres())).place);
+    await add(db, 'a');
+    const addTen = (on: Pick<typeof db, 'updateTable'>) =>
+      on.updateTable('notes').set({ count: sql`count + 10` }).execute();
+    let attempts = 0;
+    await db.exclusively(async (tx) => {
+      const { count } = await tx.selectFrom('notes').select('count').executeTakeFirstOrThrow();
+      if (++attempts === 1) await (how === 'statement' ? addTen(db) : db.transaction().execute(addTen));
+      await tx
+        .updateTable('notes')
+        .set({ count: count + 1 })
+        .execute();
+    });
+    expect(await db.selectFrom('notes').select('count').execute()).toEqual([{ count: 11 }]);
+    const locks = sql`SELECT 1 FROM pg_locks JOIN pg_database d ON d.oid = database
+    WHERE locktype = 'advisory' AND datname = current_database()`;
+    expect((await locks.execute(db)).rows).toEqual([]);
+  },
+);
+
+it('no statement follows a BEGIN that fails', async () => {
+  const engine = await openEngine((await removing(newPostgres())).place, { host });
+  onTestFinished(() => engine.close());
+  await expect(engine.begin({ isolationLevel: 'snapshot' })).rejects.toThrow('syntax error');
+});
+
+it('a manual transaction is not retried, and a lone statement reads committed data', async () => {
+  const db = await openNotes((await removing(newPostgres())).place);
+  const level = sql<string>`current_setting('transaction_isolation')`;
+  await db.insertInto('notes').values({ text: level }).execute();
+  const tx = await db.startTransaction().execute();
+  await tx.insertInto('notes').values({ text: level }).execute();
+  expect(await textsIn(tx)).toEqual(['read committed', 'serializable']);
+  await db.updateTable('notes').set({ count: 1 }).execute();
+  await expect(tx.updateTable('notes').set({ count: 2 }).execute()).rejects.toMatchObject({
+    code: 'unavailable',
+  });
+  await tx.rollback().execute();
+});
+
+it('an error quotes no parameter that PostgreSQL could not convert', async () => {
+  const db = await openNotes((await removing(newPostgres())).place);
+  const error = await sql`SELECT 1 FROM notes WHERE count = ${'secret'}`
+    .execute(db)
+    .catch((thrown) => thrown);
+  expect(describeError(error)).toMatch(/invalid input.*in the statement SELECT 1 FROM notes/);
+  expect(`${describeError(error)} ${error.stack}`).not.toContain('secret');
 });
 
 it('a deadlock is retried', async () => {
@@ -66,7 +132,10 @@ it('a deadlock is retried', async () => {
 it('the statement timeout ends a slow query, but not a migration', async () => {
   const db = await openNotes((await removing(newPostgres())).place, { statementTimeoutMs: 500 });
   const slow = sql`SELECT pg_sleep(0.7)`;
-  await expect(slow.execute(db)).rejects.toMatchObject({ code: 'unavailable', cause: { code: '57014' } });
+  await expect(slow.execute(db)).rejects.toMatchObject({
+    code: 'unavailable',
+    cause: { code: '57014', cause: { message: expect.stringContaining('pg_sleep') } },
+  });
   await db.migrate('slow', [(tx) => slow.execute(tx)]);
 });
 

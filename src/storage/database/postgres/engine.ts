@@ -1,14 +1,21 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { BeginOptions, Engine, Result, ServerState, Session, Statement } from '../engine.ts';
 import { OutcomeUnknown } from '../errors.ts';
+import type { Warn } from '../warnings.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
+import type { PostgresConnection } from './connection.ts';
 import { failureOf } from './errors.ts';
 import { Replicas } from './replicas.ts';
+import type { Server } from './server.ts';
 import { begin } from './transaction.ts';
 
 /** Connects to the hosts of `url`. Rejects if none of them is a primary. */
-export async function openPostgres(url: string, options: ClusterOptions): Promise<Engine> {
+export async function openPostgres(url: string, options: ClusterOptions, warn: Warn): Promise<Engine> {
   const cluster = new Cluster(url, options);
+  for (const name of cluster.servers[0]?.settings.ignored ?? []) {
+    const effect = name === 'channel_binding' ? 'is used if the server offers it' : 'has no effect';
+    warn(`In DATABASE_URL, ${name} is not supported as given, and ${effect}.`);
+  }
   try {
     await cluster.start();
   } catch (error) {
@@ -20,11 +27,13 @@ export async function openPostgres(url: string, options: ClusterOptions): Promis
 
 class PostgresEngine implements Engine {
   readonly system = 'postgresql';
+  readonly schema: string | undefined;
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   readonly #replicas: Replicas;
 
   constructor(cluster: Cluster, clock: Clock) {
+    this.schema = cluster.servers[0]?.settings.schema;
     this.#cluster = cluster;
     this.#clock = clock;
     this.#replicas = new Replicas(cluster, clock);
@@ -48,9 +57,13 @@ class PostgresEngine implements Engine {
     }
   }
 
-  async run(statement: Statement): Promise<Result> {
+  async run(statement: Statement, kind?: 'migration'): Promise<Result> {
     const server = this.#cluster.primary('write');
-    const connection = await server.acquire();
+    if (kind === undefined) return this.#runOn(server, await server.acquire(), statement);
+    return server.withMigrationConnection((connection) => this.#runOn(server, connection, statement));
+  }
+
+  async #runOn(server: Server, connection: PostgresConnection, statement: Statement): Promise<Result> {
     try {
       const result = await server.query(connection, statement);
       connection.release();

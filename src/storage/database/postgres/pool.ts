@@ -1,28 +1,36 @@
 import pg from 'pg';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
+import { quoteIdentifier } from '../sql-text.ts';
+import { parseNumber } from '../values/results.ts';
 import { PostgresConnection } from './connection.ts';
+import { demandsTls, explainTls, type UrlSettings } from './url.ts';
 
 export interface PoolOptions {
   readonly clock: Clock;
   readonly statementTimeoutMs: number;
+  readonly poolSize: number;
 }
 
 /** Connections to one server. */
 export class ConnectionPool {
   readonly #pool: pg.Pool;
+  readonly #isTlsOpen: boolean;
   readonly #connections = new Map<pg.ClientBase, PostgresConnection>();
 
-  constructor(url: string, sizeMax: number, { clock, statementTimeoutMs }: PoolOptions) {
+  constructor(url: UrlSettings, { clock, statementTimeoutMs, poolSize }: PoolOptions) {
+    this.#isTlsOpen = url.isTlsOpen;
     // As startup parameters, PgBouncer would refuse these.
     const settings =
+      (url.schema === undefined ? '' : `SET search_path = ${quoteIdentifier(url.schema)}; `) +
       `SET statement_timeout = ${statementTimeoutMs}; ` +
       `SET idle_in_transaction_session_timeout = ${limits.idleInTransactionMsMax}`;
     this.#pool = new pg.Pool({
-      connectionString: url,
+      connectionString: url.connectionString,
+      enableChannelBinding: url.usesChannelBinding,
       pipeline: true,
-      max: sizeMax,
-      connectionTimeoutMillis: limits.connectTimeoutMs,
+      max: poolSize,
+      connectionTimeoutMillis: url.connectTimeoutMs || limits.connectTimeoutMs,
       types: { getTypeParser },
       onConnect: async (client) => {
         const timeoutMs = statementTimeoutMs + limits.responseGraceMs;
@@ -37,7 +45,7 @@ export class ConnectionPool {
   }
 
   async acquire(): Promise<PostgresConnection> {
-    const client = await this.#pool.connect();
+    const client = await this.#connect();
     const connection = this.#connections.get(client);
     if (connection !== undefined) return connection;
     client.release(true);
@@ -53,16 +61,25 @@ export class ConnectionPool {
   async close(): Promise<void> {
     if (!this.#pool.ending) await this.#pool.end();
   }
+
+  async #connect(): Promise<pg.PoolClient> {
+    try {
+      return await this.#pool.connect();
+    } catch (error) {
+      if (!this.#isTlsOpen || !demandsTls(error)) throw explainTls(error);
+      // As libpq does for a URL without `sslmode`, which is what Heroku and RDS hand out.
+      this.#pool.options.ssl = { rejectUnauthorized: false };
+      return this.#pool.connect();
+    }
+  }
 }
 
-const getTypeParser = ((oid: number, format: 'text') =>
-  oid === pg.types.builtins.INT8
-    ? parseBigint
-    : pg.types.getTypeParser(oid, format)) as typeof pg.types.getTypeParser;
+const { INT8, DATE, TEXT } = pg.types.builtins;
+const [dateArray, textArray] = [1182, 1009];
 
-/** BIGINT and COUNT(*) are numbers, as on SQLite, which also refuses a value that would be rounded. */
-function parseBigint(text: string): number {
-  const value = Number(text);
-  if (Number.isSafeInteger(value)) return value;
-  throw new RangeError(`${text} is too large to be represented as a JavaScript number: cast it to TEXT.`);
-}
+/** BIGINT and COUNT(*) are numbers, as on SQLite. A DATE stays text: a `Date` would have a time zone. */
+const getTypeParser = ((oid: number, format: 'text') => {
+  if (oid === INT8) return parseNumber;
+  if (oid === DATE) return pg.types.getTypeParser(TEXT, format);
+  return pg.types.getTypeParser(oid === dateArray ? (textArray as number) : oid, format);
+}) as typeof pg.types.getTypeParser;

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { Meter } from '../../../foundation/telemetry/index.ts';
 import { type Database, sql } from '../index.ts';
 import { add, openNotes, type Tables } from '../testing/open.ts';
 import { FaultyProxy, PostgresCluster, type PostgresServer } from '../testing/postgres/index.ts';
@@ -49,7 +50,8 @@ const stateOf = (db: Notes, { name }: { name: string }) =>
   db.status().servers.find((each) => each.name === name);
 
 it('a read never returns an older value while replay is paused on one replica, then on both', async () => {
-  const [writer, reader] = [await openNotes(cluster.place), await openNotes(cluster.place)];
+  const meter = new Meter();
+  const [writer, reader] = [await openNotes(cluster.place), await openNotes(cluster.place, { meter })];
   onTestFinished(async () => void (await Promise.all([one.resumeReplay(), two.resumeReplay()])));
   await one.pauseReplay();
   const ports = await readAfterWrite(writer, reader, 'one');
@@ -58,6 +60,12 @@ it('a read never returns an older value while replay is paused on one replica, t
   expect(await readAfterWrite(writer, reader, 'both')).toEqual(new Set([cluster.primary.port]));
   await expect.poll(() => stateOf(reader, one)?.lagMs).toBeGreaterThan(400);
   expect(stateOf(reader, one)?.lagBytes).toBeGreaterThan(1_000);
+  for (const name of ['replica.lag', 'replica.backlog', 'reads', 'read_share']) {
+    const points = meter.collect().find((each) => each.name === `holdfast.db.${name}`)?.points;
+    expect(points, name).toContainEqual(
+      expect.objectContaining({ value: expect.toSatisfy((value) => value > 0) }),
+    );
+  }
   expect(stateOf(await openNotes(cluster.place), one)?.lagBytes).toBeGreaterThan(1_000);
 
   await Promise.all([one.resumeReplay(), two.resumeReplay()]);

@@ -7,6 +7,7 @@ import type { PostgresConnection } from './connection.ts';
 import type { Position } from './core/positions.ts';
 import { failureOf } from './errors.ts';
 import { ConnectionPool, type PoolOptions } from './pool.ts';
+import { settingsOf, type UrlSettings } from './url.ts';
 
 /** The result of a health check. */
 export interface Health {
@@ -46,6 +47,8 @@ const healthSql = `SELECT
 
 const positionSql = `SELECT ${primaryLsnSql} AS lsn, ${primaryTimelineSql} AS timeline_id`;
 
+const numericType = 1700;
+
 interface HealthRow extends Pick<Health, 'mode' | 'epoch'> {
   readonly lsn: string;
   readonly timeline_id: number;
@@ -55,11 +58,13 @@ interface HealthRow extends Pick<Health, 'mode' | 'epoch'> {
 /** One host of `DATABASE_URL`. */
 export class Server {
   readonly name: string;
+  readonly settings: UrlSettings;
   /** Undefined while the server is down. */
   health: Health | undefined;
   /** Why the last health check failed. */
   error: unknown;
   readonly #clock: Clock;
+  readonly #options: PoolOptions;
   readonly #pool: ConnectionPool;
   /** One connection of its own, so that health checks do not queue behind slow statements. */
   readonly #control: ConnectionPool;
@@ -67,8 +72,22 @@ export class Server {
   constructor({ name, url }: ServerAddress, options: PoolOptions) {
     this.name = name;
     this.#clock = options.clock;
-    this.#pool = new ConnectionPool(url, limits.connectionsMax, options);
-    this.#control = new ConnectionPool(url, 1, options);
+    this.#options = options;
+    this.settings = settingsOf(url);
+    const { poolSize = options.poolSize } = this.settings;
+    this.#pool = new ConnectionPool(this.settings, { ...options, poolSize });
+    this.#control = new ConnectionPool(this.settings, { ...options, poolSize: 1 });
+  }
+
+  /** Lends `work` a connection outside the pool, with the statement timeout of a migration. */
+  async withMigrationConnection<T>(work: (connection: PostgresConnection) => Promise<T>): Promise<T> {
+    const options = { ...this.#options, poolSize: 1, statementTimeoutMs: limits.migrationMsMax };
+    const pool = new ConnectionPool(this.settings, options);
+    try {
+      return await work(await pool.acquire().catch(throwTransient));
+    } finally {
+      await pool.close();
+    }
   }
 
   async probe(): Promise<void> {
@@ -103,9 +122,12 @@ export class Server {
 
   /** Runs a statement, and rejects with the error of `pg`. */
   async query(connection: PostgresConnection, statement: Statement, timeoutMs?: number): Promise<Result> {
-    const { rows, rowCount, command } = await connection.query(statement, timeoutMs);
-    if (command === 'SELECT' || rowCount === null) return { rows, server: this.name };
-    return { rows, numAffectedRows: BigInt(rowCount), server: this.name };
+    const { rows, rowCount, command, fields } = await connection.query(statement, timeoutMs);
+    const computed = fields
+      .filter(({ dataTypeID, tableID }) => dataTypeID === numericType && tableID === 0)
+      .map(({ name }) => name);
+    if (command === 'SELECT' || rowCount === null) return { rows, computed, server: this.name };
+    return { rows, computed, numAffectedRows: BigInt(rowCount), server: this.name };
   }
 
   /** Converts an error of `pg`, for an operation that is known to have had no effect. */

@@ -10,14 +10,16 @@ import { epochSql, type Server } from './server.ts';
 
 /** The advisory lock of exclusive transactions. It must not change: earlier releases take it too. */
 const exclusiveLock = 4_023_985_117;
+/** The advisory lock of migrations, which one outside a transaction holds without blocking other work. */
+const migrationLock = 4_023_985_118;
 
 export async function begin(cluster: Cluster, clock: Clock, options: BeginOptions): Promise<Session> {
   const server = cluster.primary(options.accessMode === 'read only' ? 'read' : 'write');
   const epoch = server.health?.epoch;
   const connection = await server.acquire();
   const transaction = new PostgresTransaction({ cluster, clock, server, connection, epoch }, options);
-  // Otherwise the first statement follows BEGIN without waiting for its response.
-  if (options.kind !== undefined) await transaction.locked();
+  // A statement that was sent behind a failing BEGIN would commit on its own.
+  await transaction.begin(beginSql(options));
   return transaction;
 }
 
@@ -25,10 +27,20 @@ function beginSql({ kind, isolationLevel = 'serializable', accessMode }: BeginOp
   const id = 'pg_current_xact_id() AS id';
   if (accessMode === 'read only') return `BEGIN ISOLATION LEVEL ${isolationLevel} READ ONLY`;
   if (kind === undefined) return `BEGIN ISOLATION LEVEL ${isolationLevel}; SELECT ${id}`;
-  const timeout = kind === 'migration' ? `SET LOCAL statement_timeout = ${limits.migrationMsMax};` : '';
-  const lock = `pg_advisory_xact_lock(${exclusiveLock})`;
-  // A stricter level would take its snapshot before the lock is granted.
-  return `BEGIN ISOLATION LEVEL READ COMMITTED; ${timeout} SELECT ${lock}, ${id}`;
+  if (kind === 'exclusive') {
+    // A snapshot is taken before the statement waits for the lock. So one transaction waits, and hands the
+    // lock to a second as a session lock. It is one message, which a pooler keeps on one connection.
+    return `BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT pg_advisory_lock(${exclusiveLock}); ROLLBACK AND CHAIN;
+      SELECT pg_advisory_xact_lock(${exclusiveLock}); SELECT pg_advisory_unlock(${exclusiveLock}), ${id}`;
+  }
+  const start = `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${limits.migrationMsMax};
+    SET LOCAL lock_timeout = ${limits.migrationLockMs}; SELECT pg_advisory_xact_lock(${migrationLock})`;
+  if (kind === 'migration lock') {
+    return `${start}; SET LOCAL idle_in_transaction_session_timeout = ${limits.migrationMsMax}; SELECT ${id}`;
+  }
+  // Waiting for the exclusive lock holds up no other statement, and keeps the place in the queue.
+  return `${start}; SET LOCAL lock_timeout = 0; SELECT pg_advisory_xact_lock(${exclusiveLock});
+    SET LOCAL lock_timeout = ${limits.migrationLockMs}; SELECT ${id}`;
 }
 
 interface Parts {
@@ -45,20 +57,18 @@ class PostgresTransaction implements Session {
   readonly #isWrite: boolean;
   readonly #timeoutMs: number | undefined;
   /** A read-only transaction has no id. */
-  readonly #begun: Promise<{ readonly id: string } | undefined>;
+  #begun: { readonly id: string } | undefined;
   #isBroken = false;
 
   constructor(parts: Parts, options: BeginOptions) {
     this.#parts = parts;
     this.#isWrite = options.accessMode !== 'read only';
-    this.#timeoutMs = options.kind === 'migration' ? limits.migrationMsMax : undefined;
-    parts.connection.batchWrites();
-    this.#begun = parts.connection.command(beginSql(options), this.#timeoutMs);
-    this.#begun.catch(() => {});
+    this.#timeoutMs = options.kind?.startsWith('migration') ? limits.migrationMsMax : undefined;
   }
 
-  async locked(): Promise<void> {
-    await this.#begun.catch((error: unknown) => this.#abandon(error));
+  async begin(sql: string): Promise<void> {
+    const begun = this.#parts.connection.command<{ id: string } | undefined>(sql, this.#timeoutMs);
+    this.#begun = await begun.catch((error: unknown) => this.#abandon(error));
   }
 
   async query(statement: Statement): Promise<Result> {
@@ -66,17 +76,15 @@ class PostgresTransaction implements Session {
     try {
       return await server.query(connection, statement, this.#timeoutMs);
     } catch (error) {
-      // If BEGIN failed, this error is only its consequence.
-      const cause = await this.#begun.then(() => error, beginError);
-      const failure = failureOf(cause);
+      const failure = failureOf(error);
       this.#isBroken ||= failure === 'connection' || failure === 'read-only';
-      throw server.translate(cause, { isWrite: this.#isWrite });
+      throw server.translate(error, { isWrite: this.#isWrite });
     }
   }
 
   async commit(): Promise<void> {
     const { server, connection } = this.#parts;
-    const begun = await this.#begun.catch((error: unknown) => this.#abandon(error));
+    const begun = this.#begun;
     if (connection.failure !== undefined) this.#abandon(connection.failure);
     try {
       await connection.command('COMMIT', this.#timeoutMs);

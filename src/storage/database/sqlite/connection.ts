@@ -1,7 +1,8 @@
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
-import type { QueryResult } from 'kysely';
-import type { Statement } from '../engine.ts';
+import type { Result, Statement } from '../engine.ts';
 import { limits } from '../limits.ts';
+import { convertColumn } from '../values/results.ts';
+import { sqliteDecoders } from '../values/types.ts';
 
 interface Prepared {
   readonly statement: StatementSync;
@@ -20,10 +21,10 @@ export class SqliteConnection {
     this.native.exec('PRAGMA temp_store = MEMORY');
   }
 
-  query({ sql, parameters }: Statement): QueryResult<unknown> {
+  query({ sql, parameters }: Statement): Omit<Result, 'server'> {
     const { statement, returnsRows } = this.#prepared.get(sql) ?? this.#prepare(sql);
     const values = parameters as readonly SQLInputValue[];
-    if (returnsRows) return { rows: statement.all(...values) };
+    if (returnsRows) return decode(statement.all(...values), statement);
     return { rows: [], numAffectedRows: BigInt(statement.run(...values).changes) };
   }
 
@@ -49,4 +50,17 @@ export class SqliteConnection {
     this.#prepared.set(sql, prepared);
     return prepared;
   }
+}
+
+/** The columns are read each time, because they change with the schema. */
+function decode(rows: unknown[], statement: StatementSync): Omit<Result, 'server'> {
+  if (rows.length === 0) return { rows };
+  const computed: string[] = [];
+  // Of columns with the same name, a row has the last.
+  for (const [name, type] of new Map(statement.columns().map(({ name, type }) => [name, type]))) {
+    const decoder = type === null ? undefined : sqliteDecoders.get(type);
+    if (decoder !== undefined) convertColumn(rows, name, decoder);
+    else if (type === null) computed.push(name);
+  }
+  return { rows, computed };
 }

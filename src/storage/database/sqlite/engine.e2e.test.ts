@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { idleAcceptance } from '../testing/acceptance.ts';
 import { add, openNotes, removing, textsIn } from '../testing/open.ts';
@@ -16,4 +17,17 @@ it('a write gives up on a lock that stays held', async () => {
   });
   await add(holder, 'c');
   expect(await textsIn(other)).toEqual(['c']);
+});
+
+it('a script survives the garbage collection of a database that it did not close', async () => {
+  const { place } = await removing(newSqlite());
+  const script = `
+    import { openDatabase } from 'holdfast/database';
+    import { nodeHost } from 'holdfast/host/node';
+    const open = () => openDatabase(${JSON.stringify(place)}, { host: nodeHost({ faultsAllowed: false }) });
+    const dropped = new WeakRef(await open());
+    for (let round = 0; round < 10; round++) await new Promise((done) => setTimeout(done, 5)).then(gc);
+    console.log(dropped.deref() === undefined ? 'collected' : 'kept');`;
+  const args = ['--expose-gc', '--input-type=module', '-e', script];
+  expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('collected\n');
 });

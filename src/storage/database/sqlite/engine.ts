@@ -4,15 +4,20 @@ import { basename, dirname } from 'node:path';
 import { after, type Clock, type Timer } from '../../../foundation/host/index.ts';
 import { describeError } from '../../../foundation/std/index.ts';
 import type { BeginOptions, Engine, Result, ServerState, Session, Statement } from '../engine.ts';
-import { DatabaseUnavailable, OutcomeUnknown } from '../errors.ts';
+import { DatabaseUnavailable, ForeignKeysEnforced, OutcomeUnknown } from '../errors.ts';
 import { limits } from '../limits.ts';
+import { operationOf } from '../operation.ts';
 import { inMemory } from '../place.ts';
+import { outlineOf } from '../sql-text.ts';
+import type { Warn } from '../warnings.ts';
+import { ColumnChecks } from './column-checks.ts';
 import { SqliteConnection } from './connection.ts';
+import { Rebuild } from './rebuild.ts';
 import { WriteAheadLog } from './write-ahead-log.ts';
 import { WriteLock } from './write-lock.ts';
 
 /** Opens a file that all instances on this machine may share. */
-export async function openSqlite(file: string, clock: Clock): Promise<Engine> {
+export async function openSqlite(file: string, clock: Clock, warn: Warn): Promise<Engine> {
   if (file !== inMemory) {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     // The file may hold secrets, and SQLite gives its log the same mode. An existing file is not opened
@@ -24,7 +29,7 @@ export async function openSqlite(file: string, clock: Clock): Promise<Engine> {
     }
   }
   const engine = new SqliteEngine(file, clock);
-  await engine.open().catch(async (error: unknown) => {
+  await engine.open(warn).catch(async (error: unknown) => {
     await engine.close();
     throw error;
   });
@@ -34,6 +39,8 @@ export async function openSqlite(file: string, clock: Clock): Promise<Engine> {
 /** Result codes (sqlite.org/rescode.html): busy and locked; read-only, I/O error, full and cannot open. */
 const busyCodes: readonly number[] = [5, 6];
 const storageCodes: readonly number[] = [8, 10, 13, 14];
+
+const needsRebuild = /^(drop table |pragma foreign_keys ?[=(] ?(off|false|no|0|''))/;
 
 const resultCode = (error: unknown): number => ((error as { errcode?: number }).errcode ?? 0) & 0xff;
 
@@ -46,6 +53,7 @@ class SqliteEngine implements Engine {
   readonly #writer: SqliteConnection;
   /** Reads need not wait for an open transaction. A database in memory cannot have a second connection. */
   #reader: SqliteConnection | undefined;
+  #checks: ColumnChecks | undefined;
   #log: WriteAheadLog | undefined;
   #storageError: { readonly error: unknown; readonly untilMs: number } | undefined;
 
@@ -57,10 +65,11 @@ class SqliteEngine implements Engine {
     this.#writer = new SqliteConnection(file);
   }
 
-  async open(): Promise<void> {
+  async open(warn: Warn): Promise<void> {
     // The last pragma reads, which makes SQLite create the log.
     const pragmas = 'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA data_version;';
     await this.#whenFree(() => this.#writer.native.exec(pragmas));
+    this.#checks = await this.#whenFree(() => new ColumnChecks(this.#writer.native, warn));
     if (this.#file === inMemory) return;
     const reader = new SqliteConnection(this.#file);
     this.#reader = reader;
@@ -75,24 +84,26 @@ class SqliteEngine implements Engine {
 
   async run(statement: Statement): Promise<Result> {
     await this.#lock.acquire(this.#clock.nowMs() + limits.busyMs);
-    const result = await this.#query(this.#writer, statement).finally(() => this.#lock.release());
+    const result = await this.#whenFree(() => this.#write(statement)).finally(() => this.#lock.release());
     await this.#flushCommit();
     return result;
   }
 
   async begin({ kind, accessMode }: BeginOptions): Promise<Session> {
-    const [writer, clock] = [this.#writer, this.#clock];
-    const endMs = clock.nowMs() + (kind === 'migration' ? limits.migrationMsMax : limits.busyMs);
+    const writer = this.#writer;
+    const isMigration = kind === 'migration' || kind === 'rebuild';
+    const endMs = this.#clock.nowMs() + (isMigration ? limits.migrationMsMax : limits.busyMs);
     const isReadOnly = accessMode === 'read only';
     await this.#lock.acquire(endMs);
     try {
-      await this.#whenFree(() => writer.exec(isReadOnly ? 'BEGIN' : 'BEGIN IMMEDIATE'), endMs);
+      if (kind === 'rebuild') writer.native.exec('PRAGMA foreign_keys = OFF');
+      await this.#whenFree(() => (isReadOnly ? writer.exec('BEGIN') : this.#beginWrite()), endMs);
+      if (isReadOnly) writer.native.exec('PRAGMA query_only = ON');
+      return this.#session(isReadOnly, kind);
     } catch (error) {
-      this.#lock.release();
+      this.#end(isReadOnly, kind);
       throw error;
     }
-    if (isReadOnly) writer.native.exec('PRAGMA query_only = ON');
-    return this.#session(isReadOnly);
   }
 
   async settled(): Promise<void> {
@@ -116,21 +127,47 @@ class SqliteEngine implements Engine {
     this.#writer.close();
   }
 
+  /** Only under the file's lock is it certain that the column checks match the schema. */
+  #beginWrite(): void {
+    // An attempt that found the file busy may have got as far as BEGIN.
+    if (this.#writer.native.isTransaction) this.#writer.exec('ROLLBACK');
+    this.#writer.exec('BEGIN IMMEDIATE');
+    while (this.#checks?.isCurrent === false) {
+      this.#writer.exec('ROLLBACK');
+      this.#checks.install();
+      this.#writer.exec('BEGIN IMMEDIATE');
+    }
+  }
+
+  #write(statement: Statement): Result {
+    if (/^(ALTER|DROP)$/.test(operationOf(statement.sql).name)) this.#checks?.remove();
+    return { ...this.#writer.query(statement), server: this.#name };
+  }
+
+  /** Rolls back what is not committed, restores the connection's settings, and releases the write lock. */
+  #end(isReadOnly: boolean, kind: BeginOptions['kind']): void {
+    const { native } = this.#writer;
+    try {
+      if (!native.isOpen) return;
+      if (native.isTransaction) this.#writer.exec('ROLLBACK');
+      if (isReadOnly) native.exec('PRAGMA query_only = OFF');
+      if (kind === 'rebuild') native.exec('PRAGMA foreign_keys = ON');
+    } finally {
+      this.#lock.release();
+    }
+  }
+
   /** The caller holds the write lock and has begun a transaction. */
-  #session(isReadOnly: boolean): Session {
-    const [writer, clock] = [this.#writer, this.#clock];
+  #session(isReadOnly: boolean, kind: BeginOptions['kind']): Session {
+    const clock = this.#clock;
+    const rebuild = kind === 'rebuild' ? new Rebuild(this.#writer.native) : undefined;
     let isOpen = true;
     let idleUntilMs = clock.nowMs() + limits.idleInTransactionMsMax;
     const end = (): void => {
       if (!isOpen) return;
       isOpen = false;
       timer.cancel();
-      try {
-        if (writer.native.isOpen && writer.native.isTransaction) writer.exec('ROLLBACK');
-        if (writer.native.isOpen && isReadOnly) writer.native.exec('PRAGMA query_only = OFF');
-      } finally {
-        this.#lock.release();
-      }
+      this.#end(isReadOnly, kind);
     };
     const watch = (): Timer =>
       clock.setTimer(idleUntilMs - clock.nowMs(), () => {
@@ -139,8 +176,11 @@ class SqliteEngine implements Engine {
       });
     let timer = watch();
     const query = async (statement: Statement): Promise<Result> => {
+      if (kind === 'migration' && needsRebuild.test(outlineOf(statement.sql)))
+        throw new ForeignKeysEnforced();
       try {
-        if (isOpen) return { ...writer.query(statement), server: this.#name };
+        if (isOpen && statement.sql === 'COMMIT') rebuild?.finish();
+        if (isOpen) return this.#write(statement);
       } catch (error) {
         throw isReadOnly ? error : this.#translate(error);
       } finally {

@@ -1,6 +1,9 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 
+/** Node ends the process if it collects an open `FileHandle`, so a dropped database closes its own. */
+const dropped = new FinalizationRegistry<FileHandle>((file) => void file.close().catch(() => {}));
+
 /**
  * Flushes the commits of a SQLite file, with one fsync for all that are waiting (group commit). With
  * `synchronous = FULL` SQLite would flush while it holds the write lock, and an instance that hangs at that
@@ -18,6 +21,7 @@ export class WriteAheadLog {
   /** `reader` must be a connection that never writes. */
   constructor(reader: DatabaseSync, file: FileHandle) {
     this.#file = file;
+    dropped.register(this, file);
     this.#version = reader.prepare('PRAGMA data_version');
     this.#checkpoint = reader.prepare('PRAGMA wal_checkpoint');
   }

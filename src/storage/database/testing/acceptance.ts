@@ -1,6 +1,8 @@
 import { CamelCasePlugin } from 'kysely';
 import { describe, expect, it } from 'vitest';
+import { describeError } from '../../../foundation/std/index.ts';
 import { type Migrations, sql, type Transaction } from '../index.ts';
+import { migrationsAcceptance } from './migrations-acceptance.ts';
 import { add, migrations, openNotes, removing, type Tables, textsIn } from './open.ts';
 import type { TestPlace } from './place.ts';
 
@@ -31,9 +33,22 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
       await expect(sql`BEGIN`.execute(db)).rejects.toThrow('use transaction()');
       await expect(add(db.replica() as never, 'a')).rejects.toThrow('only reads');
       expect(() => db.replica({ stalenessMsMax: Number.NaN })).toThrow('0 or more');
+      expect(() => db.connection()).toThrow('cannot be reserved');
+      await expect(db.selectFrom('notes').selectAll().stream().next()).rejects.toThrow(
+        'cannot be streamed',
+      );
       await sql`VACUUM`.execute(db);
       await db.destroy();
       await expect(textsIn(db)).rejects.toThrow();
+    });
+
+    it('are named by their errors, without their parameters', async () => {
+      const db = await open();
+      await add(db, 'secret');
+      const error = await add(db, 'secret').catch((thrown: unknown) => thrown);
+      expect(describeError(error)).toMatch(/unique.*in the statement insert into "notes"/i);
+      expect(describeError(error)).not.toContain('secret');
+      expect(error).toHaveProperty('code');
     });
 
     it('pass through plugins', async () => {
@@ -44,7 +59,9 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
   });
 
   describe(`${name}: transactions`, () => transactions(place));
+  describe(`${name}: isolation`, () => isolation(place));
   describe(`${name}: migrations`, () => migrating(place));
+  describe(`${name}: migration history`, () => migrationsAcceptance(place));
 }
 
 type NewPlace = () => Promise<TestPlace['place']>;
@@ -101,6 +118,32 @@ function transactions(place: NewPlace): void {
   });
 }
 
+function isolation(place: NewPlace): void {
+  it.each(['snapshot', 'read uncommitted', 'repeatable read'] as const)(
+    'a rejected transaction at the level %s leaves nothing behind',
+    async (level) => {
+      const db = await openNotes(await place());
+      const work = (tx: Transaction<Tables>) =>
+        add(tx, 'a').then(() => Promise.reject(new Error('given up')));
+      await expect(db.transaction().setIsolationLevel(level).execute(work)).rejects.toThrow('given up');
+      expect(await textsIn(db)).toEqual([]);
+    },
+  );
+
+  it('exclusive transactions see their predecessors, so they never overlap or repeat', async () => {
+    const shared = await place();
+    const instances = [await openNotes(shared), await openNotes(shared)];
+    const seen: number[] = [];
+    const append = async (tx: Transaction<Tables>) => {
+      const { length } = await textsIn(tx);
+      seen.push(length);
+      await add(tx, `${length}`);
+    };
+    await Promise.all([...instances, ...instances, ...instances].map((db) => db.exclusively(append)));
+    expect(seen).toEqual([0, 1, 2, 3, 4, 5]);
+  });
+}
+
 function migrating(place: NewPlace): void {
   const later: Migrations<Tables> = [
     ...migrations,
@@ -117,17 +160,17 @@ function migrating(place: NewPlace): void {
     const [older] = await startAll(migrations);
     await startAll(later);
     expect(await textsIn(older as NonNullable<typeof older>)).toEqual(['a', 'b']);
-    await expect(openNotes(shared)).rejects.toThrow('has version 3, and this program knows 1');
+    expect(await textsIn(await openNotes(shared))).toEqual(['a', 'b']);
   });
 
-  it('change nothing if one fails, and have a version for each owner', async () => {
+  it('roll back only the one that fails, and have a version for each owner', async () => {
     const db = await openNotes(await place());
-    const failing = db.migrate('test', [...later, 'CREATE TABEL x']);
+    const failing = db.migrate('test', [...later, ['DELETE FROM notes', 'CREATE TABEL x']]);
     await expect(failing).rejects.toThrow(/^Migration 4 of test failed.*syntax error/);
     await db.migrate('library', ['CREATE TABLE a (id {id})', 'CREATE TABLE b (id {id})']);
-    expect(await textsIn(db)).toEqual([]);
+    expect(await textsIn(db)).toEqual(['a', 'b']);
     expect(await Promise.all(['test', 'library', 'none'].map((each) => db.schemaVersion(each)))).toEqual([
-      1, 2, 0,
+      3, 2, 0,
     ]);
   });
 }

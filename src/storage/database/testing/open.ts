@@ -1,11 +1,14 @@
 import { onTestFinished } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
 import {
+  type AnyTables,
   type Database,
   type DatabasePlace,
   type Generated,
   type Migrations,
   openDatabase,
+  sql,
 } from '../index.ts';
 import type { OpenOptions } from '../open.ts';
 
@@ -28,6 +31,23 @@ export async function openNotes(
   onTestFinished(() => database.destroy());
   return database;
 }
+
+/** Opens a database with these migrations, and collects its warnings. */
+export async function openWith(
+  place: DatabasePlace,
+  list: Migrations,
+  options: Partial<OpenOptions<AnyTables>> = {},
+): Promise<Database<AnyTables> & { readonly warnings: readonly string[] }> {
+  const warnings: string[] = [];
+  const log = { info() {}, warn: (text: string) => warnings.push(text) } as unknown as Logger;
+  const schema = { owner: 'test', migrations: list };
+  const database = await openDatabase(place, { host, log, schema, ...options });
+  onTestFinished(() => database.destroy());
+  return Object.assign(database, { warnings });
+}
+
+export const rowsOf = async (db: Database<AnyTables>, text: string): Promise<readonly unknown[]> =>
+  (await sql.raw(text).execute(db)).rows;
 
 /** Removes a test's resource when the test ends. */
 export async function removing<T extends { remove(): Promise<void> }>(made: Promise<T>): Promise<T> {

@@ -1,0 +1,104 @@
+import { type Kysely, sql } from 'kysely';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Engine } from '../engine.ts';
+import type { AnyTables, Step } from './list.ts';
+
+type Db = Kysely<AnyTables>;
+
+interface Applied {
+  readonly version: number;
+  readonly checksum: string;
+  readonly breaking: number;
+}
+
+/** What a database records about the migrations of one owner. */
+export interface History {
+  /** From `schema_versions`, which every release reads and writes. */
+  readonly version: number;
+  /** From `holdfast_migrations`. It lacks the migrations that a release without checksums has applied. */
+  readonly applied: readonly Applied[];
+}
+
+async function hasTable(db: Db, system: Engine['system'], name: string): Promise<boolean> {
+  const select =
+    system === 'sqlite'
+      ? sql`SELECT 1 FROM sqlite_master WHERE name = ${name}`
+      : sql`SELECT 1 WHERE to_regclass(${name}) IS NOT NULL`;
+  return (await select.execute(db)).rows.length > 0;
+}
+
+/** `prefix` is a schema name and a dot, to look outside the search path. */
+export async function readHistory(
+  db: Db,
+  system: Engine['system'],
+  owner: string,
+  prefix = '',
+): Promise<History> {
+  const rowsOf = async (table: string) => {
+    if (!(await hasTable(db, system, prefix + table))) return [];
+    return db
+      .selectFrom(prefix + table)
+      .selectAll()
+      .where('service', '=', owner)
+      .execute();
+  };
+  const version: number = (await rowsOf('schema_versions'))[0]?.version ?? 0;
+  const applied = version === 0 ? [] : ((await rowsOf('holdfast_migrations')) as Applied[]);
+  return { version, applied: applied.filter((each) => each.version <= version).sort(byVersion) };
+}
+
+const byVersion = (a: Applied, b: Applied): number => a.version - b.version;
+
+/** Throws `failed_precondition` if a program with these migrations must not use the database. */
+export function checkHistory(owner: string, { version, applied }: History, steps: readonly Step[]): void {
+  for (const { version: number, checksum, breaking } of applied) {
+    const step = steps[number - 1];
+    if (step === undefined && breaking) {
+      throw refusal(
+        `The database of ${owner} has version ${version}, and this program knows ${steps.length}. ` +
+          `Migration ${number} is breaking: run the newer program, or restore the database from a backup.`,
+      );
+    }
+    if (step === undefined || step.checksum === checksum || step.replaces?.includes(checksum)) continue;
+    const moved = steps.find((each) => each.checksum === checksum && checksum !== 'function');
+    throw refusal(
+      moved === undefined
+        ? `Migration ${number} of ${owner} was edited after it was applied: restore it and append a ` +
+            `new one. If both texts have the same effect, write it as { up, replaces: ['${checksum}'] }.`
+        : `The migrations of ${owner} were reordered: the database applied as migration ${number} what is ` +
+            `now migration ${moved.version}. Move it back, and append the others after it.`,
+    );
+  }
+}
+
+const refusal = (text: string): HoldfastError => new HoldfastError('failed_precondition', text);
+
+/** Returns the applied migrations whose record is missing, or lacks a `breaking` that was added later. */
+export function unrecorded({ version, applied }: History, steps: readonly Step[]): readonly Step[] {
+  const records = new Map(applied.map((each) => [each.version, each]));
+  return steps.slice(0, version).filter((step) => {
+    const record = records.get(step.version);
+    return record === undefined || (step.breaking === true && !record.breaking);
+  });
+}
+
+/** The transaction must hold the migration lock. */
+export async function record(
+  tx: Db,
+  owner: string,
+  steps: readonly Step[],
+  version: number,
+): Promise<void> {
+  await sql`CREATE TABLE IF NOT EXISTS schema_versions (service TEXT PRIMARY KEY, version INTEGER)`.execute(
+    tx,
+  );
+  await sql`CREATE TABLE IF NOT EXISTS holdfast_migrations (service TEXT NOT NULL, version INTEGER NOT NULL,
+    checksum TEXT NOT NULL, breaking INTEGER NOT NULL, PRIMARY KEY (service, version))`.execute(tx);
+  const rows = steps.map(
+    (step) => sql`(${owner}, ${step.version}, ${step.checksum}, ${step.breaking ? 1 : 0})`,
+  );
+  await sql`INSERT INTO holdfast_migrations VALUES ${sql.join(rows)} ON CONFLICT (service, version)
+    DO UPDATE SET checksum = excluded.checksum, breaking = excluded.breaking`.execute(tx);
+  await sql`INSERT INTO schema_versions (service, version) VALUES (${owner}, ${version})
+    ON CONFLICT (service) DO UPDATE SET version = excluded.version`.execute(tx);
+}

@@ -1,0 +1,73 @@
+import { createHash } from 'node:crypto';
+import type { Transaction } from 'kysely';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { tokensOf } from '../sql-text.ts';
+
+/** The table types of a database whose tables are not declared: any name is accepted. */
+// biome-ignore lint/suspicious/noExplicitAny: Kysely's own way to switch off the checks of names
+export type AnyTables = any;
+
+type Change = string | readonly string[] | ((tx: Transaction<AnyTables>) => Promise<unknown>);
+
+/** A migration with options. */
+export interface MigrationOptions {
+  readonly up: Change;
+  /** Programs whose list ends before this migration refuse to start once it has been applied. */
+  readonly breaking?: boolean | undefined;
+  /** With `false` the SQL runs outside a transaction, and must be safe to repeat after a failure. */
+  readonly transaction?: boolean | undefined;
+  /** Checksums of earlier texts of this migration, which databases may have applied instead. */
+  readonly replaces?: readonly string[] | undefined;
+}
+
+/**
+ * One version of a schema: SQL statements, a function, or either with options. In SQL, `{id}` stands for an
+ * integer primary key whose values are generated and never reused; `{timestamp}`, `{date}`, `{boolean}`,
+ * `{json}` and `{bytes}` for column types that behave alike on both databases; and `{now}` for the time.
+ */
+export type Migration = Change | MigrationOptions;
+
+declare const tables: unique symbol;
+
+/**
+ * All migrations in order; `Tables` describes the schema after the last. A released migration never changes,
+ * and a new one only adds, so that running instances of the previous release keep working.
+ */
+export type Migrations<Tables = AnyTables> = readonly Migration[] & { readonly [tables]?: Tables };
+
+export interface Step extends MigrationOptions {
+  /** The schema version after this migration. */
+  readonly version: number;
+  /** Stored in databases, so its computation must not change. */
+  readonly checksum: string;
+}
+
+/** Throws `invalid_argument` for an entry that is not a migration. */
+export function stepsOf(owner: string, migrations: Migrations): readonly Step[] {
+  return Array.from(migrations, (migration, index) => {
+    const hasOptions = typeof migration === 'object' && migration !== null && !Array.isArray(migration);
+    const options = (hasOptions ? migration : { up: migration }) as MigrationOptions;
+    const problem = problemOf(options);
+    if (problem !== undefined) {
+      throw new HoldfastError('invalid_argument', `Migration ${index + 1} of ${owner} ${problem}.`);
+    }
+    return { ...options, version: index + 1, checksum: checksumOf(options.up) };
+  });
+}
+
+function problemOf({ up, breaking, transaction, replaces, ...rest }: MigrationOptions): string | undefined {
+  const [unknown] = Object.keys(rest);
+  if (unknown !== undefined)
+    return `has the unknown option ${unknown}: use up, breaking, transaction or replaces`;
+  if (typeof up === 'function')
+    return transaction === false ? 'must be SQL to run without a transaction' : undefined;
+  const isSql = [up].flat().every((text) => typeof text === 'string');
+  return isSql ? undefined : 'must be a statement, a list of statements or a function';
+}
+
+/** The text of a function depends on the compiler, so it is not compared. */
+function checksumOf(up: Change): string {
+  if (typeof up === 'function') return 'function';
+  const tokens = JSON.stringify([up].flat().map(tokensOf));
+  return createHash('sha256').update(tokens).digest('hex').slice(0, 16);
+}

@@ -1,0 +1,77 @@
+import { copyFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { sql } from '../index.ts';
+import { expectAdoption } from '../testing/migrations-acceptance.ts';
+import { openWith, removing, rowsOf } from '../testing/open.ts';
+import { newSqlite } from '../testing/place.ts';
+
+const first = [
+  'CREATE TABLE users (id {id}, name TEXT NOT NULL)',
+  'CREATE TABLE orders (owner BIGINT REFERENCES users (id) ON DELETE CASCADE)',
+  "INSERT INTO users (name) VALUES ('ada'), ('bob'), ('eve')",
+  'INSERT INTO orders VALUES (1), (2), (3)',
+  'DELETE FROM users WHERE id = 3',
+];
+
+const rebuild = (where = 'true') => [
+  'CREATE TABLE copy (id {id}, name TEXT)',
+  `INSERT INTO copy SELECT * FROM users WHERE ${where}`,
+  'DROP TABLE users',
+  'ALTER TABLE copy RENAME TO users',
+];
+
+it.each([
+  ['with the pragma', ['PRAGMA foreign_keys = OFF', ...rebuild(), 'PRAGMA foreign_keys = ON']],
+  ['without the pragma', rebuild()],
+  [
+    'in a function',
+    async (tx) => {
+      for (const text of rebuild())
+        await sql.raw(text.replace('{id}', 'INTEGER PRIMARY KEY AUTOINCREMENT')).execute(tx);
+    },
+  ],
+])('rebuilding a table %s keeps the rows that refer to it, and reuses no id', async (_, migration) => {
+  const db = await openWith({ file: ':memory:' }, [first, migration]);
+  expect(await rowsOf(db, 'SELECT * FROM orders')).toEqual([{ owner: 1 }, { owner: 2 }]);
+  expect(await rowsOf(db, 'INSERT INTO users (name) VALUES (NULL) RETURNING id')).toEqual([{ id: 4 }]);
+  await expect(rowsOf(db, 'INSERT INTO orders VALUES (9)')).rejects.toThrow('FOREIGN KEY');
+});
+
+it.each([[rebuild('id = 1')], [['DROP TABLE users']]])(
+  'a migration that leaves orphans is rolled back: %j',
+  async (up) => {
+    const db = await openWith({ file: ':memory:' }, [first]);
+    await expect(db.migrate('test', [first, up])).rejects.toThrow(
+      'rows of orders that refer to missing rows',
+    );
+    expect(await rowsOf(db, 'SELECT count(*) AS n FROM users JOIN orders ON owner = id')).toEqual([
+      { n: 2 },
+    ]);
+    await expect(rowsOf(db, 'INSERT INTO orders VALUES (9)')).rejects.toThrow('FOREIGN KEY');
+  },
+);
+
+it('an instance keeps writing while another drops a column, rebuilds a table and adds a column', async () => {
+  const { place } = await removing(newSqlite());
+  const old = await openWith(place, [first]);
+  const list = [first];
+  for (const migration of [
+    ['ALTER TABLE users DROP COLUMN name'],
+    ['ALTER TABLE users ADD name TEXT'],
+    rebuild(),
+    ['ALTER TABLE users ADD is_new {boolean} DEFAULT TRUE'],
+  ]) {
+    await rowsOf(old, 'UPDATE users SET id = id');
+    await rowsOf(old, 'SELECT * FROM users');
+    list.push(migration);
+    await openWith(place, list);
+  }
+  await expect(rowsOf(old, 'UPDATE users SET is_new = 2')).rejects.toThrow('takes a boolean');
+  expect(await rowsOf(old, 'SELECT * FROM users')).toContainEqual({ id: 1, name: null, is_new: true });
+});
+
+it('a SQLite file of release 0b06e541 is adopted, and its columns keep their meaning', async () => {
+  const { place } = await removing(newSqlite());
+  copyFileSync(new URL('testdata/0b06e541.sqlite', import.meta.url), place.file);
+  await expectAdoption(place, { is_sale: 1, note: '{"a":1}' });
+});

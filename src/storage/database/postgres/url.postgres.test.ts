@@ -1,0 +1,61 @@
+import { execFileSync } from 'node:child_process';
+import { chownSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { openWith, removing, rowsOf } from '../testing/open.ts';
+import { newPostgres, PostgresCluster } from '../testing/postgres/index.ts';
+
+it('the tables are in the schema that the URL names, which is created if necessary', async () => {
+  const { url } = (await removing(newPostgres())).place;
+  const list = ['CREATE TABLE notes (body {json})'];
+  for (const schema of ['public', 'Staging']) {
+    const db = await openWith({ url: `${url}?schema=${schema}&pool_timeout=1` }, list);
+    await db.insertInto('notes').values({ body: schema }).execute();
+    expect(await rowsOf(db, `SELECT * FROM "${schema}".notes`)).toEqual([{ body: schema }]);
+    expect(db.warnings).toEqual([expect.stringContaining('pool_timeout is not supported')]);
+  }
+});
+
+it.each([
+  ['', {}, 10],
+  ['', { poolSize: 3 }, 3],
+  ['?connection_limit=2', { poolSize: 3 }, 2],
+])('the URL %j with the options %j pools %i connections', async (query, options, size) => {
+  const { url } = (await removing(newPostgres())).place;
+  const db = await openWith({ url: url + query }, [], options);
+  await Promise.all(Array.from({ length: 12 }, () => rowsOf(db, 'SELECT pg_sleep(0.02)')));
+  const select = `SELECT count(*) FROM pg_stat_activity
+    WHERE datname = current_database() AND backend_type = 'client backend'`;
+  expect(await rowsOf(db, select)).toEqual([{ count: size + 1 }]);
+});
+
+it('TLS is used where it is demanded, and a failed verification says what to add', async () => {
+  const { primary } = await removing(PostgresCluster.start({ replicas: 0 }));
+  const open = (query) => openWith({ url: `${primary.url}?${query}` }, []);
+  await expect(open('sslmode=prefer')).rejects.toThrow('set sslmode=disable');
+  const [key, certificate] = ['server.key', 'server.crt'].map((name) => join(primary.folder, name));
+  const request = 'req -x509 -nodes -subj /CN=provider -newkey ec -pkeyopt ec_paramgen_curve:P-256'.split(
+    ' ',
+  );
+  execFileSync('openssl', [...request, '-keyout', key, '-out', certificate], { stdio: 'ignore' });
+  const { uid, gid } = statSync(primary.folder);
+  chownSync(key, uid, gid);
+  await primary.ask('ALTER SYSTEM SET ssl = on');
+  writeFileSync(join(primary.folder, 'pg_hba.conf'), 'hostssl all all 127.0.0.1/32 trust\n');
+  await primary.stop();
+  await primary.start();
+
+  for (const mode of ['prefer', 'require', 'verify-full']) {
+    await expect(open(`sslmode=${mode}`)).rejects.toThrow(/sslrootcert=.*sslmode=no-verify/);
+  }
+  await expect(open('sslmode=disable')).rejects.toThrow('no encryption');
+  await expect(open(`sslrootcert=${certificate}`)).rejects.toThrow('sslmode=verify-ca&uselibpqcompat=true');
+  for (const query of [
+    '',
+    'sslmode=no-verify',
+    `sslrootcert=${certificate}&sslmode=verify-ca&uselibpqcompat=true`,
+  ]) {
+    const select = 'SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()';
+    expect(await rowsOf(await open(query), select)).toEqual([{ ssl: true }]);
+  }
+}, 40_000);

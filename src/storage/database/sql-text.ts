@@ -1,0 +1,41 @@
+const comment = /--[^\n]*|\/\*[\s\S]*?\*\//;
+const literal = /\b[eE]'(?:[^'\\]|\\.|'')*'|'[^']*(?:''[^']*)*'|\$([A-Za-z_]\w*)?\$[\s\S]*?\$\1\$/;
+const identifier = /"(?:[^"]|"")*"/;
+const quoted = new RegExp(`${comment.source}|${literal.source}|${identifier.source}`, 'g');
+const token = new RegExp(`${quoted.source}|\\w+|\\S`, 'g');
+
+const isComment = (text: string): boolean => text.startsWith('--') || text.startsWith('/*');
+
+/** Rewrites the code of a statement and its comments and quoted parts separately. */
+export function mapSql(
+  sql: string,
+  onCode: (code: string) => string,
+  onQuoted: (text: string) => string = (text) => text,
+): string {
+  let [result, start] = ['', 0];
+  for (const { 0: text, index } of sql.matchAll(quoted)) {
+    result += onCode(sql.slice(start, index)) + onQuoted(text);
+    start = index + text.length;
+  }
+  return result + onCode(sql.slice(start));
+}
+
+/** Returns the statement for matching: in lower case, without comments, quotes or the text of strings. */
+export function outlineOf(sql: string): string {
+  const onQuoted = (text: string): string => {
+    if (isComment(text)) return ' ';
+    return text.startsWith('"') ? text.slice(1, -1).replaceAll(/\W/g, '_') : "''";
+  };
+  return mapSql(sql, (code) => code, onQuoted)
+    .toLowerCase()
+    .replaceAll(/\s+/g, ' ')
+    .trim();
+}
+
+/** Splits a statement into words, symbols and quoted parts. Layout and comments do not affect the result. */
+export function tokensOf(sql: string): readonly string[] {
+  const tokens = (sql.replaceAll('\r\n', '\n').match(token) ?? []).filter((text) => !isComment(text));
+  return tokens.at(-1) === ';' ? tokens.slice(0, -1) : tokens;
+}
+
+export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;

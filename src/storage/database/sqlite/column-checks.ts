@@ -1,0 +1,137 @@
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
+import { quoteIdentifier } from '../sql-text.ts';
+import { type Column, sqliteColumnsSql } from '../values/catalog.ts';
+import { placeholders } from '../values/types.ts';
+import type { Warn } from '../warnings.ts';
+
+/** A condition on the stored value `$`, and what the column holds. */
+type Rule = readonly [condition: string, expected: string];
+
+/** A value that breaks one of these is refused. */
+const portableRules: Readonly<Record<string, Rule>> = {
+  [placeholders.timestamp.sqlite]: [
+    "$ IS strftime('%Y-%m-%dT%H:%M:%fZ', $, '+0 days')",
+    'a Date, or {now} as its default',
+  ],
+  [placeholders.date.sqlite]: ["$ IS date($, '+0 days') AND $ >= '0001'", 'a day as YYYY-MM-DD'],
+  [placeholders.boolean.sqlite]: ['$ IN (0, 1)', 'a boolean'],
+  [placeholders.json.sqlite]: ['json_valid($)', 'JSON'],
+  [placeholders.bytes.sqlite]: ["typeof($) = 'blob'", 'a Uint8Array'],
+};
+
+const integerOf = (bits: number): Rule => [
+  `typeof($) = 'integer' AND $ BETWEEN ${-(2 ** (bits - 1))} AND ${2 ** (bits - 1) - 1}`,
+  `integers of ${bits} bits (BIGINT has 64)`,
+];
+
+/** What PostgreSQL would enforce. Existing tables may hold such values, so they only cause a warning. */
+function ordinaryRule({ type, isGenerated }: Column): Rule | undefined {
+  if (isGenerated) return undefined;
+  if (/^(integer|int|int4)$/.test(type)) return integerOf(32);
+  if (/^(smallint|int2)$/.test(type)) return integerOf(16);
+  if (/^(bigint|int8)$/.test(type)) return ["typeof($) = 'integer'", 'integers'];
+  if (/^(double precision|float8?)$/.test(type)) return ["typeof($) IN ('real', 'integer')", 'numbers'];
+  if (type === 'text') return ["typeof($) = 'text'", 'text'];
+  const length = /^(?:varchar|character varying) ?\( ?(\d+) ?\)$/.exec(type)?.[1];
+  return length === undefined ? undefined : [`length($) <= ${length}`, `up to ${length} characters`];
+}
+
+/** Types whose values are read differently from PostgreSQL, and what to declare instead. */
+const replacements: readonly (readonly [RegExp, string])[] = [
+  [/^(timestamp|datetime)/, '{timestamp}'],
+  [/^bool/, '{boolean}'],
+  [/^json/, '{json}'],
+  [/^(blob|bytea)$/, '{bytes}'],
+  [/^(numeric|decimal|money)/, 'BIGINT in the smallest unit'],
+  [/^(real|float4)$/, 'DOUBLE PRECISION'],
+  [/^(small|big)?serial$/, '{id}'],
+  [/^(char|character) ?(\(|$)|^(uuid|time|interval|)$|\[\]$/, 'TEXT'],
+];
+
+const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+
+/**
+ * Checks written values against their columns, since SQLite stores anything anywhere. The checks are
+ * temporary triggers: they see raw SQL and computed values too, and they leave the file as it is.
+ */
+export class ColumnChecks {
+  readonly #native: DatabaseSync;
+  readonly #warn: Warn;
+  readonly #schemaVersion: StatementSync;
+  #installedVersion: unknown;
+
+  constructor(native: DatabaseSync, warn: Warn) {
+    this.#native = native;
+    this.#warn = warn;
+    this.#schemaVersion = native.prepare('PRAGMA schema_version');
+    native.function('holdfast_warn', (text) => {
+      warn(String(text));
+      return null;
+    });
+  }
+
+  /** Any process may have changed the schema. */
+  get isCurrent(): boolean {
+    return this.#schemaVersion.all()[0]?.schema_version === this.#installedVersion;
+  }
+
+  /** Must be called outside a transaction, whose rollback would remove the triggers. */
+  install(): void {
+    this.remove();
+    const version = this.#schemaVersion.all()[0]?.schema_version;
+    const columns = this.#native.prepare(sqliteColumnsSql).all() as unknown as Column[];
+    for (const [table, own] of Map.groupBy(columns, (column) => column.table)) {
+      if (table === 'schema_versions') continue;
+      for (const event of ['INSERT', 'UPDATE']) {
+        const checks = own.flatMap((column) => checksOf(column, event));
+        if (checks.length === 0) continue;
+        // The name includes the version, because a trigger whose table another process dropped lingers.
+        const name = quoteIdentifier(`holdfast_${event}_${table}_${version}`);
+        this.#native.exec(`CREATE TEMP TRIGGER IF NOT EXISTS ${name} AFTER ${event}
+          ON main.${quoteIdentifier(table)} BEGIN ${checks.join(' ')} END`);
+      }
+    }
+    for (const { table, name, type } of columns) {
+      const instead = replacements.find(([pattern]) => pattern.test(type))?.[1];
+      if (instead === undefined) continue;
+      const declared = type.toUpperCase() || 'untyped';
+      this.#warn(
+        `${table}.${name} is ${declared}, which behaves differently on PostgreSQL: use ${instead}.`,
+      );
+    }
+    this.#installedVersion = version;
+  }
+
+  /** A trigger would prevent dropping a column that it names. */
+  remove(): void {
+    this.#installedVersion = undefined;
+    const select = "SELECT name FROM sqlite_temp_master WHERE type = 'trigger' AND name GLOB 'holdfast_*'";
+    for (const { name } of this.#native.prepare(select).all()) {
+      this.#native.exec(`DROP TRIGGER IF EXISTS temp.${quoteIdentifier(String(name))}`);
+    }
+  }
+}
+
+function* checksFor(column: Column, value: string, isChanged: string): Iterable<string> {
+  const name = `${column.table}.${column.name}`;
+  const warning = (text: string): string => `holdfast_warn(${literal(text)})`;
+  if (column.isKey && !column.isGenerated) {
+    yield `SELECT ${warning(`${name} is a key, for which PostgreSQL refuses NULL.`)} WHERE ${value} IS NULL;`;
+  }
+  const portable = portableRules[column.type];
+  const rule =
+    portable ?? (column.type === 'date' ? portableRules[placeholders.date.sqlite] : ordinaryRule(column));
+  if (rule === undefined) return;
+  const action = portable
+    ? `RAISE(ABORT, ${literal(`${name} takes ${rule[1]}.`)})`
+    : warning(`${name} was given a value that PostgreSQL refuses or changes: it takes ${rule[1]} there.`);
+  const condition = rule[0].replaceAll('$', () => value);
+  yield `SELECT ${action} WHERE ${value} IS NOT NULL ${isChanged} AND NOT (${condition});`;
+}
+
+function checksOf(column: Column, event: string): readonly string[] {
+  const name = quoteIdentifier(column.name);
+  return [
+    ...checksFor(column, `NEW.${name}`, event === 'UPDATE' ? `AND NEW.${name} IS NOT OLD.${name}` : ''),
+  ];
+}

@@ -1,0 +1,58 @@
+import type { Engine, Result, Statement } from '../engine.ts';
+
+export interface Column {
+  readonly table: string;
+  readonly name: string;
+  /** The declared type, in lower case. */
+  readonly type: string;
+  /** The remaining fields are known on SQLite only. */
+  readonly fallback?: string | null;
+  readonly isNullable?: number;
+  readonly isKey?: number;
+  readonly isGenerated?: number;
+}
+
+export const sqliteColumnsSql = `SELECT t.name AS "table", c.name, lower(c.type) AS type,
+    c.dflt_value AS fallback, NOT c."notnull" AND NOT c.pk AS "isNullable", c.pk > 0 AS "isKey",
+    c.pk AND t.sql LIKE '%AUTOINCREMENT%' AS "isGenerated"
+  FROM sqlite_master t, pragma_table_info(t.name) c
+  WHERE t.type = 'table' AND t.rootpage > 0 AND t.name NOT GLOB 'sqlite_*' AND t.name NOT GLOB 'holdfast_*'
+    AND t.name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')`;
+
+/** PostgreSQL converts most values itself. A table on the search path is listed under both of its names. */
+const postgresColumnsSql = `SELECT "table", attname AS name,
+    CASE WHEN t.typbasetype = 'numeric'::regtype THEN 'numeric' ELSE t.typname END AS type
+  FROM pg_attribute JOIN pg_type t ON t.oid = atttypid JOIN pg_class c ON c.oid = attrelid
+    JOIN pg_namespace n ON n.oid = relnamespace,
+    unnest(ARRAY[nspname || '.' || relname, CASE WHEN pg_table_is_visible(c.oid) THEN relname END]) "table"
+  WHERE (t.typname IN ('holdfast_json', 'json', 'jsonb', 'numeric') OR t.typbasetype = 'numeric'::regtype)
+    AND relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname <> 'pg_catalog' AND "table" IS NOT NULL`;
+
+/** The columns of a database, as of its opening, its last migration, or the last DDL of this instance. */
+export class Catalog {
+  /** By table name in lower case. The map is replaced, never changed. */
+  tables: ReadonlyMap<string, readonly Column[]> = new Map();
+  readonly #sql: string;
+
+  constructor(system: Engine['system']) {
+    this.#sql = system === 'sqlite' ? sqliteColumnsSql : postgresColumnsSql;
+  }
+
+  async load(query: (statement: Statement) => Promise<Result>): Promise<void> {
+    const { rows } = await query({ sql: this.#sql, parameters: [] });
+    this.tables = Map.groupBy(rows as Column[], ({ table }) => table.toLowerCase());
+  }
+
+  column(table: string, name: string): Column | undefined {
+    const wanted = name.toLowerCase();
+    return this.tables.get(table.toLowerCase())?.find((column) => column.name.toLowerCase() === wanted);
+  }
+
+  /** Returns the columns that a statement names together with their table. */
+  namedIn(outline: string): readonly Column[] {
+    const words = new Set(outline.match(/\w+/g));
+    return [...words, ...(outline.match(/\w+\.\w+/g) ?? [])]
+      .flatMap((word) => this.tables.get(word) ?? [])
+      .filter(({ name }) => words.has(name.toLowerCase().replaceAll(/\W/g, '_')));
+  }
+}

@@ -1,0 +1,128 @@
+import { isDate } from 'node:util/types';
+import {
+  AliasNode,
+  type BinaryOperationNode,
+  ColumnNode,
+  type ColumnUpdateNode,
+  DefaultInsertValueNode,
+  type DefaultQueryCompiler,
+  InsertQueryNode,
+  MergeQueryNode,
+  type OperationNode,
+  OperatorNode,
+  PostgresQueryCompiler,
+  PrimitiveValueListNode,
+  type QueryCompiler,
+  RawNode,
+  ReferenceNode,
+  SqliteQueryCompiler,
+  TableNode,
+  UpdateQueryNode,
+  ValueListNode,
+  ValueNode,
+  type ValuesNode,
+} from 'kysely';
+import type { Engine } from '../engine.ts';
+import type { Warn } from '../warnings.ts';
+import type { Catalog, Column } from './catalog.ts';
+import { jsonText } from './parameters.ts';
+import { placeholders } from './types.ts';
+
+/** Extends Kysely's compiler where the same query would mean different things on the two databases. */
+function portable(Base: new () => DefaultQueryCompiler, system: Engine['system']) {
+  return class extends Base {
+    readonly #catalog: Catalog;
+    readonly #warn: Warn;
+
+    constructor(catalog: Catalog, warn: Warn) {
+      super();
+      this.#catalog = catalog;
+      this.#warn = warn;
+    }
+
+    protected override visitBinaryOperation(node: BinaryOperationNode): void {
+      const { operator, rightOperand: list } = node;
+      const isEmpty =
+        (PrimitiveValueListNode.is(list) || ValueListNode.is(list)) && list.values.length === 0;
+      const name = isEmpty && OperatorNode.is(operator) ? operator.operator : undefined;
+      if (name === 'in' || name === 'not in') this.append(name === 'in' ? 'false' : 'true');
+      else super.visitBinaryOperation(node);
+    }
+
+    protected override visitValues(node: ValuesNode): void {
+      const [insert, table] = [this.nodeStack.findLast(InsertQueryNode.is), targetOf(this.nodeStack)];
+      const columns = insert?.columns?.map(({ column }) => this.#catalog.column(table, column.name));
+      if (columns?.some(Boolean) !== true) return void super.visitValues(node);
+      const values = node.values.map((row) => {
+        const cells = PrimitiveValueListNode.is(row) ? row.values.map(ValueNode.create) : row.values;
+        return ValueListNode.create(cells.map((cell, index) => this.#assigned(cell, columns[index])));
+      });
+      super.visitValues({ ...node, values });
+    }
+
+    protected override visitColumnUpdate(node: ColumnUpdateNode): void {
+      const target = ReferenceNode.is(node.column) ? node.column.column : node.column;
+      const name = ColumnNode.is(target) ? target.column.name : '';
+      const column = this.#catalog.column(targetOf(this.nodeStack), name);
+      super.visitColumnUpdate({ ...node, value: this.#assigned(node.value, column) });
+    }
+
+    #assigned(node: OperationNode, column: Column | undefined): OperationNode {
+      if (column === undefined) return node;
+      // For a column that only some rows of an INSERT have, Kysely sends NULL to SQLite, not the default.
+      if (DefaultInsertValueNode.is(node) && column.fallback) return RawNode.createWithSql(column.fallback);
+      if (!ValueNode.is(node) || node.value === null) return node;
+      const { value } = node;
+      const name = `${column.table}.${column.name}`;
+      if (column.type === placeholders.json[system]) return ValueNode.create(jsonText(value, name));
+      // `pg` would send an SQL array, and an empty one is also valid JSON: an empty object.
+      if (Array.isArray(value) && /^jsonb?$/.test(column.type))
+        return ValueNode.create(JSON.stringify(value));
+      const difference = system === 'sqlite' ? differenceOf(value, column) : undefined;
+      if (difference !== undefined) this.#warn(`${name} ${difference}`);
+      return node;
+    }
+  };
+}
+
+function differenceOf(value: unknown, { type, isGenerated }: Column): string | undefined {
+  if (isGenerated) return 'is an {id}, for which PostgreSQL refuses a value: leave it out.';
+  // SQLite converts these before its triggers see them.
+  if (typeof value === 'number' && !Number.isSafeInteger(value) && /^text|char/.test(type)) {
+    return 'is given a number, which PostgreSQL formats differently: pass a string.';
+  }
+  if (
+    typeof value === 'string' &&
+    /^(big|small)?int|boolean/.test(type) &&
+    /^\s*[-+]?\d*(\.|\de)/i.test(value)
+  ) {
+    return 'is given a decimal as text, which PostgreSQL refuses.';
+  }
+  if (typeof value !== 'object' && typeof value !== 'boolean') return undefined;
+  let kind: keyof typeof placeholders = typeof value === 'boolean' ? 'boolean' : 'json';
+  if (isDate(value)) kind = 'timestamp';
+  if (ArrayBuffer.isView(value)) kind = 'bytes';
+  if (type === placeholders[kind].sqlite) return undefined;
+  return `is given a value that PostgreSQL stores differently or refuses: declare the column as {${kind}}.`;
+}
+
+/** Returns the name of the table that the innermost write changes. */
+function targetOf(stack: readonly OperationNode[]): string {
+  for (const node of stack.toReversed()) {
+    let target: OperationNode | undefined;
+    if (InsertQueryNode.is(node) || MergeQueryNode.is(node)) target = node.into;
+    if (UpdateQueryNode.is(node)) target = node.table;
+    if (target !== undefined && AliasNode.is(target)) target = target.node;
+    if (target === undefined || !TableNode.is(target)) continue;
+    const { schema, identifier } = target.table;
+    return schema === undefined ? identifier.name : `${schema.name}.${identifier.name}`;
+  }
+  return '';
+}
+
+export const compilers: Readonly<
+  Record<Engine['system'], new (catalog: Catalog, warn: Warn) => QueryCompiler>
+> = {
+  sqlite: portable(SqliteQueryCompiler, 'sqlite'),
+  postgresql: portable(PostgresQueryCompiler, 'postgresql'),
+};

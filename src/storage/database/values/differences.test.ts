@@ -1,0 +1,98 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { sql } from '../index.ts';
+import { openWith, rowsOf } from '../testing/open.ts';
+
+const open = (options = {}) =>
+  openWith(
+    { file: ':memory:' },
+    [
+      `CREATE TABLE t (id {id}, text TEXT, n INTEGER, code VARCHAR(2),
+        at {timestamp}, day {date}, json {json})`,
+      "INSERT INTO t (text, at) VALUES ('a', {now}), ('B', {now})",
+    ],
+    options,
+  );
+
+it.each([
+  ['INSERT INTO t (n) VALUES (1700000000000)', /t.n .* 32 bits/],
+  ["UPDATE t SET n = 'many'", /t.n .* integers/],
+  ['UPDATE t SET n = 1.5', /t.n .* integers/],
+  ["UPDATE t SET code = 'abc'", /t.code .* up to 2 characters/],
+  ['SELECT text AS createdAt FROM t', /unquoted name createdAt/],
+  ["SELECT id FROM t WHERE text LIKE 'a%'", /LIKE ignores case/],
+  ["SELECT lower('Ä') AS text", /only ASCII letters/],
+  ['SELECT id FROM t ORDER BY n DESC', /t.n puts NULL at the other end/],
+  ['SELECT text FROM t WHERE text IS NOT NULL ORDER BY text', /t.text sorts by bytes/],
+  ['SELECT id / n FROM t', /Division by zero/],
+  ['SELECT CAST(1.5 AS INTEGER)', /CAST to an integer/],
+  ['SELECT id > 1 AS later FROM t', /selected condition/],
+  ['SELECT id FROM t WHERE id IN ()', /empty IN list/],
+  ['SELECT CURRENT_TIMESTAMP', /CURRENT_TIMESTAMP is text/],
+  ['SELECT CASE id WHEN 1 THEN at END AS due FROM t', /computed timestamp due/],
+  ['CREATE VIEW v AS SELECT sum(id) FROM t', /SUM and AVG in a view/],
+])('%s is warned about once', async (text, warning) => {
+  const db = await open();
+  await rowsOf(db, text);
+  if (!text.startsWith('CREATE')) await rowsOf(db, text);
+  expect(db.warnings).toEqual([expect.stringMatching(warning)]);
+});
+
+it.each(['BOOLEAN', 'TIMESTAMP', 'JSONB', 'BLOB', 'NUMERIC(9,2)', 'REAL', 'SERIAL', 'CHAR(2)', 'UUID'])(
+  'a column of type %s is warned about',
+  async (type) => {
+    const db = await openWith({ file: ':memory:' }, [`CREATE TABLE t (c ${type})`]);
+    await rowsOf(db, 'INSERT INTO t VALUES (NULL)');
+    expect(db.warnings).toEqual([expect.stringContaining(`t.c is ${type}`)]);
+  },
+);
+
+it.each([
+  [{ text: new Date(0) }, /t.text .* \{timestamp\}/],
+  [{ n: true }, /t.n .* \{boolean\}/],
+  [{ text: 'a\0b' }, /NUL/],
+  [{ id: 9 }, /t.id is an \{id\}/],
+])('storing %j is warned about, and shifts no other value', async (row, warning) => {
+  const db = await open();
+  expect(
+    await db
+      .insertInto('t')
+      .values({ ...row, code: 'ok' })
+      .returning('code')
+      .execute(),
+  ).toEqual([{ code: 'ok' }]);
+  expect(db.warnings).toEqual([expect.stringMatching(warning)]);
+});
+
+it.each([
+  [{ n: Number.NaN }, 'NaN'],
+  [{ n: sql`${undefined}` }, 'undefined'],
+  [{ text: [1] }, 'an array'],
+  [{ text: '\ud800' }, 'lone surrogate'],
+  [{ text: new Map() }, 'Map'],
+  [{ at: new Date(Number.NaN) }, 'invalid Date'],
+  [{ at: new Date(8e15) }, 'years 1 to 9999'],
+  [{ at: 'yesterday' }, 't.at takes a Date'],
+  [{ day: '2023-02-30' }, 't.day takes a day'],
+  [{ json: { due: new Date(0) } }, 't.json cannot store the field "due"'],
+])('storing %j is refused', async (row, message) => {
+  const db = await open();
+  await expect(db.insertInto('t').values(row).execute()).rejects.toThrow(message);
+  expect(await rowsOf(db, 'SELECT id FROM t')).toHaveLength(2);
+});
+
+it('the portable form of each statement causes no warning', async () => {
+  const db = await open();
+  await sql`SELECT id / nullif(n, 0) AS "perItem", 'aB like' FROM t WHERE lower(text) LIKE lower(${'A%'})
+    AND id IN (1) ORDER BY n NULLS LAST, id`.execute(db);
+  expect(db.warnings).toEqual([]);
+});
+
+it('without a log, a difference is a process warning', async () => {
+  const emitted = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => emitted.mockRestore());
+  await rowsOf(await open({ log: undefined }), 'SELECT 1 AS inScript');
+  expect(emitted).toHaveBeenCalledWith(expect.stringContaining('inScript'), {
+    type: 'DatabaseWarning',
+    detail: 'SELECT 1 AS inScript',
+  });
+});

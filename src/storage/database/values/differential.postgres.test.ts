@@ -1,0 +1,209 @@
+import fc from 'fast-check';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { sql } from '../index.ts';
+import { openWith, removing, rowsOf } from '../testing/open.ts';
+import { newPostgres } from '../testing/postgres/index.ts';
+
+const migrations = [
+  `CREATE TABLE things (id {id}, text TEXT, small INTEGER, big BIGINT NOT NULL DEFAULT 7,
+    float DOUBLE PRECISION, at {timestamp}, day {date}, flag {boolean}, json {json}, bytes {bytes})`,
+];
+
+async function both(list = migrations) {
+  const { place } = await removing(newPostgres());
+  return [await openWith({ file: ':memory:' }, list), await openWith(place, list)];
+}
+
+const text = fc.string({ unit: 'binary' }).map((each) => each.replaceAll('\0', ''));
+const at = fc.date({ min: new Date('0001-01-01Z'), max: new Date('9999-12-31Z'), noInvalidDate: true });
+const values = {
+  text,
+  small: fc.integer(),
+  big: fc.integer({ min: -(2 ** 49), max: 2 ** 49 }),
+  float: fc.double({ noNaN: true }).map((each) => each + 0),
+  at,
+  day: at.map((each) => each.toISOString().slice(0, 10)),
+  flag: fc.boolean(),
+  json: fc.oneof(
+    text,
+    fc.jsonValue({ maxDepth: 3 }).map((each) => JSON.parse(JSON.stringify(each))),
+  ),
+  bytes: fc.uint8Array().map((each) => Buffer.from(each)),
+};
+const empty = { ...Object.fromEntries(Object.keys(values).map((name) => [name, null])), big: 7 };
+const row = fc.record(values, { requiredKeys: ['text'], noNullPrototype: true });
+
+const filter = fc
+  .constantFrom('small', 'big', 'float', 'at', 'day', 'flag', 'bytes')
+  .chain((name) =>
+    fc.oneof(
+      fc.tuple(fc.constant(name), fc.constantFrom('=', '<', '>=', '!='), values[name]),
+      fc.tuple(
+        fc.constant(name),
+        fc.constantFrom('in', 'not in'),
+        fc.array(values[name], { maxLength: 2 }),
+      ),
+    ),
+  );
+
+it.each(['UTC', 'America/St_Johns'])(
+  'both databases return what was written, and agree on queries, in %s',
+  async (zone) => {
+    vi.stubEnv('TZ', zone);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const databases = await both();
+    const scenario = fc.record({
+      rows: fc.array(row, { minLength: 1, maxLength: 5 }),
+      change: row,
+      filter,
+      divisor: fc.integer({ min: 1, max: 9 }),
+    });
+    const run = async (db, { rows, change, filter, divisor }) => {
+      await db.deleteFrom('things').execute();
+      const written = await db.insertInto('things').values(rows).returningAll().execute();
+      expect(written.map(({ id, ...rest }) => rest)).toEqual(rows.map((each) => ({ ...empty, ...each })));
+      const things = db.selectFrom('things');
+      const results = [
+        await things
+          .selectAll()
+          .where(...filter)
+          .orderBy(filter[0], (by) => by.desc().nullsLast())
+          .orderBy('id')
+          .execute(),
+        await things.select(sql`big / ${divisor}`.as('part')).orderBy('id').execute(),
+        await things
+          .select(({ fn }) => [
+            fn.countAll().as('count'),
+            fn.sum('big').as('sum'),
+            fn.sum('small').as('total'),
+            fn.max('at').as('last'),
+            fn.min('things.day').as('first'),
+            fn.coalesce(fn.min('at'), sql.val(new Date(0))).as('since'),
+          ])
+          .execute(),
+        await db
+          .selectFrom(things.selectAll().as('inner'))
+          .select(['at as renamed', 'json'])
+          .orderBy('id')
+          .execute(),
+      ];
+      const { mean } = await things.select(({ fn }) => fn.avg('big').as('mean')).executeTakeFirst();
+      const exact = results[2][0].sum / rows.length;
+      expect(mean).toBeTypeOf('number');
+      expect(Math.abs(mean - exact)).toBeLessThanOrEqual(Math.abs(exact) * 1e-14);
+      const updated = await db
+        .updateTable('things')
+        .set(change)
+        .where(...filter)
+        .returningAll()
+        .execute();
+      for (const each of updated) expect({ ...each }).toEqual({ ...each, ...change });
+      return [...results, updated.sort((a, b) => a.id - b.id)];
+    };
+    await fc.assert(
+      fc.asyncProperty(scenario, async (each) => {
+        expect(await run(databases[0], each)).toEqual(await run(databases[1], each));
+      }),
+      { numRuns: 60 },
+    );
+    expect(databases[0].warnings).toEqual([]);
+  },
+);
+
+it('any value in any column is stored alike, or SQLite refuses it or warns', async () => {
+  const odd = [
+    ...[
+      new Date(0),
+      new Date(Number.NaN),
+      new Date(8e15),
+      true,
+      5,
+      -0,
+      1.5,
+      2 ** 40,
+      1e21,
+      1e-7,
+      5n,
+      2n ** 70n,
+    ],
+    ...[
+      Number.NaN,
+      Number.POSITIVE_INFINITY,
+      '',
+      'a',
+      '5',
+      ' 5',
+      '1.0',
+      'a\0b',
+      '\ud800',
+      'true',
+      '2023-02-30',
+    ],
+    ...[
+      '2024-02-29',
+      '2024-02-29T10:00:00.000Z',
+      '2023-02-30T10:00:00.000Z',
+      {},
+      { a: new Date(0) },
+      [],
+      [1],
+    ],
+    ...[new Map(), Buffer.from('ab'), new ArrayBuffer(1), Symbol('a'), null],
+  ];
+  const [, postgres] = await both();
+  const store = (db, name, value) =>
+    Promise.try(() =>
+      db
+        .insertInto('things')
+        .values({ [name]: value })
+        .returning(name)
+        .execute(),
+    ).catch(() => 'refused');
+  for (const name of Object.keys(values)) {
+    for (const value of odd) {
+      const sqlite = await openWith({ file: ':memory:' }, migrations);
+      const stored = await store(sqlite, name, value);
+      if (stored === 'refused' || sqlite.warnings.length > 0) continue;
+      expect.soft(stored, `${name}: ${String(value)}`).toEqual(await store(postgres, name, value));
+    }
+  }
+});
+
+it('{now}, upserts and ids beyond 31 bits work on both', async () => {
+  const list = [
+    'CREATE TABLE docs (id {id}, key TEXT UNIQUE, body {json}, at {timestamp} DEFAULT {now})',
+    (tx) => tx.insertInto('docs').values({ key: 'a', body: [] }).execute(),
+  ];
+  for (const db of await both(list)) {
+    expect(await rowsOf(db, 'SELECT body FROM docs')).toEqual([{ body: [] }]);
+    const upsert = db
+      .insertInto('docs')
+      .values({ key: 'a' })
+      .onConflict((on) => on.column('key').doUpdateSet({ body: '1' }));
+    const { body, at } = await upsert.returningAll().executeTakeFirstOrThrow();
+    expect(body).toBe('1');
+    expect(Math.abs(at.getTime() - Date.now())).toBeLessThan(60_000);
+    expect(
+      await db
+        .selectFrom('docs')
+        .select('id')
+        .where('at', '=', at)
+        .where('id', '<', 2 ** 40)
+        .execute(),
+    ).toEqual([{ id: 1 }]);
+  }
+});
+
+it('decimals and JSONB columns on PostgreSQL keep their meaning', async () => {
+  const [, db] = await both(['CREATE TABLE old (price NUMERIC(20, 2), cents BIGINT, data JSONB)']);
+  const rows = [
+    { price: '123456789012345678.10', cents: 2 ** 52, data: '{"a":1}' },
+    { price: '1', cents: 2 ** 52, data: [] },
+  ];
+  expect(await db.insertInto('old').values(rows).returning('data').execute()).toEqual([
+    { data: { a: 1 } },
+    { data: [] },
+  ]);
+  expect(await rowsOf(db, 'SELECT sum(price) FROM old')).toEqual([{ sum: '123456789012345679.10' }]);
+  await expect(rowsOf(db, 'SELECT sum(cents) FROM old')).rejects.toThrow('too large');
+});

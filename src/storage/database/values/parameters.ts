@@ -1,0 +1,65 @@
+import { isAnyArrayBuffer, isDate, isMap, isPromise, isSet } from 'node:util/types';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Engine, Statement } from '../engine.ts';
+
+/** Returns the statement with the values that the driver binds. Throws for a value that would be changed. */
+export function bindParameters({ sql, parameters }: Statement, system: Engine['system']): Statement {
+  const bind = (value: unknown, index: number): unknown => {
+    // The platform's own tables hold error messages, which are worth storing even if they were cut badly.
+    const isExempt = typeof value === 'string' && !value.isWellFormed() && sql.includes('holdfast_');
+    const problem = isExempt ? undefined : problemOf(value, system);
+    if (problem === undefined) return system === 'sqlite' ? forSqlite(value) : value;
+    const text = `Parameter ${index + 1} cannot be stored: it is ${problem}.`;
+    // Malformed text comes from a client. Any other value is a mistake of the program.
+    throw typeof value === 'string' ? new HoldfastError('invalid_argument', text) : new TypeError(text);
+  };
+  return { sql, parameters: parameters.map(bind) };
+}
+
+function problemOf(value: unknown, system: Engine['system']): string | undefined {
+  if (typeof value === 'string') return value.isWellFormed() ? undefined : 'text with a lone surrogate';
+  if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`;
+  if (typeof value === 'object' && value !== null) {
+    if (isDate(value) && Number.isNaN(value.getTime())) return 'an invalid Date';
+    const isOpaque = isMap(value) || isSet(value) || isAnyArrayBuffer(value) || isPromise(value);
+    if (isOpaque) return `an instance of ${value.constructor.name}`;
+  }
+  if (system === 'postgresql') return undefined;
+  if (value === undefined) return 'undefined; pass null';
+  if (Number.isNaN(value)) return 'NaN, which SQLite would store as NULL';
+  if (Array.isArray(value)) return 'an array; use a {json} column with values() or set()';
+  const year = isDate(value) ? value.getUTCFullYear() : 1;
+  return year < 1 || year > 9999 ? 'a Date outside the years 1 to 9999' : undefined;
+}
+
+function forSqlite(value: unknown): unknown {
+  // `node:sqlite` binds every number as a float: 5 would be stored as the text '5.0', and 5 / 2 would be 2.5.
+  if (typeof value === 'boolean' || Number.isSafeInteger(value)) return BigInt(value as number);
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
+  // It would also take a leading object for named parameters, and shift the others.
+  return isDate(value) ? value.toISOString() : JSON.stringify(value);
+}
+
+/** Serializes the value of a `{json}` column. Throws if it would not be read back as it is. */
+export function jsonText(value: unknown, column: string): string {
+  return JSON.stringify(value, function (this: Record<string, unknown>, key: string, converted: unknown) {
+    const original = this[key];
+    const isOmitted = original === undefined && !Array.isArray(this);
+    if (isJsonText(key) && (isOmitted || (isJsonValue(original) && original === converted)))
+      return original;
+    throw new TypeError(
+      `${column} cannot store ${key === '' ? 'this value' : `the field ${JSON.stringify(key)}`}: ` +
+        'use plain objects, arrays, finite numbers, booleans, null and well-formed text without NUL.',
+    );
+  });
+}
+
+const isJsonText = (text: string): boolean => text.isWellFormed() && !text.includes('\0');
+
+function isJsonValue(value: unknown): boolean {
+  if (typeof value === 'string') return isJsonText(value);
+  if (typeof value !== 'object') return typeof value === 'boolean' || Number.isFinite(value);
+  if (value === null || Array.isArray(value)) return true;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}

@@ -1,0 +1,50 @@
+import { mapSql } from '../sql-text.ts';
+
+/**
+ * The placeholders of migrations. On SQLite a portable type has a name of its own, which selects its decoder
+ * and gives it the right affinity, so that columns with ordinary type names are read as they always were.
+ */
+export const placeholders = {
+  id: {
+    sqlite: 'INTEGER PRIMARY KEY AUTOINCREMENT',
+    postgresql: 'BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY',
+  },
+  timestamp: { sqlite: 'holdfast_timestamp_text', postgresql: 'TIMESTAMPTZ(3)' },
+  date: { sqlite: 'holdfast_date_text', postgresql: 'DATE' },
+  boolean: { sqlite: 'holdfast_boolean_int', postgresql: 'BOOLEAN' },
+  json: { sqlite: 'holdfast_json_text', postgresql: 'holdfast_json' },
+  bytes: { sqlite: 'holdfast_bytes_blob', postgresql: 'BYTEA' },
+  now: {
+    sqlite: "(strftime('%Y-%m-%dT%H:%M:%fZ', 'now'))",
+    postgresql: "date_trunc('milliseconds', now())",
+  },
+} as const;
+
+const placeholder = new RegExp(`\\{(${Object.keys(placeholders).join('|')})\\}`, 'g');
+
+/** Replaces the placeholders in the code of a statement. Strings keep their text. */
+export function expandPlaceholders(sql: string, system: 'sqlite' | 'postgresql'): string {
+  const inCode = (code: string): string =>
+    code.replaceAll(placeholder, (_, name: keyof typeof placeholders) => placeholders[name][system]);
+  // The body of a DO block or a function is quoted, but it is code.
+  const hasBody = /^\s*(do|create\s+(or\s+replace\s+)?(function|procedure))\b/i.test(sql);
+  return mapSql(sql, inCode, (text) =>
+    hasBody && text.startsWith('$') ? `$${mapSql(text.slice(1, -1), inCode)}$` : text,
+  );
+}
+
+export const isTimestampText = (value: unknown): value is string =>
+  typeof value === 'string' && /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/.test(value);
+
+/** Converts what SQLite has stored, by the declared type of the column. A decoder never receives NULL. */
+export const sqliteDecoders: ReadonlyMap<string, (stored: unknown) => unknown> = new Map([
+  [placeholders.timestamp.sqlite, decodeTimestamp],
+  [placeholders.boolean.sqlite, (stored: unknown) => stored !== 0],
+  [placeholders.json.sqlite, (stored: unknown) => JSON.parse(String(stored))],
+  [placeholders.bytes.sqlite, (stored: unknown) => Buffer.from(stored as Uint8Array)],
+]);
+
+/** SQLite's own functions write UTC without a zone, which `Date` would take for local time. */
+function decodeTimestamp(stored: unknown): unknown {
+  return new Date(String(stored).replace(/^(\S+) ([\d:.]+)$/, '$1T$2Z'));
+}

@@ -1,0 +1,19 @@
+import type { Logger } from '../../foundation/telemetry/index.ts';
+import { limits } from './limits.ts';
+
+/** Reports a problem once, however often it occurs. The text never contains a stored value. */
+export type Warn = (text: string, statement?: string) => void;
+
+const warnedWithoutLog = new Set<string>();
+
+/** A script has no log, and gets process warnings. */
+export function warnerFor(log: Logger | undefined): Warn {
+  const warned = log === undefined ? warnedWithoutLog : new Set<string>();
+  return (text, sql) => {
+    const statement = sql?.slice(0, limits.spanStatementLengthMax);
+    if (warned.has(text) || warned.size >= limits.warningsMax) return;
+    warned.add(text);
+    if (log !== undefined) log.warn(text, statement === undefined ? {} : { statement });
+    else process.emitWarning(text, { type: 'DatabaseWarning', detail: statement });
+  };
+}
