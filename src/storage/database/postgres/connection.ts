@@ -42,6 +42,12 @@ export class PostgresConnection {
     return (Array.isArray(result) ? result.at(-1) : result).rows[0];
   }
 
+  /** A pooler or a proxy gives the client a process id of its own. */
+  async isProxied(): Promise<boolean> {
+    const { pid } = await this.command<{ pid: number }>('SELECT pg_backend_pid() AS pid');
+    return pid !== (this.#client as { processID?: number }).processID;
+  }
+
   /** Returns the connection to its pool, or closes it if it is broken or its state is unknown. */
   release(isBroken = false): void {
     if (isBroken) this.abort();

@@ -106,6 +106,25 @@ it('an error quotes no parameter that PostgreSQL could not convert', async () =>
   expect(`${describeError(error)} ${error.stack}`).not.toContain('secret');
 });
 
+it.each([
+  ['off', 500],
+  ['on', 100],
+])(
+  'with default_transaction_read_only %s, the server is checked every %i ms',
+  async (value, intervalMs) => {
+    const { url } = (await removing(newPostgres())).place;
+    const delays: number[] = [];
+    const clock = Object.create(host.clock, {
+      nowMs: { value: () => host.clock.nowMs() },
+      setTimer: { value: (ms: number, run: () => void) => delays.push(ms) && host.clock.setTimer(ms, run) },
+    });
+    const place = { url: `${url}?options=-c%20default_transaction_read_only%3D${value}` };
+    const engine = await openEngine(place, { host: { clock, random: host.random } });
+    onTestFinished(() => engine.close());
+    expect(delays.at(-1)).toBe(intervalMs);
+  },
+);
+
 it('a deadlock is retried', async () => {
   const meter = new Meter();
   const db = await openNotes((await removing(newPostgres())).place, { meter });

@@ -18,11 +18,23 @@ export async function openPostgres(url: string, options: ClusterOptions, warn: W
   }
   try {
     await cluster.start();
+    await checkSchemaSetting(cluster.primary('read'), warn);
   } catch (error) {
     await cluster.close();
     throw error;
   }
   return new PostgresEngine(cluster, options.clock);
+}
+
+/** The schema is a setting of the session. The client cannot tell in which mode a pooler runs. */
+async function checkSchemaSetting(server: Server, warn: Warn): Promise<void> {
+  if (server.settings.schema === undefined) return;
+  const connection = await server.acquire();
+  if (!(await connection.isProxied().finally(() => connection.release()))) return;
+  warn(
+    'In DATABASE_URL, schema is not supported behind a pooler in transaction mode: ' +
+      'if this one is, set search_path on the database user instead.',
+  );
 }
 
 class PostgresEngine implements Engine {

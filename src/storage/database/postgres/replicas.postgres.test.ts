@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Meter } from '../../../foundation/telemetry/index.ts';
 import { type Database, sql } from '../index.ts';
 import { add, openNotes, type Tables } from '../testing/open.ts';
 import { FaultyProxy, PostgresCluster, type PostgresServer } from '../testing/postgres/index.ts';
+import { Server } from './server.ts';
 
 let cluster: PostgresCluster;
 let one: PostgresServer;
@@ -88,6 +89,17 @@ it('bounded staleness reads from a lagging replica, but only within its bound', 
   await sleep(100);
   expect(await read(db, 'stale', 50)).toEqual({ count: 1, port: cluster.primary.port });
   expect((await read(db, 'stale', 60_000)).count).toBe(0);
+});
+
+it('waiting reads share one request to the primary, and reads that may be stale need none', async () => {
+  await add(await openNotes(cluster.place), 'shared');
+  const db = await openNotes(cluster.place);
+  const requests = vi.spyOn(Server.prototype, 'position');
+  onTestFinished(() => requests.mockRestore());
+  await read(db, 'shared', 60_000);
+  expect(requests).not.toHaveBeenCalled();
+  await Promise.all(Array.from({ length: 8 }, () => read(db, 'shared')));
+  expect(requests).toHaveBeenCalledTimes(1);
 });
 
 it('a replica that hangs or dies costs no read', async () => {

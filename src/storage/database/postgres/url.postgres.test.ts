@@ -3,7 +3,7 @@ import { chownSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { openWith, removing, rowsOf } from '../testing/open.ts';
-import { newPostgres, PostgresCluster } from '../testing/postgres/index.ts';
+import { newPostgres, PostgresCluster, startPgBouncer } from '../testing/postgres/index.ts';
 
 it('the tables are in the schema that the URL names, which is created if necessary', async () => {
   const { url } = (await removing(newPostgres())).place;
@@ -14,6 +14,12 @@ it('the tables are in the schema that the URL names, which is created if necessa
     expect(await rowsOf(db, `SELECT * FROM "${schema}".notes`)).toEqual([{ body: schema }]);
     expect(db.warnings).toEqual([expect.stringContaining('pool_timeout is not supported')]);
   }
+});
+
+it('a schema behind a pooler is warned about', async () => {
+  const { place } = await removing(startPgBouncer((await removing(newPostgres())).place.url));
+  const db = await openWith({ url: `${place.url}?schema=shop` }, []);
+  expect(db.warnings).toEqual([expect.stringContaining('behind a pooler in transaction mode')]);
 });
 
 it.each([

@@ -18,6 +18,7 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
       const count = Number.MAX_SAFE_INTEGER;
       for (const text of texts) await db.insertInto('notes').values({ text, count }).execute();
       const rows = await db.replica().selectFrom('notes').selectAll().orderBy('id').execute();
+      expect(await textsIn(db.replica({ stalenessMsMax: 5_000 }) as never)).toEqual(texts);
       expect(rows).toEqual(texts.map((text, index) => ({ id: index + 1, text, count })));
       expect((await db.deleteFrom('notes').executeTakeFirst()).numDeletedRows).toBe(5n);
       const next = db.insertInto('notes').values({ text: 'a' }).returning('id');

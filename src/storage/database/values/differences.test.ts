@@ -48,6 +48,7 @@ it.each(['BOOLEAN', 'TIMESTAMP', 'JSONB', 'BLOB', 'NUMERIC(9,2)', 'REAL', 'SERIA
 
 it.each([
   [{ text: new Date(0) }, /t.text .* \{timestamp\}/],
+  [{ text: 1e-7 }, /t.text .* pass a string/],
   [{ n: true }, /t.n .* \{boolean\}/],
   [{ text: 'a\0b' }, /NUL/],
   [{ id: 9 }, /t.id is an \{id\}/],
@@ -78,6 +79,17 @@ it.each([
   const db = await open();
   await expect(db.insertInto('t').values(row).execute()).rejects.toThrow(message);
   expect(await rowsOf(db, 'SELECT id FROM t')).toHaveLength(2);
+});
+
+it.each([
+  [sql`SELECT id / ${0} FROM t`, /Division by zero/],
+  [sql`SELECT id FROM t WHERE lower(text) LIKE ${'a\\_'}`, /ESCAPE/],
+  [sql`INSERT INTO keyed VALUES (${null})`, /keyed.key is a key/],
+])('a parameter that behaves differently is warned about: %#', async (statement, warning) => {
+  const db = await open();
+  await rowsOf(db, 'CREATE TABLE keyed (key TEXT PRIMARY KEY)');
+  await statement.execute(db);
+  expect(db.warnings).toEqual([expect.stringMatching(warning)]);
 });
 
 it('the portable form of each statement causes no warning', async () => {

@@ -22,7 +22,7 @@ const patterns: readonly (readonly [RegExp, string])[] = [
     'CURRENT_TIMESTAMP is text on SQLite only: pass a Date, or use {now} as a default.',
   ],
   [
-    /^select (?:(?! from ).)*(\bexists ?\(|([=<>] ?[\w.?']+|\bis (not )?null|\btrue|\bfalse)\)? as )/,
+    /^select (?:(?! from ).)*(\bexists ?\(|([=<>] ?[\w.?']+|\bis (not )?null)\)? as |\b(true|false) as )/,
     'A selected condition is 1 or 0 on SQLite and a boolean on PostgreSQL: use CASE or Boolean().',
   ],
   [

@@ -194,6 +194,29 @@ it('{now}, upserts and ids beyond 31 bits work on both', async () => {
   }
 });
 
+it('the differences that the guide lists are real, and each is warned about', async () => {
+  const databases = await both();
+  for (const db of databases) await rowsOf(db, 'INSERT INTO things (small) VALUES (1), (NULL)');
+  for (const [text, ...expected] of [
+    ["SELECT count(*) FROM things WHERE 'a' LIKE 'A'", 2, 0],
+    ['SELECT CAST(1.5 AS INTEGER)', 1, 2],
+    ['SELECT 1 / 0', null, 'error'],
+    ['SELECT 1 WHERE 1 NOT IN ()', 1, 'error'],
+    ['SELECT small FROM things ORDER BY small', null, 1],
+    ['SELECT EXISTS (SELECT 1)', 1, true],
+    ['UPDATE things SET small = 2147483648 RETURNING small', 2 ** 31, 'error'],
+  ]) {
+    const before = databases[0].warnings.length;
+    const first = (db) =>
+      rowsOf(db, text).then(
+        ([row]) => Object.values(row)[0],
+        () => 'error',
+      );
+    expect(await Promise.all(databases.map(first)), text).toEqual(expected);
+    expect(databases[0].warnings, text).toHaveLength(before + 1);
+  }
+});
+
 it('decimals and JSONB columns on PostgreSQL keep their meaning', async () => {
   const [, db] = await both(['CREATE TABLE old (price NUMERIC(20, 2), cents BIGINT, data JSONB)']);
   const rows = [
