@@ -1,5 +1,6 @@
 import { describeError, type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
 import type { Failure } from './core/record.ts';
+import type { Reach } from './core/saga.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -39,6 +40,14 @@ export function refusalIn(error: unknown): Failure | undefined {
   if (!(error instanceof HoldfastError) || !refusalCodes.includes(error.code)) return undefined;
   const { code, message, reason, data } = error as HoldfastError & Pick<Failure, 'reason' | 'data'>;
   return { code, message: message.slice(0, limits.errorLengthMax), reason, data };
+}
+
+export function reachOf(error: unknown): Reach | undefined {
+  if (error instanceof HoldfastError) {
+    if (error.code === 'deadline_exceeded' || error.code === 'unavailable')
+      return error.mayHaveExecuted ? 'cut off' : undefined;
+  }
+  return error instanceof Error && /^(Timeout|Abort)Error$/.test(error.name) ? 'cut off' : undefined;
 }
 
 export const errorText = (error: unknown): string => describeError(error).slice(0, limits.errorLengthMax);

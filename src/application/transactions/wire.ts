@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { HoldfastError, keyHeader, transactionsPath } from '../../foundation/std/index.ts';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
 import type { Failure } from './core/record.ts';
+import type { Reach } from './core/saga.ts';
 
 export { transactionsPath };
 
@@ -35,7 +36,7 @@ export type StepRequest = z.infer<typeof StepRequest>;
 export type StepResponse =
   | { readonly type: 'done'; readonly result?: unknown }
   | { readonly type: 'refused'; readonly failure: Failure }
-  | { readonly type: 'failed'; readonly error: string };
+  | { readonly type: 'failed'; readonly error: string; readonly reach?: Reach | undefined };
 
 export const Inquiry = z.object({ log: id, ids: z.array(id).max(1_000) });
 

@@ -11,6 +11,7 @@ import { limits } from '../limits.ts';
 import { storable, validated } from '../values.ts';
 import { type Change, hashKey, newId, notFound, type TransactionLog } from './log.ts';
 import { Outcomes, type WaitOptions } from './outcomes.ts';
+import { markFinalSteps } from './plan.ts';
 import { claim, Scheduler } from './scheduler.ts';
 import { detailsOf, type TransactionDetails } from './status.ts';
 
@@ -48,7 +49,7 @@ export interface TransactionClient<Input, Results> {
     payload: Results[Name],
     options?: WithinOptions,
   ): Promise<boolean>;
-  /** Has the transaction compensated. Returns false if its pivot has begun or it has committed. */
+  /** Has the transaction compensated. Returns false if its pivot or a final step has begun. */
   cancel(id: string, options?: WithinOptions): Promise<boolean>;
   status(id: string): Promise<TransactionDetails>;
 }
@@ -57,6 +58,7 @@ export interface TransactionClient<Input, Results> {
 export class Coordinator {
   readonly log: TransactionLog;
   readonly #context: ServiceContext;
+  readonly #definitions: ReadonlyMap<string, TransactionDefinition>;
   readonly #scheduler: Scheduler;
   readonly #outcomes: Outcomes;
 
@@ -68,6 +70,7 @@ export class Coordinator {
   ) {
     this.log = log;
     this.#context = context;
+    this.#definitions = definitions;
     this.#outcomes = new Outcomes(context.host.clock, async (id) => {
       const record = await log.get(id);
       await this.#scheduler.hasten(record);
@@ -145,6 +148,7 @@ export class Coordinator {
         attempts: 0,
       })),
     };
+    markFinalSteps(record, this.#definitions.get(name));
     if (tx === undefined && this.#scheduler.capacity > 0) claim(record, nowMs);
     const stored = await this.log.create(record, key === undefined ? null : hashKey(name, key), tx);
     if (stored !== record && !isDeepStrictEqual(stored.input, input)) {
@@ -163,6 +167,7 @@ export class Coordinator {
   ): Promise<boolean> {
     let isAccepted = false;
     const change: Change = (draft, nowMs) => {
+      markFinalSteps(draft, this.#definitions.get(draft.name));
       isAccepted = request(draft, nowMs);
     };
     await this.log.change(known, change, tx);

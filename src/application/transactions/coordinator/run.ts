@@ -1,12 +1,12 @@
-import { must } from '../../../foundation/std/index.ts';
+import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { isOutcomeUnknown } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { Phase } from '../core/participation.ts';
 import { lease, type TransactionRecord } from '../core/record.ts';
-import { currentStep, mayRefuse, type Outcome, settle } from '../core/saga.ts';
+import { currentStep, mayRefuse, type Outcome, proceed, settle } from '../core/saga.ts';
 import { acknowledge, decide, uninformed, type Votes } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
-import { errorText, misuse, refusalIn } from '../errors.ts';
+import { errorText, misuse, reachOf, refusalIn } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { settlesWithin } from '../timing.ts';
 import { storable } from '../values.ts';
@@ -23,6 +23,9 @@ export interface RunParts {
 
 /** Another coordinator has claimed the transaction. */
 export class Fenced extends Error {}
+
+/** Rolls back a local step whose saga was cancelled while it ran. */
+class Cancelled extends Error {}
 
 /**
  * Executes one transaction for as long as this coordinator holds its lease. If a write to the log fails the
@@ -68,7 +71,7 @@ export class Run {
       const failure = refusalIn(error);
       return failure
         ? { type: 'refused', failure }
-        : { type: 'failed', error: errorText(error), attemptsMax };
+        : { type: 'failed', error: errorText(error), attemptsMax, reach: reachOf(error) };
     };
     const invoke = async (context: object): Promise<Outcome> => ({
       type: 'done',
@@ -86,7 +89,8 @@ export class Run {
     }
     if (code === undefined) return { type: 'done' };
     if (kind === 'local') return this.#commitLocally((tx) => invoke({ ...given, tx }), failed);
-    const value = (): Outcome => failed(`The step did not finish within ${timeoutMs} ms.`);
+    const value = (): Outcome =>
+      failed(new HoldfastError('deadline_exceeded', `The step did not finish within ${timeoutMs} ms.`));
     return this.#renewing(invoke(given).catch(failed), { ms: timeoutMs, value });
   }
 
@@ -101,13 +105,18 @@ export class Run {
         const outcome = await invoke(tx);
         return log.change(
           this.#record,
-          this.#owned((draft, nowMs) => settle(draft, outcome, nowMs)),
+          this.#owned((draft, nowMs) => {
+            if (draft.isCancelled === true && draft.decision === undefined) throw new Cancelled();
+            settle(draft, outcome, nowMs);
+          }),
           tx,
         );
       });
     } catch (error) {
       if (error instanceof Fenced || isOutcomeUnknown(error)) throw error;
-      return failed(error);
+      if (!(error instanceof Cancelled)) return failed(error);
+      await this.#store(proceed);
+      return undefined;
     }
     this.#adopt(record);
     return undefined;
@@ -169,7 +178,7 @@ export class Run {
       const timeoutMs = step.timeoutMs ?? limits.participantTimeoutMs;
       return await post(context, step.service, { path: paths.participant, json, timeoutMs });
     } catch (error) {
-      return { type: 'failed', error: errorText(error) };
+      return { type: 'failed', error: errorText(error), reach: reachOf(error) };
     }
   }
 

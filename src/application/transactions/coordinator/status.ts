@@ -1,6 +1,6 @@
 import { parseTraceparent } from '../../../network/calls/index.ts';
 import {
-  isPastPivot,
+  mayCancel,
   type StepState,
   stateOf,
   type TransactionRecord,
@@ -50,7 +50,7 @@ export function detailsOf(record: TransactionRecord): TransactionDetails {
     traceId: parseTraceparent(record.traceparent, undefined)?.traceId,
     nextMs: record.isLeased ? undefined : (record.dueMs ?? undefined),
     mayRetry: record.failures > 0,
-    mayCancel: decision === undefined && record.isCancelled !== true && !isPastPivot(record),
+    mayCancel: record.isCancelled !== true && mayCancel(record),
   };
 }
 

@@ -56,11 +56,15 @@ export interface StepRecord {
   readonly name: string;
   readonly kind: StepKind;
   readonly isPivot?: boolean | undefined;
+  /** The step is one of those at the end of the saga that have no compensation: see `markFinalSteps`. */
+  isFinal?: boolean;
   state: StepState;
   attempts: number;
   compensationAttempts?: number;
   /** The step has had an effect, or may have had one, that has not been compensated. */
   hasEffect?: boolean;
+  /** An attempt was cut off, by a timeout for example, and so did not report whether it took effect. */
+  isInDoubt?: boolean;
   result?: unknown;
   /** The most recent error. */
   error?: string;
@@ -133,12 +137,23 @@ export function wake(record: TransactionRecord, nowMs: number): void {
 export const isPastPivot = ({ steps }: TransactionRecord): boolean =>
   steps.some(({ isPivot, attempts }) => isPivot === true && attempts > 0);
 
+/** Whether a final step has taken effect or still may. A local one in flight can be rolled back. */
+export const isPastFinalStep = ({ steps, isLeased }: TransactionRecord): boolean =>
+  steps.some(
+    ({ isFinal, kind, state, isInDoubt }) =>
+      isFinal === true &&
+      (state === 'done' || isInDoubt === true || (state === 'running' && isLeased && kind !== 'local')),
+  );
+
+export const mayCancel = (record: TransactionRecord): boolean =>
+  record.decision === undefined && !isPastPivot(record) && !isPastFinalStep(record);
+
 export const cancellation: Failure = { code: 'aborted', message: 'The transaction was cancelled.' };
 
 /** Returns false if it is too late. */
 export function cancel(record: TransactionRecord, nowMs: number): boolean {
   if (record.decision !== undefined) return record.decision === 'abort';
-  if (isPastPivot(record)) return false;
+  if (record.isCancelled !== true && !mayCancel(record)) return false;
   record.isCancelled = true;
   wake(record, nowMs);
   return true;

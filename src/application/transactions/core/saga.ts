@@ -17,6 +17,9 @@ import {
   wake,
 } from './record.ts';
 
+/** `unsent`: the attempt had no effect. `cut off`: it was still in flight when it ended. */
+export type Reach = 'unsent' | 'cut off';
+
 export type Outcome =
   | { readonly type: 'done'; readonly result?: unknown }
   | { readonly type: 'skipped' }
@@ -24,7 +27,13 @@ export type Outcome =
   /** The step declined, and this attempt had no effect. */
   | { readonly type: 'refused'; readonly failure: Failure }
   /** The attempt may have had an effect. */
-  | { readonly type: 'failed'; readonly error: string; readonly attemptsMax: number }
+  | {
+      readonly type: 'failed';
+      readonly error: string;
+      readonly attemptsMax: number;
+      /** Set if the error says whether the attempt has reached the other side. */
+      readonly reach?: Reach | undefined;
+    }
   /** This program does not have the step. Another instance may, during a deployment. */
   | { readonly type: 'missing'; readonly error: string };
 
@@ -41,7 +50,7 @@ export function mayRefuse(record: TransactionRecord): boolean {
 
 /** Continues a saga that is new, due, or whose owner's lease has expired. */
 export function resume(record: TransactionRecord, nowMs: number): void {
-  if (record.isLeased) fail(record, 'The coordinator stopped during the attempt.');
+  if (record.isLeased) fail(record, 'The coordinator stopped during the attempt.', 'cut off');
   proceed(record, nowMs);
 }
 
@@ -57,7 +66,7 @@ export function settle(record: TransactionRecord, outcome: Outcome, nowMs: numbe
     step.error = outcome.error;
     record.failures += 1;
   } else if (outcome.type === 'failed') {
-    fail(record, outcome.error);
+    fail(record, outcome.error, outcome.reach);
     const mayGiveUp = record.decision === undefined && !isPastPivot(record);
     if (mayGiveUp && step.attempts >= outcome.attemptsMax) {
       const message = `The step ${step.name} did not succeed: try again later.`;
@@ -93,7 +102,8 @@ export function signal(
   return true;
 }
 
-function proceed(record: TransactionRecord, nowMs: number): void {
+/** Moves on to the next attempt, wait or end. */
+export function proceed(record: TransactionRecord, nowMs: number): void {
   if (record.isCancelled === true && record.decision === undefined)
     abort(record, cancellation, 'cancelled');
   const step = currentStep(record);
@@ -134,12 +144,15 @@ function complete(
   step.hasEffect = step.kind !== 'sleep' && step.kind !== 'signal';
 }
 
-function fail(record: TransactionRecord, error: string): void {
+function fail(record: TransactionRecord, error: string, reach?: Reach): void {
   const step = must(currentStep(record), 'a step that was attempted');
   step.error = error;
   record.failures += 1;
+  if (reach === 'unsent') return;
   // A local step commits together with its outcome, so only the others can have an unknown one.
   if (step.kind === 'step' || step.kind === 'remote') step.hasEffect = true;
+  if (step.hasEffect === true && reach === 'cut off' && record.decision === undefined)
+    step.isInDoubt = true;
 }
 
 function abort(record: TransactionRecord, cause: Failure, state: 'failed' | 'cancelled' = 'failed'): void {
