@@ -33,6 +33,11 @@ export interface StepOptions<Context> {
 
 export interface CodeStep<Context, Result> extends StepOptions<Context> {
   run(context: Context): Result | Promise<Result>;
+  /**
+   * Declares that `run` never refuses after an earlier attempt has taken effect. Without it, a pivot that
+   * refuses after an attempt with an unknown outcome is retried, and finally needs an operator.
+   */
+  readonly isRefusalConclusive?: boolean | undefined;
   /** `result` is undefined if the outcome of `run` is unknown. `cause` says why the saga is compensated. */
   compensate?(context: Context & { readonly result: Result | undefined; readonly cause: Failure }): unknown;
 }

@@ -44,8 +44,8 @@ export function refusalIn(error: unknown): Failure | undefined {
 
 export function reachOf(error: unknown): Reach | undefined {
   if (error instanceof HoldfastError) {
-    if (error.code === 'deadline_exceeded' || error.code === 'unavailable')
-      return error.mayHaveExecuted ? 'cut off' : undefined;
+    if (!error.mayHaveExecuted) return 'unsent';
+    return error.code === 'deadline_exceeded' || error.code === 'unavailable' ? 'cut off' : undefined;
   }
   return error instanceof Error && /^(Timeout|Abort)Error$/.test(error.name) ? 'cut off' : undefined;
 }

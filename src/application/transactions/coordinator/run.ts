@@ -3,7 +3,7 @@ import { isOutcomeUnknown } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { Phase } from '../core/participation.ts';
 import { lease, type TransactionRecord } from '../core/record.ts';
-import { currentStep, mayRefuse, type Outcome, proceed, settle } from '../core/saga.ts';
+import { currentStep, mayRefuse, type Outcome, proceed, type Reach, settle } from '../core/saga.ts';
 import { acknowledge, decide, uninformed, type Votes } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import { errorText, misuse, reachOf, refusalIn } from '../errors.ts';
@@ -67,11 +67,16 @@ export class Run {
     const given = { ...this.#contextOf(name), ...(decision === 'abort' && { result, cause }) };
     const code = decision === 'abort' ? step.compensate : step.run;
     const { attemptsMax = limits.attemptsMax, timeoutMs = limits.stepTimeoutMs } = step;
+    // A step that is compensated may have made other calls before the one that was not sent.
+    const reachIn = (error: unknown): Reach | undefined => {
+      const reach = reachOf(error);
+      return reach === 'unsent' && step.pivot !== true ? undefined : reach;
+    };
     const failed = (error: unknown): Outcome => {
       const failure = refusalIn(error);
       return failure
-        ? { type: 'refused', failure }
-        : { type: 'failed', error: errorText(error), attemptsMax, reach: reachOf(error) };
+        ? { type: 'refused', failure, isConclusive: step.isRefusalConclusive }
+        : { type: 'failed', error: errorText(error), attemptsMax, reach: reachIn(error) };
     };
     const invoke = async (context: object): Promise<Outcome> => ({
       type: 'done',
@@ -178,7 +183,11 @@ export class Run {
       const timeoutMs = step.timeoutMs ?? limits.participantTimeoutMs;
       return await post(context, step.service, { path: paths.participant, json, timeoutMs });
     } catch (error) {
-      return { type: 'failed', error: errorText(error), reach: reachOf(error) };
+      return {
+        type: 'failed',
+        error: errorText(error),
+        reach: reachOf(error) === 'cut off' ? 'cut off' : undefined,
+      };
     }
   }
 

@@ -24,8 +24,8 @@ export type Outcome =
   | { readonly type: 'done'; readonly result?: unknown }
   | { readonly type: 'skipped' }
   | { readonly type: 'wait'; readonly untilMs: number | null }
-  /** The step declined, and this attempt had no effect. */
-  | { readonly type: 'refused'; readonly failure: Failure }
+  /** The step declined, and this attempt had no effect. If that is conclusive, no earlier one had either. */
+  | { readonly type: 'refused'; readonly failure: Failure; readonly isConclusive?: boolean | undefined }
   /** The attempt may have had an effect. */
   | {
       readonly type: 'failed';
@@ -67,15 +67,17 @@ export function settle(record: TransactionRecord, outcome: Outcome, nowMs: numbe
     record.failures += 1;
   } else if (outcome.type === 'failed') {
     fail(record, outcome.error, outcome.reach);
-    const mayGiveUp = record.decision === undefined && !isPastPivot(record);
-    if (mayGiveUp && step.attempts >= outcome.attemptsMax) {
-      const message = `The step ${step.name} did not succeed: try again later.`;
-      abort(record, { code: 'unavailable', message, step: step.name });
-    }
+    if (mayGiveUp(record, step) && step.attempts >= outcome.attemptsMax) giveUp(record, step);
+  } else if (mayRefuse(record) && hasEffectForGood(step) && outcome.isConclusive !== true) {
+    fail(
+      record,
+      `An earlier attempt may have taken effect. This one was refused: ${outcome.failure.message}`,
+    );
   } else if (mayRefuse(record)) {
     step.error = outcome.failure.message;
     // A participant's refusal covers all attempts. Other code may have had an effect in an earlier one.
-    if (step.kind === 'remote' || step.isPivot === true) step.hasEffect = false;
+    if (step.kind === 'remote' || outcome.isConclusive === true) step.hasEffect = false;
+    step.isInDoubt = false;
     abort(record, { ...outcome.failure, step: step.name });
   } else {
     fail(record, outcome.failure.message);
@@ -126,6 +128,24 @@ export function proceed(record: TransactionRecord, nowMs: number): void {
     record.failures = 0;
     park(record, step.untilMs);
   }
+}
+
+/** Whether an earlier attempt may have had an effect that nothing compensates. */
+function hasEffectForGood({ kind, isPivot, isFinal, hasEffect, isInDoubt }: StepRecord): boolean {
+  return (
+    kind === 'step' && (isPivot === true ? hasEffect === true : isFinal === true && isInDoubt === true)
+  );
+}
+
+const mayGiveUp = (record: TransactionRecord, step: StepRecord): boolean =>
+  record.decision === undefined && !isPastPivot(record) && !hasEffectForGood(step);
+
+function giveUp(record: TransactionRecord, { name }: StepRecord): void {
+  abort(record, {
+    code: 'unavailable',
+    message: `The step ${name} did not succeed: try again later.`,
+    step: name,
+  });
 }
 
 function complete(
