@@ -119,6 +119,21 @@ export class TransactionLog {
     return [...stuck, ...others].slice(0, count);
   }
 
+  /**
+   * A local step cannot renew its lease, because that write would conflict with its own. On PostgreSQL its
+   * transaction holds an advisory lock instead. On SQLite its write lock keeps other coordinators out.
+   */
+  async holdDuring(tx: Executor, id: string): Promise<void> {
+    if (!this.#isSqlite) await this.#query(tx, 'SELECT pg_advisory_xact_lock_shared(?)', [lockOf(id)]);
+  }
+
+  /** Whether the database transaction of a local step is still open. */
+  async isHeld(id: string): Promise<boolean> {
+    if (this.#isSqlite) return false;
+    const text = 'SELECT 1 WHERE NOT pg_try_advisory_xact_lock(?)';
+    return (await this.#query(this.#plain, text, [lockOf(id)])).length > 0;
+  }
+
   async countStuck(): Promise<number> {
     const text = `SELECT COUNT(*) AS count FROM ${this.#table} WHERE state = 'stuck'`;
     return (await this.#query<{ count: number }>(this.#plain, text, []))[0]?.count ?? 0;
@@ -175,6 +190,8 @@ export class TransactionLog {
     return (await plain.executeQuery<Row>(CompiledQuery.raw(numbered, values as unknown[]))).rows;
   }
 }
+
+const lockOf = (id: string): string => BigInt(`0x${id.slice(0, 15)}`).toString();
 
 function columnsOf(record: TransactionRecord): unknown[] {
   const { id, version, dueMs, finishedMs = null } = record;

@@ -107,6 +107,7 @@ export class Run {
     let record: TransactionRecord;
     try {
       record = await context.database.transaction().execute(async (tx) => {
+        await log.holdDuring(tx, this.#record.id);
         const outcome = await invoke(tx);
         return log.change(
           this.#record,

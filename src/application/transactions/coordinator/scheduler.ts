@@ -1,7 +1,7 @@
 import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { CallContext, runInContext } from '../../../network/calls/index.ts';
 import { stateOf, type TransactionRecord } from '../core/record.ts';
-import { resume as resumeSaga } from '../core/saga.ts';
+import { currentStep, resume as resumeSaga } from '../core/saga.ts';
 import { resume as resumeTwoPhase } from '../core/two-phase.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
@@ -136,6 +136,8 @@ export class Scheduler {
   }
 
   async #claim(known: TransactionRecord, mayClaim: typeof isDue): Promise<void> {
+    const isInLocalStep = known.isLeased && currentStep(known)?.kind === 'local';
+    if (isInLocalStep && (await this.#options.log.isHeld(known.id))) return;
     try {
       const record = await this.#options.log.change(known, (draft, nowMs) => {
         if (!mayClaim(draft, nowMs)) throw new Fenced();
