@@ -11,8 +11,8 @@ import { limits } from '../limits.ts';
 import { storable, validated } from '../values.ts';
 import { type Change, hashKey, newId, notFound, type TransactionLog } from './log.ts';
 import { Outcomes, type WaitOptions } from './outcomes.ts';
-import { markFinalSteps } from './plan.ts';
-import { claim, Scheduler } from './scheduler.ts';
+import { claim, markFinalSteps } from './plan.ts';
+import { Scheduler } from './scheduler.ts';
 import { detailsOf, type TransactionDetails } from './status.ts';
 
 export interface CoordinatorOptions {
@@ -148,8 +148,9 @@ export class Coordinator {
         attempts: 0,
       })),
     };
-    markFinalSteps(record, this.#definitions.get(name));
-    if (tx === undefined && this.#scheduler.capacity > 0) claim(record, nowMs);
+    const plan = { context: this.#context, definition: this.#definitions.get(name) };
+    markFinalSteps(record, plan.definition);
+    if (tx === undefined && this.#scheduler.capacity > 0) claim(record, nowMs, plan);
     const stored = await this.log.create(record, key === undefined ? null : hashKey(name, key), tx);
     if (stored !== record && !isDeepStrictEqual(stored.input, input)) {
       throw new HoldfastError('already_exists', 'This idempotency key was used with a different input.');

@@ -3,7 +3,7 @@ import type { TransactionRecord } from '../core/record.ts';
 import { TransactionError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { waitEndMs } from '../timing.ts';
-import { resultsOf } from './run.ts';
+import { resultsOf } from './plan.ts';
 
 export interface WaitOptions<Results> {
   /** Resolves as soon as this step of a saga is done. The saga continues. */

@@ -3,7 +3,15 @@ import { isOutcomeUnknown } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { Phase } from '../core/participation.ts';
 import { lease, type TransactionRecord } from '../core/record.ts';
-import { currentStep, mayRefuse, type Outcome, proceed, type Reach, settle } from '../core/saga.ts';
+import {
+  currentStep,
+  hasBegun,
+  mayRefuse,
+  type Outcome,
+  proceed,
+  type Reach,
+  settle,
+} from '../core/saga.ts';
 import { acknowledge, decide, uninformed, type Votes } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import { errorText, misuse, reachOf, refusalIn } from '../errors.ts';
@@ -12,6 +20,7 @@ import { settlesWithin } from '../timing.ts';
 import { storable } from '../values.ts';
 import { paths, post, type StepRequest, type StepResponse } from '../wire.ts';
 import type { Change, TransactionLog } from './log.ts';
+import { contextOf, skipExcluded, stepNamed } from './plan.ts';
 
 export interface RunParts {
   readonly context: ServiceContext;
@@ -47,7 +56,7 @@ export class Run {
     while (this.#record.isLeased && !this.#parts.isStopped()) {
       if (this.#record.kind === 'saga') {
         const outcome = await this.#attempt();
-        if (outcome !== undefined) await this.#store((draft, nowMs) => settle(draft, outcome, nowMs));
+        if (outcome !== undefined) await this.#store((draft, nowMs) => this.#settle(draft, outcome, nowMs));
       } else if (this.#record.decision === undefined) {
         const votes = await this.#renewing(this.#collectVotes());
         await this.#store((draft, nowMs) => decide(draft, votes, nowMs));
@@ -60,7 +69,8 @@ export class Run {
 
   /** Runs or compensates the current step. Returns undefined if the outcome is stored already. */
   async #attempt(): Promise<Outcome | undefined> {
-    const { name, kind, result } = must(currentStep(this.#record), 'a step of a leased saga');
+    const current = must(currentStep(this.#record), 'a step of a leased saga');
+    const { name, kind, result } = current;
     const step = this.#stepNamed(name);
     if (step?.kind !== kind) return { type: 'missing', error: this.#missing(name) };
     const { decision, cause } = this.#record;
@@ -83,10 +93,11 @@ export class Run {
       result: storable(await code?.(context), `The result of ${name}`),
     });
     try {
-      if (step.when !== undefined && !step.when(given)) return { type: 'skipped' };
+      const isOpen = decision === undefined && !hasBegun(current);
+      if (isOpen && step.when !== undefined && !step.when(given)) return { type: 'skipped' };
       if (step.waitMs !== undefined) return { type: 'wait', untilMs: this.#waitEndMs(step, given) };
     } catch (error) {
-      return failed(error);
+      return { ...failed(error), reach: 'unsent' } as Outcome;
     }
     if (kind === 'remote') {
       const response = await this.#renewing(this.#send(name, decision === 'abort' ? 'compensate' : 'run'));
@@ -113,7 +124,7 @@ export class Run {
           this.#record,
           this.#owned((draft, nowMs) => {
             if (draft.isCancelled === true && draft.decision === undefined) throw new Cancelled();
-            settle(draft, outcome, nowMs);
+            this.#settle(draft, outcome, nowMs);
           }),
           tx,
         );
@@ -126,6 +137,11 @@ export class Run {
     }
     this.#adopt(record);
     return undefined;
+  }
+
+  #settle(draft: TransactionRecord, outcome: Outcome, nowMs: number): void {
+    settle(draft, outcome, nowMs);
+    skipExcluded(draft, nowMs, { context: this.#parts.context, definition: this.#definition });
   }
 
   #waitEndMs({ name, waitMs }: StepDefinition, given: object): number | null {
@@ -193,14 +209,11 @@ export class Run {
   }
 
   #contextOf(step: string): object {
-    const { id, input } = this.#record;
-    // Copies, so that a step that modifies them does not change what is stored.
-    const own = JSON.parse(JSON.stringify({ input, results: resultsOf(this.#record) }));
-    return { ...this.#parts.context, ...own, transactionId: id, stepKey: `${id}:${step}` };
+    return contextOf(this.#parts.context, this.#record, step);
   }
 
   #stepNamed(name: string): StepDefinition | undefined {
-    return this.#definition?.steps.find((step) => step.name === name);
+    return stepNamed(this.#definition, name);
   }
 
   #missing(step: string): string {
@@ -236,6 +249,3 @@ export class Run {
     this.#parts.stored(record, before);
   }
 }
-
-export const resultsOf = ({ steps }: TransactionRecord): Record<string, unknown> =>
-  Object.fromEntries(steps.flatMap(({ name, result }) => (result === undefined ? [] : [[name, result]])));

@@ -1,11 +1,11 @@
 import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { CallContext, runInContext } from '../../../network/calls/index.ts';
 import { stateOf, type TransactionRecord } from '../core/record.ts';
-import { currentStep, resume as resumeSaga } from '../core/saga.ts';
-import { resume as resumeTwoPhase } from '../core/two-phase.ts';
+import { currentStep } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
 import { Poller, settlesWithin } from '../timing.ts';
+import { claim } from './plan.ts';
 import { Fenced, Run, type RunParts } from './run.ts';
 
 export interface SchedulerOptions extends Pick<RunParts, 'context' | 'log'> {
@@ -13,12 +13,6 @@ export interface SchedulerOptions extends Pick<RunParts, 'context' | 'log'> {
   readonly retentionMs: number;
   readonly onStuckCount: ((count: number) => void) | undefined;
   stored(record: TransactionRecord): void;
-}
-
-/** Takes the lease, with a new fencing token. */
-export function claim(draft: TransactionRecord, nowMs: number): void {
-  draft.epoch += 1;
-  (draft.kind === 'saga' ? resumeSaga : resumeTwoPhase)(draft, nowMs);
 }
 
 const isDue = ({ dueMs }: TransactionRecord, nowMs: number): boolean => dueMs !== null && dueMs <= nowMs;
@@ -136,12 +130,13 @@ export class Scheduler {
   }
 
   async #claim(known: TransactionRecord, mayClaim: typeof isDue): Promise<void> {
+    const { context, definitions } = this.#options;
     const isInLocalStep = known.isLeased && currentStep(known)?.kind === 'local';
     if (isInLocalStep && (await this.#options.log.isHeld(known.id))) return;
     try {
       const record = await this.#options.log.change(known, (draft, nowMs) => {
         if (!mayClaim(draft, nowMs)) throw new Fenced();
-        claim(draft, nowMs);
+        claim(draft, nowMs, { context, definition: definitions.get(draft.name) });
       });
       this.#stored(record, known);
       if (record.isLeased) this.run(record);

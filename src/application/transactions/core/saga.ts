@@ -37,6 +37,12 @@ export type Outcome =
   /** This program does not have the step. Another instance may, during a deployment. */
   | { readonly type: 'missing'; readonly error: string };
 
+const interruption = 'The coordinator stopped during the attempt.';
+
+/** Whether the step's code has been called, so that a condition that a deployment adds comes too late. */
+export const hasBegun = ({ hasEffect, error }: StepRecord): boolean =>
+  hasEffect === true && error !== interruption;
+
 /** The step to run or to compensate next. */
 export function currentStep({ decision, steps }: TransactionRecord): StepRecord | undefined {
   if (decision === 'abort') return steps.findLast(({ hasEffect }) => hasEffect === true);
@@ -50,7 +56,7 @@ export function mayRefuse(record: TransactionRecord): boolean {
 
 /** Continues a saga that is new, due, or whose owner's lease has expired. */
 export function resume(record: TransactionRecord, nowMs: number): void {
-  if (record.isLeased) fail(record, 'The coordinator stopped during the attempt.', 'cut off');
+  if (record.isLeased) fail(record, interruption, 'cut off');
   proceed(record, nowMs);
 }
 
@@ -154,8 +160,13 @@ function complete(
   outcome: Extract<Outcome, { type: 'done' | 'skipped' }>,
 ): void {
   record.failures = 0;
-  if (outcome.type === 'skipped' || record.decision === 'abort') {
-    step.state = outcome.type === 'skipped' ? 'skipped' : 'compensated';
+  if (outcome.type === 'skipped') {
+    // It keeps `hasEffect`: an interrupted attempt may have run under another condition.
+    step.state = 'skipped';
+    return;
+  }
+  if (record.decision === 'abort') {
+    step.state = 'compensated';
     step.hasEffect = false;
     return;
   }
