@@ -51,11 +51,13 @@ function internal(
 }
 
 function pullIn(body: Record<string, unknown>): Pull {
-  const { consumer, names, part, parts, stream, after, committed = after, waitMs } = body;
+  const { consumer, names, part, parts, stream, after, committed = after, waitMs, mark = '' } = body;
+  const isCursor =
+    typeof stream === 'string' && typeof mark === 'string' && /^(\d{1,15}:\d{1,16})?$/.test(mark);
   const isName = (name: unknown): boolean => typeof name === 'string' && /^[\w./-]{1,200}$/.test(name);
   const areNames = Array.isArray(names) && names.length > 0 && [consumer, ...names].every(isName);
   const isPartition = isWhole(part) && isWhole(parts) && part < parts && parts <= limits.partitionsMax;
-  if (areNames && isPartition && typeof stream === 'string' && [after, committed, waitMs].every(isWhole)) {
+  if (areNames && isPartition && isCursor && [after, committed, waitMs].every(isWhole)) {
     return body as unknown as Pull;
   }
   throw malformed('{"consumer","names","part","parts","stream","after","waitMs"}');

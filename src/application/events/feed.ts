@@ -1,4 +1,4 @@
-import { describeProblems, validate } from '../../foundation/schema/index.ts';
+import { describeProblems, validateJson } from '../../foundation/schema/index.ts';
 import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
 import type { ServiceContext } from '../service/index.ts';
@@ -11,6 +11,8 @@ export interface FeedCursor {
   /** It changes when the producer's database is created anew. */
   readonly stream: string;
   readonly position: number;
+  /** Store it too: it tells the producer where to continue after it has lost events. */
+  readonly mark?: string | undefined;
 }
 
 export interface FeedPage<Types> {
@@ -19,6 +21,8 @@ export interface FeedPage<Types> {
   readonly cursor: FeedCursor;
   /** Events that were deleted unread, because an operator had the producer forget this consumer. */
   readonly missed: number;
+  /** Events that were read earlier, and that a restore or a failover has removed from the producer. */
+  readonly lost: number;
 }
 
 /** Both methods reject with a HoldfastError if the producer cannot be reached. */
@@ -61,23 +65,28 @@ export function openFeed<const Types extends readonly EventType[]>(
         if (log.isNumbering !== true) return log.head;
       }
     },
-    async read({ stream, position }, { committed, signal }) {
+    async read({ stream, position, mark }, { committed, signal }) {
       const json: Pull = {
         ...{ consumer: `${name}/${consumer}`, names: [...types.keys()], part: 0, parts: 1, waitMs: 0 },
-        ...{ stream, after: position, committed: committed.stream === stream ? committed.position : 0 },
+        ...{
+          stream,
+          mark,
+          after: position,
+          committed: committed.stream === stream ? committed.position : 0,
+        },
       };
       const page = (await send({ method: 'POST', path: feedPath, json, signal })) as Page;
       const events: unknown[] = [];
       for (const { id, name, key, payload, created } of page.events) {
-        const result = await validate(types.get(name) as EventType['payload'], JSON.parse(payload));
+        const result = await validateJson(types.get(name) as EventType['payload'], JSON.parse(payload));
         if (result.problems !== undefined) {
           const text = `${name} ${id} does not match its schema: ${describeProblems(result.problems)}`;
           throw new HoldfastError('failed_precondition', text);
         }
         events.push({ id, name, key, payload: result.value, publishedAtMs: created });
       }
-      const cursor = { stream: page.stream, position: page.next };
-      return { events: events as Received<Types>[], cursor, missed: page.missed };
+      const cursor = { stream: page.stream, position: page.next, mark: page.mark };
+      return { events: events as Received<Types>[], cursor, missed: page.missed, lost: page.lost ?? 0 };
     },
   };
 }

@@ -4,12 +4,14 @@ export const limits = {
   keyLengthMax: 255,
   /** Events in one statement, one response of the feed, and one transaction of a consumer. */
   batchMax: 500,
-  /** A response of the feed ends after this many characters of payloads. */
+  /** A response of the feed ends after this many bytes of payloads. */
   pageLengthMax: 2 * 1024 * 1024,
   /** Positions that one request scans for a consumer's events. */
   scanMax: 10_000,
   /** How long an event is kept, by default, once every consumer has read it. */
   retentionMs: 7 * 24 * 3_600_000,
+  /** How long a consumer keeps the ids of the events that it has taken. */
+  receiptMs: 7 * 24 * 3_600_000,
   trimMs: 60_000,
 
   /** How long a consumer's request waits for events, and how much longer for the response. */

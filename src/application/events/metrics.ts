@@ -54,5 +54,12 @@ export function eventMetrics({ meter, host }: ServiceContext): EventMetrics {
       }
     },
   );
+  meter.gauge(
+    info('lost', '{event}', 'Events that were read, and that the producer has lost.'),
+    ['consumer'],
+    (report) => {
+      for (const { name, lost = 0 } of metrics.status.consumers) report(lost, name);
+    },
+  );
   return metrics;
 }

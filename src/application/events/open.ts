@@ -3,6 +3,7 @@ import type { RequestOptions } from '../../network/calls/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { consumerStatus } from './consumer/dead-letters.ts';
 import { joinGroup } from './consumer/group.ts';
+import { trimReceipts } from './consumer/receipts.ts';
 import type { WorkerParts } from './consumer/worker.ts';
 import { eventEndpoints } from './endpoints.ts';
 import { limits } from './limits.ts';
@@ -49,6 +50,8 @@ export async function open(
   const warn = (error: unknown): void => log.warn({ status: 'event upkeep failed', error });
   const tasks = [
     group,
+    group &&
+      repeat(host.clock, limits.trimMs, (signal) => trimReceipts(service, scope, signal).catch(warn)),
     repeat(host.clock, limits.upkeepMs, async () => {
       // The database reports its own outages.
       metrics.status = await status().catch(() => ({ consumers: [] }));

@@ -14,8 +14,20 @@ export interface Tables {
     payload: string;
     trace: string | null;
     created: number;
+    /** The event's id. An event from a release without this column has `<stream>-<position>`. */
+    uid: string | null;
+    /** When it got its position: see `Mark`. Stamps never decrease with the position. */
+    stamp: number | null;
   };
-  holdfast_event_logs: { service: string; stream: string; head: number; trimmed: number };
+  holdfast_event_logs: {
+    service: string;
+    stream: string;
+    head: number;
+    trimmed: number;
+    /** The newest position that has a stamp, and that stamp; 0 if there is none. */
+    stamped: Generated<number>;
+    stamp: Generated<number>;
+  };
   /** At the producer: how far each consumer has read. */
   holdfast_event_readers: { service: string; consumer: string; part: number; position: number };
   /** At the consumer. Every change to a partition increments `version`, which fences a stale worker. */
@@ -25,6 +37,10 @@ export interface Tables {
     stream: string;
     position: number;
     version: number;
+    /** The `mark` of the last page, or empty. */
+    mark: string;
+    /** How many positions the partition has read that the producer has lost since. */
+    lost: number;
   };
   /** Invariant: the first row of a key is `retrying` or `dead`, and its later rows are `waiting`. */
   holdfast_event_parked: Partition & {
@@ -37,6 +53,8 @@ export interface Tables {
     due: number | null;
     error: string;
   };
+  /** The ids of one batch that a partition has taken, with spaces between, and when they were published. */
+  holdfast_event_receipts: Partition & { oldest: number; newest: number; ids: string };
   holdfast_event_members: { service: string; consumer: string; member: string; expires: number };
 }
 
@@ -59,9 +77,25 @@ export function inTransaction<T>(
   return builder.execute((tx) => work(ownTables(tx)));
 }
 
-export function migrate<T>(database: Database<T>): Promise<void> {
-  return database.migrate('holdfast/events', migrationsFor(database.status().system));
+export async function migrate<T>(database: Database<T>): Promise<void> {
+  await database.migrate('holdfast/events', migrationsFor(database.status().system));
+  await database.migrate('holdfast/events/marks', additions);
 }
+
+/** These have their own owner, because earlier releases refuse a higher version of `holdfast/events`. */
+const additions: Migrations = [
+  [
+    'ALTER TABLE holdfast_events ADD COLUMN uid TEXT',
+    'ALTER TABLE holdfast_events ADD COLUMN stamp BIGINT',
+    'ALTER TABLE holdfast_event_logs ADD COLUMN stamped BIGINT NOT NULL DEFAULT 0',
+    'ALTER TABLE holdfast_event_logs ADD COLUMN stamp BIGINT NOT NULL DEFAULT 0',
+    "ALTER TABLE holdfast_event_cursors ADD COLUMN mark TEXT NOT NULL DEFAULT ''",
+    'ALTER TABLE holdfast_event_cursors ADD COLUMN lost BIGINT NOT NULL DEFAULT 0',
+    `CREATE TABLE holdfast_event_receipts (service TEXT NOT NULL, consumer TEXT NOT NULL,
+      part INTEGER NOT NULL, oldest BIGINT NOT NULL, newest BIGINT NOT NULL, ids TEXT NOT NULL)`,
+    'CREATE INDEX holdfast_event_receipts_newest ON holdfast_event_receipts (service, newest)',
+  ],
+];
 
 function migrationsFor(system: 'sqlite' | 'postgresql'): Migrations {
   // `{id}` has only 31 bits on PostgreSQL.

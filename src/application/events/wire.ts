@@ -5,6 +5,12 @@ export { eventsPath };
 /** A consumer posts a `Pull` here, and the producer responds with a `Page`. */
 export const feedPath = `${eventsPath}/v1/feed`;
 
+/**
+ * `<position>:<stamp>`, which identifies the history of a log up to that position. A restore or a failover
+ * can give the position to another event, but that has a later stamp. It is empty for a log without stamps.
+ */
+type Mark = string;
+
 export interface Pull {
   /** `<service>/<consumer>` */
   readonly consumer: string;
@@ -14,6 +20,8 @@ export interface Pull {
   /** The log that `after` is a position of. It is empty at first. */
   readonly stream: string;
   readonly after: number;
+  /** That of the page that `after` came from. */
+  readonly mark?: Mark | undefined;
   /** Everything up to here is committed at the consumer. It is `after` unless the consumer reads ahead. */
   readonly committed?: number | undefined;
   readonly waitMs: number;
@@ -27,6 +35,9 @@ export interface Page {
   readonly next: number;
   /** Positions after the consumer's that were deleted. It is 0 unless an operator has forgotten it. */
   readonly missed: number;
+  readonly mark?: Mark | undefined;
+  /** Positions that the consumer has read and the log has lost. The page starts where the loss began. */
+  readonly lost?: number | undefined;
 }
 
 /** It is also the format of a parked event. */
@@ -67,6 +78,8 @@ export interface ConsumerStatus {
   readonly source: string;
   /** That of its slowest partition. */
   readonly position: number;
+  /** How many events it has read that a restore or a failover has since removed from the producer. */
+  readonly lost?: number | undefined;
   readonly retrying: number;
   /** Events behind a failed one with the same key. */
   readonly waiting: number;

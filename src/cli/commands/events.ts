@@ -121,6 +121,7 @@ function statusLines(statuses: readonly Status[], { out }: Invocation): string[]
     each.retrying,
     each.waiting,
     each.dead,
+    each.lost ?? 0,
   ]);
   const dead = consumers.flatMap(({ service, name: consumer, deadLetters }) =>
     deadLetters.map(({ id, name, key, attempts, error }) => [
@@ -135,7 +136,7 @@ function statusLines(statuses: readonly Status[], { out }: Invocation): string[]
   );
   return [
     ...table('PRODUCER,PUBLISHED,RETAINED,CONSUMER,UNREAD,LAG', feeds),
-    ...table('CONSUMER,SOURCE,RETRYING,WAITING,DEAD', counts),
+    ...table('CONSUMER,SOURCE,RETRYING,WAITING,DEAD,LOST BY SOURCE', counts),
     ...table('SERVICE,DEAD LETTER,CONSUMER,EVENT,KEY,ATTEMPTS,ERROR', dead),
   ];
 }

@@ -12,7 +12,7 @@ const Step = z.object({ key: z.string(), n: z.number() });
 const Opened = defineEvent('source.opened', Step, (step) => step.key);
 const Closed = defineEvent('source.closed', Step, (step) => step.key);
 const Loose = defineEvent('source.loose', Step);
-const Dated = defineEvent('source.dated', z.date());
+const Tagged = defineEvent('source.tagged', z.object({ tags: z.set(z.string()) }));
 const Source = defineApi('source', {
   open: { http: 'POST /open', input: Step, idempotencyKey: (step) => step.n },
 });
@@ -24,7 +24,7 @@ const migrations: Migrations<Tables> = ['CREATE TABLE seen (id {id}, key TEXT, n
 
 const source = (eventRetentionMs?: number) =>
   implement(Source, {
-    publishes: [Opened, Closed, Loose, Dated],
+    publishes: [Opened, Closed, Loose, Tagged],
     eventRetentionMs,
     handlers: { open: (step, { tx }) => tx.publish(Opened, step) },
   });
@@ -88,6 +88,14 @@ export function eventsAcceptance(database: () => Promise<TestPlace>): void {
   publishing(test);
   failures(test);
   retention(test);
+  restores(test);
+}
+
+interface Page {
+  readonly stream: string;
+  readonly mark: string;
+  readonly next: number;
+  readonly events: readonly { readonly id: string; readonly position: number }[];
 }
 
 type Test = (name: string, run: () => Promise<void>) => void;
@@ -125,7 +133,7 @@ function publishing(test: Test): void {
     await refused(Opened, { key: 'a' }).toThrow(/source.opened does not match its schema: n:/);
     await refused(Opened, { key: 'x'.repeat(256), n: 1 }).toThrow('The key of source.opened');
     await refused(Loose, { key: 'x'.repeat(300_000), n: 1 }).toThrow('characters, over');
-    await refused(Dated, new Date()).toThrow('after conversion to JSON');
+    await refused(Tagged, { tags: new Set() }).toThrow('tags: JSON cannot represent');
     await refused(defineEvent('source.other', Step), {}).toThrow('list it in its "publishes"');
     expect((await shop.events('source'))?.log?.head).toBe(0);
   });
@@ -279,5 +287,74 @@ function retention(test: Test): void {
     await shop.start(source());
     await publish(Opened, steps('a', 3));
     await poll(() => seen('a')).toEqual([1, 2, 3]);
+  });
+}
+
+function restores(test: Test): void {
+  const pull = async (more: object = {}): Promise<Page> => {
+    const own = { consumer: 'test/pages', names: [Opened.name, Loose.name], part: 0, parts: 1 };
+    const body = JSON.stringify({ ...own, stream: '', after: 0, waitMs: 0, ...more });
+    await shop.events('source');
+    const init = { method: 'POST', headers: { 'x-holdfast-key': shop.clusterKey }, body };
+    return (
+      await fetch(`${shop.address('source')}/_holdfast/events/v1/feed`, init)
+    ).json() as Promise<Page>;
+  };
+
+  for (const count of [1, 3, 5]) {
+    test(`delivers ${count} events that follow a loss of 3, with new ids`, async () => {
+      await start(source(), sink());
+      const database = shop.database('source');
+      await publish(Opened, steps('a', 1, 2));
+      await shop.delivered();
+      const backup = await database.selectFrom('holdfast_event_logs').selectAll().executeTakeFirstOrThrow();
+      await publish(Opened, steps('a', 3, 4, 5));
+      await shop.delivered();
+      const before = await pull();
+      await shop.stop('sink');
+      await database.transaction().execute(async (tx) => {
+        await tx.deleteFrom('holdfast_events').where('position', '>', backup.head).execute();
+        await tx.updateTable('holdfast_event_logs').set(backup).execute();
+      });
+      const later = Array.from({ length: count }, (_, n) => 10 + n);
+      await publish(Opened, steps('a', ...later));
+      const ids = [before, await pull()].flatMap(({ events }) => events.map(({ id }) => id));
+      expect(new Set(ids).size).toBe(5 + count);
+      await shop.start(sink());
+      await poll(() => seen('a')).toEqual([1, 2, 3, 4, 5, ...later]);
+      expect(await consumer()).toMatchObject({ lost: 3, position: 2 + count });
+    });
+  }
+
+  test('handles an event once although its position was lost, and removes old receipts', async () => {
+    await start(source(), sink());
+    const database = shop.database('source');
+    await publish(Opened, steps('a', 1, 2));
+    await shop.delivered();
+    await shop.stop('sink');
+    await database.transaction().execute(async (tx) => {
+      await tx.updateTable('holdfast_event_logs').set({ head: 0, stamped: 0, stamp: 0 }).execute();
+      await tx.updateTable('holdfast_events').set({ position: 0, stamp: null }).execute();
+    });
+    await publish(Opened, steps('a', 3));
+    await shop.start(sink());
+    await poll(() => seen('a')).toEqual([1, 2, 3]);
+    const receipts = shop.database('sink').updateTable('holdfast_event_receipts').set({ newest: 0 });
+    await receipts.where('ids', 'like', '% %').execute();
+    await shop.stop('sink');
+    await shop.start(sink());
+    await poll(() =>
+      shop.database('sink').selectFrom('holdfast_event_receipts').select('ids').execute(),
+    ).toHaveLength(1);
+  });
+
+  test('ends a page at its size limit, and continues with the next event', async () => {
+    await start(source());
+    await publish(Loose, steps('x'.repeat(250_000), ...Array.from({ length: 12 }, (_, n) => n)));
+    const { stream, mark, next, events } = await pull();
+    expect([events.length, next]).toEqual([9, 9]);
+    expect((await pull({ stream, mark, after: next })).events.map(({ position }) => position)).toEqual([
+      10, 11, 12,
+    ]);
   });
 }

@@ -13,9 +13,9 @@ export async function consumerStatus(
 ): Promise<ConsumerStatus> {
   const tables = ownTables(database);
   // The cursor is read first: an event that it has passed is then either handled or counted below.
-  const { position } = await tables
+  const { position, lost } = await tables
     .selectFrom('holdfast_event_cursors')
-    .select(({ fn }) => fn.min('position').as('position'))
+    .select(({ fn }) => [fn.min('position').as('position'), fn.max('lost').as('lost')])
     .where((eb) => eb.and({ service, consumer }))
     .executeTakeFirstOrThrow();
   const parked = tables.selectFrom('holdfast_event_parked').where((eb) => eb.and({ service, consumer }));
@@ -34,7 +34,7 @@ export async function consumerStatus(
     const { name, key, payload } = JSON.parse(event) as StoredEvent;
     return { ...row, name, key, payload: payload.slice(0, limits.errorLengthMax) };
   });
-  return { name: consumer, source, position, ...counts, deadLetters };
+  return { name: consumer, source, position, lost, ...counts, deadLetters };
 }
 
 /** Retries or discards one dead letter of a service, or up to a batch of all. Returns how many. */

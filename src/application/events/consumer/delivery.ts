@@ -1,5 +1,5 @@
 import type { Kysely } from 'kysely';
-import { describeProblems, validate } from '../../../foundation/schema/index.ts';
+import { describeProblems, validateJson } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ConsumerPlan } from '../options.ts';
@@ -81,7 +81,7 @@ export class Delivery {
     const { types, run, timeoutMs } = this.#plan;
     const type = types.get(name);
     if (type === undefined) throw new Error(`The consumer no longer lists ${name}.`);
-    const checked = await validate(type.payload, JSON.parse(payload));
+    const checked = await validateJson(type.payload, JSON.parse(payload));
     if (checked.problems !== undefined) {
       throw new Error(`The payload does not match the schema: ${describeProblems(checked.problems)}`);
     }

@@ -90,7 +90,17 @@ async function createCursors(plan: ConsumerPlan, { service, scope }: WorkerParts
     throw new HoldfastError('failed_precondition', text);
   }
   if (stored !== undefined) return;
-  const start = { service, consumer, parts, source, stream: '', position: 0, version: 0 };
+  const start = {
+    service,
+    consumer,
+    parts,
+    source,
+    stream: '',
+    position: 0,
+    version: 0,
+    mark: '',
+    lost: 0,
+  };
   await tables
     .insertInto('holdfast_event_cursors')
     .values(Array.from({ length: parts }, (_, part) => ({ ...start, part })))

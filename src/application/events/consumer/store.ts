@@ -3,6 +3,7 @@ import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import { ownTables, type Partition, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
+import { addReceipt, withoutReceived } from './receipts.ts';
 
 export type CursorRow = Tables['holdfast_event_cursors'];
 
@@ -52,7 +53,7 @@ export class PartitionStore {
 
   /** Stores `row` if its version is the next one, and throws `StaleCursor` otherwise. */
   async save(tx: Kysely<Tables>, row: CursorRow): Promise<void> {
-    const { stream, position, version } = row;
+    const { stream, position, version, mark, lost } = row;
     // An UPDATE would scan this small table, and so conflict with every other serializable consumer.
     const { numInsertedOrUpdatedRows } = await tx
       .insertInto('holdfast_event_cursors')
@@ -60,11 +61,19 @@ export class PartitionStore {
       .onConflict((conflict) =>
         conflict
           .columns(['service', 'consumer', 'part'])
-          .doUpdateSet({ stream, position, version })
+          .doUpdateSet({ stream, position, version, mark, lost })
           .where('holdfast_event_cursors.version', '=', version - 1),
       )
       .executeTakeFirst();
     if (numInsertedOrUpdatedRows !== 1n) throw new StaleCursor();
+  }
+
+  addReceipt(tx: Kysely<Tables>, events: readonly StoredEvent[]): Promise<void> {
+    return addReceipt(tx, this.#partition, events);
+  }
+
+  withoutReceived(events: readonly StoredEvent[]): Promise<readonly StoredEvent[]> {
+    return withoutReceived(this.#tables, this.#partition, events);
   }
 
   async blockedKeys(events: readonly StoredEvent[]): Promise<Set<string>> {

@@ -57,13 +57,15 @@ export class PartitionWorker {
     let cursor = await this.#store.load();
     while (!signal.aborted) {
       cursor = await this.#retryDue(cursor, signal);
-      const { stream, position: after } = cursor.row;
+      const { stream, position: after, mark } = cursor.row;
       const waitMs = Math.max(0, Math.min(limits.waitMs, cursor.dueMs - this.#nowMs()));
-      const page = await this.#parts.pull(source, { ...own, stream, after, waitMs }, signal);
+      const page = await this.#parts.pull(source, { ...own, stream, after, mark, waitMs }, signal);
       const nextPullMs = scope.host.clock.nowMs() + limits.pullIntervalMs;
       cursor = await this.#store.load();
-      const isCurrent = cursor.row.position === after && cursor.row.stream === stream;
-      if (isCurrent && (page.next !== after || page.stream !== stream)) {
+      const isCurrent =
+        cursor.row.position === after && cursor.row.stream === stream && cursor.row.mark === mark;
+      const hasMoved = page.next !== after || page.stream !== stream || (page.mark ?? mark) !== mark;
+      if (isCurrent && (hasMoved || (page.lost ?? 0) > 0)) {
         cursor = await this.#consume(cursor, page, signal);
       }
       if (this.#outage?.isLogged) scope.log.info('consuming events again', { consumer: name });
@@ -78,18 +80,23 @@ export class PartitionWorker {
     const store = this.#store;
     const blocked = cursor.hasParked ? await store.blockedKeys(page.events) : new Set<string>();
     let { row } = cursor;
-    let rest = page.events;
+    const lost = row.lost + (page.lost ?? 0);
+    let rest = lost > 0 ? await store.withoutReceived(page.events) : page.events;
     const rowAt = (position: number): CursorRow => ({
       ...row,
       stream: page.stream,
       position,
+      mark: page.mark ?? (page.stream === row.stream ? row.mark : ''),
+      lost,
       version: row.version + 1,
     });
     const save = async (tx: Kysely<Tables>, position: number): Promise<void> => {
       await store.save(tx, rowAt(position));
+      const taken = rest.filter((event) => event.position <= position);
+      await store.addReceipt(tx, taken);
       await store.park(
         tx,
-        rest.filter((event) => event.position <= position && blocked.has(event.key)),
+        taken.filter(({ key }) => blocked.has(key)),
       );
     };
     const saved = (position: number): void => {
@@ -159,7 +166,7 @@ export class PartitionWorker {
       write(tx, { state: isDead ? 'dead' : 'retrying', attempts, due, error }),
     );
     this.#parts.metrics.failed(consumer);
-    const fields = { consumer, event: event.name, event_id: event.id, attempts, error };
+    const fields = { consumer, event: event.name, event_id: event.id, attempts, error: cause };
     if (isDead) log.error({ status: 'dead letter', ...fields });
     else log.warn({ status: 'event failed', ...fields });
   }
@@ -169,6 +176,10 @@ export class PartitionWorker {
     const { log } = this.#parts.scope;
     if (stream !== '' && stream !== page.stream) {
       log.warn({ consumer, error: `${source} has a new database, whose events are read from the start.` });
+    }
+    if ((page.lost ?? 0) > 0) {
+      const error = `${source} has lost ${page.lost} events that this consumer has already handled.`;
+      log.error({ status: 'consumer ahead of its producer', consumer, error });
     }
     if (page.missed === 0) return;
     log.error({

@@ -12,10 +12,13 @@ import type { Page, Pull, StoredEvent } from '../wire.ts';
  * transaction then delays only its own events.
  */
 export class EventLog {
-  /** The last values read. Other instances may have moved them on. */
+  /** The last values read. Other instances may have moved them on, or a failover back. */
   stream = '';
   head = 0;
   trimmed = 0;
+  mark = '';
+  /** The highest stamp seen, which may have been lost since. */
+  #stampMax = 0;
   readonly #service: string;
   readonly #context: ServiceContext;
   readonly #tables: Kysely<Tables>;
@@ -39,9 +42,9 @@ export class EventLog {
   /** Reads the log's bounds, and returns whether any event lacks a position. */
   async refresh(): Promise<boolean> {
     const service = this.#service;
-    const { stream, head, trimmed, pending } = await this.#tables
+    const { stream, head, trimmed, pending, ...newest } = await this.#tables
       .selectFrom('holdfast_event_logs')
-      .select(['stream', 'head', 'trimmed'])
+      .select(['stream', 'head', 'trimmed', 'stamped', 'stamp'])
       .select(
         sql<number | null>`(SELECT id FROM holdfast_events WHERE service = ${service} AND position = 0
           ORDER BY service, position, id LIMIT 1)`.as('pending'),
@@ -49,40 +52,67 @@ export class EventLog {
       .where('service', '=', service)
       .executeTakeFirstOrThrow();
     // A position must be durable before a consumer stores it.
-    if (head > this.head) await this.#context.database.settled();
+    if (head !== this.head || markOf(newest) !== this.mark) await this.#context.database.settled();
     this.stream = stream;
-    this.head = Math.max(this.head, head);
-    this.trimmed = Math.max(this.trimmed, trimmed);
+    this.trimmed = trimmed;
+    this.#adopt({ head, ...newest });
     return pending !== null;
   }
 
   /** Gives positions to a batch of committed events. Returns whether more may be left. */
   async sequence(): Promise<boolean> {
     const service = this.#service;
-    const { count, head } = await inTransaction(this.#context.database, async (tx) => {
-      const move = (by: number) =>
-        tx
-          .updateTable('holdfast_event_logs')
-          .set({ head: sql`head + ${by}` })
-          .where('service', '=', service)
-          .returning('head')
-          .executeTakeFirstOrThrow();
-      const locked = await move(0);
+    const { clock, random } = this.#context.host;
+    const { count, ...tip } = await inTransaction(this.#context.database, async (tx) => {
+      const log = tx
+        .updateTable('holdfast_event_logs')
+        .where('service', '=', service)
+        .returning(['head', 'stamped', 'stamp']);
+      const locked = await log.set({ head: sql`head` }).executeTakeFirstOrThrow();
+      const now = Math.floor(clock.wallMs()) * 1_000 + (random.u32() % 1_000);
+      const stamp = Math.max(now, locked.stamp + 1, this.#stampMax + 1);
       // With `position = 0 ORDER BY id`, PostgreSQL may walk the primary key through all numbered events.
       const { numAffectedRows } =
-        await sql`UPDATE holdfast_events SET position = numbered.n + ${locked.head}
+        await sql`UPDATE holdfast_events SET position = numbered.n + ${locked.head}, stamp = ${stamp}
         FROM (SELECT id, row_number() OVER (ORDER BY id) AS n FROM (
           SELECT id FROM holdfast_events WHERE service = ${service} AND position <= 0
           ORDER BY position, id LIMIT ${sql.lit(limits.batchMax)}) AS pending) AS numbered
         WHERE holdfast_events.id = numbered.id`.execute(tx);
       const count = Number(numAffectedRows);
-      return { count, ...(count === 0 ? locked : await move(count)) };
+      if (count === 0) return { count, ...locked };
+      const head = locked.head + count;
+      return { count, ...(await log.set({ head, stamped: head, stamp }).executeTakeFirstOrThrow()) };
     });
-    this.head = Math.max(this.head, head);
+    this.#adopt(tip);
     return count === limits.batchMax;
   }
 
-  /** Moves the head up to a consumer that is ahead of it, which happens when a backup has been restored. */
+  /** Whether the log still has the history that `mark` identifies. */
+  async has(mark: string): Promise<boolean> {
+    if (mark === '') return true;
+    const { position, stamp } = parseMark(mark);
+    const service = this.#service;
+    const { rows } = await sql`SELECT 1 FROM holdfast_event_logs WHERE service = ${service} AND (
+      (stamped = ${position} AND stamp = ${stamp}) OR trimmed >= ${position} OR
+      EXISTS (SELECT 1 FROM holdfast_events
+        WHERE service = ${service} AND position = ${position} AND stamp = ${stamp}))`.execute(this.#tables);
+    return rows.length > 0;
+  }
+
+  /** Returns the last position up to `end` that the log shares with the lost history of `mark`. */
+  async lastShared(mark: string, end: number): Promise<number> {
+    const shared = await this.#between(0, end)
+      .select('position')
+      .where((eb) => eb('stamp', 'is', null).or('stamp', '<=', parseMark(mark).stamp))
+      .clearOrderBy()
+      .orderBy('position', 'desc')
+      .clearLimit()
+      .limit(1)
+      .executeTakeFirst();
+    return shared?.position ?? Math.min(end, this.trimmed);
+  }
+
+  /** Moves the head up to a consumer that is ahead of it, and has no mark that says where it diverged. */
   async skipTo(position: number): Promise<boolean> {
     const { numUpdatedRows } = await this.#tables
       .updateTable('holdfast_event_logs')
@@ -93,24 +123,33 @@ export class EventLog {
     return numUpdatedRows > 0;
   }
 
-  async read({ names, part, parts }: Pull, after: number): Promise<Pick<Page, 'events' | 'next'>> {
-    const end = Math.min(this.head, after + limits.scanMax);
+  async read(
+    { names, part, parts }: Pull,
+    after: number,
+    head: number,
+  ): Promise<Pick<Page, 'events' | 'next'>> {
+    const end = Math.min(head, after + limits.scanMax);
     if (end <= after) return { events: [], next: after };
-    const rows = await this.#between(after, end)
-      .select(['position', 'name', 'key', 'payload', 'trace', 'created'])
+    const wanted = this.#between(after, end)
       .where('name', 'in', names)
-      .where(sql`hash % ${sql.lit(parts)}`, '=', sql.lit(part))
+      .where(sql`hash % ${sql.lit(parts)}`, '=', sql.lit(part));
+    // The database finds the end of the page from the sizes, without loading the payloads.
+    const sizes = wanted.select(['position', sql<number>`octet_length(payload)`.as('size')]);
+    const last = sql<number>`(SELECT max(position) FROM (
+      SELECT position, sum(size) OVER (ORDER BY position) - size AS earlier FROM ${sizes} AS sizes) AS sums
+      WHERE earlier <= ${sql.lit(limits.pageLengthMax)})`;
+    const rows = await wanted
+      .select(['position', 'name', 'key', 'payload', 'trace', 'created', 'uid'])
+      .select(sql<number>`octet_length(payload)`.as('size'))
+      .where('position', '<=', last)
       .execute();
-    const events: StoredEvent[] = [];
-    let length = 0;
-    for (const row of rows) {
-      const id = `${this.stream}-${row.position}`;
-      events.push({ ...row, id, key: row.key === '' ? id : row.key.slice(1) });
-      length += row.payload.length;
-      if (length > limits.pageLengthMax || events.length === limits.batchMax)
-        return { events, next: row.position };
-    }
-    return { events, next: end };
+    const events = rows.map(({ uid, size: _, ...row }): StoredEvent => {
+      const id = uid ?? `${this.stream}-${row.position}`;
+      return { ...row, id, key: row.key === '' ? id : row.key.slice(1) };
+    });
+    const length = rows.reduce((sum, { size }) => sum + size, 0);
+    const isFull = length > limits.pageLengthMax || rows.length === limits.batchMax;
+    return { events, next: (isFull ? rows.at(-1)?.position : undefined) ?? end };
   }
 
   /** Returns when the first event after `position` was published. */
@@ -137,6 +176,12 @@ export class EventLog {
     });
   }
 
+  #adopt(tip: Stamped & { readonly head: number }): void {
+    this.head = tip.head;
+    this.mark = markOf(tip);
+    this.#stampMax = Math.max(this.#stampMax, tip.stamp);
+  }
+
   #between(after: number, end: number) {
     return this.#tables
       .selectFrom('holdfast_events')
@@ -145,4 +190,16 @@ export class EventLog {
       .orderBy('position')
       .limit(limits.batchMax);
   }
+}
+
+interface Stamped {
+  readonly stamped: number;
+  readonly stamp: number;
+}
+
+const markOf = ({ stamped, stamp }: Stamped): string => (stamped === 0 ? '' : `${stamped}:${stamp}`);
+
+function parseMark(mark: string): { position: number; stamp: number } {
+  const [position = 0, stamp = 0] = mark.split(':').map(Number);
+  return { position, stamp };
 }

@@ -1,6 +1,6 @@
 import { sql } from 'kysely';
 import type { Host } from '../../../foundation/host/index.ts';
-import { describeProblems, validate } from '../../../foundation/schema/index.ts';
+import { describeProblems, encodeInput } from '../../../foundation/schema/index.ts';
 import { HoldfastError, hash32 } from '../../../foundation/std/index.ts';
 import { currentTraceparent } from '../../../network/calls/serving/index.ts';
 import type { Outbox } from '../../../storage/database/index.ts';
@@ -27,35 +27,36 @@ export function outboxWriter(
     const [trace, created] = [currentTraceparent() ?? null, Math.floor(clock.wallMs())];
     for (let start = 0; start < payloads.length; start += limits.batchMax) {
       const rows = [];
+      // An id is random, because a restore or a failover repeats anything that the database counts.
+      const prefix = Buffer.from(random.bytes(12)).toString('hex');
       for (const given of payloads.slice(start, start + limits.batchMax)) {
         const { key, payload } = await encode(type, given);
         const hash = (type.key === undefined ? random.u32() : hash32(key)) >>> 1;
-        rows.push([key.toWellFormed(), hash, payload]);
+        rows.push([key.toWellFormed(), hash, payload, `${prefix}-${rows.length}`]);
       }
-      await sql`INSERT INTO holdfast_events (service, name, trace, created, key, hash, payload)
+      await sql`INSERT INTO holdfast_events (service, name, trace, created, key, hash, payload, uid)
         SELECT ${type.source}, ${name}, ${trace}, CAST(${created} AS BIGINT),
-          value ->> 0, CAST(value ->> 1 AS INTEGER), value ->> 2
+          value ->> 0, CAST(value ->> 1 AS INTEGER), value ->> 2, value ->> 3
         FROM ${elementsOf[system](JSON.stringify(rows))} ORDER BY key`.execute(ownTables(tx));
     }
   };
 }
 
-/** Only what the schema yields is stored, so fields that it does not name are never published. */
+/** Fields that the schema does not name are never published, and a consumer gets what it yields here. */
 async function encode(type: EventType, given: unknown): Promise<{ key: string; payload: string }> {
-  const checked = async (value: unknown, what: string): Promise<unknown> => {
-    const result = await validate(type.payload, value);
-    if (result.problems === undefined) return result.value;
-    throw misuse(`The payload of ${type.name} ${what}: ${describeProblems(result.problems)}`);
-  };
-  const value = await checked(given, 'does not match its schema');
-  const payload = JSON.stringify(value) ?? 'null';
+  const encoded = await encodeInput(type.payload, given);
+  if (encoded.problems !== undefined) {
+    throw misuse(
+      `The payload of ${type.name} does not match its schema: ${describeProblems(encoded.problems)}`,
+    );
+  }
+  const { value, json } = encoded;
+  const payload = JSON.stringify(json);
   if (payload.length > limits.payloadLengthMax) {
     throw misuse(
       `The payload of ${type.name} has ${payload.length} characters, over ${limits.payloadLengthMax}.`,
     );
   }
-  // Consumers validate the JSON. If that cannot succeed, the producer should be the one to fail.
-  await checked(JSON.parse(payload), 'does not match its schema after conversion to JSON');
   if (type.key === undefined) return { key: '', payload };
   const key = type.key(value as never);
   const isKey = Number.isFinite(key) || (typeof key === 'string' && !key.includes('\0'));

@@ -8,7 +8,9 @@ import { outboxWriter } from './outbox.ts';
 import { Readers } from './readers.ts';
 
 interface Waiter {
-  readonly after: number;
+  /** The state of the log that the consumer has caught up with. */
+  readonly mark: string;
+  readonly head: number;
   end(error?: unknown): void;
 }
 
@@ -54,24 +56,44 @@ export class Producer {
   async pull(pull: Pull): Promise<Page> {
     if (this.#isClosed) throw new HoldfastError('unavailable', 'The instance is stopping.');
     const log = this.#log;
-    const isKnown = pull.stream === log.stream;
-    if (!isKnown || pull.after > log.head) await log.refresh();
-    if (isKnown && pull.after > log.head && (await log.skipTo(pull.after))) {
-      const error = `${pull.consumer} has read events that the database no longer has. Was it restored?`;
+    for (let mayWait = true; ; mayWait = false) {
+      const isKnown = pull.stream === log.stream;
+      if (!isKnown || pull.after > log.head) await log.refresh();
+      const { stream, head, mark, trimmed } = log;
+      const { start, lost } =
+        pull.stream === stream ? await this.#startOf(pull, head, mark) : { start: 0, lost: 0 };
+      const after = Math.max(start, trimmed);
+      const committed = Math.min(after, Math.max(pull.committed ?? after, trimmed));
+      if (mayWait) await this.readers.record(pull, committed, trimmed);
+      if (mayWait && after >= head && lost === 0 && !this.#isClosed) {
+        await this.#waitForEvents(mark, head, pull.waitMs);
+        continue;
+      }
+      const page = await log.read(pull, after, head);
+      // The events belong to the mark only if no failover has come between them.
+      const isNews = page.next !== pull.after || mark !== pull.mark;
+      if (!isNews || (await log.has(mark))) {
+        return { stream, mark, lost, missed: pull.stream === stream ? after - start : 0, ...page };
+      }
+      await log.refresh();
+    }
+  }
+
+  /** Returns where a consumer continues, which is further back if it has read events that were lost. */
+  async #startOf(
+    { consumer, after, mark = '' }: Pull,
+    head: number,
+    newest: string,
+  ): Promise<{ start: number; lost: number }> {
+    const log = this.#log;
+    const isShared = mark === newest || (await log.has(mark));
+    const start = isShared ? after : await log.lastShared(mark, after);
+    const lost = start > head && (await log.skipTo(start)) ? start - head : after - start;
+    if (lost > 0) {
+      const error = `${consumer} has read ${lost} events that the database no longer has. Was it restored?`;
       this.#context.log.error({ status: 'event log behind', error });
     }
-    const after = Math.max(isKnown ? pull.after : 0, log.trimmed);
-    await this.readers.record(
-      pull,
-      Math.min(after, Math.max(pull.committed ?? after, log.trimmed)),
-      log.trimmed,
-    );
-    if (after >= log.head && !this.#isClosed) await this.#waitForEvents(after, pull.waitMs);
-    return {
-      stream: log.stream,
-      missed: isKnown ? after - pull.after : 0,
-      ...(await log.read(pull, after)),
-    };
+    return { start, lost };
   }
 
   async status(): Promise<LogStatus> {
@@ -118,7 +140,7 @@ export class Producer {
     this.#wake?.();
   }
 
-  #waitForEvents(after: number, waitMs: number): Promise<void> {
+  #waitForEvents(mark: string, head: number, waitMs: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const end = (error?: unknown): void => {
         timer.cancel();
@@ -126,7 +148,7 @@ export class Producer {
         if (error === undefined) resolve();
         else reject(error);
       };
-      const waiter = { after, end };
+      const waiter = { mark, head, end };
       const timer = this.#context.host.clock.setTimer(Math.min(waitMs, limits.waitMs), end);
       this.#waiters.add(waiter);
       if (!this.#isWatching) void this.#watch();
@@ -147,7 +169,8 @@ export class Producer {
         for (const waiter of this.#waiters) waiter.end(error);
       }
       if (log.head > before) this.#activeAtMs = clock.nowMs();
-      for (const waiter of this.#waiters) if (waiter.after < log.head) waiter.end();
+      for (const waiter of this.#waiters)
+        if (waiter.head !== log.head || waiter.mark !== log.mark) waiter.end();
       if (this.#hasCommitted || this.#waiters.size === 0) continue;
       const isIdle = clock.nowMs() - this.#activeAtMs > limits.idleAfterMs;
       const { promise, resolve } = Promise.withResolvers<void>();

@@ -1,0 +1,72 @@
+/**
+ * A producer that is restored can keep an event and lose its position, and then delivers it under a new one.
+ * So a consumer records the ids that it takes, in one row for each batch, and reads them only after a loss.
+ */
+import type { Kysely } from 'kysely';
+import type { ServiceContext } from '../../service/index.ts';
+import { limits } from '../limits.ts';
+import { ownTables, type Partition, type Tables } from '../schema.ts';
+import type { StoredEvent } from '../wire.ts';
+
+function spanOf(events: readonly StoredEvent[]): { oldest: number; newest: number } {
+  const times = events.map(({ created }) => created);
+  return { oldest: Math.min(...times), newest: Math.max(...times) };
+}
+
+export async function addReceipt(
+  tx: Kysely<Tables>,
+  partition: Partition,
+  events: readonly StoredEvent[],
+): Promise<void> {
+  if (events.length === 0) return;
+  const ids = events.map(({ id }) => id).join(' ');
+  await tx
+    .insertInto('holdfast_event_receipts')
+    .values({ ...partition, ...spanOf(events), ids })
+    .execute();
+}
+
+export async function withoutReceived(
+  tables: Kysely<Tables>,
+  partition: Partition,
+  events: readonly StoredEvent[],
+): Promise<readonly StoredEvent[]> {
+  if (events.length === 0) return events;
+  const { oldest, newest } = spanOf(events);
+  const rows = await tables
+    .selectFrom('holdfast_event_receipts')
+    .select(['ids', 'newest'])
+    .where((eb) => eb.and(partition))
+    .where('newest', '>=', oldest)
+    .where('oldest', '<=', newest)
+    .execute();
+  const received = new Map(
+    rows.flatMap((row) => row.ids.split(' ').map((id) => [id, row.newest] as const)),
+  );
+  // An earlier release gives a later event the id of a lost one.
+  return events.filter(({ id, created }) => created > (received.get(id) ?? Number.NEGATIVE_INFINITY));
+}
+
+/** Removes old receipts, a minute's worth in each statement. */
+export async function trimReceipts(
+  service: string,
+  { database, host }: ServiceContext,
+  signal: AbortSignal,
+): Promise<void> {
+  const [tables, beforeMs] = [ownTables(database), Math.floor(host.clock.wallMs() - limits.receiptMs)];
+  const first = tables
+    .selectFrom('holdfast_event_receipts')
+    .select('newest')
+    .where('service', '=', service)
+    .orderBy('newest')
+    .limit(1);
+  while (!signal.aborted) {
+    const { newest = beforeMs } = (await first.executeTakeFirst()) ?? {};
+    if (newest >= beforeMs) return;
+    await tables
+      .deleteFrom('holdfast_event_receipts')
+      .where('service', '=', service)
+      .where('newest', '<', Math.min(beforeMs, newest + limits.trimMs))
+      .execute();
+  }
+}
