@@ -240,16 +240,33 @@ export const builtins: readonly Builtin[] = [
   },
   {
     name: 'transactions',
-    args: '<what> [id]',
-    summary: 'list sagas and commits (ls), or show, retry or cancel one',
+    args: '<what> [id] [step]',
+    summary: 'list sagas, commits (ls) and locks, or act on one',
     group: looking,
     yieldsToSystem: true,
-    options: [['--json', 'for programs']],
+    options: [
+      ['--json', 'for programs'],
+      ['--reason <text>', 'recorded with skip, abort and release'],
+      ['--skip-handler', 'release locks without running the commit or abort handler'],
+    ],
     examples: [
       ['npx holdfast transactions ls', 'the newest 50, stuck ones first; "ls waiting" for one state'],
       ['npx holdfast transactions show <id>', 'each step with its attempts and last error'],
       ['npx holdfast transactions retry <id>', 'make the next attempt at a failing step now'],
       ['npx holdfast transactions cancel <id>', 'compensate it, unless its pivot has begun'],
+      [
+        'npx holdfast transactions skip <id> <step> --reason ...',
+        'give up a failing compensation or late step',
+      ],
+      [
+        'npx holdfast transactions abort <id> <step> --reason ...',
+        'compensate it: its failing pivot had no effect',
+      ],
+      ['npx holdfast transactions locks', 'the transactions that hold key locks'],
+      [
+        'npx holdfast transactions release <id> abort --reason ...',
+        'end orphaned locks, with abort or commit',
+      ],
     ],
     load: async () => (await import('./commands/transactions.ts')).run,
   },

@@ -23,6 +23,8 @@ export interface Invocation {
     readonly tls?: string | undefined;
     readonly warm?: boolean | undefined;
     readonly cut?: string | undefined;
+    readonly reason?: string | undefined;
+    readonly skipHandler?: boolean | undefined;
     readonly break?: string | undefined;
   };
   readonly folder: string;

@@ -1,4 +1,6 @@
-import { expect, it } from 'vitest';
+import { globSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
+import { expect, it, onTestFinished } from 'vitest';
 import { startMs } from './testing/harness.ts';
 import { startExample } from './testing/transactions-example.ts';
 
@@ -73,6 +75,25 @@ it(
       /^Cancelling delete-user-later/,
     );
     expect((await folder.run('transactions', 'show', 'nonsense')).code).toBe(2);
+
+    const broken = new DatabaseSync(globSync(`${folder.data}/**/notes.sqlite`)[0], { timeout: 5_000 });
+    onTestFinished(() => broken.close());
+    broken.exec('DROP TABLE notes');
+    const operate = (...args) => folder.run('transactions', ...args, '--reason', 'The table is gone.');
+    const locked = (await fetch(`${gateway}/accounts/ada`, { method: 'DELETE' })).headers.get(
+      'x-transaction-id',
+    );
+    expect((await folder.run('transactions', 'locks')).out).toMatch(new RegExp(`${locked} +notes +1`));
+    expect((await operate('release', locked, 'abort')).err).toContain('is commit, not abort');
+    expect((await operate('release', locked, 'commit', '--skip-handler')).out).toMatch(
+      /^Released .* at notes/,
+    );
+    const failing = (await (await fetch(`${gateway}/accounts/eve?grace_s=0`, { method: 'DELETE' })).json())
+      .transaction_id;
+    await expect.poll(async () => (await operate('skip', failing, 'erase-notes')).code).toBe(0);
+    expect((await folder.run('transactions', 'show', failing)).out).toMatch(
+      /operator skip erase-notes .*is gone/,
+    );
   },
   2 * startMs,
 );

@@ -1,4 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
+import type { Arrived, Json, Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import type { ServiceContext } from '../service/index.ts';
@@ -16,7 +17,7 @@ export interface StepContext<Input, Results> {
 }
 
 export interface StepOptions<Context> {
-  /** The step is skipped, and not compensated, if this returns false. Use only `input` and `results`. */
+  /** The step is skipped if this returns false before it has begun. Use only `input` and `results`. */
   when?(context: Context): boolean;
   /**
    * Once this step has begun the saga cannot be cancelled, and once it has succeeded it is never compensated.
@@ -31,16 +32,28 @@ export interface StepOptions<Context> {
   readonly timeoutMs?: number | undefined;
 }
 
-export interface CodeStep<Context, Result> extends StepOptions<Context> {
+export interface CodeStep<Context, Result, Declared = undefined> extends StepOptions<Context> {
   run(context: Context): Result | Promise<Result>;
   /**
    * Declares that `run` never refuses after an earlier attempt has taken effect. Without it, a pivot that
    * refuses after an attempt with an unknown outcome is retried, and finally needs an operator.
    */
   readonly isRefusalConclusive?: boolean | undefined;
+  /** Validates the result. With `withDates(schema)`, later steps get its dates as `Date` objects. */
+  readonly result?: Declared;
   /** `result` is undefined if the outcome of `run` is unknown. `cause` says why the saga is compensated. */
-  compensate?(context: Context & { readonly result: Result | undefined; readonly cause: Failure }): unknown;
+  compensate?(context: Context & Compensation<Stored<Result, Declared>>): unknown;
 }
+
+interface Compensation<Result> {
+  readonly result: Result | undefined;
+  readonly cause: Failure;
+  /** The compensation's own idempotency key, for a system that takes `stepKey` for a repeated action. */
+  readonly compensationKey: string;
+}
+
+type Stored<Result, Declared> = Declared extends Schema ? Arrived<Declared> : Json<Result>;
+type Arriving<Value, IsDated> = Json<Value, IsDated extends true ? Date : never>;
 
 export interface ParticipantCall<Context> {
   readonly service: string;
@@ -55,7 +68,7 @@ export interface ParticipantCall<Context> {
 type Any = any;
 
 export type StepDefinition = { readonly name: string; readonly kind: StepKind } & Partial<
-  CodeStep<Any, unknown> &
+  CodeStep<Any, unknown, Schema | undefined> &
     ParticipantCall<Any> & {
       readonly waitMs: Duration<Any>;
       readonly payload: StandardSchemaV1 | undefined;
@@ -67,12 +80,12 @@ type Duration<Context> = number | ((context: Context) => number);
 declare const types: unique symbol;
 
 /** A saga or a two-phase commit. */
-export interface TransactionDefinition<Input = Any, Results = Any> {
+export interface TransactionDefinition<Input = Any, Results = Any, Signals = unknown> {
   readonly name: string;
   readonly kind: 'saga' | '2pc';
   readonly schema: StandardSchemaV1 | undefined;
   readonly steps: readonly StepDefinition[];
-  readonly [types]?: { readonly input: Input; readonly results: Results };
+  readonly [types]?: { readonly input: Input; readonly results: Results; readonly signals: Signals };
 }
 
 type TxOf<Context> = Context extends { readonly tx: infer Tx }
@@ -81,13 +94,22 @@ type TxOf<Context> = Context extends { readonly tx: infer Tx }
 type Given<Input, Results, Context> = Omit<Context, 'tx'> & StepContext<Input, Results>;
 type With<Results, Name extends string, Result> = Results & { readonly [Key in Name]: Result };
 
-/** A list of named steps. Each method returns a new saga with one more step. */
-export class Saga<Input, Results, Context> implements TransactionDefinition<Input, Results> {
+/**
+ * A list of named steps. Each method returns a new saga with one more step. `Seen` is the input as steps get
+ * it, and `Signals` has the payloads as they are sent.
+ */
+export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown>
+  implements TransactionDefinition<Input, Results, Signals>
+{
   readonly kind = 'saga';
   readonly name: string;
   readonly schema: StandardSchemaV1 | undefined;
   readonly steps: readonly StepDefinition[];
-  declare readonly [types]?: { readonly input: Input; readonly results: Results };
+  declare readonly [types]?: {
+    readonly input: Input;
+    readonly results: Results;
+    readonly signals: Signals;
+  };
 
   constructor(name: string, schema: StandardSchemaV1 | undefined, steps: readonly StepDefinition[]) {
     check(name, steps);
@@ -97,71 +119,83 @@ export class Saga<Input, Results, Context> implements TransactionDefinition<Inpu
   }
 
   /** Declares the type of the context that the steps receive, such as `ServiceContext<Tables, Config>`. */
-  using<Other>(): Saga<Input, Results, Other> {
-    return this as Saga<Input, Results, Any>;
+  using<Other>(): Saga<Input, Results, Other, Seen, Signals> {
+    return this as Saga<Input, Results, Any, Seen, Signals>;
   }
 
   /** Adds any code. It runs at least once, so it and its compensation must be idempotent. */
-  step<Name extends string, Result>(
+  step<Name extends string, Result, Declared extends Schema | undefined = undefined>(
     name: Name,
-    step: CodeStep<Given<Input, Results, Context>, Result>,
-  ): Saga<Input, With<Results, Name, Result>, Context> {
+    step: CodeStep<Given<Seen, Results, Context>, Result, Declared>,
+  ): Saga<Input, With<Results, Name, Stored<Result, Declared>>, Context, Seen, Signals> {
     return this.#add({ ...step, name, kind: 'step' });
   }
 
   /** Adds a transaction on this service's database. It commits with the saga's progress, so exactly once. */
-  local<Name extends string, Result>(
+  local<Name extends string, Result, Declared extends Schema | undefined = undefined>(
     name: Name,
-    step: CodeStep<Given<Input, Results, Context> & { readonly tx: TxOf<Context> }, Result>,
-  ): Saga<Input, With<Results, Name, Result>, Context> {
+    step: CodeStep<Given<Seen, Results, Context> & { readonly tx: TxOf<Context> }, Result, Declared>,
+  ): Saga<Input, With<Results, Name, Stored<Result, Declared>>, Context, Seen, Signals> {
     return this.#add({ ...step, name, kind: 'local' });
   }
 
   /** Adds an action of a participant, which takes effect exactly once and has its own compensation. */
   remote<Name extends string>(
     name: Name,
-    step: ParticipantCall<Given<Input, Results, Context>> & StepOptions<Given<Input, Results, Context>>,
-  ): Saga<Input, With<Results, Name, unknown>, Context> {
+    step: ParticipantCall<Given<Seen, Results, Context>> & StepOptions<Given<Seen, Results, Context>>,
+  ): Saga<Input, With<Results, Name, unknown>, Context, Seen, Signals> {
     return this.#add({ ...step, name, kind: 'remote' });
   }
 
   /** Adds a durable timer, in milliseconds. */
-  sleep(name: string, waitMs: Duration<Given<Input, Results, Context>>): Saga<Input, Results, Context> {
+  sleep(
+    name: string,
+    waitMs: Duration<Given<Seen, Results, Context>>,
+  ): Saga<Input, Results, Context, Seen, Signals> {
     return this.#add({ name, kind: 'sleep', waitMs });
   }
 
   /** Waits for the signal of this name. The result is its payload, or undefined after the timeout. */
-  waitFor<Name extends string, Payload = unknown>(
+  waitFor<Name extends string, Payload = unknown, IsDated = unknown>(
     name: Name,
     options: {
-      readonly timeoutMs?: Duration<Given<Input, Results, Context>>;
-      readonly payload?: StandardSchemaV1<unknown, Payload>;
+      readonly timeoutMs?: Duration<Given<Seen, Results, Context>>;
+      readonly payload?: StandardSchemaV1<unknown, Payload> & { readonly keepsDates?: IsDated };
     } = {},
-  ): Saga<Input, With<Results, Name, Payload | undefined>, Context> {
+  ): Saga<
+    Input,
+    With<Results, Name, Arriving<Payload, IsDated> | undefined>,
+    Context,
+    Seen,
+    With<Signals, Name, Payload>
+  > {
     const { timeoutMs = Number.POSITIVE_INFINITY, payload } = options;
     return this.#add({ name, kind: 'signal', waitMs: timeoutMs, payload });
   }
 
-  #add(step: StepDefinition): Saga<Input, Any, Context> {
+  #add(step: StepDefinition): Saga<Input, Any, Context, Seen, Any> {
     return new Saga(this.name, this.schema, [...this.steps, step]);
   }
 }
 
 /** Starts the definition of a saga. `schema` is any Standard Schema, and validates the input. */
-export function defineSaga<Input = unknown>(
+export function defineSaga<Input = unknown, IsDated = unknown>(
   name: string,
-  schema?: StandardSchemaV1<unknown, Input>,
-): Saga<Input, Record<never, never>, ServiceContext> {
+  schema?: StandardSchemaV1<unknown, Input> & { readonly keepsDates?: IsDated },
+): Saga<Input, Record<never, never>, ServiceContext, Arriving<Input, IsDated>> {
   return new Saga(name, schema, []);
 }
 
 /** Defines a two-phase commit. The participants are prepared in order, and the first refusal aborts it. */
-export function defineTwoPhaseCommit<Input = unknown>(
+export function defineTwoPhaseCommit<Input = unknown, IsDated = unknown>(
   name: string,
   options: {
-    readonly input?: StandardSchemaV1<unknown, Input>;
+    readonly input?: StandardSchemaV1<unknown, Input> & { readonly keepsDates?: IsDated };
     /** The names of services, each with an action of the transaction's name, or calls in full. */
-    readonly participants: readonly (string | ParticipantCall<{ readonly input: Input }>)[];
+    readonly participants: readonly (
+      | string
+      | ParticipantCall<{ readonly input: Arriving<Input, IsDated> }>
+    )[];
   },
 ): TransactionDefinition<Input, Record<never, never>> {
   const steps = options.participants.map((each): StepDefinition => {

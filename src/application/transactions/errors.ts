@@ -1,3 +1,4 @@
+import { toJson } from '../../foundation/schema/index.ts';
 import { describeError, type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
 import type { Failure } from './core/record.ts';
 import type { Reach } from './core/saga.ts';
@@ -5,7 +6,8 @@ import { limits } from './limits.ts';
 
 /**
  * A transaction was aborted, and the code and message are those of the step that refused. With the code
- * `deadline_exceeded` its outcome is not known yet, and it continues.
+ * `deadline_exceeded` its outcome is not known yet, and it continues. With `unknown` it was abandoned, and
+ * an effect may remain.
  */
 export class TransactionError extends HoldfastError {
   readonly transactionId: string;
@@ -16,7 +18,7 @@ export class TransactionError extends HoldfastError {
   readonly data: unknown;
 
   constructor(transactionId: string, { code, message, step, reason, data }: Failure) {
-    const mayHaveExecuted = code === 'deadline_exceeded';
+    const mayHaveExecuted = code === 'deadline_exceeded' || code === 'unknown';
     super(code, message, { mayHaveExecuted, ...(code === 'unavailable' && { retryAfterMs: 1_000 }) });
     this.transactionId = transactionId;
     this.step = step;
@@ -39,7 +41,7 @@ const refusalCodes: readonly ErrorCode[] = [
 export function refusalIn(error: unknown): Failure | undefined {
   if (!(error instanceof HoldfastError) || !refusalCodes.includes(error.code)) return undefined;
   const { code, message, reason, data } = error as HoldfastError & Pick<Failure, 'reason' | 'data'>;
-  return { code, message: message.slice(0, limits.errorLengthMax), reason, data };
+  return { code, message: message.slice(0, limits.errorLengthMax), reason, data: toJson(data).json };
 }
 
 export function reachOf(error: unknown): Reach | undefined {

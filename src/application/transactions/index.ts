@@ -17,6 +17,7 @@
  * });
  * ```
  */
+export { withDates } from '../../foundation/schema/index.ts';
 export type { CoordinatorOptions, StartOptions, TransactionClient } from './coordinator/coordinator.ts';
 export {
   openCoordinator,
@@ -46,4 +47,4 @@ export {
   serveTransactionRoutes,
   type TransactionRoute,
 } from './route.ts';
-export { transactionsPath } from './wire.ts';
+export { type HeldLocks, locksPath, transactionsPath } from './wire.ts';

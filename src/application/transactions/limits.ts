@@ -23,6 +23,8 @@ export const limits = {
   attemptsMax: 10,
   /** A transaction is stuck after this many consecutive failures, about 70 s. */
   stuckAfterFailures: 20,
+  /** A step is not attempted again once this many attempts in a row have ended with their coordinator. */
+  interruptionsMax: 5,
   backoffMsMin: 100,
   backoffMsMax: 5_000,
   stuckRetryMs: 30_000,

@@ -1,25 +1,90 @@
-import { describeProblems, type Schema, validate } from '../../foundation/schema/index.ts';
+/** How inputs, signals and results are stored. Code gets the same value with and without a restart. */
+import {
+  describeProblems,
+  encodeOutput,
+  type FieldProblem,
+  type Schema,
+  toJson,
+} from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { misuse } from './errors.ts';
+import type { StepRecord } from './core/record.ts';
+import { errorText, misuse } from './errors.ts';
 import { limits } from './limits.ts';
 
-/** Returns a value as it will be after a restart, so that code behaves the same with and without one. */
-export function storable(value: unknown, what: string): unknown {
-  if (value === undefined) return undefined;
-  // Kysely counts affected rows in bigints, and a step often returns them in passing.
-  const text = JSON.stringify(value, (_key, each) => (typeof each === 'bigint' ? numberOf(each) : each));
-  if (text === undefined) return undefined;
-  if (text.length <= limits.valueLengthMax) return JSON.parse(text);
-  throw misuse(`${what} has ${text.length} characters as JSON, and may have ${limits.valueLengthMax}.`);
+/** Rejects with `invalid_argument` if the value does not match, or would not arrive as it is. */
+export async function storable(schema: Schema | undefined, value: unknown, what: string): Promise<unknown> {
+  const result = await encodeOutput(schema, value);
+  if (result.problems !== undefined) {
+    throw new HoldfastError('invalid_argument', `Invalid input: ${describeProblems(result.problems)}`);
+  }
+  const length = JSON.stringify(result.value)?.length ?? 0;
+  if (length <= limits.valueLengthMax) return result.value;
+  throw misuse(`${what} has ${length} characters as JSON, and may have ${limits.valueLengthMax}.`);
 }
 
-const numberOf = (value: bigint): number | string =>
-  Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+export type StoredResult = Pick<StepRecord, 'result' | 'lost'>;
 
-/** Rejects with `invalid_argument` if the value does not match. */
-export async function validated(schema: Schema | undefined, value: unknown): Promise<unknown> {
-  if (schema === undefined) return value;
-  const result = await validate(schema, value);
-  if (result.problems === undefined) return result.value;
-  throw new HoldfastError('invalid_argument', `Invalid input: ${describeProblems(result.problems)}`);
+/**
+ * Never rejects, because the step has had its effect and often returns a value only in passing. What cannot
+ * be stored is listed, so that `defineResult` refuses it to whatever reads it.
+ */
+export async function storableResult(schema: Schema | undefined, value: unknown): Promise<StoredResult> {
+  try {
+    if (isVast(value)) throw misuse(`It has more than ${limits.valueLengthMax} fields.`);
+    if (schema !== undefined) return { result: await storable(schema, value, 'It') };
+    const { json, problems } = toJson(value);
+    // A bigint is kept as a number or a string, and an instance as its own fields, if it has any.
+    const lost = problems.filter(({ field }) => isEmpty(at(json, pathOf(field))));
+    return { result: await storable(undefined, json, 'It'), ...(lost.length > 0 && { lost }) };
+  } catch (error) {
+    return { lost: [{ field: '', message: errorText(error) }] };
+  }
+}
+
+/** Sets `results[name]`. Reading a field that was lost throws an error that names it. */
+export function defineResult(results: object, name: string, { result, lost = [] }: StoredResult): void {
+  if (result !== undefined) {
+    Object.defineProperty(results, name, {
+      value: result,
+      enumerable: true,
+      configurable: true,
+      writable: true,
+    });
+  }
+  for (const problem of lost) {
+    const path = [name, ...pathOf(problem.field)];
+    const parent = at(results, path.slice(0, -1));
+    if (typeof parent !== 'object' || parent === null) continue;
+    const get = (): never => {
+      throw misuse(describeLoss(name, [problem]));
+    };
+    Object.defineProperty(parent, path.at(-1) as string, { get, enumerable: false, configurable: true });
+  }
+}
+
+export const describeLoss = (step: string, lost: readonly FieldProblem[]): string =>
+  `The result of ${step} was not stored in full: ${describeProblems(lost)}`;
+
+const pathOf = (field: string): string[] => (field === '' ? [] : field.split('.'));
+
+const at = (value: unknown, path: readonly string[]): unknown =>
+  path.reduce((each, key) => Object.getOwnPropertyDescriptor(Object(each), key)?.value, value);
+
+const isEmpty = (json: unknown): boolean =>
+  json === undefined || json === null || (typeof json === 'object' && Object.keys(json).length === 0);
+
+/** An object that refers to sockets can have more paths than could ever be copied. */
+function isVast(value: unknown): boolean {
+  const ancestors = new Set<unknown>();
+  let count = 0;
+  const visit = (each: unknown): boolean => {
+    if (++count > limits.valueLengthMax) return true;
+    if (typeof each !== 'object' || each === null || ancestors.has(each)) return false;
+    if ('toJSON' in each || ArrayBuffer.isView(each)) return false;
+    ancestors.add(each);
+    const isOver = Object.keys(each).some((key) => visit(at(each, [key])));
+    ancestors.delete(each);
+    return isOver;
+  };
+  return visit(value);
 }

@@ -1,16 +1,19 @@
 import * as z from 'zod';
-import { HoldfastError, keyHeader, transactionsPath } from '../../foundation/std/index.ts';
+import { HoldfastError, keyHeader, locksPath, transactionsPath } from '../../foundation/std/index.ts';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
 import type { Failure } from './core/record.ts';
 import type { Reach } from './core/saga.ts';
+import { limits } from './limits.ts';
+import type { StoredResult } from './values.ts';
 
-export { transactionsPath };
+export { locksPath, transactionsPath };
 
 /** The gateway passes on nothing below the internal prefix, and each endpoint needs the cluster key. */
 export const paths = {
   participant: `${internalPrefix}participant/v1`,
   inquiry: `${internalPrefix}coordinator/v1/inquiry`,
   transactions: transactionsPath,
+  locks: locksPath,
 } as const;
 
 export const isTransactionId = (id: unknown): id is string =>
@@ -30,13 +33,37 @@ export const StepRequest = z.object({
   input: z.unknown().optional(),
   /** False after the pivot, where a refusal is not recorded because the step will be retried. */
   mayRefuse: z.boolean(),
+  /** With `compensate`: the step is the last one, so an effect that cannot be undone completes the saga. */
+  mayKeep: z.boolean().optional(),
 });
 export type StepRequest = z.infer<typeof StepRequest>;
 
 export type StepResponse =
-  | { readonly type: 'done'; readonly result?: unknown }
+  | ({ readonly type: 'done' } & StoredResult)
+  | ({ readonly type: 'kept' } & StoredResult)
   | { readonly type: 'refused'; readonly failure: Failure }
   | { readonly type: 'failed'; readonly error: string; readonly reach?: Reach | undefined };
+
+const reason = z.string().trim().min(1).max(limits.errorLengthMax);
+
+/** The body of an operator's `skip` or `abort`. The step is named, because the saga may have moved on. */
+export const StepResolution = z.object({ step: name, reason });
+
+/** The body of an operator's `release`. `skipHandler` is for a `commit` or `abort` that can never succeed. */
+export const LockRelease = z.object({
+  outcome: z.enum(['commit', 'abort']),
+  reason,
+  skipHandler: z.boolean().optional(),
+});
+export type LockRelease = z.infer<typeof LockRelease>;
+
+/** The locks of one transaction at a participant. Keys are not shown, because they come from the input. */
+export interface HeldLocks {
+  readonly id: string;
+  readonly step: string;
+  readonly keyCount: number;
+  readonly sinceMs: number;
+}
 
 export const Inquiry = z.object({ log: id, ids: z.array(id).max(1_000) });
 

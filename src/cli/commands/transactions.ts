@@ -1,4 +1,6 @@
 import {
+  type HeldLocks,
+  locksPath,
   type TransactionDetails,
   transactionStates,
   transactionsPath,
@@ -9,63 +11,103 @@ import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
 import { tableLines } from '../terminal/table.ts';
 import { findCluster } from './cluster.ts';
 
-const usage = `Use: transactions ls [${transactionStates.join('|')}], or show|retry|cancel <id>`;
+const usage =
+  `Use: transactions ls [${transactionStates.join('|')}], locks, show|retry|cancel <id>, ` +
+  'skip|abort <id> <step> --reason <text>, or release <id> commit|abort --reason <text>';
+const progress: Readonly<Record<string, string>> = {
+  retry: 'Retrying',
+  cancel: 'Cancelling',
+  skip: 'Skipped a step of',
+  abort: 'Aborting',
+};
 const waitMs = 10_000;
 const listLength = 50;
 
 type Found = TransactionDetails & { readonly service: string };
 
-/** `holdfast transactions ls|show|retry|cancel`. Every service and the gateway may have a log. */
+type Held = HeldLocks & { readonly service: string };
+
+/** Returns undefined for a command line that is not valid. */
+function requestOf({
+  args,
+  options: { reason, ...options },
+}: Invocation): { path: string; body?: unknown } | undefined {
+  const [action = '', target = '', detail = ''] = args;
+  if (action === 'locks') return target === '' ? { path: locksPath } : undefined;
+  if (action === 'ls') {
+    const path = `${transactionsPath}?limit=${listLength}${target === '' ? '' : `&state=${target}`}`;
+    return ['', ...transactionStates].includes(target) ? { path } : undefined;
+  }
+  if (!/^[0-9a-f]{32}$/.test(target)) return undefined;
+  const path = `${transactionsPath}/${target}`;
+  if (action === 'show') return { path };
+  if (action === 'retry' || action === 'cancel') return { path: `${path}/${action}`, body: {} };
+  if (typeof reason !== 'string' || detail === '') return undefined;
+  if (action === 'skip' || action === 'abort')
+    return { path: `${path}/${action}`, body: { step: detail, reason } };
+  if (action !== 'release' || !['commit', 'abort'].includes(detail)) return undefined;
+  const body = { outcome: detail, reason, skipHandler: options.skipHandler === true };
+  return { path: `${locksPath}/${target}/release`, body };
+}
+
+/** `holdfast transactions`. Every service and the gateway may have a log, and a service may have locks. */
 export const run: RunCommand = async (invocation) => {
   const { args, options, out, err } = invocation;
   const [action = '', target = ''] = args;
-  const isList = action === 'ls' && ['', ...transactionStates].includes(target);
-  if (!isList && !(['show', 'retry', 'cancel'].includes(action) && /^[0-9a-f]{32}$/.test(target))) {
+  const request = requestOf(invocation);
+  if (request === undefined) {
     err.line(usage);
     return exitCodes.usage;
   }
   const cluster = await findCluster(invocation);
   if (cluster === undefined) return exitCodes.failed;
-  const query = `?limit=${listLength}${target === '' ? '' : `&state=${target}`}`;
-  const path =
-    transactionsPath + (isList ? query : action === 'show' ? `/${target}` : `/${target}/${action}`);
-  const body = isList || action === 'show' ? undefined : {};
-  const { found, problems } = await askAll(cluster.processes, { key: cluster.key, path, body });
+  const { found, locks, problems } = await askAll(cluster.processes, { key: cluster.key, ...request });
   for (const problem of problems) err.line(problem);
-  const [first] = found;
-  if (isList) {
-    list(found, invocation);
-    return problems.length > 0 ? exitCodes.failed : exitCodes.fine;
+  const code = problems.length > 0 ? exitCodes.failed : exitCodes.fine;
+  if (action === 'ls') list(found, invocation);
+  if (action === 'locks') listLocks(locks, invocation);
+  if (action === 'ls' || action === 'locks') return code;
+  if (action === 'release' && locks.length > 0) {
+    for (const { service } of locks) out.line(`Released the locks of ${target} at ${service}.`);
+    return code;
   }
+  const [first] = found;
   if (first === undefined) {
-    if (problems.length === 0) err.line(`There is no transaction ${target}.`);
+    const problem =
+      action === 'release'
+        ? `The transaction ${target} holds no locks.`
+        : `There is no transaction ${target}.`;
+    if (problems.length === 0) err.line(problem);
     return exitCodes.failed;
   }
   if (options.json === true) out.exact(JSON.stringify(first, undefined, 2));
   else if (action === 'show') show(first, invocation);
-  else out.line(`${action === 'retry' ? 'Retrying' : 'Cancelling'} ${first.name} ${first.id}.`);
+  else out.line(`${progress[action]} ${first.name} ${first.id}.`);
   return exitCodes.fine;
 };
 
 async function askAll(
   processes: readonly ProcessRow[],
-  request: { readonly key: string; readonly path: string; readonly body: unknown },
-): Promise<{ found: Found[]; problems: string[] }> {
+  request: { readonly key: string; readonly path: string; readonly body?: unknown },
+): Promise<{ found: Found[]; locks: Held[]; problems: string[] }> {
   const rows = processes.filter(({ role }) => role === 'service' || role === 'gateway');
   const found: Found[] = [];
+  const locks: Held[] = [];
   const problems: string[] = [];
   for (const [service, instances] of Map.groupBy(rows, (row) => row.service)) {
     try {
       const { host, port } = instances.find(({ state }) => state === 'ready') ?? {};
       if (port === undefined) throw new HoldfastError('unavailable', 'No instance is ready.');
-      const response = await ask<TransactionDetails | TransactionDetails[]>({
+      const response = await ask<TransactionDetails | (TransactionDetails | HeldLocks)[]>({
         ...request,
         host,
         port,
         waitMs,
       });
-      const valid = [response].flat().filter((each) => Array.isArray(each?.steps));
-      found.push(...valid.map((each) => ({ service, ...each })));
+      for (const each of [response].flat()) {
+        if ('steps' in Object(each)) found.push({ service, ...(each as TransactionDetails) });
+        else if ('keyCount' in Object(each)) locks.push({ service, ...(each as HeldLocks) });
+      }
     } catch (error) {
       // A service without a log responds 404, which another program may send in any format.
       const isWithout =
@@ -75,7 +117,7 @@ async function askAll(
       if (!isWithout) problems.push(`${service}: ${describeError(error)}`);
     }
   }
-  return { found, problems };
+  return { found, locks, problems };
 }
 
 function list(found: readonly Found[], invocation: Invocation): void {
@@ -93,6 +135,19 @@ function list(found: readonly Found[], invocation: Invocation): void {
   else table(invocation, ['ID', 'COORDINATOR', 'NAME', 'STATE', 'STARTED', 'STEP'], rows);
 }
 
+function listLocks(locks: readonly Held[], invocation: Invocation): void {
+  const { out, options } = invocation;
+  const rows = locks.map(({ id, service, keyCount, sinceMs }) => [
+    id,
+    service,
+    `${keyCount}`,
+    timeOf(sinceMs),
+  ]);
+  if (options.json === true) out.exact(JSON.stringify(locks, undefined, 2));
+  else if (rows.length === 0) out.line('No keys are locked.');
+  else table(invocation, ['ID', 'PARTICIPANT', 'KEYS', 'SINCE'], rows);
+}
+
 function show(found: Found, invocation: Invocation): void {
   const { id, name, kind, service, state, decision, cause, startedBy, traceId, createdMs, nextMs } = found;
   const facts = {
@@ -106,6 +161,9 @@ function show(found: Found, invocation: Invocation): void {
   };
   for (const [label, value] of Object.entries(facts)) {
     if (value !== undefined) invocation.out.line(`${label.padEnd(8)} ${printable(value)}`);
+  }
+  for (const { action, step, reason, atMs } of found.resolutions ?? []) {
+    invocation.out.line(`operator ${action} ${step} at ${timeOf(atMs)}: ${printable(reason)}`);
   }
   invocation.out.line('');
   const rows = found.steps.map((step) => {

@@ -14,3 +14,6 @@ export const eventsPath = '/_holdfast/events';
  * @internal
  */
 export const transactionsPath = '/_holdfast/transactions';
+
+/** The key locks of a participant in two-phase commits. */
+export const locksPath = '/_holdfast/locks';

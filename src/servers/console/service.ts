@@ -58,13 +58,14 @@ export function consoleService(): ServiceDefinition {
       addEffectiveConfig(app, asking);
       addKeyVersions(app, asking);
       addContracts(app, asking);
-      const coordinators = (): Set<string> => {
+      const servicesWith = (metric: string): Set<string> => {
         const rows = Object.values(poller.tables.instances);
+        const has = (name: string): boolean => name.startsWith(metric);
         return new Set(
-          rows.flatMap(({ service, protocol }) => ('transactions.stuck' in protocol ? service : [])),
+          rows.flatMap(({ service, protocol }) => (Object.keys(protocol).some(has) ? service : [])),
         );
       };
-      addTransactions(app, { coordinators, processesOf, clusterKey, audit, isReadOnly: !control });
+      addTransactions(app, { servicesWith, processesOf, clusterKey, audit, isReadOnly: !control });
       addPage(app);
       poller.start();
       drills.follow();

@@ -3,15 +3,16 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { currentTraceparent } from '../../../network/calls/index.ts';
 import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import { cancel, type TransactionRecord, wake } from '../core/record.ts';
-import { signal } from '../core/saga.ts';
+import { cancel, type Resolution, type TransactionRecord, wake } from '../core/record.ts';
+import { resolve } from '../core/resolution.ts';
+import { mayStillCommit, signal } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { misuse } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { storable, validated } from '../values.ts';
+import { storable } from '../values.ts';
 import { type Change, hashKey, newId, notFound, type TransactionLog } from './log.ts';
 import { Outcomes, type WaitOptions } from './outcomes.ts';
-import { claim, markFinalSteps } from './plan.ts';
+import { claim, markFinalSteps, resultsOf } from './plan.ts';
 import { Scheduler } from './scheduler.ts';
 import { detailsOf, type TransactionDetails } from './status.ts';
 
@@ -35,7 +36,7 @@ export interface StartOptions extends WithinOptions {
 }
 
 /** Starts and controls the transactions of one definition. An unknown id is `not_found`. */
-export interface TransactionClient<Input, Results> {
+export interface TransactionClient<Input, Results, Signals = unknown> {
   /** Starts a transaction and returns its id once that is durable. */
   start(input: Input, options?: StartOptions): Promise<string>;
   /** Waits for the results of the steps. Rejects with a `TransactionError`. */
@@ -46,7 +47,7 @@ export interface TransactionClient<Input, Results> {
   signal<Name extends keyof Results & string>(
     id: string,
     name: Name,
-    payload: Results[Name],
+    payload: Results[Name] | (Name extends keyof Signals ? Signals[Name] : never),
     options?: WithinOptions,
   ): Promise<boolean>;
   /** Has the transaction compensated. Returns false if its pivot or a final step has begun. */
@@ -86,16 +87,18 @@ export class Coordinator {
       if (record.name !== definition.name) throw notFound(id);
       return record;
     };
+    const wait = async (record: TransactionRecord, options: WaitOptions<Record<string, unknown>>) =>
+      resultsOf(definition, await this.#outcomes.wait(record, options));
     return {
       start: async (input, options = {}) => (await this.#start(definition, input, options)).id,
-      wait: async (id, options = {}) => this.#outcomes.wait(await get(id), options),
+      wait: async (id, options = {}) => wait(await get(id), options),
       run: async (input, options: StartOptions & WaitOptions<Record<string, unknown>> = {}) => {
         if (options.tx !== undefined) throw misuse('run() cannot wait inside a transaction: use start().');
-        return this.#outcomes.wait(await this.#start(definition, input, options), options);
+        return wait(await this.#start(definition, input, options), options);
       },
       signal: async (id, name, given, { tx } = {}) => {
         const schema = definition.steps.find((step) => step.name === name)?.payload;
-        const payload = storable(await validated(schema, given), `The signal ${name}`) ?? null;
+        const payload = (await storable(schema, given, `The signal ${name}`)) ?? null;
         return this.#request(await get(id, tx), tx, (draft, nowMs) => {
           const step = draft.steps.find((each) => each.name === name && each.kind === 'signal');
           if (step !== undefined) return signal(draft, step, payload, nowMs);
@@ -119,6 +122,16 @@ export class Coordinator {
     });
   }
 
+  /** Applies an operator's decision about a failing step. Rejects with `aborted` if it does not apply. */
+  async resolve(id: string, decided: Omit<Resolution, 'atMs'>): Promise<void> {
+    await this.#request(await this.log.get(id), undefined, (draft, atMs) => {
+      const problem = resolve(draft, { ...decided, atMs });
+      if (problem === undefined) return true;
+      throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
+    });
+    this.#context.log.warn({ status: 'step resolved by an operator', transaction: id, ...decided });
+  }
+
   /** Starts looking for unfinished transactions. */
   resume(): void {
     this.#scheduler.resume();
@@ -134,7 +147,7 @@ export class Coordinator {
     { key, startedBy, tx }: StartOptions,
   ): Promise<TransactionRecord> {
     const { host } = this.#context;
-    const input = storable(await validated(schema, given), `The input of ${name}`);
+    const input = await storable(schema, given, `The input of ${name}`);
     const nowMs = Math.floor(host.clock.wallMs());
     const record: TransactionRecord = {
       ...{ id: newId(host), name, kind, input, startedBy, traceparent: currentTraceparent() },
@@ -154,6 +167,9 @@ export class Coordinator {
     const stored = await this.log.create(record, key === undefined ? null : hashKey(name, key), tx);
     if (stored !== record && !isDeepStrictEqual(stored.input, input)) {
       throw new HoldfastError('already_exists', 'This idempotency key was used with a different input.');
+    }
+    if (stored !== record && stored.cause?.code === 'unavailable' && !mayStillCommit(stored)) {
+      return this.log.change(stored, spendKey, tx);
     }
     if (stored === record && record.isLeased) this.#scheduler.run(record);
     else this.#scheduler.pollWithin(limits.pollAfterCallerMs);
@@ -175,4 +191,11 @@ export class Coordinator {
     this.#scheduler.pollWithin(tx === undefined ? 0 : limits.pollAfterCallerMs);
     return isAccepted;
   }
+}
+
+/** A repeated key refers to the same transaction, so its caller must not be told to repeat it again. */
+function spendKey(draft: TransactionRecord): void {
+  if (draft.cause?.code !== 'unavailable') return;
+  const message = 'The transaction with this idempotency key was given up: use a new key.';
+  draft.cause = { ...draft.cause, code: 'aborted', message };
 }

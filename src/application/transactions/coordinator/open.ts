@@ -10,7 +10,7 @@ import {
 import { transactionStates } from '../core/record.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
-import { Inquiry, type InquiryResponse, parse, paths } from '../wire.ts';
+import { Inquiry, type InquiryResponse, parse, paths, StepResolution } from '../wire.ts';
 import { Coordinator, type CoordinatorOptions, type TransactionClient } from './coordinator.ts';
 import { TransactionLog } from './log.ts';
 import { detailsOf } from './status.ts';
@@ -20,9 +20,10 @@ export type TransactionDefinitions = Readonly<Record<string, TransactionDefiniti
 export type TransactionClients<Definitions> = {
   readonly [Key in keyof Definitions]: Definitions[Key] extends TransactionDefinition<
     infer Input,
-    infer Results
+    infer Results,
+    infer Signals
   >
-    ? TransactionClient<Input, Results>
+    ? TransactionClient<Input, Results, Signals>
     : never;
 };
 
@@ -119,6 +120,12 @@ function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
     }),
     internal('GET', `${paths.transactions}/:id`, async ({ params: { id = '' } }) =>
       detailsOf(await log.get(id)),
+    ),
+    ...(['skip', 'abort'] as const).map((action) =>
+      internal('POST', `${paths.transactions}/:id/${action}`, async ({ params: { id = '' }, body }) => {
+        await coordinator.resolve(id, { action, ...parse(StepResolution, body) });
+        return detailsOf(await log.get(id));
+      }),
     ),
     control('retry', 'has no failing step'),
     control('cancel', 'can no longer be cancelled'),

@@ -1,9 +1,9 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
+import { mayStillCommit } from '../core/saga.ts';
 import { TransactionError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { waitEndMs } from '../timing.ts';
-import { resultsOf } from './plan.ts';
 
 export interface WaitOptions<Results> {
   /** Resolves as soon as this step of a saga is done. The saga continues. */
@@ -27,10 +27,11 @@ export class Outcomes {
     for (const listener of this.#listeners.get(record.id) ?? []) listener(record);
   }
 
+  /** Resolves with the version that has committed or has reached `until`. */
   async wait(
     known: TransactionRecord,
     options: WaitOptions<Record<string, unknown>>,
-  ): Promise<Record<string, unknown>> {
+  ): Promise<TransactionRecord> {
     const { until, timeoutMs } = options;
     const clock = this.#clock;
     const endMs = Math.min(
@@ -46,8 +47,9 @@ export class Outcomes {
       return record.decision === 'abort' || (record.decision === 'commit' && !record.isLeased);
     };
     const record = isReady(known) ? known : await this.#watch(known, isReady, endMs);
-    if (record.cause !== undefined) throw new TransactionError(record.id, record.cause);
-    if (record.decision === 'commit' || isReached(record)) return resultsOf(record);
+    if (record.cause !== undefined && !mayStillCommit(record))
+      throw new TransactionError(record.id, record.cause);
+    if (record.decision === 'commit' || (record.decision === undefined && isReached(record))) return record;
     const message = `The outcome of the transaction ${record.id} is not known yet.`;
     throw new TransactionError(record.id, { code: 'deadline_exceeded', message });
   }

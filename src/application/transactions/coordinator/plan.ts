@@ -1,9 +1,12 @@
 /** Applies to a record what only the definition in this program knows. */
+import { decodeOutput } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { currentStep, resume as resumeSaga, settle } from '../core/saga.ts';
 import { resume as resumeTwoPhase } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
+import { limits } from '../limits.ts';
+import { defineResult } from '../values.ts';
 
 export const stepNamed = (
   definition: TransactionDefinition | undefined,
@@ -33,7 +36,9 @@ export function markFinalSteps(
 export function claim(draft: TransactionRecord, nowMs: number, plan: Plan): void {
   draft.epoch += 1;
   markFinalSteps(draft, plan.definition);
-  if (draft.kind === 'saga') resumeSaga(draft, nowMs);
+  const attemptsMax =
+    stepNamed(plan.definition, currentStep(draft)?.name)?.attemptsMax ?? limits.attemptsMax;
+  if (draft.kind === 'saga') resumeSaga(draft, nowMs, attemptsMax);
   else resumeTwoPhase(draft, nowMs);
   skipExcluded(draft, nowMs, plan);
 }
@@ -44,13 +49,15 @@ export interface Plan {
 }
 
 /** Skips steps before an attempt at them is stored, so that a crash cannot make them look attempted. */
-export function skipExcluded(draft: TransactionRecord, nowMs: number, { context, definition }: Plan): void {
+export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: Plan): void {
+  const { definition } = plan;
   while (draft.isLeased && draft.decision === undefined) {
     const step = currentStep(draft);
     const defined = stepNamed(definition, step?.name);
-    if (step?.attempts !== 1 || defined?.when === undefined) return;
+    if (step?.attempts !== 1 || defined?.when === undefined || (definition && hasDates(definition))) return;
     try {
-      if (defined.when(contextOf(context, draft, step.name))) return;
+      const values = { input: structuredClone(draft.input), results: storedResults(draft) };
+      if (defined.when(contextWith(plan, draft, step.name, values))) return;
     } catch {
       // The attempt evaluates the condition again, and records the error.
       return;
@@ -59,12 +66,49 @@ export function skipExcluded(draft: TransactionRecord, nowMs: number, { context,
   }
 }
 
-export function contextOf(context: ServiceContext, record: TransactionRecord, step: string): object {
-  const { id, input } = record;
-  // Copies, so that a step that modifies them does not change what is stored.
-  const own = JSON.parse(JSON.stringify({ input, results: resultsOf(record) }));
-  return { ...context, ...own, transactionId: id, stepKey: `${id}:${step}` };
+/** The context of a step's functions. */
+export async function contextOf(plan: Plan, record: TransactionRecord, step: string): Promise<StepValues> {
+  const input = await decodeOutput(plan.definition?.schema, structuredClone(record.input));
+  return contextWith(plan, record, step, { input, results: await resultsOf(plan.definition, record) });
 }
 
-export const resultsOf = ({ steps }: TransactionRecord): Record<string, unknown> =>
-  Object.fromEntries(steps.flatMap(({ name, result }) => (result === undefined ? [] : [[name, result]])));
+export async function resultsOf(
+  definition: TransactionDefinition | undefined,
+  record: TransactionRecord,
+): Promise<Record<string, unknown>> {
+  const results = storedResults(record);
+  for (const name of Object.keys(results)) {
+    const step = stepNamed(definition, name);
+    results[name] = await decodeOutput(step?.result ?? step?.payload, results[name]);
+  }
+  return results;
+}
+
+interface StepValues {
+  readonly input: unknown;
+  readonly results: Record<string, unknown>;
+}
+
+function contextWith(
+  { context }: Plan,
+  { id }: TransactionRecord,
+  step: string,
+  values: StepValues,
+): StepValues {
+  const keys = { transactionId: id, stepKey: `${id}:${step}` };
+  return { ...context, ...values, ...keys };
+}
+
+/** Copies, so that a step that modifies them does not change what is stored. */
+function storedResults({ steps }: TransactionRecord): Record<string, unknown> {
+  const results = {};
+  for (const { name, result, lost } of steps)
+    defineResult(results, name, { result: structuredClone(result), lost });
+  return results;
+}
+
+/** Dates are restored asynchronously, so the conditions of such a saga are left to the attempt. */
+const hasDates = ({ schema, steps }: TransactionDefinition): boolean =>
+  [schema, ...steps.map(({ result, payload }) => result ?? payload)].some(
+    (each) => 'keepsDates' in Object(each),
+  );

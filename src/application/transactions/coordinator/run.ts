@@ -7,6 +7,7 @@ import {
   currentStep,
   hasBegun,
   mayRefuse,
+  mayStillCommit,
   type Outcome,
   proceed,
   type Reach,
@@ -17,7 +18,7 @@ import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import { errorText, misuse, reachOf, refusalIn } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { settlesWithin } from '../timing.ts';
-import { storable } from '../values.ts';
+import { storable, storableResult } from '../values.ts';
 import { paths, post, type StepRequest, type StepResponse } from '../wire.ts';
 import type { Change, TransactionLog } from './log.ts';
 import { contextOf, skipExcluded, stepNamed } from './plan.ts';
@@ -25,8 +26,8 @@ import { contextOf, skipExcluded, stepNamed } from './plan.ts';
 export interface RunParts {
   readonly context: ServiceContext;
   readonly log: TransactionLog;
-  /** Called with every version that the run has stored. */
-  stored(record: TransactionRecord, before: TransactionRecord): void;
+  /** Called with every version that the run has stored, and with what the latest attempt threw. */
+  stored(record: TransactionRecord, before: TransactionRecord, thrown?: unknown): void;
   isStopped(): boolean;
 }
 
@@ -45,6 +46,7 @@ export class Run {
   readonly #parts: RunParts;
   readonly #definition: TransactionDefinition | undefined;
   #record: TransactionRecord;
+  #thrown: unknown;
 
   constructor(parts: RunParts, definition: TransactionDefinition | undefined, record: TransactionRecord) {
     this.#parts = parts;
@@ -70,11 +72,11 @@ export class Run {
   /** Runs or compensates the current step. Returns undefined if the outcome is stored already. */
   async #attempt(): Promise<Outcome | undefined> {
     const current = must(currentStep(this.#record), 'a step of a leased saga');
-    const { name, kind, result } = current;
+    const { name, kind } = current;
+    this.#thrown = undefined;
     const step = this.#stepNamed(name);
     if (step?.kind !== kind) return { type: 'missing', error: this.#missing(name) };
-    const { decision, cause } = this.#record;
-    const given = { ...this.#contextOf(name), ...(decision === 'abort' && { result, cause }) };
+    const { decision } = this.#record;
     const code = decision === 'abort' ? step.compensate : step.run;
     const { attemptsMax = limits.attemptsMax, timeoutMs = limits.stepTimeoutMs } = step;
     // A step that is compensated may have made other calls before the one that was not sent.
@@ -83,16 +85,19 @@ export class Run {
       return reach === 'unsent' && step.pivot !== true ? undefined : reach;
     };
     const failed = (error: unknown): Outcome => {
+      this.#thrown = error;
       const failure = refusalIn(error);
       return failure
         ? { type: 'refused', failure, isConclusive: step.isRefusalConclusive }
         : { type: 'failed', error: errorText(error), attemptsMax, reach: reachIn(error) };
     };
-    const invoke = async (context: object): Promise<Outcome> => ({
-      type: 'done',
-      result: storable(await code?.(context), `The result of ${name}`),
-    });
+    const invoke = async (context: object): Promise<Outcome> => {
+      const returned = await code?.(context);
+      return { type: 'done', ...(decision === undefined && (await storableResult(step.result, returned))) };
+    };
+    let given: object;
     try {
+      given = await this.#contextOf(name);
       const isOpen = decision === undefined && !hasBegun(current);
       if (isOpen && step.when !== undefined && !step.when(given)) return { type: 'skipped' };
       if (step.waitMs !== undefined) return { type: 'wait', untilMs: this.#waitEndMs(step, given) };
@@ -161,7 +166,7 @@ export class Run {
     const { steps } = this.#record;
     for (const [prepared, { name: step }] of steps.entries()) {
       const response = await this.#send(step, 'prepare');
-      if (response.type === 'done') continue;
+      if (response.type === 'done' || response.type === 'kept') continue;
       if (response.type === 'refused') {
         return { prepared, failure: { ...response.failure, step }, error: response.failure.message };
       }
@@ -176,7 +181,7 @@ export class Run {
     await Promise.all(
       uninformed(this.#record).map(async (name) => {
         const response = await this.#send(name, decision);
-        if (response.type === 'done') return;
+        if (response.type === 'done' || response.type === 'kept') return;
         errors.set(name, response.type === 'failed' ? response.error : response.failure.message);
       }),
     );
@@ -190,16 +195,22 @@ export class Run {
     if (step?.service === undefined) return { type: 'failed', error: this.#missing(name) };
     try {
       const needsInput = phase === 'run' || phase === 'prepare';
-      const input = !needsInput ? undefined : step.input ? step.input(this.#contextOf(name)) : record.input;
+      const input = !needsInput
+        ? undefined
+        : step.input
+          ? step.input(await this.#contextOf(name))
+          : record.input;
       const json: StepRequest = {
         ...{ coordinator: context.name, log: log.id, id: record.id, step: name, phase },
         action: step.action ?? name,
-        input: storable(input, `The input of ${name}`),
+        input: await storable(undefined, input, `The input of ${name}`),
+        ...(record.kind === 'saga' && mayStillCommit(record) && { mayKeep: true }),
         mayRefuse: mayRefuse(record),
       };
       const timeoutMs = step.timeoutMs ?? limits.participantTimeoutMs;
       return await post(context, step.service, { path: paths.participant, json, timeoutMs });
     } catch (error) {
+      this.#thrown = error;
       return {
         type: 'failed',
         error: errorText(error),
@@ -208,8 +219,14 @@ export class Run {
     }
   }
 
-  #contextOf(step: string): object {
-    return contextOf(this.#parts.context, this.#record, step);
+  async #contextOf(step: string): Promise<object> {
+    const { id, decision, cause } = this.#record;
+    const plan = { context: this.#parts.context, definition: this.#definition };
+    const given = await contextOf(plan, this.#record, step);
+    if (decision !== 'abort') return given;
+    // A result that was lost as a whole is undefined, like one that is unknown.
+    const result: unknown = Object.getOwnPropertyDescriptor(given.results, step)?.value;
+    return { ...given, result, cause, compensationKey: `${id}:${step}:compensation` };
   }
 
   #stepNamed(name: string): StepDefinition | undefined {
@@ -236,9 +253,11 @@ export class Run {
   }
 
   #owned(change: Change): Change {
-    const { epoch } = this.#record;
+    const { epoch, version } = this.#record;
     return (draft, nowMs) => {
       if (draft.epoch !== epoch) throw new Fenced();
+      // A failover has taken the log back, so the outcome is that of a step which it has not reached.
+      if (draft.version <= version) throw new Fenced();
       change(draft, nowMs);
     };
   }
@@ -246,6 +265,6 @@ export class Run {
   #adopt(record: TransactionRecord): void {
     const before = this.#record;
     this.#record = record;
-    this.#parts.stored(record, before);
+    this.#parts.stored(record, before, this.#thrown);
   }
 }

@@ -5,6 +5,7 @@ import { currentStep } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
 import { Poller, settlesWithin } from '../timing.ts';
+import { logChange } from './messages.ts';
 import { claim } from './plan.ts';
 import { Fenced, Run, type RunParts } from './run.ts';
 
@@ -39,7 +40,7 @@ export class Scheduler {
     this.#options = options;
     this.#parts = {
       ...options,
-      stored: (record, before) => this.#stored(record, before),
+      stored: (record, before, thrown) => this.#stored(record, before, thrown),
       isStopped: () => this.#state === 'closed',
     };
     this.#poller = new Poller(context, limits.pollMs, () => this.#poll());
@@ -145,22 +146,12 @@ export class Scheduler {
     }
   }
 
-  #stored(record: TransactionRecord, before: TransactionRecord): void {
+  #stored(record: TransactionRecord, before: TransactionRecord, thrown?: unknown): void {
     const { context, stored } = this.#options;
-    const { id, name, dueMs, isLeased, finishedMs, failures, steps } = record;
-    if (finishedMs !== undefined) {
-      const [state, duration_ms] = [stateOf(record), Math.round(finishedMs - record.createdMs)];
-      this.#countFinished(name, state);
-      context.log.info('transaction finished', { transaction: id, name, state, duration_ms });
-    } else if (!isLeased && dueMs !== null) this.#poller.within(dueMs - record.updatedMs);
-    if (failures > before.failures && (failures === 1 || failures === limits.stuckAfterFailures)) {
-      const step = steps.find(
-        ({ state, error }) => error && /^(running|compensating|prepared)$/.test(state),
-      );
-      const fields = { transaction: id, name, step: step?.name, error: step?.error };
-      if (failures === 1) context.log.warn({ status: 'step will be retried', ...fields });
-      else context.log.error({ status: 'transaction stuck', ...fields });
-    }
+    const { name, dueMs, isLeased, finishedMs } = record;
+    if (finishedMs !== undefined) this.#countFinished(name, stateOf(record));
+    else if (!isLeased && dueMs !== null) this.#poller.within(dueMs - record.updatedMs);
+    logChange(context.log, record, before, thrown);
     stored(record);
   }
 }

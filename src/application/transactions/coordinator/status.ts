@@ -1,11 +1,14 @@
 import { parseTraceparent } from '../../../network/calls/index.ts';
 import {
   mayCancel,
+  type Resolution,
   type StepState,
   stateOf,
   type TransactionRecord,
   type TransactionState,
 } from '../core/record.ts';
+import { mayAbort, maySkip } from '../core/resolution.ts';
+import { currentStep } from '../core/saga.ts';
 
 /** The status that any holder of the id may see. It contains no input, results or error messages. */
 export interface TransactionStatus {
@@ -37,6 +40,10 @@ export interface TransactionDetails extends TransactionStatus {
   readonly nextMs?: number | undefined;
   readonly mayCancel: boolean;
   readonly mayRetry: boolean;
+  /** The failing step that an operator may skip, and whether the saga may be aborted from it instead. */
+  readonly skippable?: string | undefined;
+  readonly mayAbort?: boolean | undefined;
+  readonly resolutions?: readonly Resolution[] | undefined;
 }
 
 export function detailsOf(record: TransactionRecord): TransactionDetails {
@@ -49,6 +56,9 @@ export function detailsOf(record: TransactionRecord): TransactionDetails {
     cause: record.cause?.message,
     traceId: parseTraceparent(record.traceparent, undefined)?.traceId,
     nextMs: record.isLeased ? undefined : (record.dueMs ?? undefined),
+    skippable: maySkip(record) ? currentStep(record)?.name : undefined,
+    mayAbort: mayAbort(record),
+    resolutions: record.resolutions,
     mayRetry: record.failures > 0,
     mayCancel: record.isCancelled !== true && mayCancel(record),
   };

@@ -1,3 +1,4 @@
+import type { FieldProblem } from '../../../foundation/schema/index.ts';
 import type { ErrorCode } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
@@ -25,15 +26,26 @@ export interface TransactionRecord {
    * When any coordinator may claim the transaction; null if only a signal continues it, or it is finished.
    */
   dueMs: number | null;
-  /** Written once. A saga is compensated after `abort`. */
+  /** Written once, except as `mayStillCommit` says. A saga is compensated after `abort`. */
   decision?: 'commit' | 'abort';
   /** Why it was aborted. */
   cause?: Failure;
   isCancelled?: boolean;
   /** Consecutive failed attempts. */
   failures: number;
+  /** How many of the latest attempts ended because their coordinator stopped. */
+  interruptions?: number;
+  resolutions?: readonly Resolution[];
   /** Set when nothing is left to do. */
   finishedMs?: number;
+}
+
+/** What an operator has decided about a step, and why. */
+export interface Resolution {
+  readonly action: 'skip' | 'commit' | 'abort';
+  readonly step: string;
+  readonly reason: string;
+  readonly atMs: number;
 }
 
 export type StepKind = 'step' | 'local' | 'remote' | 'sleep' | 'signal' | 'participant';
@@ -48,6 +60,7 @@ export type StepState =
   | 'cancelled'
   | 'compensating'
   | 'compensated'
+  | 'abandoned'
   | 'prepared'
   | 'committed'
   | 'aborted';
@@ -66,6 +79,8 @@ export interface StepRecord {
   /** An attempt was cut off, by a timeout for example, and so did not report whether it took effect. */
   isInDoubt?: boolean;
   result?: unknown;
+  /** The fields of the result that could not be stored. */
+  lost?: readonly FieldProblem[] | undefined;
   /** The most recent error. */
   error?: string;
   /** When a wait ends; null for never. */
@@ -88,6 +103,7 @@ export const transactionStates = [
   'committed',
   'compensating',
   'aborted',
+  'abandoned',
   'stuck',
 ] as const;
 export type TransactionState = (typeof transactionStates)[number];
@@ -96,6 +112,7 @@ export function stateOf(record: TransactionRecord): TransactionState {
   const { decision, failures, finishedMs, kind, steps } = record;
   if (failures >= limits.stuckAfterFailures) return 'stuck';
   if (decision === 'commit') return 'committed';
+  if (finishedMs !== undefined && steps.some(({ state }) => state === 'abandoned')) return 'abandoned';
   if (decision === 'abort') return kind === 'saga' && finishedMs === undefined ? 'compensating' : 'aborted';
   if (record.isCancelled === true) return 'compensating';
   return steps.some(({ state }) => state === 'waiting') ? 'waiting' : 'running';

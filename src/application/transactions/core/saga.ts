@@ -4,6 +4,7 @@
  * an effect, and a cancellation is ordered against the pivot.
  */
 import { must } from '../../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
 import {
   backOff,
   cancellation,
@@ -21,7 +22,9 @@ import {
 export type Reach = 'unsent' | 'cut off';
 
 export type Outcome =
-  | { readonly type: 'done'; readonly result?: unknown }
+  | ({ readonly type: 'done' } & Pick<StepRecord, 'result' | 'lost'>)
+  /** The last step has taken effect after all, and its participant cannot compensate it. */
+  | ({ readonly type: 'kept' } & Pick<StepRecord, 'result' | 'lost'>)
   | { readonly type: 'skipped' }
   | { readonly type: 'wait'; readonly untilMs: number | null }
   /** The step declined, and this attempt had no effect. If that is conclusive, no earlier one had either. */
@@ -55,16 +58,60 @@ export function mayRefuse(record: TransactionRecord): boolean {
 }
 
 /** Continues a saga that is new, due, or whose owner's lease has expired. */
-export function resume(record: TransactionRecord, nowMs: number): void {
-  if (record.isLeased) fail(record, interruption, 'cut off');
-  proceed(record, nowMs);
+export function resume(record: TransactionRecord, nowMs: number, attemptsMax: number): void {
+  if (record.isLeased) {
+    fail(record, interruption, 'cut off');
+    record.interruptions = (record.interruptions ?? 0) + 1;
+  }
+  const { interruptions = 0 } = record;
+  // One interruption is usually a restart. Several suggest that the step itself kills its process.
+  if (record.isLeased && interruptions > 1 && !isCancelling(record)) holdBack(record, nowMs, attemptsMax);
+  else proceed(record, nowMs);
+}
+
+function holdBack(record: TransactionRecord, nowMs: number, attemptsMax: number): void {
+  const step = must(currentStep(record), 'a step that was attempted');
+  const { interruptions = 0 } = record;
+  const isLimited = record.decision === undefined && !isPastPivot(record) && Number.isFinite(attemptsMax);
+  if (interruptions < limits.interruptionsMax && !(isLimited && step.attempts >= attemptsMax)) {
+    // The sagas that shared the process come back at different times, so that they do not die together.
+    park(record, nowMs + (Number.parseInt(record.id.slice(0, 6), 16) % limits.backoffMsMax));
+  } else if (isLimited && mayGiveUp(record, step)) {
+    giveUp(record, step);
+    proceed(record, nowMs);
+  } else {
+    step.error = `The coordinator stopped during ${interruptions} attempts in a row: fix that, then retry.`;
+    record.failures = Math.max(record.failures, limits.stuckAfterFailures);
+    park(record, null);
+  }
+}
+
+const isCancelling = ({ isCancelled, decision }: TransactionRecord): boolean =>
+  isCancelled === true && decision === undefined;
+
+/** Whether the saga was given up at a last remote step, which may yet turn out to have completed it. */
+export function mayStillCommit({ decision, isCancelled, steps }: TransactionRecord): boolean {
+  const { kind, hasEffect, isInDoubt } = must(steps.at(-1), 'a step');
+  return (
+    decision === 'abort' &&
+    isCancelled !== true &&
+    kind === 'remote' &&
+    hasEffect === true &&
+    isInDoubt === true
+  );
 }
 
 /** Applies the outcome of the attempt at the current step. */
 export function settle(record: TransactionRecord, outcome: Outcome, nowMs: number): void {
   const step = must(currentStep(record), 'a step that was attempted');
   const failuresBefore = record.failures;
-  if (outcome.type === 'wait') {
+  delete record.interruptions;
+  if (outcome.type === 'kept') {
+    // No step has been compensated, and no caller has been told of an outcome.
+    record.decision = 'commit';
+    delete record.cause;
+    complete(record, step, { ...outcome, type: 'done' });
+  } else if (outcome.type === 'wait') {
     step.untilMs = outcome.untilMs;
   } else if (outcome.type === 'done' || outcome.type === 'skipped') {
     complete(record, step, outcome);
@@ -88,8 +135,7 @@ export function settle(record: TransactionRecord, outcome: Outcome, nowMs: numbe
   } else {
     fail(record, outcome.failure.message);
   }
-  const isCancelling = record.isCancelled === true && record.decision === undefined;
-  if (record.failures > failuresBefore && !isCancelling) backOff(record, nowMs);
+  if (record.failures > failuresBefore && !isCancelling(record)) backOff(record, nowMs);
   else proceed(record, nowMs);
 }
 
@@ -112,8 +158,7 @@ export function signal(
 
 /** Moves on to the next attempt, wait or end. */
 export function proceed(record: TransactionRecord, nowMs: number): void {
-  if (record.isCancelled === true && record.decision === undefined)
-    abort(record, cancellation, 'cancelled');
+  if (isCancelling(record)) abort(record, cancellation, 'cancelled');
   const step = currentStep(record);
   if (step === undefined) {
     record.decision ??= 'commit';
@@ -137,7 +182,7 @@ export function proceed(record: TransactionRecord, nowMs: number): void {
 }
 
 /** Whether an earlier attempt may have had an effect that nothing compensates. */
-function hasEffectForGood({ kind, isPivot, isFinal, hasEffect, isInDoubt }: StepRecord): boolean {
+export function hasEffectForGood({ kind, isPivot, isFinal, hasEffect, isInDoubt }: StepRecord): boolean {
   return (
     kind === 'step' && (isPivot === true ? hasEffect === true : isFinal === true && isInDoubt === true)
   );
@@ -172,6 +217,7 @@ function complete(
   }
   step.state = 'done';
   step.result = outcome.result;
+  step.lost = outcome.lost;
   step.hasEffect = step.kind !== 'sleep' && step.kind !== 'signal';
 }
 
@@ -186,10 +232,15 @@ function fail(record: TransactionRecord, error: string, reach?: Reach): void {
     step.isInDoubt = true;
 }
 
-function abort(record: TransactionRecord, cause: Failure, state: 'failed' | 'cancelled' = 'failed'): void {
+export function abort(
+  record: TransactionRecord,
+  cause: Failure,
+  state: 'failed' | 'cancelled' = 'failed',
+): void {
   const step = currentStep(record);
   if (step !== undefined && step.state !== 'pending') step.state = state;
   record.decision = 'abort';
   record.cause = cause;
+  delete record.interruptions;
   record.failures = 0;
 }

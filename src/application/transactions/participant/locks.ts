@@ -5,6 +5,7 @@ import type { AnyTables, Database, Transaction } from '../../../storage/database
 import { misuse } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { waitEndMs } from '../timing.ts';
+import type { HeldLocks } from '../wire.ts';
 
 /** Keeps a service's reads and writes from seeing one half of a two-phase commit. */
 export interface Guard<Tables = AnyTables> {
@@ -44,30 +45,29 @@ class Locked extends HoldfastError {
 /**
  * A commit is decided only after every participant has stored its locks, and they are removed only after the
  * change is applied. So a read that first finds no lock sees every change that any client has already seen.
+ * Locks are read from the primary: a replica can show a release before the primary shows the change, while
+ * the commit waits for a synchronous replica.
  */
 export class Locks implements Guard {
   readonly #database: Database<AnyTables>;
   readonly #plain: Kysely<AnyTables>;
-  /** A replica read sees every lock that was committed before it began, and spares the primary. */
-  readonly #reader: Kysely<AnyTables>;
   readonly #clock: Clock;
   readonly #table: string;
 
   constructor(database: Database<AnyTables>, clock: Clock, table: string) {
     this.#database = database;
     this.#plain = database.withoutPlugins();
-    this.#reader = (database.replica() as unknown as Kysely<AnyTables>).withoutPlugins();
     this.#clock = clock;
     this.#table = table;
   }
 
   async wait(keys: readonly string[]): Promise<void> {
-    await this.#outlast(await this.#find(this.#reader, keys), this.#endMs());
+    await this.#outlast(await this.#find(this.#plain, keys), this.#endMs());
   }
 
   async read<T>(read: () => Promise<T>, keysOf: (result: T) => readonly string[]): Promise<T> {
     // The locks are read first: one that is released during the read would otherwise be missed.
-    let held = (await this.#reader.selectFrom(this.#table).select(['key', 'id']).execute()) as Lock[];
+    let held = (await this.#plain.selectFrom(this.#table).select(['key', 'id']).execute()) as Lock[];
     for (const endMs = this.#endMs(); ; ) {
       const result = await read();
       const keys = new Set(held.length === 0 ? [] : keysOf(result));
@@ -115,6 +115,23 @@ export class Locks implements Guard {
       .where('id', '=', id)
       .where('step', '=', step)
       .execute();
+  }
+
+  /** Lists the holders, oldest first. */
+  async list(id?: string): Promise<HeldLocks[]> {
+    const all = this.#plain.selectFrom(this.#table);
+    const rows = await (id === undefined ? all : all.where('id', '=', id))
+      .select(({ fn }) => ['id', 'step', fn.countAll().as('count'), fn.min('since').as('oldest')])
+      .groupBy(['id', 'step'])
+      .orderBy('oldest')
+      .limit(limits.listLengthMax)
+      .execute();
+    return rows.map(({ id, step, count, oldest }) => ({
+      id,
+      step,
+      keyCount: Number(count),
+      sinceMs: Number(oldest),
+    }));
   }
 
   /** How long the oldest lock has been held; 0 if there is none. */

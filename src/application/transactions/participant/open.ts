@@ -4,7 +4,7 @@ import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import { participantMigrations, tablePrefix } from '../schema.ts';
 import { Poller } from '../timing.ts';
-import { parse, paths, StepRequest } from '../wire.ts';
+import { LockRelease, parse, paths, StepRequest } from '../wire.ts';
 import type { Action } from './action.ts';
 import { type Guard, Locks } from './locks.ts';
 import { Participant } from './participant.ts';
@@ -20,7 +20,11 @@ export async function openParticipant<Tables, Inputs>(
 ): Promise<Guard<Tables>> {
   const { name, database, host, meter, requireKey } = context as ServiceContext;
   const byName = new Map(Object.entries(actions as Record<string, Action>));
-  for (const [action, { run, commit }] of byName) {
+  for (const [action, { run, commit, input }] of byName) {
+    if ('keepsDates' in Object(input)) {
+      const text = `The action ${action} gets dates as strings: remove withDates from its input.`;
+      throw new HoldfastError('invalid_argument', text);
+    }
     if (run !== undefined || commit !== undefined) continue;
     throw new HoldfastError('invalid_argument', `The action ${action} needs a run or a commit function.`);
   }
@@ -33,13 +37,25 @@ export async function openParticipant<Tables, Inputs>(
     lockAgeMs = await locks.oldestAgeMs();
     if (await participant.inquire()) poller.within(0);
   });
-  poller.within(0);
+  // A backlog of old records must not delay the inquiries that end locks.
+  const cleanup = new Poller(context, limits.maintenanceMs, async () => {
+    if (await participant.forget()) cleanup.within(0);
+  });
+  for (const each of [poller, cleanup]) each.within(0);
   meter.gauge(
     { name: 'holdfast.transactions.lock.age', unit: 's', description: 'Age of the oldest key lock.' },
     [],
     (tell) => tell(lockAgeMs / 1_000),
   );
-  app.addHook('onClose', async () => poller.close());
+  app.addHook('onClose', async () => {
+    for (const each of [poller, cleanup]) each.close();
+  });
+  app.get(paths.locks, { onRequest: requireKey }, () => locks.list());
+  app.post<{ Params: { id: string } }>(
+    `${paths.locks}/:id/release`,
+    { onRequest: requireKey },
+    ({ params, body }) => participant.release(params.id, parse(LockRelease, body)),
+  );
   app.post(paths.participant, { onRequest: requireKey }, ({ body }) =>
     participant.handle(parse(StepRequest, body)),
   );

@@ -1,12 +1,21 @@
 import type { ExpressionBuilder, Kysely } from 'kysely';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { type ParticipationState, react } from '../core/participation.ts';
-import type { Failure } from '../core/record.ts';
+import type { Failure, Resolution } from '../core/record.ts';
 import { errorText, misuse, refusalIn } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { storable, validated } from '../values.ts';
-import { type InquiryResponse, paths, post, type StepRequest, type StepResponse } from '../wire.ts';
+import { type StoredResult, storable, storableResult } from '../values.ts';
+import {
+  type HeldLocks,
+  type InquiryResponse,
+  type LockRelease,
+  paths,
+  post,
+  type StepRequest,
+  type StepResponse,
+} from '../wire.ts';
 import type { Action } from './action.ts';
 import type { Locks } from './locks.ts';
 
@@ -17,6 +26,8 @@ interface Participation
   /** Whether a handler has run, which is not so if the compensation or abort came first. */
   readonly wasApplied?: boolean | undefined;
   readonly result?: unknown;
+  readonly lost?: StoredResult['lost'];
+  readonly resolution?: Resolution | undefined;
   readonly failure?: Failure | undefined;
 }
 
@@ -24,6 +35,9 @@ const late: StepResponse = {
   type: 'refused',
   failure: { code: 'aborted', message: 'The transaction has already been aborted.' },
 };
+
+const unchanged = (records: readonly Participation[]) => (row: ExpressionBuilder<AnyTables, string>) =>
+  row.or(records.map(({ id, step, state }) => row.and({ id, step, state })));
 
 /** Applies each request of a coordinator once, and queries coordinators about unresolved steps. */
 export class Participant {
@@ -54,58 +68,132 @@ export class Participant {
           return this.#locks.write([], (tx) => this.#apply(tx, request, failure));
         });
       if (record === 'late') return late;
-      const { input, result, failure, wasApplied } = record;
+      const { input, result, lost, failure, wasApplied } = record;
+      const isKept = phase === 'compensate' && record.state === 'done';
       if (isAction && failure !== undefined) return { type: 'refused', failure };
       if (wasApplied === true && phase !== 'prepare' && phase !== 'abort') {
-        await this.#actions.get(record.action)?.after?.({ input, result, transactionId, phase });
+        await this.#actions
+          .get(record.action)
+          ?.after?.({ input, result, transactionId, phase: isKept ? 'run' : phase });
       }
       if (phase === 'commit' && this.#actions.get(record.action)?.after) await this.#locks.release(request);
-      return { type: 'done', result };
+      return { type: isKept ? 'kept' : 'done', result, lost };
     } catch (error) {
+      // The coordinator gets only the message. Waiting for a lock or the database is no fault of the action.
+      if (!(error instanceof HoldfastError && error.code === 'unavailable')) {
+        this.#context.log.warn({
+          status: 'action failed',
+          transaction: transactionId,
+          action: request.action,
+          phase,
+          error,
+        });
+      }
       return { type: 'failed', error: errorText(error) };
     }
   }
 
-  /**
-   * Queries coordinators about the records that are due. A prepared step follows the decision, and any other
-   * record is removed once the coordinator has forgotten the transaction. Returns whether more may be due.
-   */
-  async inquire(): Promise<boolean> {
+  /** Has the prepared steps that are due follow their decisions. Returns whether more may be due. */
+  inquire(): Promise<boolean> {
+    return this.#forDue('=', async (records, decisions) => {
+      for (const record of records) {
+        const decision = decisions === undefined ? 'undecided' : (decisions[record.id] ?? 'abort');
+        if (decision !== 'undecided') await this.handle({ ...record, phase: decision, mayRefuse: false });
+      }
+      return records;
+    });
+  }
+
+  /** Removes the records that their coordinators have forgotten. Returns whether more may be due. */
+  forget(): Promise<boolean> {
+    return this.#forDue('<>', async (records, decisions) => {
+      const gone = records.filter(({ id }) => decisions !== undefined && decisions[id] === undefined);
+      if (gone.length > 0) await this.#plain.deleteFrom(this.#table).where(unchanged(gone)).execute();
+      return records.filter((record) => !gone.includes(record));
+    });
+  }
+
+  /** Ends a transaction's locks on an operator's word, unless its coordinator disagrees. */
+  async release(id: string, { outcome, reason, skipHandler = false }: LockRelease): Promise<HeldLocks[]> {
+    const held = await this.#locks.list(id);
+    if (held.length === 0)
+      throw new HoldfastError('not_found', `The transaction ${id} holds no locks here.`);
+    for (const { step } of held) {
+      const record = await this.#find(this.#plain, id, step);
+      const decisions = record && (await this.#ask([record]).catch(() => undefined));
+      const known = record?.state === 'committed' ? 'commit' : decisions && (decisions[id] ?? 'abort');
+      if (known !== undefined && known !== outcome) {
+        throw new HoldfastError(
+          'aborted',
+          `The outcome of the transaction ${id} is ${known}, not ${outcome}.`,
+        );
+      }
+      const resolution = {
+        action: skipHandler ? 'skip' : outcome,
+        step,
+        reason,
+        atMs: this.#nowMs(),
+      } as const;
+      if (record !== undefined && !skipHandler) {
+        const response = await this.handle({ ...record, phase: outcome, mayRefuse: false });
+        if (response.type === 'failed')
+          throw new HoldfastError('aborted', `The ${outcome} has failed: ${response.error}`);
+      }
+      await this.#locks.write([], async (tx) => {
+        const latest = await this.#find(tx, id, step);
+        const state = outcome === 'commit' ? 'committed' : 'aborted';
+        // Without `wasApplied`, a repeated commit does not call `after`.
+        if (latest !== undefined)
+          await this.#store(tx, { ...latest, state, wasApplied: false, resolution });
+        await this.#locks.release({ id, step }, tx);
+      });
+      this.#context.log.warn({
+        status: 'locks released by an operator',
+        transaction: id,
+        outcome,
+        ...resolution,
+      });
+    }
+    return held;
+  }
+
+  /** Asks about a batch of due records that are, or are not, prepared. `work` returns those that remain. */
+  async #forDue(
+    comparison: '=' | '<>',
+    work: (records: Participation[], decisions: InquiryResponse | undefined) => Promise<Participation[]>,
+  ): Promise<boolean> {
     const due = this.#plain.selectFrom(this.#table).select('data').where('due', '<=', this.#nowMs());
-    const rows = await due.orderBy('due').limit(limits.batchLengthMax).execute();
+    const rows = await due
+      .where('state', comparison, 'prepared')
+      .orderBy('due')
+      .limit(limits.batchLengthMax)
+      .execute();
     const records = rows.map(({ data }): Participation => JSON.parse(data));
     const groups = Map.groupBy(records, ({ coordinator, log }) => `${coordinator} ${log}`);
     const results = await Promise.allSettled(
-      [...groups.values()].map((group) => this.#inquireAbout(group)),
+      [...groups.values()].map(async (group) => {
+        const asked = this.#ask(group);
+        const left = await work(group, await asked.catch(() => undefined));
+        const later = this.#plain.updateTable(this.#table).set({ due: this.#dueMs(comparison === '=') });
+        if (left.length > 0) await later.where(unchanged(left)).execute();
+        await asked;
+      }),
     );
     for (const result of results) if (result.status === 'rejected') throw result.reason;
     return rows.length === limits.batchLengthMax;
   }
 
-  async #inquireAbout(records: readonly Participation[]): Promise<void> {
+  /** The records must be of one log. */
+  #ask(records: readonly Participation[]): Promise<InquiryResponse> {
     const { coordinator, log } = records[0] as Participation;
     const json = { log, ids: records.map(({ id }) => id) };
-    const request = { path: paths.inquiry, json, timeoutMs: limits.inquiryMs };
-    const asked = post<InquiryResponse>(this.#context, coordinator, request);
-    const decisions = await asked.catch(() => undefined);
-    for (const record of records) {
-      const { id, step, state } = record;
-      const decision = decisions === undefined ? 'undecided' : decisions[id];
-      const same = (row: ExpressionBuilder<AnyTables, string>) => row.and({ id, step, state });
-      if (state !== 'prepared' && decision === undefined) {
-        await this.#plain.deleteFrom(this.#table).where(same).execute();
-        continue;
-      }
-      if (state === 'prepared' && decision !== 'undecided') {
-        await this.handle({ ...record, phase: decision ?? 'abort', mayRefuse: false });
-      }
-      await this.#plain
-        .updateTable(this.#table)
-        .set({ due: this.#dueMs(state) })
-        .where(same)
-        .execute();
-    }
-    await asked;
+    return post(this.#context, coordinator, { path: paths.inquiry, json, timeoutMs: limits.inquiryMs });
+  }
+
+  async #find(from: Kysely<AnyTables>, id: string, step: string): Promise<Participation | undefined> {
+    const select = from.withoutPlugins().selectFrom(this.#table).select('data');
+    const row = await select.where('id', '=', id).where('step', '=', step).executeTakeFirst();
+    return row && JSON.parse(row.data);
   }
 
   async #apply(
@@ -114,9 +202,7 @@ export class Participant {
     failure?: Failure,
   ): Promise<Participation | 'late'> {
     const { coordinator, log, id, step, phase } = request;
-    const select = tx.withoutPlugins().selectFrom(this.#table).select('data');
-    const row = await select.where('id', '=', id).where('step', '=', step).executeTakeFirst();
-    const known: Participation | undefined = row && JSON.parse(row.data);
+    const known = await this.#find(tx, id, step);
     const reaction = react(phase, known?.state);
     if (reaction.type === 'late') return 'late';
     if (reaction.type === 'repeat') return known as Participation;
@@ -131,21 +217,24 @@ export class Participant {
     if (action?.[required] === undefined) {
       throw misuse(`${this.#context.name} has no action ${base.action} with a ${required} function.`);
     }
-    const input = known ? known.input : storable(await validated(action.input, request.input), 'The input');
+    if (phase === 'compensate' && request.mayKeep === true && action.compensate === undefined) {
+      return known as Participation;
+    }
+    const input = known ? known.input : await storable(action.input, request.input, 'The input');
     const keys = action.keys?.(input) ?? [];
     if (phase !== 'commit' && phase !== 'abort') await this.#locks.check(tx, keys);
     if (phase === 'prepare') await this.#locks.acquire(tx, keys, request);
     const returned = await action[phase]?.({ tx, input, result: known?.result, transactionId: id });
     const isUndo = phase === 'compensate' || phase === 'abort';
-    const result =
-      isUndo || returned === undefined ? known?.result : storable(returned, `The result of ${step}`);
+    const { result, lost } =
+      isUndo || returned === undefined ? (known ?? {}) : await storableResult(undefined, returned);
     if (phase === 'abort' || (phase === 'commit' && !action.after)) await this.#locks.release(request, tx);
-    return this.#store(tx, { ...base, state: reaction.state, wasApplied: true, input, result });
+    return this.#store(tx, { ...base, state: reaction.state, wasApplied: true, input, result, lost });
   }
 
   async #store(tx: Transaction<AnyTables>, record: Participation): Promise<Participation> {
     const { id, step, state } = record;
-    const values = { state, due: this.#dueMs(state), data: JSON.stringify(record) };
+    const values = { state, due: this.#dueMs(state === 'prepared'), data: JSON.stringify(record) };
     await tx
       .withoutPlugins()
       .insertInto(this.#table)
@@ -155,8 +244,8 @@ export class Participant {
     return record;
   }
 
-  #dueMs(state: ParticipationState): number {
-    return this.#nowMs() + (state === 'prepared' ? limits.inquiryMs : limits.forgetCheckMs);
+  #dueMs(isPrepared: boolean): number {
+    return this.#nowMs() + (isPrepared ? limits.inquiryMs : limits.forgetCheckMs);
   }
 
   #nowMs(): number {

@@ -7,19 +7,19 @@ import { defineSaga, defineTwoPhaseCommit } from '../index.ts';
 import { paths } from '../wire.ts';
 import { openStage } from './stage.ts';
 
-const poll = (read) => expect.poll(read, { timeout: 10_000, interval: 20 });
-const table = (name) => [`CREATE TABLE ${name} (id {id}, text TEXT NOT NULL)`];
-const note =
+export const poll = (read) => expect.poll(read, { timeout: 10_000, interval: 20 });
+export const table = (name) => [`CREATE TABLE ${name} (id {id}, text TEXT NOT NULL)`];
+export const note =
   (name, text) =>
   async ({ tx }) =>
     void (await tx.insertInto(name).values({ text }).execute());
-const notes = async ({ database }, name) =>
+export const notes = async ({ database }, name) =>
   (await database.selectFrom(name).select('text').orderBy('id').execute()).map(({ text }) => text);
-const refuse = () => {
+export const refuse = () => {
   throw new HoldfastError('already_exists', 'No.');
 };
 const id = 'a'.repeat(32);
-const request = (phase, more) => ({
+export const request = (phase, more) => ({
   ...{ coordinator: 'shop', log: id, id, step: 'x', action: 'x', phase, input: 7, mayRefuse: true },
   ...more,
 });

@@ -31,12 +31,15 @@ export async function openStage(newPlace: () => Promise<TestPlace>, names: reado
   return async function start(name: string, parts: Parts) {
     const { migrations = [], actions, transactions, aheadMs = 0, isFurther } = parts;
     const opened = {};
+    const warnings: unknown[] = [];
     const definition = defineService({
       name,
       database: { migrations },
       addresses: () => addresses,
       limits: { drainNoticeMs: 0, drainQuietMs: 0 },
-      async http(app, context: ServiceContext) {
+      async http(app, given: ServiceContext) {
+        const warn = (fields: unknown) => void warnings.push(fields);
+        const context = { ...given, log: { ...given.log, info() {}, warn, error: warn } };
         const guard = actions && (await openParticipant(app, context, actions));
         const clients = transactions && (await openCoordinator(app, context, transactions));
         Object.assign(opened, { guard, ...clients, database: context.database });
@@ -56,6 +59,6 @@ export async function openStage(newPlace: () => Promise<TestPlace>, names: reado
         headers: { [keyHeader]: key, 'content-type': 'application/json' },
         ...(json !== undefined && { method: 'POST', body: JSON.stringify(json) }),
       });
-    return { ...opened, send, stop: () => service.drain(100) };
+    return { ...opened, warnings, send, stop: () => service.drain(100) };
   };
 }

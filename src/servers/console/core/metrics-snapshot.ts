@@ -46,7 +46,7 @@ const beginnings = [
   ...['holdfast_server_shed', 'holdfast_call_retries_total', 'process_cpu_time', 'process_memory_usage'],
   ...['nodejs_eventloop_delay_p99', 'holdfast_store_', 'holdfast_log_', 'holdfast_db_'],
   ...['holdfast_api_operations', 'holdfast_events_retained', 'holdfast_events_parked'],
-  'holdfast_transactions_stuck',
+  ...['holdfast_transactions_stuck', 'holdfast_transactions_lock_age'],
 ];
 
 /** Returns undefined without Holdfast's metrics: a third-party program has its own, or returns its page. */

@@ -69,11 +69,11 @@ export class CoordinatorThread {
         method: ['GET', 'POST'],
         url,
         onRequest: requireKey,
-        handler: async ({ method, url: path }, reply) => {
+        handler: async ({ method, url: path, body: json }, reply) => {
           if (this.#calls === undefined || this.#modules.length === 0) {
             throw new HoldfastError('not_found', 'No route names a transaction.');
           }
-          const response = await this.#calls.request(coordinatorName, { method, path, headers });
+          const response = await this.#calls.request(coordinatorName, { method, path, headers, json });
           return reply.code(response.status).send(response.json());
         },
       });

@@ -10,11 +10,15 @@ import { useResponse } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { goTo, place, queryOf, withParameter } from '../place.ts';
+import { Resolve } from './resolve.tsx';
 
-const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'aborted'];
+const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'aborted', 'abandoned'];
+
+/** A lock of a healthy transaction is gone within milliseconds. */
+const lockAgeMsMin = 3_000;
 
 export const hasTransactions = (instances: readonly InstanceRow[]): boolean =>
-  instances.some(({ protocol }) => 'transactions.stuck' in protocol);
+  instances.some(({ protocol }) => Object.keys(protocol).some((name) => name.startsWith('transactions.')));
 
 const timeOf = (atMs: number): string =>
   new Date(atMs).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
@@ -48,11 +52,48 @@ export function Transactions() {
       {[...(trouble === undefined ? [] : [trouble]), ...(answer?.problems ?? [])].map((problem) => (
         <EmptyState key={problem} title={problem} />
       ))}
+      {answer?.locks
+        .filter(({ sinceMs }) => Date.now() - sinceMs > lockAgeMsMin)
+        .map((held) => (
+          <Held key={`${held.service} ${held.id}`} held={held} onAction={() => setActions(actions + 1)} />
+        ))}
       {answer?.transactions.length === 0 && <EmptyState title="No transactions match." />}
       {answer !== undefined && answer.transactions.length > 0 && (
         <List transactions={answer.transactions} chosen={id} state={state} />
       )}
     </>
+  );
+}
+
+interface HeldProps {
+  readonly held: TransactionList['locks'][number];
+  onAction(): void;
+}
+
+function Held({ held: { id, service, keyCount, sinceMs }, onAction }: HeldProps) {
+  const [skipHandler, setSkipHandler] = useState(false);
+  const path = `/api/transactions/${encodeURIComponent(service)}/${id}/release`;
+  const choices = ['commit', 'abort'].map((outcome) => ({
+    label: `Release as ${outcome}`,
+    path,
+    body: { outcome, skipHandler },
+  }));
+  return (
+    <section className="transaction" aria-label={`Locks of ${id} at ${service}`}>
+      <p>
+        <code>{id}</code> has locked {keyCount} of the keys of {service} since {timeOf(sinceMs)}. Give all
+        its participants the same outcome.{' '}
+        <label>
+          <input
+            type="checkbox"
+            checked={skipHandler}
+            onChange={({ target }) => setSkipHandler(target.checked)}
+          />{' '}
+          Skip the handler
+        </label>
+      </p>
+      <Resolve {...{ choices, onAction }} />
+    </section>
   );
 }
 
@@ -105,6 +146,33 @@ function List({ transactions, chosen, state: filter }: ListProps) {
   );
 }
 
+interface ResolutionsProps {
+  readonly details: TransactionDetails;
+  readonly path: string;
+  onAction(): void;
+}
+
+function Resolutions({
+  details: { skippable: step, mayAbort, decision, resolutions = [] },
+  path,
+  onAction,
+}: ResolutionsProps) {
+  const skip = decision === 'abort' ? `Skip the compensation of ${step}` : `Skip ${step}`;
+  const choices = [{ label: skip, path: `${path}/skip`, body: { step } }];
+  if (mayAbort)
+    choices.push({ label: `Abort: ${step} had no effect`, path: `${path}/abort`, body: { step } });
+  return (
+    <>
+      {resolutions.map(({ action, step, reason, atMs }) => (
+        <p key={`${action} ${step}`}>
+          An operator chose {action} for {step} at {timeOf(atMs)}: {reason}
+        </p>
+      ))}
+      {step !== undefined && <Resolve {...{ choices, onAction }} />}
+    </>
+  );
+}
+
 interface ChosenProps {
   readonly id: string;
   readonly service: string;
@@ -142,6 +210,7 @@ function Chosen({ id, service, again, onAction }: ChosenProps) {
           Cancel and compensate
         </button>
       </p>
+      <Resolutions details={answer} {...{ path, onAction }} />
       <div className="wide">
         <table className="transactions" aria-label="Steps">
           <Columns names={['Step', 'State', 'Attempts', 'Compensations', 'Last error']} />

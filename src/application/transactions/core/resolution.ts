@@ -1,0 +1,45 @@
+/** An operator's ways out of a saga that cannot end by itself. Each is recorded in the saga. */
+import { mayCancel, park, type Resolution, type TransactionRecord } from './record.ts';
+import { abort, currentStep, hasEffectForGood } from './saga.ts';
+
+/** Whether the saga has a failing step or compensation that a cancellation would not end. */
+export const maySkip = (record: TransactionRecord): boolean =>
+  record.kind === 'saga' && record.failures > 0 && !mayCancel(record);
+
+/** Whether the saga fails at a step that it could be compensated from, if that had no effect. */
+export function mayAbort(record: TransactionRecord): boolean {
+  const step = currentStep(record);
+  if (!maySkip(record) || record.decision !== undefined || step === undefined) return false;
+  const earlier = record.steps.slice(0, record.steps.indexOf(step));
+  return (
+    (step.isPivot === true || hasEffectForGood(step)) && !earlier.some(({ isPivot }) => isPivot === true)
+  );
+}
+
+/** Returns why the resolution does not apply, or undefined after applying it. */
+export function resolve(record: TransactionRecord, resolution: Resolution): string | undefined {
+  const step = currentStep(record);
+  if (!maySkip(record) || step === undefined) return 'has no step that only an operator can end';
+  if (step.name !== resolution.step) return `is at the step ${step.name}, not ${resolution.step}`;
+  if (resolution.action === 'abort') {
+    if (!mayAbort(record)) return 'has passed the last step at which it could be aborted';
+    if (record.isLeased) return 'is making an attempt, which may take effect: try again in a moment';
+    abort(record, {
+      code: 'aborted',
+      message: 'An operator has aborted the transaction.',
+      step: step.name,
+    });
+  } else if (record.decision === 'abort') {
+    step.state = 'abandoned';
+    const message = `The transaction has failed, and its step ${step.name} could not be compensated.`;
+    record.cause = { code: 'unknown', message, step: step.name };
+  } else step.state = 'skipped';
+  step.hasEffect = false;
+  record.failures = 0;
+  delete record.interruptions;
+  record.resolutions = [...(record.resolutions ?? []), resolution];
+  // This fences the owner of an attempt in flight.
+  record.epoch += 1;
+  park(record, resolution.atMs);
+  return undefined;
+}

@@ -1,0 +1,87 @@
+import { describe, expect, it } from 'vitest';
+import { stateOf, wake } from './record.ts';
+import { resume, settle } from './saga.ts';
+
+/** Returns a saga whose first step is done, and whose second is being attempted. */
+function attempting(second) {
+  const steps = [
+    { name: 'hold', kind: 'local' },
+    { name: 'pay', kind: 'step', ...second },
+  ];
+  const record = {
+    id: '000fff',
+    kind: 'saga',
+    failures: 0,
+    steps: steps.map((step) => ({ ...step, state: 'pending', attempts: 0 })),
+  };
+  resume(record, 0, 10);
+  settle(record, { type: 'done' }, 0);
+  return record;
+}
+
+/** Lets every attempt end with its coordinator, for as long as `goesOn` and the saga is due. */
+function crash(record, attemptsMax, goesOn = () => true) {
+  for (let round = 0; round < 100 && record.dueMs !== null && goesOn(); round++)
+    resume(record, record.dueMs, attemptsMax);
+}
+
+describe('a step that kills its process', () => {
+  it.each([
+    [1, 2],
+    [3, 3],
+    [10, 5],
+  ])('with attemptsMax %i is compensated after %i attempts', (attemptsMax, attempts) => {
+    const record = attempting();
+    crash(record, attemptsMax, () => record.decision === undefined);
+    expect(record.steps[1]).toMatchObject({ state: 'compensating', attempts });
+  });
+
+  it.each([
+    ['is the pivot', { isPivot: true }, 10],
+    ['is final', { isFinal: true }, 10],
+    ['is never given up', {}, Number.POSITIVE_INFINITY],
+  ])('waits for an operator if it %s', (_, step, attemptsMax) => {
+    const record = attempting(step);
+    crash(record, attemptsMax);
+    expect([stateOf(record), record.dueMs, record.steps[1].attempts]).toEqual(['stuck', null, 5]);
+    wake(record, 0);
+    resume(record, 0, attemptsMax);
+    settle(record, { type: 'done' }, 0);
+    expect(stateOf(record)).toBe('committed');
+  });
+
+  it('waits for an operator if its compensation does so too', () => {
+    const record = attempting();
+    crash(record, 2);
+    expect([stateOf(record), record.dueMs, record.steps[1].compensationAttempts]).toEqual([
+      'stuck',
+      null,
+      5,
+    ]);
+  });
+});
+
+it('gives a step up after about 20 s, and retries a pivot every 30 s after about 70 s', () => {
+  const failUntil = (record, state) => {
+    for (let nowMs = 0; ; resume(record, nowMs, 10)) {
+      settle(record, { type: 'failed', error: 'down', attemptsMax: 10 }, nowMs);
+      if (stateOf(record) === state) return [Math.round(nowMs / 10_000) * 10, record.dueMs - nowMs];
+      nowMs = record.dueMs;
+    }
+  };
+  expect(failUntil(attempting(), 'compensating')[0]).toBe(20);
+  expect(failUntil(attempting({ isPivot: true }), 'stuck')).toEqual([70, 30_000]);
+});
+
+it('makes a saga stuck, and does not give it up, while the program lacks its step', () => {
+  const record = attempting();
+  for (let count = 0; count < 20; count++) {
+    settle(record, { type: 'missing', error: 'no step pay' }, 0);
+    resume(record, 0, 10);
+  }
+  expect([stateOf(record), record.decision, record.steps[1].error]).toEqual([
+    'stuck',
+    undefined,
+    'no step pay',
+  ]);
+});

@@ -1,0 +1,68 @@
+import { expect, it } from 'vitest';
+import { sql } from '../../storage/database/index.ts';
+import { newPostgres, PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
+import { defineSaga } from './index.ts';
+import { note, notes, poll, request, table } from './testing/acceptance.ts';
+import { openStage } from './testing/stage.ts';
+import { paths } from './wire.ts';
+
+/** A local step that keeps its transaction busy until it is released. */
+async function slowShop() {
+  const start = await openStage(newPostgres, ['shop']);
+  const step = { runs: 0, isReleased: false };
+  const saga = defineSaga('slow')
+    .local('pay', { run: note('t', 'pay'), compensate: note('t', 'refund') })
+    .local('finish', {
+      async run({ tx }) {
+        await note('t', 'finish')({ tx });
+        step.runs += 1;
+        while (!step.isReleased) await sql`SELECT pg_sleep(0.02)`.execute(tx);
+      },
+    });
+  const parts = { migrations: table('t'), transactions: { saga } };
+  const shop = await start('shop', parts);
+  const id = await shop.saga.start();
+  await poll(() => step.runs).toBe(1);
+  return { shop, id, step, startFurther: (more) => start('shop', { ...parts, ...more, isFurther: true }) };
+}
+
+it('leaves a local step that outlasts the lease to its owner', async () => {
+  const { shop, id, step, startFurther } = await slowShop();
+  const further = await startFurther({ aheadMs: 60_000 });
+  await expect(further.saga.wait(id, { timeoutMs: 700 })).rejects.toMatchObject({ httpStatus: 504 });
+  expect((await shop.saga.status(id)).steps[1].attempts).toBe(1);
+  step.isReleased = true;
+  await shop.saga.wait(id);
+  expect(await notes(shop, 't')).toEqual(['pay', 'finish']);
+});
+
+it('rolls back a local step whose saga is cancelled while it runs', async () => {
+  const { shop, id, step } = await slowShop();
+  expect(await shop.saga.cancel(id)).toBe(true);
+  step.isReleased = true;
+  await expect(shop.saga.wait(id)).rejects.toThrow('cancelled');
+  expect(await notes(shop, 't')).toEqual(['pay', 'refund']);
+});
+
+it('keeps a guard waiting while only a replica shows the commit', async () => {
+  const cluster = await PostgresCluster.start({ replicas: 1 });
+  const start = await openStage(async () => cluster, ['a']);
+  const a = await start('a', {
+    migrations: table('t'),
+    actions: { x: { keys: () => ['k'], commit: note('t', 'x') } },
+  });
+  await a.send(paths.participant, request('prepare'));
+  const requireReplica = async (names) => {
+    await cluster.primary.ask(`ALTER SYSTEM SET synchronous_standby_names = '${names}'`);
+    await cluster.primary.ask('SELECT pg_reload_conf()');
+  };
+  await requireReplica('absent');
+  await cluster.primary.until("(SELECT sync_state FROM pg_stat_replication) = 'async'");
+  const committing = a.send(paths.participant, request('commit'));
+  await cluster.replicas[0].until('(SELECT count(*) FROM t) = 1');
+  const read = a.guard.wait(['k']).then(() => notes(a, 't'));
+  await cluster.primary.ask('SELECT pg_sleep(0.3)');
+  await requireReplica('');
+  expect(await read).toEqual(['x']);
+  await committing;
+}, 60_000);
