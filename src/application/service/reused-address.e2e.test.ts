@@ -21,7 +21,10 @@ async function start(name: string) {
       grpc: () => [],
       async http(app, { serveOverLink }) {
         app.post('/run', async (request) => JSON.stringify((await handle(request)).body));
-        await serveOverLink([{ method: 'POST', path: '/run', isInternal: false, handle }]);
+        await serveOverLink([
+          { method: 'POST', path: '/run', isInternal: false, handle },
+          { method: 'POST', path: '/link-only', isInternal: false, handle },
+        ]);
       },
     },
     {
@@ -125,4 +128,12 @@ it('serves a request whose addressee a proxy has copied from a request to itself
   expect((await fetch(`http://127.0.0.1:${port}/run`, { method: 'POST', headers, body: '1' })).status).toBe(
     200,
   );
+});
+
+it('uses the link of the process that is registered', async () => {
+  const { calls } = callsTo(await start('payments'));
+  const request = { ...post, path: '/link-only', link: { route: 'POST /link-only' } };
+  await expect
+    .poll(async () => (await calls.request('payments', request)).status, { timeout: timeoutMs })
+    .toBe(200);
 });
