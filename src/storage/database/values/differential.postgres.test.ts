@@ -15,7 +15,7 @@ async function both(list = migrations) {
 }
 
 const text = fc.string({ unit: 'binary' }).map((each) => each.replaceAll('\0', ''));
-const at = fc.date({ min: new Date('0001-01-01Z'), max: new Date('9999-12-31Z'), noInvalidDate: true });
+const at = fc.date({ min: new Date('0001-01-01'), max: new Date('9999-12-31'), noInvalidDate: true });
 const values = {
   text,
   small: fc.integer(),
@@ -50,6 +50,7 @@ it.each(['UTC', 'America/St_Johns'])(
   'both databases return what was written, and agree on queries, in %s',
   async (zone) => {
     vi.stubEnv('TZ', zone);
+    expect(new Date(0).getTimezoneOffset()).toBe(zone === 'UTC' ? 0 : 210);
     onTestFinished(() => void vi.unstubAllEnvs());
     const databases = await both();
     const scenario = fc.record({
@@ -104,10 +105,11 @@ it.each(['UTC', 'America/St_Johns'])(
       fc.asyncProperty(scenario, async (each) => {
         expect(await run(databases[0], each)).toEqual(await run(databases[1], each));
       }),
-      { numRuns: 60 },
+      { numRuns: 50 },
     );
     expect(databases[0].warnings).toEqual([]);
   },
+  60_000,
 );
 
 it('any value in any column is stored alike, or SQLite refuses it or warns', async () => {

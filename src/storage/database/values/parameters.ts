@@ -8,7 +8,7 @@ export function bindParameters({ sql, parameters }: Statement, system: Engine['s
     // The platform's own tables hold error messages, which are worth storing even if they were cut badly.
     const isExempt = typeof value === 'string' && !value.isWellFormed() && sql.includes('holdfast_');
     const problem = isExempt ? undefined : problemOf(value, system);
-    if (problem === undefined) return system === 'sqlite' ? forSqlite(value) : value;
+    if (problem === undefined) return system === 'sqlite' ? forSqlite(value) : forPostgres(value);
     const text = `Parameter ${index + 1} cannot be stored: it is ${problem}.`;
     // Malformed text comes from a client. Any other value is a mistake of the program.
     throw typeof value === 'string' ? new HoldfastError('invalid_argument', text) : new TypeError(text);
@@ -30,6 +30,21 @@ function problemOf(value: unknown, system: Engine['system']): string | undefined
   if (Array.isArray(value)) return 'an array; use a {json} column with values() or set()';
   const year = isDate(value) ? value.getUTCFullYear() : 1;
   return year < 1 || year > 9999 ? 'a Date outside the years 1 to 9999' : undefined;
+}
+
+/**
+ * `pg` sends a Date as local time, which TIMESTAMP columns rely on, but drops the seconds of the offset. Most
+ * zones had such an offset before they adopted standard time, and those instants would move.
+ */
+function forPostgres(value: unknown): unknown {
+  if (!isDate(value) || value.getSeconds() === value.getUTCSeconds()) return value;
+  const local = new Date(value);
+  local.setUTCFullYear(value.getFullYear(), value.getMonth(), value.getDate());
+  local.setUTCHours(value.getHours(), value.getMinutes(), value.getSeconds());
+  if (local.getUTCFullYear() < 1) return value.getUTCFullYear() < 1 ? value : value.toISOString();
+  const offsetMs = local.getTime() - value.getTime();
+  const offset = new Date(Math.abs(offsetMs)).toISOString().slice(11, 19);
+  return `${local.toISOString().slice(0, -1)}${offsetMs < 0 ? '-' : '+'}${offset}`;
 }
 
 function forSqlite(value: unknown): unknown {
