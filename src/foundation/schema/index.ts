@@ -33,5 +33,4 @@ export {
   type OutputOf,
   type Schema,
   type Validated,
-  validate,
 } from './schema.ts';

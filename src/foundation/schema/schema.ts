@@ -27,17 +27,12 @@ export function isSchema(value: unknown): value is Schema {
   return typeof (value as Partial<Schema> | null | undefined)?.['~standard']?.validate === 'function';
 }
 
-/** Checks a value. The problems are bounded in number and length, because they may be sent to a client. */
-export async function validate<T>(schema: Schema<unknown, T>, value: unknown): Promise<Validated<T>> {
-  const result = await schema['~standard'].validate(value);
-  return result.issues === undefined ? result : { problems: problemsOf(result.issues) };
-}
-
 export type Path = readonly PropertyKey[];
 
 export const pathOf = ({ path = [] }: StandardSchemaV1.Issue): Path =>
   path.map((part) => (typeof part === 'object' ? part.key : part));
 
+/** The problems are bounded in number and length, because they may be sent to a client. */
 export const problemsOf = (issues: readonly StandardSchemaV1.Issue[]): FieldProblem[] =>
   issues.slice(0, limits.problemsMax).map((issue) => problemAt(pathOf(issue), issue.message));
 
