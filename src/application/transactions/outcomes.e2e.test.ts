@@ -44,6 +44,12 @@ describe('a step at the end without a compensation', () => {
     expect(await shop.saga.run()).toEqual({ ship: 'shipped' });
   });
 
+  it('completes the saga if it is remote and only its `after` has failed', async () => {
+    const saga = held.remote('x', { service: 'shop', attemptsMax: 1 });
+    const shop = await shopWith({ saga }, { x: { run: () => 'sent', after: inTurn(fail, () => {}) } });
+    expect(await shop.saga.run()).toEqual({ x: 'sent' });
+  });
+
   it('completes the saga if it is remote and took effect before it was given up', async () => {
     const gate = Promise.withResolvers();
     const saga = held.remote('x', { service: 'shop', timeoutMs: 300, attemptsMax: 1 });

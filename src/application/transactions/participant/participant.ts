@@ -1,6 +1,6 @@
 import type { ExpressionBuilder, Kysely } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
+import { type AnyTables, isOutcomeUnknown, type Transaction } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { type ParticipationState, react } from '../core/participation.ts';
 import type { Failure, Resolution } from '../core/record.ts';
@@ -58,6 +58,7 @@ export class Participant {
   async handle(request: StepRequest): Promise<StepResponse> {
     const { phase, id: transactionId } = request;
     const isAction = phase === 'run' || phase === 'prepare';
+    let isApplied = false;
     try {
       const record = await this.#locks
         .write([], (tx) => this.#apply(tx, request))
@@ -68,6 +69,7 @@ export class Participant {
           return this.#locks.write([], (tx) => this.#apply(tx, request, failure));
         });
       if (record === 'late') return late;
+      isApplied = true;
       const { input, result, lost, failure, wasApplied } = record;
       const isKept = phase === 'compensate' && record.state === 'done';
       if (isAction && failure !== undefined) return { type: 'refused', failure };
@@ -89,7 +91,8 @@ export class Participant {
           error,
         });
       }
-      return { type: 'failed', error: errorText(error) };
+      const mayHaveEffect = isApplied || isOutcomeUnknown(error);
+      return { type: 'failed', error: errorText(error), ...(mayHaveEffect && { reach: 'cut off' }) };
     }
   }
 
