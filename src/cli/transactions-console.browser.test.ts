@@ -61,6 +61,24 @@ it(
     notes.exec('ALTER TABLE misplaced RENAME TO notes');
     expect((await folder.run('transactions', 'retry', stuck)).out).toMatch(/^Retrying/);
     await chosen.getByText('State: committed.').waitFor({ timeout: startMs });
+
+    notes.exec('ALTER TABLE notes RENAME TO misplaced');
+    const skipped = (await (await remove('anyone?grace_s=0')).json()).transaction_id;
+    await page.getByRole('link', { name: skipped.slice(0, 8) }).click();
+    await chosen.getByLabel('Reason').fill('Erased by hand.');
+    await chosen.getByRole('button', { name: 'Skip erase-notes' }).click();
+    await chosen.getByText(/chose skip for erase-notes .*Erased by hand/).waitFor();
+
+    const users = new DatabaseSync(globSync(`${folder.data}/**/users.sqlite`)[0], { timeout: 5_000 });
+    onTestFinished(() => users.close());
+    users.exec("INSERT INTO users (name) VALUES ('kim')");
+    await remove('kim');
+    const locks = page.getByRole('region', { name: /Locks of \w+ at notes/ });
+    await locks.getByLabel('Reason').fill('The table is gone.');
+    await locks.getByLabel('Skip the handler').check();
+    expect(await barriersOf(page, 'light')).toEqual([]);
+    await locks.getByRole('button', { name: 'Release as commit' }).click();
+    await locks.waitFor({ state: 'detached' });
   },
   3 * startMs,
 );

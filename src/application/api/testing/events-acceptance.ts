@@ -276,6 +276,22 @@ function retention(test: Test): void {
     await poll(log).toMatchObject({ head: 4, retained: 0 });
   });
 
+  test('starts a type that is added to a consumer from its current position', async () => {
+    const numbers: number[] = [];
+    const reading = (on: (typeof Opened | typeof Closed)[]) =>
+      withEvents(defineService({ name: 'sink' }), {
+        consumers: { copy: { on, effect: ({ payload }) => numbers.push(payload.n) } },
+      });
+    await start(source(), reading([Opened]));
+    await publish(Closed, steps('a', 1));
+    await shop.delivered();
+    await shop.stop('sink');
+    await publish(Closed, steps('a', 2));
+    await shop.start(reading([Opened, Closed]));
+    await shop.delivered();
+    expect(numbers).toEqual([2]);
+  });
+
   test('starts a new consumer from the oldest event, and again for a new log', async () => {
     await start(source());
     await publish(Opened, steps('a', 1, 2));
