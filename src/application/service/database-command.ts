@@ -57,7 +57,7 @@ async function reportOn(
   if (command === 'status' && 'file' in place && !existsSync(place.file)) {
     return { kind: 'found', versionBefore: 0, version: 0, latest, system: 'sqlite', servers: [] };
   }
-  const database = await openDatabase(place, { host });
+  const database = await openDatabase(place, { host, service: name });
   try {
     const versionBefore = await database.schemaVersion(name);
     if (command === 'migrate') await database.migrate(name, declared.migrations);

@@ -27,6 +27,8 @@ export class Database<Tables> extends Kysely<Tables> {
   readonly #fresh: Kysely<Tables>;
   readonly #exclusive: Kysely<Tables>;
   readonly #parts: TransactionParts;
+  /** The `total` of the migration history from before the catalog was last read. */
+  #catalogTotal: number | undefined;
 
   /** Applications get an instance from `defineService` or `openDatabase`. */
   constructor(options: DialectOptions, plugins: KyselyPlugin[]) {
@@ -89,8 +91,10 @@ export class Database<Tables> extends Kysely<Tables> {
    * with `failed_precondition` if one fails, or as `checkMigrations` does.
    */
   async migrate(owner: string, migrations: Migrations): Promise<void> {
-    await new Migrator(this.#options, owner, migrations).migrate();
+    const total = await new Migrator(this.#options, owner, migrations).migrate();
+    if (total !== undefined && total === this.#catalogTotal) return;
     await this.#options.loadCatalog();
+    this.#catalogTotal = total;
   }
 
   /**

@@ -30,6 +30,8 @@ export interface DialectOptions extends Pick<BeginOptions, 'kind'> {
   readonly telemetry: DatabaseTelemetry;
   readonly catalog: Catalog;
   readonly loadCatalog: () => Promise<void>;
+  /** The caller reads the catalog itself once it has changed the schema. */
+  readonly skipsCatalog?: boolean | undefined;
   /** Only on SQLite. */
   readonly differences: Differences | undefined;
   readonly warn: Warn;
@@ -109,13 +111,13 @@ class Connection implements DatabaseConnection {
   }
 
   async begin(settings: TransactionSettings): Promise<void> {
-    const { engine, kind, catalog } = this.#options;
+    const { engine, kind, catalog, skipsCatalog } = this.#options;
     // PostgreSQL's name for snapshot isolation.
     const isolationLevel =
       settings.isolationLevel === 'snapshot' ? 'repeatable read' : settings.isolationLevel;
     const session = await engine.begin({ ...settings, ...(isolationLevel && { isolationLevel }), kind });
     this.#session = session;
-    if (kind !== 'migration' && kind !== 'rebuild') return;
+    if (skipsCatalog || (kind !== 'migration' && kind !== 'rebuild')) return;
     // Another instance may have applied the previous migration.
     await catalog
       .load((statement) => session.query(statement))
@@ -148,7 +150,7 @@ class Connection implements DatabaseConnection {
     if (this.#failure !== undefined && name !== 'ROLLBACK') throw this.#failure;
     try {
       const result = await this.#send(statement, (bound) => session.query(bound));
-      if (changesSchema(name)) {
+      if (changesSchema(name) && !this.#options.skipsCatalog) {
         this.#tablesBefore ??= this.#options.catalog.tables;
         await this.#options.catalog.load((select) => session.query(select));
       }
@@ -195,7 +197,7 @@ class Connection implements DatabaseConnection {
   /** Converts the values of a statement in both directions. */
   async #send(statement: Statement, send: (bound: Statement) => Promise<Result>): Promise<Result> {
     const { engine, catalog, differences } = this.#options;
-    const result = await send(bindParameters(statement, engine.system));
+    const result = await send(bindParameters(statement, engine.system, catalog.bindsFloats));
     convertComputed(result, statement.sql, engine.system, catalog);
     differences?.check(statement, result);
     return result;

@@ -28,6 +28,8 @@ export interface OpenOptions<Tables> extends Omit<DatabaseDefinition, 'migration
   readonly host: DatabaseHost;
   /** Receives warnings, and a line whenever a server changes its role. */
   readonly log?: Logger | undefined;
+  /** The service whose tables are used, if `schema` does not name it. */
+  readonly service?: string | undefined;
   /** The migrations to apply, and the name under which their version is recorded. */
   readonly schema?: { readonly owner: string; readonly migrations: Migrations<Tables> } | undefined;
 }
@@ -85,5 +87,7 @@ export async function openEngine(place: DatabasePlace, options: OpenOptions<AnyT
   const warn = warnerFor(log);
   if ('file' in place) return (await import('./sqlite/engine.ts')).openSqlite(place.file, host.clock, warn);
   const { openPostgres } = await import('./postgres/engine.ts');
-  return openPostgres(place.url, { clock: host.clock, log, statementTimeoutMs, poolSize }, warn);
+  const { schema, service = schema?.owner } = options;
+  const tenant = { service, hasNoMigrations: schema?.migrations.length === 0 };
+  return openPostgres(place.url, { clock: host.clock, log, statementTimeoutMs, poolSize, ...tenant }, warn);
 }

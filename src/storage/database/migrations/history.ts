@@ -1,6 +1,7 @@
 import { type Kysely, sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Engine } from '../engine.ts';
+import { floatMarker } from '../values/catalog.ts';
 import type { AnyTables, Step } from './list.ts';
 
 type Db = Kysely<AnyTables>;
@@ -17,34 +18,31 @@ export interface History {
   readonly version: number;
   /** From `holdfast_migrations`. It lacks the migrations that a release without checksums has applied. */
   readonly applied: readonly Applied[];
+  /** The sum of the versions of all owners. It changes whenever a migration is applied. */
+  readonly total: number;
 }
 
-async function hasTable(db: Db, system: Engine['system'], name: string): Promise<boolean> {
+/** Returns which of the two tables of the history exist. */
+async function historyTables(db: Db, system: Engine['system']): Promise<readonly string[]> {
   const select =
     system === 'sqlite'
-      ? sql`SELECT 1 FROM sqlite_master WHERE name = ${name}`
-      : sql`SELECT 1 WHERE to_regclass(${name}) IS NOT NULL`;
-  return (await select.execute(db)).rows.length > 0;
+      ? sql`SELECT name FROM sqlite_master WHERE name IN ('schema_versions', 'holdfast_migrations')`
+      : sql`SELECT name FROM unnest(ARRAY['schema_versions', 'holdfast_migrations']) name
+          WHERE to_regclass(name) IS NOT NULL`;
+  return ((await select.execute(db)).rows as { name: string }[]).map(({ name }) => name);
 }
 
-/** `prefix` is a schema name and a dot, to look outside the search path. */
-export async function readHistory(
-  db: Db,
-  system: Engine['system'],
-  owner: string,
-  prefix = '',
-): Promise<History> {
-  const rowsOf = async (table: string) => {
-    if (!(await hasTable(db, system, prefix + table))) return [];
-    return db
-      .selectFrom(prefix + table)
-      .selectAll()
-      .where('service', '=', owner)
-      .execute();
-  };
-  const version: number = (await rowsOf('schema_versions'))[0]?.version ?? 0;
-  const applied = version === 0 ? [] : ((await rowsOf('holdfast_migrations')) as Applied[]);
-  return { version, applied: applied.filter((each) => each.version <= version).sort(byVersion) };
+export async function readHistory(db: Db, system: Engine['system'], owner: string): Promise<History> {
+  const tables = await historyTables(db, system);
+  const versions = tables.includes('schema_versions')
+    ? await db.selectFrom('schema_versions').selectAll().execute()
+    : [];
+  const version: number = versions.find(({ service }) => service === owner)?.version ?? 0;
+  const total = versions.reduce((sum, row) => sum + row.version, 0);
+  if (version === 0 || !tables.includes('holdfast_migrations')) return { version, applied: [], total };
+  const select = db.selectFrom('holdfast_migrations').selectAll().where('service', '=', owner);
+  const applied = (await select.execute()) as Applied[];
+  return { version, applied: applied.filter((each) => each.version <= version).sort(byVersion), total };
 }
 
 const byVersion = (a: Applied, b: Applied): number => a.version - b.version;
@@ -85,15 +83,22 @@ export function unrecorded({ version, applied }: History, steps: readonly Step[]
 /** The transaction must hold the migration lock. */
 export async function record(
   tx: Db,
+  system: Engine['system'],
   owner: string,
   steps: readonly Step[],
   version: number,
 ): Promise<void> {
-  await sql`CREATE TABLE IF NOT EXISTS schema_versions (service TEXT PRIMARY KEY, version INTEGER)`.execute(
-    tx,
-  );
-  await sql`CREATE TABLE IF NOT EXISTS holdfast_migrations (service TEXT NOT NULL, version INTEGER NOT NULL,
-    checksum TEXT NOT NULL, breaking INTEGER NOT NULL, PRIMARY KEY (service, version))`.execute(tx);
+  const tables = await historyTables(tx, system);
+  if (!tables.includes('holdfast_migrations')) {
+    if (system === 'sqlite' && tables.includes('schema_versions')) {
+      await sql`CREATE TABLE IF NOT EXISTS ${sql.table(floatMarker)} (unused INTEGER)`.execute(tx);
+    }
+    await sql`CREATE TABLE holdfast_migrations (service TEXT NOT NULL, version INTEGER NOT NULL,
+      checksum TEXT NOT NULL, breaking INTEGER NOT NULL, PRIMARY KEY (service, version))`.execute(tx);
+  }
+  if (!tables.includes('schema_versions')) {
+    await sql`CREATE TABLE schema_versions (service TEXT PRIMARY KEY, version INTEGER)`.execute(tx);
+  }
   const rows = steps.map(
     (step) => sql`(${owner}, ${step.version}, ${step.checksum}, ${step.breaking ? 1 : 0})`,
   );

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Transaction } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { tokensOf } from '../sql-text.ts';
+import { outlineOf, tokensOf } from '../sql-text.ts';
 
 /** The table types of a database whose tables are not declared: any name is accepted. */
 // biome-ignore lint/suspicious/noExplicitAny: Kysely's own way to switch off the checks of names
@@ -61,8 +61,15 @@ function problemOf({ up, breaking, transaction, replaces, ...rest }: MigrationOp
     return `has the unknown option ${unknown}: use up, breaking, transaction or replaces`;
   if (typeof up === 'function')
     return transaction === false ? 'must be SQL to run without a transaction' : undefined;
-  const isSql = [up].flat().every((text) => typeof text === 'string');
-  return isSql ? undefined : 'must be a statement, a list of statements or a function';
+  const texts = [up].flat();
+  if (!texts.every((text) => typeof text === 'string')) {
+    return 'must be a statement, a list of statements or a function';
+  }
+  const usesSession =
+    transaction === false && texts.some((text) => /^(set|begin|start)\b/.test(outlineOf(text)));
+  return usesSession
+    ? 'cannot use SET or BEGIN without a transaction: each statement has its own connection'
+    : undefined;
 }
 
 /** The text of a function depends on the compiler, so it is not compared. */

@@ -23,9 +23,43 @@ it('a program starts on a read-only database whose checksums it cannot record', 
   expect(db.warnings).toContainEqual(expect.stringContaining('checksums of test were not recorded'));
 });
 
-it('a schema in the URL is refused while the tables of release 0b06e541 are in public', async () => {
+it.each(['schema=shop', 'schema=shop&pgbouncer=true'])(
+  'with ?%s, the tables that release 0b06e541 created in public stay in use',
+  async (query) => {
+    const { url } = await releasedPlace();
+    for (const list of [released, [...released, 'UPDATE prices SET cents = 5']]) {
+      const db = await openWith({ url: `${url}?${query}` }, list);
+      expect(await rowsOf(db, 'SELECT current_schema() AS name, cents FROM prices')).toEqual([
+        { name: 'public', cents: 5 },
+      ]);
+      expect(db.warnings).toEqual([expect.stringContaining('schema is not supported for tables')]);
+    }
+    const staging = await openWith({ url: `${url}?schema=staging` }, released);
+    expect(await rowsOf(staging, 'SELECT count(*) FROM staging.prices')).toEqual([{ count: 1 }]);
+  },
+);
+
+it('a new service gets its schema beside the tables of release 0b06e541', async () => {
   const url = `${(await releasedPlace()).url}?schema=shop`;
-  await expect(openWith({ url }, released)).rejects.toThrow('the tables of test are in the schema public');
+  const db = await openWith({ url }, [], { schema: { owner: 'other', migrations: released } });
+  expect(await rowsOf(db, 'SELECT count(*) FROM shop.prices')).toEqual([{ count: 1 }]);
+});
+
+it('a migration waits 250 ms for a lock', async () => {
+  const up = (name) => `CREATE TABLE ${name} AS SELECT current_setting('lock_timeout') AS wait`;
+  const db = await openWith(await newPlace(), [up('a'), { up: up('b'), transaction: false }]);
+  expect(await rowsOf(db, 'TABLE a UNION TABLE b')).toEqual([{ wait: '250ms' }]);
+});
+
+it('an instance learns of a {json} column that another has added', async () => {
+  const place = await newPlace();
+  const [db, list] = [await openWith(place, released), [...released, 'ALTER TABLE prices ADD tag {json}']];
+  await db.migrate('test', released);
+  await openWith(place, list);
+  await db.migrate('test', list);
+  expect(await db.updateTable('prices').set({ tag: 'a' }).returning('tag').execute()).toEqual([
+    { tag: 'a' },
+  ]);
 });
 
 it('a migration can use the enum value that the previous one added', async () => {
@@ -40,26 +74,32 @@ it('a migration can use the enum value that the previous one added', async () =>
   expect(await rowsOf(db, 'SELECT * FROM cups')).toEqual([{ id: 1, size: 'm', path: '{id}' }]);
 });
 
-it('reads continue while a migration waits for a lock, and it is applied once the lock is free', async () => {
-  const place = await newPlace();
-  const [old, next] = [await openWith(place, released), await openWith(place, released)];
-  const backup = new pg.Client(place.url);
-  await backup.connect();
-  onTestFinished(() => backup.end());
-  await backup.query('BEGIN; SELECT * FROM prices');
-  const migrated = next.migrate('test', [...released, 'ALTER TABLE prices ADD COLUMN unit TEXT']);
-  while (next.warnings.length === 0)
-    expect(await rowsOf(old, 'SELECT cents FROM prices')).toEqual([{ cents: 5 }]);
-  expect(next.warnings).toEqual([expect.stringContaining('Migration 3 of test is waiting for a lock')]);
-  await backup.query('COMMIT');
-  await migrated;
-  expect(await rowsOf(old, 'SELECT unit FROM prices')).toEqual([{ unit: null }]);
-});
+it.each([true, false])(
+  'reads continue while a migration with transaction: %s waits for a lock',
+  async (transaction) => {
+    const place = await newPlace();
+    const [old, next] = [await openWith(place, released), await openWith(place, released)];
+    const backup = new pg.Client(place.url);
+    await backup.connect();
+    onTestFinished(() => backup.end());
+    await backup.query('BEGIN; SELECT * FROM prices');
+    const up = ['INSERT INTO prices (cents) VALUES (6)', 'ALTER TABLE prices ADD COLUMN unit TEXT'];
+    const migrated = next.migrate('test', [...released, { up, transaction }]);
+    while (next.warnings.length === 0)
+      expect(await rowsOf(old, 'SELECT cents FROM prices WHERE id = 1')).toEqual([{ cents: 5 }]);
+    expect(next.warnings).toEqual([expect.stringContaining('Migration 3 of test is waiting for a lock')]);
+    await backup.query('COMMIT');
+    await migrated;
+    expect(await rowsOf(old, 'SELECT unit FROM prices')).toEqual([{ unit: null }, { unit: null }]);
+  },
+);
 
-it('the invalid index of a failed concurrent build is built again', async () => {
+it.each([
+  'CREATE UNIQUE INDEX CONCURRENTLY IF NOT EXISTS by_cents ON prices (cents)',
+  '-- One price each.\r\ncreate unique index concurrently if not exists "By cents"\r\non public."prices"(cents)',
+])('the invalid index of a failed concurrent build is built again: %#', async (up) => {
   const db = await openWith(await newPlace(), released);
   await rowsOf(db, 'INSERT INTO prices (cents) VALUES (5)');
-  const up = 'CREATE UNIQUE INDEX CONCURRENTLY IF NOT EXISTS by_cents ON prices (cents)';
   const list = [...released, { up, transaction: false }];
   await expect(db.migrate('test', list)).rejects.toThrow(
     'Migration 3 of test failed and may be partly applied',

@@ -1,7 +1,8 @@
 import { copyFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../index.ts';
-import { expectAdoption } from '../testing/migrations-acceptance.ts';
+import { SqliteConnection } from '../sqlite/connection.ts';
+import { expectAdoption, released } from '../testing/migrations-acceptance.ts';
 import { openWith, removing, rowsOf } from '../testing/open.ts';
 import { newSqlite } from '../testing/place.ts';
 
@@ -74,4 +75,42 @@ it('a SQLite file of release 0b06e541 is adopted, and its columns keep their mea
   const { place } = await removing(newSqlite());
   copyFileSync(new URL('testdata/0b06e541.sqlite', import.meta.url), place.file);
   await expectAdoption(place, { is_sale: 1, note: '{"a":1}' });
+});
+
+it('a SQLite file of release 0b06e541 binds numbers as floats, until a migration ends that', async () => {
+  const { place } = await removing(newSqlite());
+  copyFileSync(new URL('testdata/0b06e541.sqlite', import.meta.url), place.file);
+  const select = sql`SELECT cents / ${2} AS half, CAST(${5} AS TEXT) AS text FROM prices`;
+  for (const list of [released, [...released, 'CREATE TABLE later (code TEXT)']]) {
+    const db = await openWith(place, list);
+    expect((await select.execute(db)).rows).toEqual([{ half: 2.5, text: '5.0' }]);
+    expect(db.warnings).toContainEqual(expect.stringContaining('divides parameters as floats'));
+  }
+  const db = await openWith(place, [
+    ...released,
+    'CREATE TABLE later (code TEXT)',
+    'DROP TABLE IF EXISTS holdfast_float_parameters',
+  ]);
+  expect((await select.execute(db)).rows).toEqual([{ half: 2, text: '5' }]);
+});
+
+it('a start with nothing to migrate writes nothing, and reads the catalog once', async () => {
+  const { place } = await removing(newSqlite());
+  const owners = ['a', 'b', 'c'];
+  const start = async () => {
+    const db = await openWith(place, [first]);
+    for (const owner of owners) await db.migrate(owner, [`CREATE TABLE ${owner} (n BIGINT)`]);
+  };
+  await start();
+  const query = vi.spyOn(SqliteConnection.prototype, 'query');
+  onTestFinished(() => query.mockRestore());
+  await start();
+  const texts = query.mock.calls.map(([statement]) => statement.sql);
+  expect(texts.filter((text) => !/^select/i.test(text))).toEqual([]);
+  expect(texts.filter((text) => text.includes('pragma_table_info'))).toHaveLength(1);
+});
+
+it('rebuilding an empty table reuses no id', async () => {
+  const db = await openWith({ file: ':memory:' }, [first, 'DELETE FROM users', rebuild()]);
+  expect(await rowsOf(db, 'INSERT INTO users (name) VALUES (NULL) RETURNING id')).toEqual([{ id: 4 }]);
 });

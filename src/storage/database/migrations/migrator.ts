@@ -16,8 +16,12 @@ type Tx = Transaction<AnyTables>;
 const isLockTimeout = (error: unknown): boolean =>
   error instanceof DatabaseUnavailable && (error.cause as { code?: unknown })?.code === '55P03';
 
-const concurrentIndex =
-  /^\s*create\s+(?:unique\s+)?index\s+concurrently\s+(?:if\s+not\s+exists\s+)?("[^"]+"|\w+)\s+on\b/i;
+const identifier = String.raw`(?:"[^"]+"|[\p{L}\d_$]+)`;
+/** Captures the index and its table. */
+const concurrentIndex = new RegExp(
+  `^create (?:unique )?index concurrently (?:if not exists )?(${identifier}) on (?:only )?((?:${identifier} \\. )*${identifier})`,
+  'iu',
+);
 
 /** Applies the migrations of one owner, each in a transaction of its own. */
 export class Migrator {
@@ -38,13 +42,13 @@ export class Migrator {
     return history;
   }
 
-  async migrate(): Promise<void> {
+  /** Returns the `total` of the history if there was nothing to apply. */
+  async migrate(): Promise<number | undefined> {
     // The usual start finds nothing to do, and takes no lock.
     const history = await this.check();
-    if (history.version === 0) await this.#checkSchemaIsNew();
     if (unrecorded(history, this.#steps).length > 0) await this.#adopt();
     for (const step of this.#steps.slice(history.version)) {
-      await this.#applyWhenFree(step).catch((error: unknown) => {
+      await this.#whenFree(step, () => this.#applyOnce(step)).catch((error: unknown) => {
         if (error instanceof HoldfastError && !isLockTimeout(error)) throw error;
         const effect = step.transaction === false ? 'may be partly applied' : 'was rolled back';
         const text = `Migration ${step.version} of ${this.#owner} failed and ${effect}`;
@@ -53,21 +57,7 @@ export class Migrator {
         });
       });
     }
-  }
-
-  /** Releases without checksums ignored `schema` in the URL, and kept their tables in `public`. */
-  async #checkSchemaIsNew(): Promise<void> {
-    const { schema, system } = this.#options.engine;
-    if (schema === undefined) return;
-    // A user who may not read `public` has no tables there.
-    const other = await readHistory(this.#db(), system, this.#owner, 'public.').catch((error: unknown) => {
-      if ((error as { code?: unknown }).code !== '42501') throw error;
-    });
-    if (other === undefined || other.version === 0 || other.applied.length > 0) return;
-    const text =
-      `DATABASE_URL has schema=${schema}, but the tables of ${this.#owner} are in the schema public: ` +
-      'remove the parameter, or move the tables and schema_versions.';
-    throw new HoldfastError('failed_precondition', text);
+    return history.version < this.#steps.length ? undefined : history.total;
   }
 
   /** A program still starts if it cannot record checksums: the database or its user may be read-only. */
@@ -75,7 +65,8 @@ export class Migrator {
     const adopt = async (tx: Tx): Promise<void> => {
       const history = await this.check(tx);
       const steps = unrecorded(history, this.#steps);
-      if (steps.length > 0) await record(tx, this.#owner, steps, history.version);
+      if (steps.length > 0)
+        await record(tx, this.#options.engine.system, this.#owner, steps, history.version);
     };
     await this.#db('migration')
       .transaction()
@@ -87,29 +78,33 @@ export class Migrator {
   }
 
   /** A statement that waits for a lock blocks all that queue behind it, so it gives up early and pauses. */
-  async #applyWhenFree(step: Step): Promise<void> {
-    const { host, engine, telemetry, warn } = this.#options;
+  async #whenFree(step: Step, attempt: () => Promise<unknown>): Promise<void> {
+    const { host, warn } = this.#options;
     const endMs = host.clock.nowMs() + limits.migrationMsMax;
-    const isOutside = step.transaction === false && engine.system === 'postgresql';
-    let kind: DialectOptions['kind'] = isOutside ? 'migration lock' : 'migration';
-    const attempt = () =>
-      this.#db(kind)
-        .transaction()
-        .execute((tx) => this.#apply(step, tx, isOutside));
     for (;;) {
       try {
-        const remaining = await withRetries(host, attempt, telemetry.countRetry);
-        for (const text of remaining) await sql.raw(text).execute(this.#db());
-        return;
+        return void (await attempt());
       } catch (error) {
-        if (error instanceof ForeignKeysEnforced) kind = 'rebuild';
-        else if (!isLockTimeout(error) || host.clock.nowMs() >= endMs) throw error;
-        else {
-          warn(`Migration ${step.version} of ${this.#owner} is waiting for a lock, and keeps trying.`);
-          await after(host.clock, limits.migrationPauseMs * (0.5 + host.random.u32() / 2 ** 32));
-        }
+        if (!isLockTimeout(error) || host.clock.nowMs() >= endMs) throw error;
       }
+      warn(`Migration ${step.version} of ${this.#owner} is waiting for a lock, and keeps trying.`);
+      await after(host.clock, limits.migrationPauseMs * (0.5 + host.random.u32() / 2 ** 32));
     }
+  }
+
+  async #applyOnce(step: Step): Promise<void> {
+    const { host, engine, telemetry } = this.#options;
+    const isOutside = step.transaction === false && engine.system === 'postgresql';
+    const applyAs = (kind: DialectOptions['kind']) => {
+      const builder = this.#db(kind, typeof step.up === 'function').transaction();
+      const attempt = () => builder.execute((tx) => this.#apply(step, tx, isOutside));
+      return withRetries(host, attempt, telemetry.countRetry);
+    };
+    const remaining = await applyAs(isOutside ? 'migration lock' : 'migration').catch((error: unknown) => {
+      if (error instanceof ForeignKeysEnforced) return applyAs('rebuild');
+      throw error;
+    });
+    for (const text of remaining) await sql.raw(text).execute(this.#db());
   }
 
   /** Returns the statements that have to run after the commit. */
@@ -130,11 +125,13 @@ export class Migrator {
       if (system === 'sqlite')
         text = mapSql(text, (code) => code.replace(/(?<=index)\s+concurrently\b/i, ''));
       else if (isOutside) await dropInvalidIndex(db, text);
-      if (system === 'sqlite' && step.transaction === false && /^\s*vacuum\b/i.test(text))
-        remaining.push(text);
-      else await sql.raw(text).execute(db);
+      const execute = () => sql.raw(text).execute(db);
+      // Outside a transaction the earlier statements have committed, so only this one is repeated.
+      if (isOutside) await this.#whenFree(step, execute);
+      else if (step.transaction === false && outlineOf(text).startsWith('vacuum')) remaining.push(text);
+      else await execute();
     }
-    await record(tx, this.#owner, [step], step.version);
+    await record(tx, system, this.#owner, [step], step.version);
     return remaining;
   }
 
@@ -152,16 +149,25 @@ export class Migrator {
     }
   }
 
-  #db(kind?: DialectOptions['kind']): Kysely<AnyTables> {
-    return new Kysely({ dialect: dialectOf({ ...this.#options, kind }) });
+  /** Only the queries of a function depend on the catalog, which is costly to read after each change. */
+  #db(kind?: DialectOptions['kind'], usesCatalog = false): Kysely<AnyTables> {
+    return new Kysely({ dialect: dialectOf({ ...this.#options, kind, skipsCatalog: !usesCatalog }) });
   }
 }
 
 /** A failed concurrent build leaves an invalid index, which IF NOT EXISTS would accept as complete. */
 async function dropInvalidIndex(db: Kysely<AnyTables>, text: string): Promise<void> {
-  const name = concurrentIndex.exec(text)?.[1];
+  const code = mapSql(
+    text,
+    (part) => part.replaceAll(/[.(]/g, ' $& '),
+    (part) => (part.startsWith('"') ? ` ${part} ` : ' '),
+  );
+  const [, name, table] = concurrentIndex.exec(code.replaceAll(/\s+/g, ' ').trim()) ?? [];
   if (name === undefined) return;
-  const select = sql`SELECT 1 FROM pg_index WHERE indexrelid = to_regclass(${name}) AND NOT indisvalid`;
-  if ((await select.execute(db)).rows.length > 0)
-    await sql.raw(`DROP INDEX CONCURRENTLY ${name}`).execute(db);
+  const select = sql<{ index: string }>`SELECT indexrelid::regclass::text AS index
+    FROM pg_index JOIN pg_class c ON c.oid = indexrelid
+    WHERE indrelid = to_regclass(${table}) AND relname = (parse_ident(${name}))[1]::name AND NOT indisvalid`;
+  for (const { index } of (await select.execute(db)).rows) {
+    await sql.raw(`DROP INDEX CONCURRENTLY ${index}`).execute(db);
+  }
 }

@@ -2,6 +2,7 @@ import type pg from 'pg';
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import type { Statement } from '../engine.ts';
 import { limits } from '../limits.ts';
+import { type Opening, OpeningQuery } from './opening-query.ts';
 
 /** A pooled connection. Statements are pipelined: each is sent without waiting for earlier responses. */
 export class PostgresConnection {
@@ -30,7 +31,12 @@ export class PostgresConnection {
   }
 
   /** Runs exactly one statement. It has no name, since named statements break behind a pooler. */
-  query({ sql, parameters }: Statement, timeoutMs = this.#timeoutMs): Promise<pg.QueryResult> {
+  query(
+    { sql, parameters }: Statement,
+    timeoutMs = this.#timeoutMs,
+    opening?: Opening,
+  ): Promise<pg.QueryResult> {
+    if (opening !== undefined) return this.#send(sql, parameters, timeoutMs, opening);
     // Without parameters `pg` would use the simple protocol, which accepts several statements.
     const query = parameters.length > 0 ? sql : { text: sql, queryMode: 'extended' };
     return this.#send(query, parameters, timeoutMs);
@@ -63,6 +69,7 @@ export class PostgresConnection {
     query: string | object,
     parameters: readonly unknown[],
     timeoutMs: number,
+    opening?: Opening,
   ): Promise<pg.QueryResult> {
     if (this.failure !== undefined) return Promise.reject(this.failure);
     this.#isWaiting = true;
@@ -70,12 +77,14 @@ export class PostgresConnection {
     this.#responseDueMs = this.#clock.nowMs() + timeoutMs;
     if (this.#watchdog === undefined) this.#watch();
     return new Promise((resolve, reject) => {
-      this.#client.query(query as string, parameters as unknown[], (error, result) => {
+      const callback = (error: Error | null, result: pg.QueryResult): void => {
         // Responses come in order.
         if (number === this.#sent) this.#isWaiting = false;
         if (error) reject(error);
         else resolve(result);
-      });
+      };
+      if (opening === undefined) this.#client.query(query as string, parameters as unknown[], callback);
+      else this.#client.query(new OpeningQuery(opening, { text: query, values: parameters, callback }));
     });
   }
 

@@ -1,4 +1,5 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
+import pg from 'pg';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { describeError } from '../../../foundation/std/index.ts';
 import { Meter } from '../../../foundation/telemetry/index.ts';
 import { sql } from '../index.ts';
@@ -77,10 +78,46 @@ it.each(['transaction', 'statement'])(
   },
 );
 
-it('no statement follows a BEGIN that fails', async () => {
-  const engine = await openEngine((await removing(newPostgres())).place, { host });
+it('no statement runs behind a BEGIN that fails', async () => {
+  const { place } = await removing(newPostgres());
+  const [db, engine] = [await openNotes(place), await openEngine(place, { host })];
   onTestFinished(() => engine.close());
-  await expect(engine.begin({ isolationLevel: 'snapshot' })).rejects.toThrow('syntax error');
+  const session = await engine.begin({ isolationLevel: 'snapshot' });
+  const insert = (text) =>
+    session.query({ sql: 'INSERT INTO notes (text) VALUES ($1)', parameters: [text] });
+  const outcomes = await Promise.allSettled([insert('a'), insert('b'), session.commit()]);
+  expect(outcomes).toMatchObject(Array(3).fill({ reason: { code: '42601' } }));
+  expect(await textsIn(db)).toEqual([]);
+});
+
+it('a single write takes two round trips, and an empty transaction none', async () => {
+  const db = await openNotes((await removing(newPostgres())).place);
+  const sent = vi.spyOn(pg.Client.prototype, 'query');
+  onTestFinished(() => sent.mockRestore());
+  await add(db, 'a');
+  await db.transaction().execute(async () => {});
+  const texts = sent.mock.calls.map(([query]) => query.text ?? query);
+  expect(texts.filter((text) => !text.includes('pg_is_in_recovery'))).toEqual([
+    expect.stringMatching(/^insert/),
+    'COMMIT',
+  ]);
+});
+
+it('a first statement whose parameter cannot be serialized leaves the connection usable', async () => {
+  const db = await openNotes((await removing(newPostgres())).place, { poolSize: 1 });
+  await expect(add(db, { big: 1n })).rejects.toThrow('BigInt');
+  await add(db, 'a');
+  expect(await textsIn(db)).toEqual(['a']);
+});
+
+it('in session mode, PgBouncer needs one server connection more than poolSize', async () => {
+  const { url } = (await removing(newPostgres())).place;
+  const { place } = await removing(startPgBouncer(url, ['default_pool_size = 3']));
+  const db = await openNotes(place, { poolSize: 2 });
+  const select = sql`SELECT pg_backend_pid() AS pid, pg_sleep(0.05)`;
+  const results = await Promise.all(Array.from({ length: 6 }, () => select.execute(db)));
+  expect(new Set(results.map(({ rows }) => rows[0].pid)).size).toBe(2);
+  await expect(openNotes(place)).rejects.toThrow('cannot be opened');
 });
 
 it('a manual transaction is not retried, and a lone statement reads committed data', async () => {

@@ -1,20 +1,52 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { BeginOptions, Engine, Result, ServerState, Session, Statement } from '../engine.ts';
 import { OutcomeUnknown } from '../errors.ts';
+import { limits } from '../limits.ts';
+import { outlineOf } from '../sql-text.ts';
 import type { Warn } from '../warnings.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import { failureOf } from './errors.ts';
+import { type Tenant, wasSchemaIgnored } from './ignored-schema.ts';
 import { Replicas } from './replicas.ts';
 import type { Server } from './server.ts';
 import { begin } from './transaction.ts';
+import { schemaIn } from './url.ts';
+
+const effects: ReadonlyMap<string, string> = new Map([
+  ['channel_binding', 'is used if the server offers it'],
+  ['sslmode', 'means verify-full'],
+]);
 
 /** Connects to the hosts of `url`. Rejects if none of them is a primary. */
-export async function openPostgres(url: string, options: ClusterOptions, warn: Warn): Promise<Engine> {
+export async function openPostgres(
+  url: string,
+  options: ClusterOptions & Tenant,
+  warn: Warn,
+): Promise<Engine> {
+  const schema = schemaIn(url);
+  if (schema === undefined) return connect(url, options, warn);
+  const engine = await connect(url, { ...options, ignoresSchema: true }, warn);
+  let wasIgnored = false;
+  try {
+    wasIgnored = await wasSchemaIgnored(engine, schema, options);
+  } finally {
+    if (!wasIgnored) await engine.close();
+  }
+  if (!wasIgnored) return connect(url, options, warn);
+  warn(
+    'In DATABASE_URL, schema is not supported for tables that an earlier release created in the default ' +
+      'schema, and has no effect: remove it, or move the tables with schema_versions and holdfast_migrations.',
+  );
+  return engine;
+}
+
+async function connect(url: string, options: ClusterOptions, warn: Warn): Promise<Engine> {
   const cluster = new Cluster(url, options);
   for (const name of cluster.servers[0]?.settings.ignored ?? []) {
-    const effect = name === 'channel_binding' ? 'is used if the server offers it' : 'has no effect';
-    warn(`In DATABASE_URL, ${name} is not supported as given, and ${effect}.`);
+    warn(
+      `In DATABASE_URL, ${name} is not supported as given, and ${effects.get(name) ?? 'has no effect'}.`,
+    );
   }
   try {
     await cluster.start();
@@ -72,7 +104,14 @@ class PostgresEngine implements Engine {
   async run(statement: Statement, kind?: 'migration'): Promise<Result> {
     const server = this.#cluster.primary('write');
     if (kind === undefined) return this.#runOn(server, await server.acquire(), statement);
-    return server.withMigrationConnection((connection) => this.#runOn(server, connection, statement));
+    return server.withMigrationConnection((connection) => {
+      // A concurrent build waits for older transactions, and holds up no query meanwhile.
+      if (!/ concurrently\b/.test(outlineOf(statement.sql))) {
+        // If the connection fails, the statement reports it.
+        connection.command(`SET lock_timeout = ${limits.migrationLockMs}`).catch(() => {});
+      }
+      return this.#runOn(server, connection, statement);
+    });
   }
 
   async #runOn(server: Server, connection: PostgresConnection, statement: Statement): Promise<Result> {

@@ -4,22 +4,24 @@ import { limits } from '../limits.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 import { parseNumber } from '../values/results.ts';
 import { PostgresConnection } from './connection.ts';
-import { demandsTls, explainTls, type UrlSettings } from './url.ts';
+import { demandsTls, explainTls, lacksTls, type UrlSettings } from './url.ts';
 
 export interface PoolOptions {
   readonly clock: Clock;
   readonly statementTimeoutMs: number;
   readonly poolSize: number;
+  /** Uses the default schema, whatever the URL names. */
+  readonly ignoresSchema?: boolean | undefined;
 }
 
 /** Connections to one server. */
 export class ConnectionPool {
   readonly #pool: pg.Pool;
-  readonly #isTlsOpen: boolean;
+  readonly #url: UrlSettings;
   readonly #connections = new Map<pg.ClientBase, PostgresConnection>();
 
   constructor(url: UrlSettings, { clock, statementTimeoutMs, poolSize }: PoolOptions) {
-    this.#isTlsOpen = url.isTlsOpen;
+    this.#url = url;
     // As startup parameters, PgBouncer would refuse these.
     const settings =
       (url.schema === undefined ? '' : `SET search_path = ${quoteIdentifier(url.schema)}; `) +
@@ -66,9 +68,11 @@ export class ConnectionPool {
     try {
       return await this.#pool.connect();
     } catch (error) {
-      if (!this.#isTlsOpen || !demandsTls(error)) throw explainTls(error);
+      const { isTlsOpen, plaintextString } = this.#url;
       // As libpq does for a URL without `sslmode`, which is what Heroku and RDS hand out.
-      this.#pool.options.ssl = { rejectUnauthorized: false };
+      if (isTlsOpen && demandsTls(error)) this.#pool.options.ssl = { rejectUnauthorized: false };
+      else if (plaintextString && lacksTls(error)) this.#pool.options.connectionString = plaintextString;
+      else throw explainTls(error);
       return this.#pool.connect();
     }
   }

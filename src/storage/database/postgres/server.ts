@@ -6,6 +6,7 @@ import type { ServerAddress } from '../place.ts';
 import type { PostgresConnection } from './connection.ts';
 import type { Position } from './core/positions.ts';
 import { failureOf } from './errors.ts';
+import type { Opening } from './opening-query.ts';
 import { ConnectionPool, type PoolOptions } from './pool.ts';
 import { settingsOf, type UrlSettings } from './url.ts';
 
@@ -73,7 +74,7 @@ export class Server {
     this.name = name;
     this.#clock = options.clock;
     this.#options = options;
-    this.settings = settingsOf(url);
+    this.settings = settingsOf(url, options.ignoresSchema);
     const { poolSize = options.poolSize } = this.settings;
     this.#pool = new ConnectionPool(this.settings, { ...options, poolSize });
     this.#control = new ConnectionPool(this.settings, { ...options, poolSize: 1 });
@@ -121,8 +122,13 @@ export class Server {
   }
 
   /** Runs a statement, and rejects with the error of `pg`. */
-  async query(connection: PostgresConnection, statement: Statement, timeoutMs?: number): Promise<Result> {
-    const { rows, rowCount, command, fields } = await connection.query(statement, timeoutMs);
+  async query(
+    connection: PostgresConnection,
+    statement: Statement,
+    timeoutMs?: number,
+    opening?: Opening,
+  ): Promise<Result> {
+    const { rows, rowCount, command, fields } = await connection.query(statement, timeoutMs, opening);
     const computed = fields
       .filter(({ dataTypeID, tableID }) => dataTypeID === numericType && tableID === 0)
       .map(({ name }) => name);

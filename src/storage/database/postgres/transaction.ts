@@ -6,6 +6,7 @@ import { retryDeadlineMs } from '../retry.ts';
 import type { Cluster } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import { failureOf } from './errors.ts';
+import type { Opening } from './opening-query.ts';
 import { epochSql, type Server } from './server.ts';
 
 /** The advisory lock of exclusive transactions. It must not change: earlier releases take it too. */
@@ -18,15 +19,19 @@ export async function begin(cluster: Cluster, clock: Clock, options: BeginOption
   const epoch = server.health?.epoch;
   const connection = await server.acquire();
   const transaction = new PostgresTransaction({ cluster, clock, server, connection, epoch }, options);
-  // A statement that was sent behind a failing BEGIN would commit on its own.
-  await transaction.begin(beginSql(options));
+  if (options.kind !== undefined) await transaction.lock(lockSql(options.kind));
   return transaction;
 }
 
-function beginSql({ kind, isolationLevel = 'serializable', accessMode }: BeginOptions): string {
-  const id = 'pg_current_xact_id() AS id';
-  if (accessMode === 'read only') return `BEGIN ISOLATION LEVEL ${isolationLevel} READ ONLY`;
-  if (kind === undefined) return `BEGIN ISOLATION LEVEL ${isolationLevel}; SELECT ${id}`;
+const id = 'pg_current_xact_id() AS id';
+
+function openingOf({ isolationLevel = 'serializable', accessMode }: BeginOptions): Opening {
+  const start = `BEGIN ISOLATION LEVEL ${isolationLevel}`;
+  const commands = accessMode === 'read only' ? [`${start} READ ONLY`] : [start, `SELECT ${id}`];
+  return { commands, completed: 0 };
+}
+
+function lockSql(kind: BeginOptions['kind']): string {
   if (kind === 'exclusive') {
     // A snapshot is taken before the statement waits for the lock. So one transaction waits, and hands the
     // lock to a second as a session lock. It is one message, which a pooler keeps on one connection.
@@ -56,24 +61,33 @@ class PostgresTransaction implements Session {
   readonly #parts: Parts;
   readonly #isWrite: boolean;
   readonly #timeoutMs: number | undefined;
+  /** Until the first statement is sent, the transaction has not begun on the server. */
+  #opening: Opening | undefined;
+  #firstStatement: Promise<unknown> | undefined;
+  #beginFailure: Error | undefined;
   /** A read-only transaction has no id. */
-  #begun: { readonly id: string } | undefined;
+  #id: string | undefined;
   #isBroken = false;
 
   constructor(parts: Parts, options: BeginOptions) {
     this.#parts = parts;
     this.#isWrite = options.accessMode !== 'read only';
     this.#timeoutMs = options.kind?.startsWith('migration') ? limits.migrationMsMax : undefined;
+    if (options.kind === undefined) this.#opening = openingOf(options);
   }
 
-  async begin(sql: string): Promise<void> {
-    const begun = this.#parts.connection.command<{ id: string } | undefined>(sql, this.#timeoutMs);
-    this.#begun = await begun.catch((error: unknown) => this.#abandon(error));
+  async lock(sql: string): Promise<void> {
+    const locked = this.#parts.connection.command<{ id: string }>(sql, this.#timeoutMs);
+    this.#id = (await locked.catch((error: unknown) => this.#abandon(beginError(error)))).id;
   }
 
   async query(statement: Statement): Promise<Result> {
     const { server, connection } = this.#parts;
     try {
+      if (this.#opening !== undefined) return await this.#open(this.#opening, statement);
+      await this.#firstStatement;
+      // Without a transaction, the statement would commit on its own.
+      if (this.#beginFailure !== undefined) throw this.#beginFailure;
       return await server.query(connection, statement, this.#timeoutMs);
     } catch (error) {
       const failure = failureOf(error);
@@ -84,8 +98,10 @@ class PostgresTransaction implements Session {
 
   async commit(): Promise<void> {
     const { server, connection } = this.#parts;
-    const begun = this.#begun;
-    if (connection.failure !== undefined) this.#abandon(connection.failure);
+    if (this.#opening !== undefined) return connection.release();
+    await this.#firstStatement;
+    const broken = this.#beginFailure ?? connection.failure;
+    if (broken !== undefined) this.#abandon(broken);
     try {
       await connection.command('COMMIT', this.#timeoutMs);
       connection.release();
@@ -96,8 +112,8 @@ class PostgresTransaction implements Session {
       // An internal error, unlike a violated constraint, may come after the commit record.
       const isInternal = String((error as { code?: unknown }).code).startsWith('XX');
       if (wasRolledBack && !isInternal) throw server.translate(error, { isWrite: true });
-      if (begun === undefined) return;
-      const outcome = await this.#resolve(begun.id);
+      if (this.#id === undefined) return;
+      const outcome = await this.#resolve(this.#id);
       if (outcome === 'aborted')
         throw new DatabaseUnavailable(error, { isTransient: failure !== 'refused' });
       if (outcome === 'unknown') throw new OutcomeUnknown(error);
@@ -106,7 +122,7 @@ class PostgresTransaction implements Session {
 
   async rollback(): Promise<void> {
     const { connection } = this.#parts;
-    if (!this.#isBroken) {
+    if (!this.#isBroken && this.#opening === undefined) {
       await connection.command('ROLLBACK').catch(() => {
         this.#isBroken = true;
       });
@@ -114,10 +130,27 @@ class PostgresTransaction implements Session {
     connection.release(this.#isBroken);
   }
 
+  #open(opening: Opening, statement: Statement): Promise<Result> {
+    const { server, connection } = this.#parts;
+    this.#opening = undefined;
+    const result = server
+      .query(connection, statement, this.#timeoutMs, opening)
+      .catch((error: Error) => {
+        if (opening.completed === opening.commands.length) throw error;
+        this.#beginFailure = beginError(error) as Error;
+        throw this.#beginFailure;
+      })
+      .finally(() => {
+        this.#id = opening.value;
+      });
+    this.#firstStatement = result.catch(() => {});
+    return result;
+  }
+
   /** Closing the connection rolls the transaction back. */
   #abandon(error: unknown): never {
     this.#parts.connection.release(true);
-    throw this.#parts.server.translate(beginError(error), { isWrite: this.#isWrite });
+    throw this.#parts.server.translate(error, { isWrite: this.#isWrite });
   }
 
   /** Queries the transaction's outcome after the response to its COMMIT was lost. */

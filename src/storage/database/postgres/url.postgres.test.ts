@@ -38,7 +38,8 @@ it.each([
 it('TLS is used where it is demanded, and a failed verification says what to add', async () => {
   const { primary } = await removing(PostgresCluster.start({ replicas: 0 }));
   const open = (query) => openWith({ url: `${primary.url}?${query}` }, []);
-  await expect(open('sslmode=prefer')).rejects.toThrow('set sslmode=disable');
+  await expect(open('sslmode=require')).rejects.toThrow('set sslmode=disable');
+  expect(await rowsOf(await open('sslmode=prefer'), 'SHOW ssl')).toEqual([{ ssl: 'off' }]);
   const [key, certificate] = ['server.key', 'server.crt'].map((name) => join(primary.folder, name));
   const request = 'req -x509 -nodes -subj /CN=provider -newkey ec -pkeyopt ec_paramgen_curve:P-256'.split(
     ' ',

@@ -33,12 +33,35 @@ it('dbname replaces the database', () => {
 
 it.each([
   'sslmode=on',
-  'hostaddr=192.0.2.1',
+  'hostaddr=127.0.0.1',
   'sslidentity=a.p12',
+  'gssencmode=require',
   'connection_limit=0',
-  'schema=a&pgbouncer=true',
-])('?%s is refused by name, without the password', (query) => {
-  expect(() => settingsOf(`${base}?${query}`)).toThrow(
-    new RegExp(`^In DATABASE_URL, ${query.split('=')[0]} (?!.*hidden)`),
+])('?%s is named as unsupported', (query) => {
+  expect(settingsOf(`${base}?${query}`)).toMatchObject({
+    ignored: [query.split('=')[0]],
+    poolSize: undefined,
+  });
+});
+
+it('an unknown sslmode verifies the certificate', () => {
+  expect(settingsOf(`${base}?sslmode=on`).connectionString).toBe(`${base}?sslmode=verify-full`);
+});
+
+it('a schema with pgbouncer=true is refused by name, without the password', () => {
+  expect(() => settingsOf(`${base}?schema=a&pgbouncer=true`)).toThrow(
+    /^In DATABASE_URL, schema (?!.*hidden)/,
   );
+});
+
+it.each([
+  ['localhost/a?sslmode=prefer', true],
+  ['[::1]/a?sslmode=allow', true],
+  ['localhost/a?sslmode=require', false],
+  ['localhost/a?sslmode=prefer&host=db.example', false],
+  ['127.0.0.1.example/a?sslmode=prefer', false],
+  ['db.example/a?sslmode=prefer', false],
+  ['db.example/a?sslmode=prefer&uselibpqcompat=true', true],
+])('postgres://%s may do without TLS: %s', (rest, expected) => {
+  expect(settingsOf(`postgres://${rest}`).plaintextString !== undefined).toBe(expected);
 });

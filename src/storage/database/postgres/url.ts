@@ -10,13 +10,15 @@ export interface UrlSettings {
   readonly usesChannelBinding: boolean;
   /** Whether the URL leaves it to the server to demand TLS. */
   readonly isTlsOpen: boolean;
+  /** What to connect to if the server offers no TLS, where the URL allows that. */
+  readonly plaintextString: string | undefined;
   /** Parameters that have no effect. */
   readonly ignored: readonly string[];
 }
 
 const passed = new Set([
   ...['host', 'port', 'user', 'password', 'options', 'application_name', 'fallback_application_name'],
-  ...['ssl', 'sslmode', 'sslcert', 'sslkey', 'sslrootcert', 'sslnegotiation', 'uselibpqcompat'],
+  ...['ssl', 'sslcert', 'sslkey', 'sslrootcert', 'sslnegotiation', 'uselibpqcompat'],
   ...['lock_timeout', 'query_timeout'],
 ]);
 
@@ -24,8 +26,9 @@ const passed = new Set([
 const understood: Readonly<Record<string, RegExp>> = {
   schema: /./,
   dbname: /./,
-  connection_limit: /./,
-  connect_timeout: /./,
+  connection_limit: /^[1-9]\d{0,5}$/,
+  connect_timeout: /^\d{1,6}$/,
+  sslmode: /^(disable|allow|prefer|require|verify-ca|verify-full|no-verify)$/,
   sslaccept: /^strict$/,
   channel_binding: /^(disable|prefer)$/,
   target_session_attrs: /^(any|read-write|primary)$/,
@@ -36,67 +39,63 @@ const understood: Readonly<Record<string, RegExp>> = {
   supa: /./,
 };
 
-/** Ignoring one of these would connect to another server, or with less protection than was asked for. */
-const refused =
-  /^(hostaddr|service|sslidentity|sslpassword|sslcrl|sslcrldir|requirepeer|require_auth|gssencmode)$/;
-
-const sslModes = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full', 'no-verify'];
-
 /** Interprets the parameters of libpq and Prisma. Throws `invalid_argument`, without showing the URL. */
-export function settingsOf(text: string): UrlSettings {
+export function settingsOf(text: string, ignoresSchema = false): UrlSettings {
   const url = new URL(text);
-  const given = new Map(url.searchParams);
-  const ignored = [...given]
-    .filter(
-      ([name, value]) =>
-        !passed.has(name) && !(Object.hasOwn(understood, name) && understood[name]?.test(value)),
-    )
-    .map(([name]) => name);
-  const unsupported = ignored.find((name) => refused.test(name));
-  if (unsupported !== undefined) throw invalid(`${unsupported} is not supported: remove it`);
-  const schema = given.get('schema') === 'public' ? undefined : given.get('schema') || undefined;
+  const given = new Map([...url.searchParams].filter(([, value]) => value !== ''));
+  const isUnderstood = (name: string): boolean =>
+    Object.hasOwn(understood, name) && understood[name]?.test(given.get(name) ?? '') === true;
+  const numberOf = (name: string) => (isUnderstood(name) ? Number(given.get(name)) : undefined);
+  const schema = ignoresSchema ? undefined : schemaIn(text);
   if (schema !== undefined && given.get('pgbouncer') === 'true') {
     throw invalid(
       'schema is not supported with pgbouncer=true: set search_path on the database user instead',
     );
   }
-  const kept = new Map([...given].filter(([name]) => passed.has(name)));
-  translateTls(kept, given);
-  if (given.get('dbname')) url.pathname = `/${given.get('dbname')}`;
-  url.search = [...kept].map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&');
-  const seconds = wholeNumber(given, 'connect_timeout', 0);
+  const kept = new Map([...given].filter(([name]) => passed.has(name) || name === 'sslmode'));
+  const mayBePlaintext = translateTls(kept, given, given.get('host') ?? url.hostname);
+  if (given.has('dbname')) url.pathname = `/${given.get('dbname')}`;
+  const withParameters = (parameters: ReadonlyMap<string, string>): string => {
+    url.search = [...parameters].map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&');
+    return url.href;
+  };
+  const seconds = numberOf('connect_timeout');
   return {
-    connectionString: url.href,
+    connectionString: withParameters(kept),
+    plaintextString: mayBePlaintext ? withParameters(new Map(kept).set('sslmode', 'disable')) : undefined,
     schema,
-    poolSize: wholeNumber(given, 'connection_limit', 1),
+    poolSize: numberOf('connection_limit'),
     connectTimeoutMs: seconds === undefined ? undefined : seconds * 1_000,
     usesChannelBinding: /^(prefer|require)$/.test(given.get('channel_binding') ?? ''),
     isTlsOpen: ![...kept.keys()].some((name) => name.startsWith('ssl')) && !process.env.PGSSLMODE,
-    ignored,
+    ignored: [...given.keys()].filter((name) => !passed.has(name) && !isUnderstood(name)),
   };
 }
 
-function translateTls(kept: Map<string, string>, given: ReadonlyMap<string, string>): void {
-  const mode = kept.get('sslmode');
-  if (mode !== undefined && !sslModes.includes(mode)) {
-    throw invalid(`sslmode must be one of ${sslModes.join(', ')}, not ${mode}`);
-  }
+/** Returns the schema that a URL with any number of hosts names, unless it is `public`. */
+export function schemaIn(url: string): string | undefined {
+  const schema = new URLSearchParams(/\?[^#]*/.exec(url)?.[0]).get('schema');
+  return schema === 'public' ? undefined : schema || undefined;
+}
+
+/** Returns whether a server that offers no TLS may be used without it. */
+function translateTls(
+  kept: Map<string, string>,
+  given: ReadonlyMap<string, string>,
+  host: string,
+): boolean {
   // For Prisma, `sslcert` is the certificate authority. A client certificate would come with its key.
   const authority = kept.has('sslkey') || kept.has('sslrootcert') ? undefined : kept.get('sslcert');
   if (authority !== undefined) kept.set('sslrootcert', authority).delete('sslcert');
   if (kept.get('sslrootcert') === 'system') kept.set('sslmode', 'verify-full').delete('sslrootcert');
-  if (mode === undefined && given.get('sslaccept') === 'strict') kept.set('sslmode', 'verify-full');
+  const mode = kept.get('sslmode') ?? (given.get('sslaccept') === 'strict' ? 'prefer' : undefined);
+  if (mode === undefined || mode === 'disable' || mode === 'no-verify') return false;
   // Unlike libpq, Holdfast verifies in these modes. Saying so keeps that true when `pg` changes its default.
-  const verifies =
-    /^(allow|prefer|require|verify-ca)$/.test(mode ?? '') && kept.get('uselibpqcompat') !== 'true';
-  if (verifies) kept.set('sslmode', 'verify-full');
-}
-
-function wholeNumber(given: ReadonlyMap<string, string>, name: string, least: number): number | undefined {
-  const text = given.get(name);
-  if (text === undefined) return undefined;
-  if (/^\d{1,6}$/.test(text) && Number(text) >= least) return Number(text);
-  throw invalid(`${name} must be a whole number of at least ${least}, not "${text}"`);
+  const isLikeLibpq = kept.get('uselibpqcompat') === 'true' && kept.has('sslmode');
+  if (!isLikeLibpq) kept.set('sslmode', 'verify-full');
+  // Across a network, an attacker could avoid the verification by claiming that there is no TLS.
+  const isLocal = /^(localhost|127(\.\d+){3}|\[?::1\]?|(\/|%2f).*|)$/i.test(host);
+  return (mode === 'prefer' || mode === 'allow') && (isLikeLibpq || isLocal);
 }
 
 const invalid = (text: string): HoldfastError =>
@@ -108,12 +107,13 @@ export const demandsTls = (error: unknown): boolean =>
   'severity' in error &&
   /no encryption|SSL off|(SSL|TLS).* required|connection is insecure/i.test(error.message);
 
+export const lacksTls = (error: unknown): boolean => /does not support SSL/.test(describeError(error));
+
 /** Adds to a failure of TLS what to change in the URL. */
 export function explainTls(error: unknown): unknown {
   const text = describeError(error);
   let advice: string | undefined;
-  if (/does not support SSL/.test(text))
-    advice = 'To connect without TLS, set sslmode=disable in DATABASE_URL';
+  if (lacksTls(error)) advice = 'To connect without TLS, set sslmode=disable in DATABASE_URL';
   else if (/altnames|does not match certificate/.test(text)) {
     advice = 'To verify only the issuer, add sslmode=verify-ca&uselibpqcompat=true to DATABASE_URL';
   } else if (/certificate/.test(text) && !('severity' in Object(error))) {

@@ -22,7 +22,7 @@ export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): vo
     const edited = 'UPDATE prices SET cents = 100 * cents';
     const { message } = await migrate(edited, extend).catch((error) => error);
     expect(message).toMatch(/^Migration 3 of test was edited/);
-    await migrate('UPDATE prices -- to cents\n  SET cents = cents*100;');
+    await migrate('UPDATE prices -- to cents\r\n  SET cents = cents*100;');
     expect(await db.schemaVersion('test')).toBe(3);
     await migrate({ up: edited, replaces: [/'(\w+)'/.exec(message)?.[1] ?? ''] }, extend);
     expect(await rowsOf(db, 'SELECT cents, unit FROM prices')).toEqual([{ cents: 500, unit: null }]);
@@ -60,6 +60,7 @@ export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): vo
     for (const entry of [
       undefined,
       { up: scale, braking: true },
+      { up: ['SET search_path = other', scale], transaction: false },
       { up: async () => {}, transaction: false },
     ]) {
       await expect(db.migrate('test', [released[0], entry as never])).rejects.toThrow(

@@ -19,6 +19,14 @@ export const sqliteColumnsSql = `SELECT t.name AS "table", c.name, lower(c.type)
   WHERE t.type = 'table' AND t.rootpage > 0 AND t.name NOT GLOB 'sqlite_*' AND t.name NOT GLOB 'holdfast_*'
     AND t.name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')`;
 
+/** The table that marks a SQLite file from a release without checksums, once it has them. */
+export const floatMarker = 'holdfast_float_parameters';
+
+const sqliteCatalogSql = `${sqliteColumnsSql}
+  UNION ALL SELECT '${floatMarker}', '', '', NULL, 0, 0, 0 FROM sqlite_master
+  WHERE name = '${floatMarker}' OR name = 'schema_versions'
+    AND NOT EXISTS (SELECT 1 FROM sqlite_master WHERE name = 'holdfast_migrations')`;
+
 /** PostgreSQL converts most values itself. A table on the search path is listed under both of its names. */
 const postgresColumnsSql = `SELECT "table", attname AS name,
     CASE WHEN t.typbasetype = 'numeric'::regtype THEN 'numeric' ELSE t.typname END AS type
@@ -35,7 +43,15 @@ export class Catalog {
   readonly #sql: string;
 
   constructor(system: Engine['system']) {
-    this.#sql = system === 'sqlite' ? sqliteColumnsSql : postgresColumnsSql;
+    this.#sql = system === 'sqlite' ? sqliteCatalogSql : postgresColumnsSql;
+  }
+
+  /**
+   * Whether the file comes from a release that bound every number as a float. Its TEXT columns may hold '5.0'
+   * for 5, and its program may rely on 5 / 2 being 2.5, so numbers are still bound that way.
+   */
+  get bindsFloats(): boolean {
+    return this.tables.has(floatMarker);
   }
 
   async load(query: (statement: Statement) => Promise<Result>): Promise<void> {

@@ -78,17 +78,25 @@ function portable(Base: new () => DefaultQueryCompiler, system: Engine['system']
       // `pg` would send an SQL array, and an empty one is also valid JSON: an empty object.
       if (Array.isArray(value) && /^jsonb?$/.test(column.type))
         return ValueNode.create(JSON.stringify(value));
-      const difference = system === 'sqlite' ? differenceOf(value, column) : undefined;
+      const difference = system === 'sqlite' ? differenceOf(value, column, this.#catalog) : undefined;
       if (difference !== undefined) this.#warn(`${name} ${difference}`);
       return node;
     }
   };
 }
 
-function differenceOf(value: unknown, { type, isGenerated }: Column): string | undefined {
+function differenceOf(
+  value: unknown,
+  { type, isGenerated }: Column,
+  { bindsFloats }: Catalog,
+): string | undefined {
   if (isGenerated) return 'is an {id}, for which PostgreSQL refuses a value: leave it out.';
   // SQLite converts these before its triggers see them.
-  if (typeof value === 'number' && !Number.isSafeInteger(value) && /^text|char/.test(type)) {
+  if (
+    typeof value === 'number' &&
+    (bindsFloats || !Number.isSafeInteger(value)) &&
+    /^text|char/.test(type)
+  ) {
     return 'is given a number, which PostgreSQL formats differently: pass a string.';
   }
   if (

@@ -61,6 +61,9 @@ export class Differences {
       ...this.#inOrder(outline, rows),
       ...this.#inComputed(outline, result.computed ?? [], rows),
     ];
+    if (this.#catalog.bindsFloats && /\/ ?\?|\? ?\//.test(outline) && parameters.some(Number.isInteger)) {
+      found.push('This file comes from an earlier release, and divides parameters as floats: CAST them.');
+    }
     for (const text of found) this.#warn(text, sql);
   }
 

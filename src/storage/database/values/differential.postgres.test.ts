@@ -230,5 +230,37 @@ it('decimals and JSONB columns on PostgreSQL keep their meaning', async () => {
     { data: [] },
   ]);
   expect(await rowsOf(db, 'SELECT sum(price) FROM old')).toEqual([{ sum: '123456789012345679.10' }]);
+  const union = 'SELECT * FROM old UNION ALL SELECT * FROM old LIMIT 1';
+  expect(await rowsOf(db, union)).toMatchObject([{ price: '123456789012345678.10' }]);
+  await rowsOf(db, 'CREATE FUNCTION rate() RETURNS NUMERIC RETURN 0.1234567890123456789');
+  expect(await rowsOf(db, 'SELECT rate()')).toEqual([{ rate: '0.1234567890123456789' }]);
   await expect(rowsOf(db, 'SELECT sum(cents) FROM old')).rejects.toThrow('too large');
+});
+
+it.each([
+  ['NUMERIC(9, 2)', 1.5, 1.5, '1.50'],
+  ['REAL', 0.123456789012, 0.123456789012, 0.12345679],
+  ['CHAR(2)', 'a', 'a', 'a '],
+  ['UUID', 'a', 'a', 'error'],
+  ['BOOLEAN', true, 1, true],
+  ['JSON', '[1]', '[1]', [1]],
+  ['VARCHAR(1)', 'ab', 'ab', 'error'],
+  ['TEXT PRIMARY KEY', null, null, 'error'],
+  ['TEXT', 1e-7, '1.0e-07', '1e-7'],
+  ['TEXT', 'a\0b', 'a\0b', 'error'],
+  ['{id}', 9, 9, 'error'],
+])('a column of type %s stores %j differently, with a warning', async (type, value, ...expected) => {
+  const databases = await both([`CREATE TABLE t (c ${type})`]);
+  const store = (db) =>
+    db
+      .insertInto('t')
+      .values({ c: value })
+      .returning('c')
+      .execute()
+      .then(
+        ([{ c }]) => c,
+        () => 'error',
+      );
+  expect(await Promise.all(databases.map(store))).toEqual(expected);
+  expect(databases[0].warnings).not.toEqual([]);
 });

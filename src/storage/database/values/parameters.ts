@@ -3,8 +3,13 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Engine, Statement } from '../engine.ts';
 
 /** Returns the statement with the values that the driver binds. Throws for a value that would be changed. */
-export function bindParameters({ sql, parameters }: Statement, system: Engine['system']): Statement {
+export function bindParameters(
+  { sql, parameters }: Statement,
+  system: Engine['system'],
+  bindsFloats: boolean,
+): Statement {
   const bind = (value: unknown, index: number): unknown => {
+    if (bindsFloats && Number.isSafeInteger(value)) return value;
     // The platform's own tables hold error messages, which are worth storing even if they were cut badly.
     const isExempt = typeof value === 'string' && !value.isWellFormed() && sql.includes('holdfast_');
     const problem = isExempt ? undefined : problemOf(value, system);

@@ -23,8 +23,11 @@ export function convertComputed(
   if (computed.length === 0 || rows.length === 0) return;
   if (system === 'sqlite' && !/\b(min|max|coalesce)\s*\(/i.test(sql)) return;
   const outline = outlineOf(sql);
-  const columns = catalog.namedIn(outline);
+  // `SELECT *` in a UNION does not name its columns.
+  const columns = catalog.namedIn(`${outline} ${computed.join(' ').toLowerCase()}`);
   if (system === 'postgresql') {
+    // Only these turn integers into NUMERIC. Any other, such as the result of a function, is a decimal.
+    if (!/\b(sum|avg) ?\(|\.\d/.test(outline)) return;
     // Arithmetic on decimals is exact, and stays text so that it is not rounded.
     const isExact = /\b(numeric|decimal)\b/.test(outline) || columns.some(({ type }) => type === 'numeric');
     if (!isExact) for (const name of computed) convertColumn(rows, name, parseNumber);

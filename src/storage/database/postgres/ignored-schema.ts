@@ -1,0 +1,56 @@
+import type { Engine } from '../engine.ts';
+import { quoteIdentifier } from '../sql-text.ts';
+
+/** Whose tables are looked for. Without a name, any service's count. */
+export interface Tenant {
+  readonly service?: string | undefined;
+  /** Such a service has only the platform's tables, some of which are not recorded under its name. */
+  readonly hasNoMigrations?: boolean | undefined;
+}
+
+/**
+ * Whether a release that ignored `schema` in the URL created the service's tables, so that they are in the
+ * default schema, which `engine` uses. Such a release recorded no checksums. Since they are recorded next, the
+ * finding is stored.
+ */
+export async function wasSchemaIgnored(engine: Engine, schema: string, tenant: Tenant): Promise<boolean> {
+  const { service, hasNoMigrations } = tenant;
+  const isOwn = (owner: string): boolean =>
+    service === undefined ||
+    `${owner}/`.startsWith(`${service}/`) ||
+    (hasNoMigrations === true && owner.startsWith('holdfast/'));
+  const ownersIn = async (table: string, where = '', ...parameters: string[]): Promise<string[]> => {
+    const select = { sql: `SELECT service FROM ${table} ${where}`, parameters };
+    const { rows } = await engine.read(select).catch((error: { code?: string }) => {
+      // The table does not exist, or belongs to another user.
+      if (error.code === '42P01' || error.code === '42501') return { rows: [] };
+      throw error;
+    });
+    return (rows as { service: string }[]).map((row) => row.service).filter(isOwn);
+  };
+  const owners = await ownersIn('schema_versions');
+  if (owners.length === 0) return false;
+  if ((await ownersIn(`${quoteIdentifier(schema)}.schema_versions`)).length > 0) return false;
+  // In this order, because an instance that starts at the same time writes them in the other.
+  const adopted = await ownersIn('holdfast_migrations');
+  if ((await ownersIn('holdfast_ignored_schemas', 'WHERE name = $1', schema)).length > 0) return true;
+  const named = owners.filter((owner) => !owner.startsWith('holdfast/'));
+  if ((named.length > 0 ? named : owners).some((owner) => adopted.includes(owner))) return false;
+  // A database that refuses this write refuses the checksums too.
+  if (service !== undefined && engine.isReady()) await store(engine, service, schema);
+  return true;
+}
+
+async function store(engine: Engine, service: string, schema: string): Promise<void> {
+  const session = await engine.begin({ kind: 'exclusive' });
+  try {
+    const create = 'CREATE TABLE IF NOT EXISTS holdfast_ignored_schemas (service TEXT, name TEXT)';
+    await session.query({ sql: create, parameters: [] });
+    const insert = 'INSERT INTO holdfast_ignored_schemas VALUES ($1, $2)';
+    await session.query({ sql: insert, parameters: [service, schema] });
+  } catch (error) {
+    await session.rollback();
+    throw error;
+  }
+  await session.commit();
+}
