@@ -96,7 +96,8 @@ it.each([true, false])(
 
 it.each([
   'CREATE UNIQUE INDEX CONCURRENTLY IF NOT EXISTS by_cents ON prices (cents)',
-  '-- One price each.\r\ncreate unique index concurrently if not exists "By cents"\r\non public."prices"(cents)',
+  '-- One price each.\r\ncreate unique index concurrently if not exists ' +
+    '"By cents"\r\non public."prices"(cents)',
 ])('the invalid index of a failed concurrent build is built again: %#', async (up) => {
   const db = await openWith(await newPlace(), released);
   await rowsOf(db, 'INSERT INTO prices (cents) VALUES (5)');

@@ -19,7 +19,8 @@ const isLockTimeout = (error: unknown): boolean =>
 const identifier = String.raw`(?:"[^"]+"|[\p{L}\d_$]+)`;
 /** Captures the index and its table. */
 const concurrentIndex = new RegExp(
-  `^create (?:unique )?index concurrently (?:if not exists )?(${identifier}) on (?:only )?((?:${identifier} \\. )*${identifier})`,
+  `^create (?:unique )?index concurrently (?:if not exists )?(${identifier}) ` +
+    `on (?:only )?((?:${identifier} \\. )*${identifier})`,
   'iu',
 );
 

@@ -36,7 +36,7 @@ export async function openPostgres(
   if (!wasIgnored) return connect(url, options, warn);
   warn(
     'In DATABASE_URL, schema is not supported for tables that an earlier release created in the default ' +
-      'schema, and has no effect: remove it, or move the tables with schema_versions and holdfast_migrations.',
+      'schema, and has no effect: remove it, or move all tables, including those of Holdfast.',
   );
   return engine;
 }

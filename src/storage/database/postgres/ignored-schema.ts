@@ -10,8 +10,8 @@ export interface Tenant {
 
 /**
  * Whether a release that ignored `schema` in the URL created the service's tables, so that they are in the
- * default schema, which `engine` uses. Such a release recorded no checksums. Since they are recorded next, the
- * finding is stored.
+ * default schema, which `engine` uses. Such a release recorded no checksums. Since they are recorded next,
+ * the finding is stored.
  */
 export async function wasSchemaIgnored(engine: Engine, schema: string, tenant: Tenant): Promise<boolean> {
   const { service, hasNoMigrations } = tenant;

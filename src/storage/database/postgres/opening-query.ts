@@ -18,9 +18,9 @@ export interface Opening {
 }
 
 /**
- * The first statement of a transaction, sent in one round trip with the commands that open it. No Sync message
- * separates them, so after a failed BEGIN the server skips the statement, which would otherwise commit on its
- * own (PostgreSQL manual, "Message Flow", "Pipelining").
+ * The first statement of a transaction, sent in one round trip with the commands that open it. No Sync
+ * message separates them, so after a failed BEGIN the server skips the statement, which would otherwise
+ * commit on its own (PostgreSQL manual, "Message Flow", "Pipelining").
  */
 export class OpeningQuery extends Query {
   readonly #opening: Opening;

@@ -8,6 +8,7 @@ import {
   type DefaultQueryCompiler,
   InsertQueryNode,
   MergeQueryNode,
+  type OffsetNode,
   type OperationNode,
   OperatorNode,
   PostgresQueryCompiler,
@@ -15,6 +16,7 @@ import {
   type QueryCompiler,
   RawNode,
   ReferenceNode,
+  SelectQueryNode,
   SqliteQueryCompiler,
   TableNode,
   UpdateQueryNode,
@@ -47,6 +49,12 @@ function portable(Base: new () => DefaultQueryCompiler, system: Engine['system']
       const name = isEmpty && OperatorNode.is(operator) ? operator.operator : undefined;
       if (name === 'in' || name === 'not in') this.append(name === 'in' ? 'false' : 'true');
       else super.visitBinaryOperation(node);
+    }
+
+    protected override visitOffset(node: OffsetNode): void {
+      const hasLimit = this.nodeStack.findLast(SelectQueryNode.is)?.limit !== undefined;
+      if (system === 'sqlite' && !hasLimit) this.append('limit -1 ');
+      super.visitOffset(node);
     }
 
     protected override visitValues(node: ValuesNode): void {

@@ -27,6 +27,8 @@ it.each([
   ['SELECT CAST(1.5 AS INTEGER)', /CAST to an integer/],
   ['SELECT id > 1 AS later FROM t', /selected condition/],
   ['SELECT id FROM t WHERE id IN ()', /empty IN list/],
+  ['SELECT CASE id WHEN 1 THEN json END AS body FROM t', /computed from t.json/],
+  ["SELECT json -> 'a' AS part FROM t", /result of ->/],
   ['SELECT CURRENT_TIMESTAMP', /CURRENT_TIMESTAMP is text/],
   ['SELECT CASE id WHEN 1 THEN at END AS due FROM t', /computed timestamp due/],
   ['CREATE VIEW v AS SELECT sum(id) FROM t', /SUM and AVG in a view/],
@@ -84,6 +86,11 @@ it.each([
 it.each([
   [sql`SELECT id / ${0} FROM t`, /Division by zero/],
   [sql`SELECT id FROM t WHERE lower(text) LIKE ${'a\\_'}`, /ESCAPE/],
+  [sql`SELECT id FROM t WHERE n < ${2 ** 40}`, /t.n meets a value/],
+  [sql`SELECT n * ${1.5} FROM t`, /t.n meets a value/],
+  [sql`SELECT id FROM t WHERE id = ${1} AND day = ${new Date(0)}`, /t.day meets a value/],
+  [sql`SELECT id FROM t WHERE at > ${'2024-01-01T00:00+02:00'}`, /t.at meets a value/],
+  [sql`SELECT ${5} AS five`, /selected parameter/],
   [sql`INSERT INTO keyed VALUES (${null})`, /keyed.key is a key/],
 ])('a parameter that behaves differently is warned about: %#', async (statement, warning) => {
   const db = await open();
@@ -95,7 +102,7 @@ it.each([
 it('the portable form of each statement causes no warning', async () => {
   const db = await open();
   await sql`SELECT id / nullif(n, 0) AS "perItem", 'aB like' FROM t WHERE lower(text) LIKE lower(${'A%'})
-    AND id IN (1) ORDER BY n NULLS LAST, id`.execute(db);
+    AND id IN (1) AND id < ${2 ** 40} AND at > ${new Date(0)} ORDER BY n NULLS LAST, id`.execute(db);
   expect(db.warnings).toEqual([]);
 });
 

@@ -1,13 +1,18 @@
+import { isDate } from 'node:util/types';
 import type { Result, Statement } from '../engine.ts';
 import { limits } from '../limits.ts';
 import { mapSql, outlineOf } from '../sql-text.ts';
 import type { Warn } from '../warnings.ts';
-import type { Catalog } from './catalog.ts';
+import type { Catalog, Column } from './catalog.ts';
 import { isTimestampText, placeholders } from './types.ts';
 
 /** Patterns over the outline of a statement, each with its warning. */
 const patterns: readonly (readonly [RegExp, string])[] = [
   [/(?<!\)( not)?) like /, 'LIKE ignores case on SQLite only: apply lower() to both sides.'],
+  [
+    /^select (?:(?! from ).)*->(?!>)[^>,]* as /,
+    'The result of -> is text on SQLite only: select the column.',
+  ],
   [/ in ?\( ?\)/, "PostgreSQL refuses an empty IN list in raw SQL: use where(column, 'in', list)."],
   [
     /\bcast ?\(.* as (integer|int|bigint) ?\)/,
@@ -22,7 +27,7 @@ const patterns: readonly (readonly [RegExp, string])[] = [
     'CURRENT_TIMESTAMP is text on SQLite only: pass a Date, or use {now} as a default.',
   ],
   [
-    /^select (?:(?! from ).)*(\bexists ?\(|([=<>] ?[\w.?']+|\bis (not )?null)\)? as |\b(true|false) as )/,
+    /^select (?:(?! from ).)*(\bexists ?\(|((?<!->?)[=<>] ?[\w.?']+|\bis (not )?null)\)? as |\b(true|false) as )/,
     'A selected condition is 1 or 0 on SQLite and a boolean on PostgreSQL: use CASE or Boolean().',
   ],
   [
@@ -30,6 +35,10 @@ const patterns: readonly (readonly [RegExp, string])[] = [
     'SUM and AVG in a view may be text on PostgreSQL: CAST them in the view.',
   ],
 ];
+
+const integerBits: ReadonlyMap<string, number> = new Map(
+  Object.entries({ smallint: 16, int: 32, integer: 32, bigint: 64 }),
+);
 
 const collator = new Intl.Collator('en');
 
@@ -55,11 +64,13 @@ export class Differences {
     if (isOwn) return;
     const outline = outlineOf(sql);
     const rows = result.rows.slice(0, limits.checkedRowsMax) as Record<string, unknown>[];
+    const columns = this.#catalog.namedIn(outline);
     const found = [
       ...(count === 0 ? inText(sql, outline) : []),
       ...inValues(outline, parameters, rows),
-      ...this.#inOrder(outline, rows),
-      ...this.#inComputed(outline, result.computed ?? [], rows),
+      ...this.#inOperands(outline, columns, parameters),
+      ...this.#inOrder(outline, columns, rows),
+      ...this.#inComputed(outline, columns, result.computed ?? [], rows),
     ];
     if (this.#catalog.bindsFloats && /\/ ?\?|\? ?\//.test(outline) && parameters.some(Number.isInteger)) {
       found.push('This file comes from an earlier release, and divides parameters as floats: CAST them.');
@@ -67,11 +78,33 @@ export class Differences {
     for (const text of found) this.#warn(text, sql);
   }
 
-  *#inOrder(outline: string, rows: readonly Record<string, unknown>[]): Iterable<string> {
+  /** PostgreSQL converts a parameter to the type of the column beside it. SQLite takes it as it is. */
+  *#inOperands(
+    outline: string,
+    columns: readonly Column[],
+    parameters: readonly unknown[],
+  ): Iterable<string> {
+    for (const { 1: name, 2: operator, index } of outline.matchAll(/(\w+) ?([-+*/]|[<>!=]+|in \() ?\?/g)) {
+      // An assigned value is checked against its column elsewhere.
+      if (operator === '=' && !/ (where|on) /.test(outline.slice(0, index))) continue;
+      const value = parameterAt(outline, index, parameters);
+      const column = columns.find((each) => each.name.toLowerCase() === name);
+      if (column === undefined || value === null) continue;
+      if (fits(value, column.isGenerated ? 'bigint' : column.type)) continue;
+      const subject = `${column.table}.${column.name}`;
+      yield `${subject} meets a value of another type or range, which PostgreSQL converts or refuses.`;
+    }
+  }
+
+  *#inOrder(
+    outline: string,
+    columns: readonly Column[],
+    rows: readonly Record<string, unknown>[],
+  ): Iterable<string> {
     const terms = /\border by (.*?)(?: limit |\)|$)/.exec(outline)?.[1]?.split(',') ?? [];
     for (const [index, term] of terms.entries()) {
       const [, name, direction] = /^ ?(?:\w+\.)?(\w+)(?: (asc|desc))? ?$/.exec(term) ?? [];
-      const column = this.#catalog.namedIn(outline).find((each) => each.name.toLowerCase() === name);
+      const column = columns.find((each) => each.name.toLowerCase() === name);
       if (column === undefined) continue;
       const subject = `ORDER BY ${column.table}.${column.name}`;
       if (column.isNullable && !new RegExp(`\\b${name} ?(is not null|[<>=])`).test(outline)) {
@@ -85,14 +118,47 @@ export class Differences {
     }
   }
 
-  *#inComputed(outline: string, names: readonly string[], rows: readonly Record<string, unknown>[]) {
+  *#inComputed(
+    outline: string,
+    columns: readonly Column[],
+    names: readonly string[],
+    rows: readonly Record<string, unknown>[],
+  ) {
+    if (names.length === 0) return;
+    for (const [, name] of outline.matchAll(
+      /(?:\b(?:then|else|select not|nullif ?\()|, not) ?(?:\w+\.)?(\w+)/g,
+    )) {
+      const column = columns.find((each) => each.name.toLowerCase() === name);
+      if (column?.type !== placeholders.boolean.sqlite && column?.type !== placeholders.json.sqlite)
+        continue;
+      const subject = `A value computed from ${column.table}.${column.name}`;
+      yield `${subject} is a number or text on SQLite only: select the column.`;
+    }
     for (const name of names) {
       if (!rows.some((row) => isTimestampText(row[name]))) continue;
-      if (this.#catalog.namedIn(outline).some(({ type }) => type === placeholders.timestamp.sqlite)) {
+      if (columns.some(({ type }) => type === placeholders.timestamp.sqlite)) {
         yield `The computed timestamp ${name} is text on SQLite only: apply new Date() to it.`;
       }
     }
   }
+}
+
+/** Returns the parameter of the first `?` from `index` on. */
+const parameterAt = (outline: string, index: number, parameters: readonly unknown[]): unknown =>
+  parameters[outline.slice(0, index).split('?').length - 1];
+
+function fits(value: unknown, type: string): boolean {
+  if (type === placeholders.timestamp.sqlite) return isDate(value) || isTimestampText(value);
+  if (type === placeholders.date.sqlite) return /^\d{4}-\d\d-\d\d$/.test(String(value));
+  if (type === placeholders.boolean.sqlite) return typeof value !== 'string';
+  const bits = integerBits.get(type);
+  if (bits === undefined) return true;
+  return (
+    !isDate(value) &&
+    Number.isInteger(Number(value)) &&
+    Number(value) >= -(2 ** (bits - 1)) &&
+    Number(value) < 2 ** (bits - 1)
+  );
 }
 
 function* inText(sql: string, outline: string): Iterable<string> {
@@ -121,7 +187,11 @@ function* inValues(
     yield 'A backslash escapes in LIKE on PostgreSQL only: add an ESCAPE clause.';
   }
   for (const { index } of outline.matchAll(/[/%] ?\?/g)) {
-    const divisor = parameters[outline.slice(0, index).split('?').length - 1];
+    const divisor = parameterAt(outline, index, parameters);
     if (divisor === 0) yield 'Division by zero fails on PostgreSQL only: use NULLIF(divisor, 0).';
+  }
+  for (const { index } of rows.length === 0 ? [] : outline.matchAll(/(?:^select|,) \? as /g)) {
+    if (typeof (parameterAt(outline, index, parameters) ?? '') === 'string') continue;
+    yield 'A selected parameter is text on PostgreSQL: CAST it, or use a literal.';
   }
 }

@@ -71,6 +71,7 @@ it.each(['UTC', 'America/St_Johns'])(
           .orderBy(filter[0], (by) => by.desc().nullsLast())
           .orderBy('id')
           .execute(),
+        await things.select('text').orderBy('id').offset(1).execute(),
         await things.select(sql`big / ${divisor}`.as('part')).orderBy('id').execute(),
         await things
           .select(({ fn }) => [
@@ -89,7 +90,7 @@ it.each(['UTC', 'America/St_Johns'])(
           .execute(),
       ];
       const { mean } = await things.select(({ fn }) => fn.avg('big').as('mean')).executeTakeFirst();
-      const exact = results[2][0].sum / rows.length;
+      const exact = results[3][0].sum / rows.length;
       expect(mean).toBeTypeOf('number');
       expect(Math.abs(mean - exact)).toBeLessThanOrEqual(Math.abs(exact) * 1e-14);
       const updated = await db

@@ -27,7 +27,7 @@ export function convertComputed(
   const columns = catalog.namedIn(`${outline} ${computed.join(' ').toLowerCase()}`);
   if (system === 'postgresql') {
     // Only these turn integers into NUMERIC. Any other, such as the result of a function, is a decimal.
-    if (!/\b(sum|avg) ?\(|\.\d/.test(outline)) return;
+    if (!/\b(sum|avg|round) ?\(|\.\d/.test(outline)) return;
     // Arithmetic on decimals is exact, and stays text so that it is not rounded.
     const isExact = /\b(numeric|decimal)\b/.test(outline) || columns.some(({ type }) => type === 'numeric');
     if (!isExact) for (const name of computed) convertColumn(rows, name, parseNumber);
