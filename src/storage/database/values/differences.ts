@@ -6,6 +6,9 @@ import type { Warn } from '../warnings.ts';
 import type { Catalog, Column } from './catalog.ts';
 import { isTimestampText, placeholders } from './types.ts';
 
+const selectedCondition =
+  /^select (?:(?! from ).)*(\bexists ?\(|(((?<!->?)[=<>] ?[\w.?']+|\bis (not )?null)\)?|\btrue|\bfalse) as )/;
+
 /** Patterns over the outline of a statement, each with its warning. */
 const patterns: readonly (readonly [RegExp, string])[] = [
   [/(?<!\)( not)?) like /, 'LIKE ignores case on SQLite only: apply lower() to both sides.'],
@@ -27,7 +30,7 @@ const patterns: readonly (readonly [RegExp, string])[] = [
     'CURRENT_TIMESTAMP is text on SQLite only: pass a Date, or use {now} as a default.',
   ],
   [
-    /^select (?:(?! from ).)*(\bexists ?\(|((?<!->?)[=<>] ?[\w.?']+|\bis (not )?null)\)? as |\b(true|false) as )/,
+    selectedCondition,
     'A selected condition is 1 or 0 on SQLite and a boolean on PostgreSQL: use CASE or Boolean().',
   ],
   [
