@@ -1,38 +1,38 @@
 import { type Schema, type Validated, validateJson } from '../../foundation/schema/index.ts';
 import type { EndpointRequest } from '../service/index.ts';
 import type { Binding } from './contract.ts';
-import { choicesOf, type JsonSchema, jsonSchemaOf, listOf, typesOf } from './json-schema.ts';
+import { exactParameter, textOf, urlReader } from './url.ts';
 
 type Request = Pick<EndpointRequest, 'params' | 'query' | 'body'>;
 
 /** Assembles an input as JSON from the path, and the query or the body: once for each branch of a union. */
-export type InputReader = (request: Request) => readonly unknown[];
+type InputReader = (request: Request) => readonly unknown[];
 
-export function inputReader({ params, hasBody, operation }: Binding): InputReader {
+export function inputReader(binding: Binding): InputReader {
+  const { params, hasBody, operation } = binding;
   if (operation.input === undefined) return () => [undefined];
   if (hasBody && params.length === 0) return ({ body }) => [body];
-  const root = jsonSchemaOf(operation.input, 'input') ?? {};
-  const branches = choicesOf(root, root).map(({ properties = {}, required = [], additionalProperties }) => {
-    const converters = new Map(
-      Object.entries(properties).map(([name, each]) => [name, converter(each, root)]),
-    );
-    const other = converter(
-      typeof additionalProperties === 'object' ? { ...additionalProperties } : {},
-      root,
-    );
-    // An empty list has no parameters.
-    const lists = hasBody ? [] : required.filter((name) => listOf(properties[name] ?? {}, root));
-    return (texts: Request['query']) => [
-      ...lists.map((name) => [name, []]),
-      ...Object.entries(texts).map(([name, text]) => [name, (converters.get(name) ?? other)(text)]),
-    ];
-  });
+  const read = urlReader(binding);
   return (request) => {
     const { body = {} } = hasBody ? request : {};
     if (typeof body !== 'object' || body === null || Array.isArray(body)) return [body];
-    const texts = { ...(hasBody ? {} : request.query), ...request.params };
-    return branches.map((fieldsOf) => ({ ...body, ...Object.fromEntries(fieldsOf(texts)) }));
+    const exact = exactFieldsOf(request);
+    const readings = exact ? [exact] : read({ ...(hasBody ? {} : request.query), ...request.params });
+    return readings.map((fields) => ({ ...body, ...fields }));
   };
+}
+
+/** The fields must agree with the path, on which the gateway and hooks may have based a decision. */
+function exactFieldsOf({ query, params }: Request): object | undefined {
+  const text = query[exactParameter];
+  if (typeof text !== 'string') return undefined;
+  try {
+    const fields = JSON.parse(text);
+    const agrees = Object.entries(params).every(([name, segment]) => textOf(fields[name]) === segment);
+    return agrees && typeof fields === 'object' ? fields : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns the first reading that the schema accepts, or else the one with the fewest problems. */
@@ -48,38 +48,4 @@ export async function acceptedInput(
     if (input.problems.length < (best.input.problems?.length ?? Infinity)) best = { sent, input };
   }
   return best;
-}
-
-type Text = string | readonly string[];
-
-/** A URL holds only text. Text that does not fit the schema's type is left for the validation to report. */
-function converter(schema: JsonSchema, root: JsonSchema): (text: Text) => unknown {
-  const types = typesOf(schema, root);
-  const list = listOf(schema, root);
-  if (list === undefined) return (text) => (typeof text === 'string' ? parse(text, types) : text);
-  const first = (list.prefixItems ?? []).map((item) => typesOf(item, root));
-  const rest = typesOf(list.items || {}, root);
-  const mayBeText = takesText(first[0] ?? rest);
-  return (text) => {
-    if (text === '' && !mayBeText) return [];
-    if (text === 'null' && !mayBeText && types.includes('null')) return null;
-    return [text].flat().map((item, index) => parse(item, first[index] ?? rest));
-  };
-}
-
-const takesText = (types: readonly string[]): boolean => types.includes('string') || types.includes('any');
-
-function parse(text: string, types: readonly string[]): unknown {
-  if (takesText(types)) return text;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
-}
-
-/** Whether a query writes the empty list of this field as `name=`. Otherwise that is one empty string. */
-export function hasEmptyForm(schema: JsonSchema, root: JsonSchema): boolean {
-  const empty = converter(schema, root)('');
-  return Array.isArray(empty) && empty.length === 0;
 }

@@ -2,8 +2,8 @@ import type { Schema } from '../../foundation/schema/index.ts';
 import { describeError, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
 import type { Api, Binding } from './contract.ts';
 import { statusOf } from './errors.ts';
-import { hasEmptyForm } from './input.ts';
 import { choicesOf, type JsonSchema, jsonSchemaOf, listOf, resolve, typesOf } from './json-schema.ts';
+import { hasEmptyForm } from './url.ts';
 
 export interface OpenApiOptions {
   readonly title?: string | undefined;

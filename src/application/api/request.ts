@@ -1,15 +1,13 @@
 import {
   describeProblems,
   differenceOf,
-  encodeInput,
   type FieldProblem,
-  type Schema,
   toJson,
   validateJson,
 } from '../../foundation/schema/index.ts';
 import { type Binding, reservedPaths } from './contract.ts';
 import { InvalidInput } from './errors.ts';
-import { acceptedInput, type InputReader, inputReader } from './input.ts';
+import { exactParameter, textOf, type UrlReader, urlReader } from './url.ts';
 
 interface Encoded {
   /** The path with its query. */
@@ -20,8 +18,8 @@ interface Encoded {
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Returns a function that writes the input of an operation as a request. It reads the request back as the
- * service will, and rejects with `InvalidInput` if the handler would get another value.
+ * Returns a function that writes the input of an operation as a request. It rejects with `InvalidInput` if
+ * the handler would get another value.
  */
 export function requestWriter(
   binding: Binding,
@@ -31,36 +29,39 @@ export function requestWriter(
   const schema = operation.input;
   if (schema === undefined) return () => ({ path });
   const rivals = bindings.filter((other) => other !== binding && other.method === binding.method);
-  let read: InputReader | undefined;
-  const toUrl = async (json: unknown): Promise<Encoded> => {
-    read ??= inputReader(binding);
-    const fields = (json ?? {}) as Fields;
-    const texts = Object.fromEntries(params.map((name) => [name, textOf(fields[name] ?? '')]));
-    const rest = Object.fromEntries(Object.entries(fields).filter(([name]) => !params.includes(name)));
-    const filled = fill(binding, texts, rivals);
-    const query = hasBody ? {} : queryOf(rest, read);
-    const problems = await changesOf(schema, fields, read({ params: texts, query, body: rest }));
-    if (problems.length > 0) throw invalid(problems);
-    return hasBody ? { path: filled, json: rest } : { path: filled + searchOf(query) };
+  let read: UrlReader | undefined;
+  const toUrl = (json: unknown): Encoded => {
+    read ??= urlReader(binding);
+    const pick = (isWanted: (name: string) => boolean): Fields =>
+      Object.fromEntries(Object.entries(json ?? {}).filter(([name]) => isWanted(name)));
+    const rest = pick((name) => !params.includes(name));
+    const inUrl = pick((name) => !hasBody || params.includes(name));
+    const texts = Object.fromEntries(params.map((name) => [name, textOf(inUrl[name] ?? '')]));
+    const query: Query = hasBody ? {} : queryOf(rest);
+    if (
+      exactParameter in query ||
+      read({ ...query, ...texts }).some((each) => differenceOf(inUrl, each, false))
+    ) {
+      query[exactParameter] = JSON.stringify(inUrl);
+    }
+    return { path: fill(binding, texts, rivals) + searchOf(query), json: hasBody ? rest : undefined };
   };
   const write = hasBody && params.length === 0 ? (json: unknown) => ({ path, json }) : toUrl;
   return (input) => {
-    const { json, problems } = toJson(input);
+    const { json, problems } = toJson(input, true);
     if (problems.length === 0) return write(json);
-    // The schema may not read the fields in question, as with an entity that has methods.
-    return encodeInput(schema, input).then((encoded) => {
-      if (encoded.problems !== undefined) throw invalid(problems);
-      return write(encoded.json);
+    // The schema may not read the fields in question.
+    return Promise.all([validateJson(schema, input), validateJson(schema, json)]).then(([meant, read]) => {
+      if (meant.problems || read.problems || differenceOf(meant.value, read.value, false)) {
+        throw invalid(problems);
+      }
+      return write(json);
     });
   };
 }
 
 const invalid = (problems: readonly FieldProblem[]): InvalidInput =>
   new InvalidInput(`Invalid input: ${describeProblems(problems)}`, problems);
-
-/** A URL cannot hold half of a surrogate pair. */
-const textOf = (value: unknown): string =>
-  typeof value === 'string' ? value.toWellFormed() : JSON.stringify(value);
 
 function fill(
   { method, path: template }: Binding,
@@ -91,15 +92,12 @@ function fill(
   return path;
 }
 
-type Query = Readonly<Record<string, string | readonly string[]>>;
+type Query = Record<string, string | readonly string[]>;
 
-/** An empty list is an empty parameter where the service reads that as one, and otherwise no parameter. */
-function queryOf(fields: Fields, read: InputReader): Query {
+function queryOf(fields: Fields): Query {
   const entries = Object.entries(fields).flatMap(([name, value]) => {
     const texts = [value].flat().map(textOf);
-    if (texts.length > 0) return [[name.toWellFormed(), texts.length === 1 ? texts[0] : texts]];
-    const readings = read({ params: {}, query: { [name]: '' }, body: {} }) as Fields[];
-    return readings.some((each) => !differenceOf([], each[name], false)) ? [[name, '']] : [];
+    return texts.length === 0 ? [] : [[textOf(name), texts.length === 1 ? texts[0] : texts]];
   });
   return Object.fromEntries(entries);
 }
@@ -110,20 +108,3 @@ const searchOf = (query: Query): string => {
   );
   return pairs.length === 0 ? '' : `?${new URLSearchParams(pairs as [string, string][])}`;
 };
-
-async function changesOf(
-  schema: Schema,
-  json: unknown,
-  readings: readonly unknown[],
-): Promise<readonly FieldProblem[]> {
-  if (readings.length === 1 && differenceOf(json, readings[0], false) === undefined) return [];
-  const meant = await validateJson(schema, json);
-  if (meant.problems !== undefined) return meant.problems;
-  const { sent, input } = await acceptedInput(schema, readings);
-  const inJson = differenceOf(json, sent, false);
-  // The schema may yield the same for both, through a default or by ignoring the field.
-  const path =
-    inJson && input.problems === undefined ? differenceOf(meant.value, input.value, false) : inJson;
-  const message = 'has a value that a URL cannot represent: send it in the body of a POST';
-  return path === undefined ? [] : [{ field: String(path[0] ?? ''), message }];
-}

@@ -132,7 +132,7 @@ describe.each([
       for (const value of fc.sample(values, { seed, numRuns: 8 })) {
         received = undefined;
         const result = await client[name](value, options).catch((error) => error);
-        if (result instanceof InvalidInput && place !== 'body') {
+        if (result instanceof InvalidInput && place === 'path') {
           expect([result.fields[0].field, received], name).toEqual([
             expect.stringMatching(/^[ab]$/),
             undefined,
@@ -143,13 +143,13 @@ describe.each([
         arrived[place] += 1;
       }
     }
-    expect(arrived.query).toBeGreaterThan(arrived.body / 2);
+    expect(arrived.query).toBe(arrived.body);
     expect(arrived.path).toBeGreaterThan(arrived.body / 2);
   });
 
   it('keeps empty lists and the branch of a union in a query', async () => {
     const { list, find } = app.client(Notes);
-    for (const input of [{ ids: [], tags: [] }, { tags: [''] }])
+    for (const input of [{ ids: [], tags: [] }, { tags: [''] }, { tags: [], words: [] }])
       expect(await list(input, options)).toEqual(input);
     for (const input of [
       { tag: 'x', a: 7 },
@@ -171,7 +171,6 @@ describe.each([
 });
 
 it.each([
-  ['list', { tags: [], words: [] }, 'words'],
   ['page', { slug: 'notes' }, 'slug'],
   ['page', { slug: 'health' }, 'slug'],
   ['any', { a: [Number.NaN] }, 'a.0'],
@@ -203,4 +202,21 @@ it('does not run a route outside the contract that a path parameter spells', asy
   await app.client(Tags).remove({ name: 'one' });
   await expect(app.client(Tags).remove({ name: 'all' })).rejects.toThrow('select another route');
   expect(ran).toEqual(['one']);
+});
+
+it('sends the fields of an entity that has methods', async () => {
+  const a = new (class {
+    cents = 1;
+    format() {}
+  })();
+  expect(await app.client(Notes).any({ a })).toEqual({ a: { cents: 1 } });
+});
+
+it('ignores exact fields that contradict the path', async () => {
+  const Users = defineApi('users', {
+    get: { http: 'GET /users/:id', input: z.object({ id: z.string() }), output: z.string() },
+  });
+  await app.start(implement(Users, { handlers: { get: ({ id }) => id } }));
+  const response = await fetch(`${app.address('users')}/users/ada?_json={"id":"root"}`);
+  expect(await response.json()).toBe('ada');
 });

@@ -35,9 +35,10 @@ export const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
 
 /**
  * Converts a value to JSON data and names each field that would change. It never throws. A `Date`, or another
- * object with `toJSON`, becomes what that returns; an undefined field is left out; and -0 becomes 0.
+ * object with `toJSON`, becomes what that returns; an undefined field is left out; and -0 becomes 0. With
+ * `dropsMethods`, an instance of a class that has public fields is those fields.
  */
-export function toJson(value: unknown): Converted {
+export function toJson(value: unknown, dropsMethods = false): Converted {
   const problems: FieldProblem[] = [];
   const path: PropertyKey[] = [];
   const ancestors = new Set<unknown>();
@@ -47,7 +48,7 @@ export function toJson(value: unknown): Converted {
   };
   const child = (parent: object, key: string | number): unknown => {
     path.push(key);
-    const copy = convert(() => (parent as Fields)[key]);
+    const copy = convert(() => (parent as Fields)[key], parent);
     if (copy === undefined && typeof key === 'number' && (parent as Fields)[key] === undefined) {
       report('undefined in an array: use null');
     }
@@ -60,7 +61,7 @@ export function toJson(value: unknown): Converted {
     const entries = Object.keys(object).map((key) => [key, child(object, key)]);
     return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
   };
-  const convert = (read: () => unknown): unknown => {
+  const convert = (read: () => unknown, owner: object): unknown => {
     let given: unknown;
     try {
       given = read();
@@ -69,13 +70,14 @@ export function toJson(value: unknown): Converted {
     } catch {
       return report('a field whose getter throws');
     }
+    if (dropsMethods && typeof given === 'function' && !isData(owner)) return undefined;
     if (!isObject(given)) return scalarOf(given, report);
     if (path.length >= limits.depthMax) return report(`more than ${limits.depthMax} levels`);
     ancestors.add(given);
     try {
       const own = hasToJson(given) ? given.toJSON() : given;
       if (!isObject(own)) return scalarOf(own, report);
-      if (!isData(own))
+      if (!isData(own) && !(dropsMethods && isEntity(own)))
         report(`an instance of ${own.constructor?.name || 'a class'}: convert it to plain data`);
       return copyOf(own);
     } catch {
@@ -84,7 +86,7 @@ export function toJson(value: unknown): Converted {
       ancestors.delete(given);
     }
   };
-  return { json: convert(() => value), problems };
+  return { json: convert(() => value, {}), problems };
 }
 
 function scalarOf(value: unknown, report: (what: string) => undefined): unknown {
@@ -101,6 +103,10 @@ function scalarOf(value: unknown, report: (what: string) => undefined): unknown 
       return value;
   }
 }
+
+/** Whether an object has public fields and is not built in, unlike a `Map` or an `Error`. */
+const isEntity = (object: object): boolean =>
+  Object.prototype.toString.call(object) === '[object Object]' && Object.keys(object).length > 0;
 
 /** Whether an object is no more than its own fields: it has no methods, accessors or built-in state. */
 export function isData(object: object): boolean {

@@ -27,7 +27,13 @@ export async function encodeOutput(
   const checked = schema === undefined ? { value: given } : await validateJson(schema, given);
   if (checked.problems !== undefined) return checked;
   const { json, problems } = toJson(checked.value);
-  if (problems.length > 0) return { problems };
+  if (problems.length > 0) {
+    // An entity may go without its methods, unless the schema asks for its class.
+    const isEntity = schema !== undefined && toJson(checked.value, true).problems.length === 0;
+    if (!isEntity || (await validateJson(schema, toJson(given, true).json)).problems !== undefined)
+      return { problems };
+    return { value: json };
+  }
   const path = keepsDates(schema) && differenceOf(checked.value, await restoreDates(schema, json), true);
   if (!path) return { value: json };
   return {

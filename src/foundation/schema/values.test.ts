@@ -11,6 +11,12 @@ class Money {
   cents = 1;
   format() {}
 }
+class Secret {
+  #cents = 1;
+  get cents() {
+    return this.#cents;
+  }
+}
 
 describe.each([
   ['NaN', Number.NaN, 'a'],
@@ -20,7 +26,7 @@ describe.each([
   ['a Set', { b: new Set([1]) }, 'a.b'],
   ['bytes', Buffer.from('x'), 'a'],
   ['an Error', new Error('x'), 'a'],
-  ['an instance with methods', new Money(), 'a'],
+  ['an instance without public fields', new Secret(), 'a'],
   ['a function', () => 1, 'a'],
   ['an invalid Date', new Date(Number.NaN), 'a'],
   ['a circular reference', loop, 'a.inner'],
@@ -104,4 +110,11 @@ it('restores dates without repeating a transform, and refuses a date that it can
   expect(await decodeOutput(schema, value)).toEqual({ a: 500, at });
   const fromMs = withDates(z.object({ at: z.number().transform((ms) => new Date(ms)) }));
   expect((await encodeOutput(fromMs, { at: 5 })).problems).toMatchObject([{ field: 'at' }]);
+});
+
+it('sends the fields of an entity in an output, unless the schema asks for its class', async () => {
+  const a = Object.assign(new Money(), { bound: () => 1 });
+  expect(await encodeOutput(z.object({ a: z.any() }), { a })).toEqual({ value: { a: { cents: 1 } } });
+  expect((await encodeOutput(z.object({ a: z.instanceof(Money) }), { a })).problems[0].field).toBe('a');
+  expect((await encodeInput(z.object({ a: z.any() }), { a })).problems[0].field).toBe('a');
 });

@@ -1,0 +1,69 @@
+import type { Binding } from './contract.ts';
+import { choicesOf, type JsonSchema, jsonSchemaOf, listOf, typesOf } from './json-schema.ts';
+
+/**
+ * A typed client adds this query parameter where the text of a URL could be read as another value, such as
+ * `null` for a field that also takes strings. It holds all fields of the URL as JSON.
+ */
+export const exactParameter = '_json';
+
+/** A URL cannot hold half of a surrogate pair. */
+export const textOf = (value: unknown): string =>
+  typeof value === 'string' ? value.toWellFormed() : JSON.stringify(value);
+
+/** Reads the fields of a URL as the types that the schema names: once for each branch of a union. */
+export type UrlReader = (texts: Readonly<Record<string, Text>>) => Record<string, unknown>[];
+
+export function urlReader({ hasBody, operation }: Binding): UrlReader {
+  const root = (operation.input && jsonSchemaOf(operation.input, 'input')) ?? {};
+  const branches = choicesOf(root, root).map(({ properties = {}, required = [], additionalProperties }) => {
+    const converters = new Map(
+      Object.entries(properties).map(([name, each]) => [name, converter(each, root)]),
+    );
+    const other = converter(
+      typeof additionalProperties === 'object' ? { ...additionalProperties } : {},
+      root,
+    );
+    // An empty list has no parameters.
+    const lists = hasBody ? [] : required.filter((name) => listOf(properties[name] ?? {}, root));
+    return (texts: Parameters<UrlReader>[0]) => [
+      ...lists.map((name) => [name, []]),
+      ...Object.entries(texts).map(([name, text]) => [name, (converters.get(name) ?? other)(text)]),
+    ];
+  });
+  return (texts) => branches.map((fieldsOf) => Object.fromEntries(fieldsOf(texts)));
+}
+
+type Text = string | readonly string[];
+
+/** A URL holds only text. Text that does not fit the schema's type is left for the validation to report. */
+function converter(schema: JsonSchema, root: JsonSchema): (text: Text) => unknown {
+  const types = typesOf(schema, root);
+  const list = listOf(schema, root);
+  if (list === undefined) return (text) => (typeof text === 'string' ? parse(text, types) : text);
+  const first = (list.prefixItems ?? []).map((item) => typesOf(item, root));
+  const rest = typesOf(list.items || {}, root);
+  const mayBeText = takesText(first[0] ?? rest);
+  return (text) => {
+    if (text === '' && !mayBeText) return [];
+    if (text === 'null' && !mayBeText && types.includes('null')) return null;
+    return [text].flat().map((item, index) => parse(item, first[index] ?? rest));
+  };
+}
+
+const takesText = (types: readonly string[]): boolean => types.includes('string') || types.includes('any');
+
+function parse(text: string, types: readonly string[]): unknown {
+  if (takesText(types)) return text;
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
+
+/** Whether a query writes the empty list of this field as `name=`. Otherwise that is one empty string. */
+export function hasEmptyForm(schema: JsonSchema, root: JsonSchema): boolean {
+  const empty = converter(schema, root)('');
+  return Array.isArray(empty) && empty.length === 0;
+}
