@@ -14,8 +14,8 @@ export class KeySource {
   #find: JWTVerifyGetKey | undefined;
   #fetching: Promise<void> | undefined;
   #askedAtMs = Number.NEGATIVE_INFINITY;
-  /** When an unknown key last caused a fetch. Any client can send one, so those fetches are rate-limited. */
-  #missedAtMs = Number.NEGATIVE_INFINITY;
+  /** When each unknown key caused a fetch. Any client can send one, so those fetches are rate-limited. */
+  readonly #missedAtMs = new Map<string | undefined, number>();
   /** Why the latest fetch failed, if it did. */
   #failure: unknown;
 
@@ -35,11 +35,10 @@ export class KeySource {
       if (find !== undefined) return await find(header, token);
     } catch (error) {
       if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
-      const nowMs = this.#clock.nowMs();
-      if (nowMs - this.#missedAtMs >= this.#retryMs && !isDue) {
-        this.#missedAtMs = nowMs;
+      // A fetch that is in flight may have begun before the key was published.
+      await this.#fetching;
+      if (!isDue && !(await this.#has(header, token)) && this.#mayFetchFor(header.kid))
         void this.#refresh();
-      }
     }
     // Requests that arrive together all wait for the one fetch.
     await this.#fetching;
@@ -47,6 +46,25 @@ export class KeySource {
     if (this.#find === undefined || this.#failure !== undefined) throw this.#failure;
     return this.#find(header, token);
   };
+
+  async #has(...asked: Parameters<JWTVerifyGetKey>): Promise<boolean> {
+    try {
+      return (await this.#find?.(...asked)) !== undefined;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Each key counts separately, so that stale tokens of a retired key do not lock out those of a new one. */
+  #mayFetchFor(kid: string | undefined): boolean {
+    const nowMs = this.#clock.nowMs();
+    for (const [each, atMs] of this.#missedAtMs) {
+      if (nowMs - atMs >= this.#retryMs) this.#missedAtMs.delete(each);
+    }
+    if (this.#missedAtMs.has(kid) || this.#missedAtMs.size >= limits.unknownKeysMax) return false;
+    this.#missedAtMs.set(kid, nowMs);
+    return true;
+  }
 
   #refresh(): Promise<void> {
     this.#fetching ??= this.#ask().finally(() => {

@@ -14,6 +14,8 @@ export const limits = {
   revocationsKept: 65_536,
   /** Minimum interval between fetches for an unknown key. Keys are also refreshed periodically. */
   keysRetryMs: 5_000,
+  /** Distinct unknown keys that may each cause a fetch in that interval. */
+  unknownKeysMax: 8,
   keysKeptMs: 10 * 60_000,
   /** Lifetime of the identity token that a gateway signs for a service. It is renewed before it expires. */
   passLifetimeMs: 60_000,

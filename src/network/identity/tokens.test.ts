@@ -157,7 +157,8 @@ describe('keys', () => {
       const token = await stranger.issue({ user: String(user), audience: 'shop', lifetimeMs: 60_000 });
       expect(await refused(verifier, token)).toBe('unauthenticated');
     }
-    expect(fetched()).toBe(2);
+    // The false key causes one fetch.
+    expect(fetched()).toBe(3);
   });
 
   it('accept all tokens of a new key that arrive together, right after a fetch', async () => {
@@ -223,4 +224,20 @@ it('keeps the later of two revocations that arrive out of order', async () => {
   verifier.revoke('7');
   verifier.revoke('7', clock.wallMs() - 60_000);
   expect(await refused(verifier, token)).toBe('unauthenticated');
+});
+
+it('accepts a new key right after an unknown one caused a fetch, and bounds such fetches', async () => {
+  const { verifier, issue, clock, answerKeys, fetched } = await stage();
+  const foreign = async () => {
+    const keys = new KeySet([await createSigningKey()]);
+    const content = { user: '7', audience: 'shop', lifetimeMs: 60_000 };
+    return { keys, token: await new TokenIssuer('authen', keys, clock).issue(content) };
+  };
+  await verifier.verify(await issue());
+  expect(await refused(verifier, (await foreign()).token)).toBe('unauthenticated');
+  const { keys, token } = await foreign();
+  answerKeys(async () => keys.publicKeys);
+  expect(await refused(verifier, token)).toBe('accepted');
+  for (let count = 0; count < 20; count++) await refused(verifier, (await foreign()).token);
+  expect(fetched()).toBe(9);
 });
