@@ -36,9 +36,12 @@ it.each([
   expect(parseEnvFile(Buffer.from(line), expect.unreachable)).toEqual({ A });
 });
 
-it.each(['A="x"y', 'A="{\\"a\\":1}"', "A='it's'", 'A="x"#y"'])('refuses %s, which would be cut', (line) => {
-  expect(() => parseEnvFile(Buffer.from(`\n${line}`))).toThrow('line 2: the value of A goes on after');
-});
+it.each(['A="x"y', 'A="{\\"a\\":1}"', "A='it's'", 'A="x"#y"', 'A="5\\" #2"'])(
+  'refuses %s, which would be cut',
+  (line) => {
+    expect(() => parseEnvFile(Buffer.from(`\n${line}`))).toThrow('line 2: the value of A goes on after');
+  },
+);
 
 it('warns of a comment that may be part of the value', () => {
   const warnings: string[] = [];

@@ -55,7 +55,8 @@ export function parseEnvFile(
         }
         return [name, value.trim()];
       }
-      if (!/^(?:\s*|\s+#.*|#[^"'`]*)$/s.test(after)) {
+      const isEscaped = quoted.at(-2) === '\\' && after.includes(quoted.charAt(0));
+      if (isEscaped || !/^(?:\s*|\s+#.*|#[^"'`]*)$/s.test(after)) {
         throw new Error(
           `${where()} goes on after its closing quote. Use a kind of quote that it does not contain.`,
         );

@@ -36,6 +36,11 @@ export function stackOf(error: unknown): string | undefined {
 function textOf(thrown: unknown): string {
   if (thrown instanceof Error) return messageOf(thrown);
   if (!isObject(thrown)) return String(thrown);
+  // A GraphQL client throws a list of errors.
+  if (Array.isArray(thrown)) {
+    const items = thrown.slice(0, causesMax).map((each) => (Array.isArray(each) ? '[...]' : textOf(each)));
+    return items.join(', ');
+  }
   // Some SDKs throw the body of a response, which may have the details under `error`.
   const { message, code } = isObject(thrown.error) && !('message' in thrown) ? thrown.error : thrown;
   if (typeof message === 'string' && message !== '') {

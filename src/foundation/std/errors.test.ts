@@ -106,3 +106,9 @@ it('stackOf joins the stacks of an error and its causes', () => {
   );
   expect(stackOf({ message: 'plain' })).toBeUndefined();
 });
+
+it('describes a thrown list of errors', () => {
+  expect(describeError([{ message: 'No such user' }, { message: 'Too deep' }])).toBe(
+    'No such user, Too deep',
+  );
+});
