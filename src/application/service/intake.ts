@@ -22,8 +22,8 @@ import { noteServed, Served, servedBy } from './telemetry/served.ts';
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
 export interface IntakeOptions {
-  /** The name of the service. */
-  readonly name: string;
+  /** The name of the service, and the one that it is registered by if it runs as a `command`. */
+  readonly names: readonly string[];
   readonly host: Host;
   readonly limits: ServiceLimits;
   readonly errorBody: ErrorBody;
@@ -106,7 +106,7 @@ export class Intake {
   /** Whether a request names another service, which had this address before. */
   isMisdirected(headers: IncomingHttpHeaders): boolean {
     const authority = (headers[':authority'] as string | undefined) ?? headers.host;
-    return isForAnother(this.#options.name, headers[addresseeHeader], authority);
+    return this.#options.names.every((name) => isForAnother(name, headers[addresseeHeader], authority));
   }
 
   /** Admits a request that comes over a link, unless the service is full or paused. Pair it with `leave`. */
@@ -182,7 +182,7 @@ export class Intake {
       return refusal(400, 'Send the Host header once, with one host name and an optional port.');
     }
     if (this.isMisdirected(headers)) {
-      return refusal(421, `This is ${this.#options.name}, and the request names another service.`);
+      return refusal(421, `This is ${this.#options.names[0]}, and the request names another service.`);
     }
     if (!toOriginForm(request)) {
       return refusal(400, 'The address is not valid: it begins with / or with http:// and a host.');

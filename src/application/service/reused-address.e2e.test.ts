@@ -115,11 +115,13 @@ it('refuses a gRPC call unexecuted, and moves a stream with its first message', 
   const [mail, payments] = [await start('mail'), await start('payments')];
   const alone = grpcClient(Health, callsTo(mail).calls.transport('payments'));
   await expect(alone.check({}, { timeoutMs })).rejects.toMatchObject({ mayHaveExecuted: false });
-  const client = grpcClient(Health, callsTo(mail, payments).calls.transport('payments'));
+  const { calls, ejected } = callsTo(mail, payments);
+  const client = grpcClient(Health, calls.transport('payments'));
   for (let count = 0; count < 2; count++) {
     const statuses = client.watch({}, { timeoutMs })[Symbol.asyncIterator]();
     expect((await statuses.next()).value).toMatchObject({ status: 1 });
   }
+  expect(ejected[0]).toBe('payments-0');
 });
 
 it('serves a request whose addressee a proxy has copied from a request to itself', async () => {
@@ -136,4 +138,14 @@ it('uses the link of the process that is registered', async () => {
   await expect
     .poll(async () => (await calls.request('payments', request)).status, { timeout: timeoutMs })
     .toBe(200);
+});
+
+it('serves requests for the name of the command that runs it', async () => {
+  const service = await startService(
+    { name: 'mailer', http: (app) => void app.post('/run', () => 1) },
+    { host, env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent', HOLDFAST_SERVICE: 'payments' } },
+  );
+  onTestFinished(() => service.drain(100));
+  const { calls } = callsTo({ port: service.port, incarnation: 'runner' });
+  expect((await calls.request('payments', post)).status).toBe(200);
 });

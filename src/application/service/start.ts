@@ -116,7 +116,7 @@ class Service implements RunningService {
     this.#clientErrors = new ClientErrors({ clock, limits, errorBody });
     const { requests } = this.#telemetry;
     this.#intake = new Intake({
-      name: this.name,
+      names: [this.name, options.env?.HOLDFAST_SERVICE ?? this.name],
       host,
       limits,
       errorBody,

@@ -107,3 +107,12 @@ export class HoldfastError extends Error {
     return errorCodes[this.code].grpc;
   }
 }
+
+/** @internal Another service has the instance's address, and did not execute the request. */
+export class Misdirected extends HoldfastError {
+  constructor(instance: string) {
+    super('unavailable', `${instance} is gone: another service responds there.`, {
+      mayHaveExecuted: false,
+    });
+  }
+}

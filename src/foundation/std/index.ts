@@ -12,6 +12,7 @@ export {
   type ErrorOptions,
   errorCodes,
   HoldfastError,
+  Misdirected,
 } from './errors.ts';
 export { hash32 } from './hash.ts';
 export { HashRing } from './hash-ring.ts';

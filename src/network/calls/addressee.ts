@@ -1,12 +1,12 @@
 /**
  * A registration can outlive its instance, and another service can start on the address. So a request to a
  * registered instance names its addressee, `payments@10.0.0.7:8080`, and any other service refuses it
- * unexecuted: with status 421 (RFC 9110, 15.5.20), or over gRPC with REFUSED_STREAM (RFC 9113, 8.7).
+ * unexecuted with status 421 (RFC 9110, 15.5.20), also over gRPC.
  *
  * A program that does not know the header mostly responds 404 or 405. An instance that is registered with
  * `addresseeMetadata` repeats the header in those responses, so one without it comes from another program.
  */
-import { authorityOf, HoldfastError } from '../../foundation/std/index.ts';
+import { authorityOf, Misdirected } from '../../foundation/std/index.ts';
 import type { Outcome } from './core/events.ts';
 import { type Instance, isRegistered } from './discovery.ts';
 
@@ -41,7 +41,5 @@ export function misdirection(
   const isStranger =
     needsAddressee(status) && !hasAddressee && instance.metadata?.named === addresseeMetadata.named;
   if (!(status === 421 || isStranger) || !isRegistered(instance)) return undefined;
-  const text = `${instance.id} is no longer at ${authorityOf(instance)}: another service responds there.`;
-  const error = new HoldfastError('unavailable', text, { mayHaveExecuted: false });
-  return { type: 'failed', error, isMisdirected: true };
+  return { type: 'failed', error: new Misdirected(`${instance.id} at ${authorityOf(instance)}`) };
 }

@@ -1,5 +1,5 @@
 import * as http2 from 'node:http2';
-import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { describeError, HoldfastError, Misdirected } from '../../foundation/std/index.ts';
 import { codeOfHttpStatus, errorOf, type MessageReader, type Status, statusIn } from './wire.ts';
 
 /** @internal Where the events of one call go. `ended` comes once and last, unless the call was cancelled. */
@@ -70,6 +70,7 @@ export class StreamedCall implements ClientCall {
     stream.on('response', (headers, _flags, raw: readonly string[] = []) => {
       reader.encoding = headers['grpc-encoding'];
       this.#httpStatus = headers[':status'] ?? 0;
+      if (this.#httpStatus === 421) return this.#end(new Misdirected(line.where));
       this.#noteStatus(headers, raw);
       const hasBegun = this.#httpStatus === 200 && this.#status === undefined;
       if (hasBegun && !this.#ended) sink.header?.(headers, raw);

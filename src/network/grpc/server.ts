@@ -13,7 +13,7 @@ export interface GrpcServerOptions extends CallTerms {
   readonly services: readonly GrpcService[];
   /** Runs each call's handler, for example inside the context its headers give. */
   readonly around?: ((call: ServerCall, handle: () => void) => void) | undefined;
-  /** Whether a call is meant for another server. Its stream is refused, so it may be sent elsewhere. */
+  /** Whether a call is meant for another server. It gets status 421, so it may be sent elsewhere. */
   readonly isMisdirected?: ((headers: http2.IncomingHttpHeaders) => boolean) | undefined;
   /** Called before each call, except for exempt services. An error rejects the call. */
   readonly admit?: (() => HoldfastError | undefined) | undefined;
@@ -90,7 +90,7 @@ export class GrpcServer {
     stream.on('error', () => {});
     const { forward, prefersForward, isMisdirected } = this.#options;
     if (isMisdirected?.(headers)) {
-      stream.close(refusedStream);
+      stream.resume().respond({ ':status': 421 }, { endStream: true });
       return;
     }
     const path = headers[':path'] ?? '';
@@ -156,9 +156,6 @@ export class GrpcServer {
     for (const done of idle) done();
   }
 }
-
-/** REFUSED_STREAM (RFC 9113, section 7). */
-const refusedStream = 7;
 
 /** gRPC-Web and gRPC with JSON are other protocols, whatever their names begin with. */
 const protobufGrpc = /^application\/grpc(\+proto)?(;|$)/;

@@ -56,8 +56,7 @@ export type Outcome =
       /** The instance's Retry-After. */
       readonly retryAfterMs?: number | undefined;
     }
-  /** `isMisdirected`: another service has the instance's address, and did not execute the request. */
-  | { readonly type: 'failed'; readonly error: HoldfastError; readonly isMisdirected?: true };
+  | { readonly type: 'failed'; readonly error: HoldfastError };
 
 /** @internal */
 export type UpstreamEffect<Token> =

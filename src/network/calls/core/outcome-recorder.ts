@@ -1,3 +1,4 @@
+import { Misdirected } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { Attempt } from './attempt.ts';
 import type { AttemptTimeout } from './attempt-timeout.ts';
@@ -33,7 +34,8 @@ export class OutcomeRecorder {
       endpoint.refused(attempt.sentAtMs, nowMs);
       // The instance is skipped anyway, and is retried sooner than an ejected one.
       if (attempt.isProbe) this.#fleet.probed(endpoint, false, 'it cannot be reached', nowMs);
-      else if (outcome.type === 'failed' && outcome.isMisdirected) this.#fleet.misdirected(endpoint, nowMs);
+      else if (outcome.type === 'failed' && outcome.error instanceof Misdirected)
+        this.#fleet.misdirected(endpoint, nowMs);
       return;
     }
     endpoint.reached(nowMs);
