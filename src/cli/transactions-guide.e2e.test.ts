@@ -94,6 +94,12 @@ it(
     expect((await folder.run('transactions', 'show', failing)).out).toMatch(
       /operator skip erase-notes .*is gone/,
     );
+    const undone = (await (await fetch(`${gateway}/accounts/bob?grace_s=0`, { method: 'DELETE' })).json())
+      .transaction_id;
+    const abort = async () => (await operate('abort', undone, 'erase-notes')).out;
+    await expect.poll(abort, { timeout: 20_000 }).toMatch(/^Aborting delete-user-later/);
+    const show = async () => (await folder.run('transactions', 'show', undone)).out;
+    await expect.poll(show, { timeout: 20_000 }).toMatch(/state +aborted.*operator abort erase-notes/s);
   },
   2 * startMs,
 );

@@ -98,7 +98,7 @@ const additions: Migrations = [
 ];
 
 function migrationsFor(system: 'sqlite' | 'postgresql'): Migrations {
-  // `{id}` has only 31 bits on PostgreSQL.
+  // This text is checksummed, so it stays as it was released.
   const id = system === 'sqlite' ? '{id}' : 'BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY';
   const partition = 'service TEXT NOT NULL, consumer TEXT NOT NULL, part INTEGER NOT NULL';
   return [

@@ -49,7 +49,17 @@ export function reachOf(error: unknown): Reach | undefined {
     if (!error.mayHaveExecuted) return 'unsent';
     return error.code === 'deadline_exceeded' || error.code === 'unavailable' ? 'cut off' : undefined;
   }
-  return error instanceof Error && /^(Timeout|Abort)Error$/.test(error.name) ? 'cut off' : undefined;
+  return isCutOff(error, 0) ? 'cut off' : undefined;
+}
+
+const cutOff =
+  /^((Timeout|Abort)Error|ECONNRESET|EPIPE|ETIMEDOUT|UND_ERR_(SOCKET|(HEADERS|BODY)_TIMEOUT))$/;
+
+/** `fetch` and most client libraries give the socket's error as a cause. */
+function isCutOff(error: unknown, depth: number): boolean {
+  if (!(error instanceof Error) || depth > limits.causesMax) return false;
+  const { name, code, cause } = error as Error & { code?: unknown };
+  return cutOff.test(name) || (typeof code === 'string' && cutOff.test(code)) || isCutOff(cause, depth + 1);
 }
 
 export const errorText = (error: unknown): string => describeError(error).slice(0, limits.errorLengthMax);

@@ -50,6 +50,7 @@ export const limits = {
   /** Characters of JSON in an input, a result or a signal. */
   valueLengthMax: 256 * 1024,
   errorLengthMax: 500,
+  causesMax: 8,
   stepsMax: 100,
   keysMax: 1_000,
   keyLengthMax: 256,

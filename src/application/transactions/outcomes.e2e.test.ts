@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { errorCodes, HoldfastError } from '../../foundation/std/index.ts';
+import { sql } from '../../storage/database/index.ts';
 import { newSqlite } from '../../storage/database/testing/index.ts';
 import { defineSaga, defineTwoPhaseCommit } from './index.ts';
 import { note, notes, poll, refuse, request, table } from './testing/acceptance.ts';
@@ -13,8 +14,11 @@ const inTurn =
   (...attempts) =>
   (given) =>
     (attempts.length > 1 ? attempts.shift() : attempts[0])(given);
+const unsent = () => Promise.reject(new HoldfastError('unavailable', 'No.', { mayHaveExecuted: false }));
 const hang = () => new Promise(() => {});
 const held = defineSaga('held').local('hold', { run: note('t', 'hold'), compensate: note('t', 'free') });
+
+const metricsOf = async (shop) => (await shop.send('/metrics')).text();
 
 async function shopWith(transactions, actions) {
   const start = await openStage(newSqlite, ['shop']);
@@ -44,6 +48,41 @@ describe('a step at the end without a compensation', () => {
     expect(await shop.saga.run()).toEqual({ ship: 'shipped' });
   });
 
+  it('is not given up after its connection was lost', async () => {
+    const cause = Object.assign(new Error('other side closed'), { code: 'UND_ERR_SOCKET' });
+    const run = inTurn(
+      () => Promise.reject(new TypeError('fetch failed', { cause })),
+      () => 'shipped',
+    );
+    const shop = await shopWith({ saga: held.step('ship', { run, attemptsMax: 1 }) });
+    expect(await shop.saga.run()).toEqual({ ship: 'shipped' });
+  });
+
+  it('is neither cancelled nor aborted by a refusal after any failed attempt', async () => {
+    const shop = await shopWith({ saga: held.step('ship', { run: inTurn(fail, refuse) }) });
+    const id = await shop.saga.start();
+    await poll(async () => (await shop.saga.status(id)).steps[1].error).toMatch(/may have taken effect/);
+    expect(await shop.saga.cancel(id)).toBe(false);
+    expect(await notes(shop, 't')).toEqual(['hold']);
+  });
+
+  it.each([
+    ['its own attempt', held.step('ship', { run: fail, attemptsMax: 1 })],
+    ['an earlier step', held.local('ship', { run() {} }).local('mail', { run: fail, attemptsMax: 1 })],
+  ])('ends as abandoned at its attemptsMax if the effect of %s may remain', async (_, saga) => {
+    const shop = await shopWith({ saga });
+    const error = await shop.saga.run().catch((thrown) => thrown);
+    expect(error).toMatchObject({ code: 'unknown', message: expect.stringContaining('ship may remain') });
+    expect((await shop.saga.status(error.transactionId)).state).toBe('abandoned');
+    expect(await notes(shop, 't')).toEqual(['hold', 'free']);
+    expect(shop.warnings).toMatchObject([{ status: 'saga given up' }]);
+  });
+
+  it('ends as aborted if no attempt was sent', async () => {
+    const shop = await shopWith({ saga: held.step('ship', { run: unsent, attemptsMax: 1 }) });
+    await expect(shop.saga.run()).rejects.toMatchObject({ code: 'unavailable', mayHaveExecuted: false });
+  });
+
   it('completes the saga if it is remote and only its `after` has failed', async () => {
     const saga = held.remote('x', { service: 'shop', attemptsMax: 1 });
     const shop = await shopWith({ saga }, { x: { run: () => 'sent', after: inTurn(fail, () => {}) } });
@@ -64,8 +103,6 @@ describe('a step at the end without a compensation', () => {
 });
 
 describe('a pivot that refuses', () => {
-  const unsent = () => Promise.reject(new HoldfastError('unavailable', 'No.', { mayHaveExecuted: false }));
-
   it.each([
     ['at its first attempt', { run: refuse }],
     ['after an attempt that was not sent', { run: inTurn(unsent, refuse) }],
@@ -88,6 +125,7 @@ describe('a pivot that refuses', () => {
     await poll(async () => (await shop.operate(id, action, body)).status).toBe(200);
     await poll(() => shop.saga.status(id)).toMatchObject({ state, resolutions: [{ action, ...body }] });
     expect(await notes(shop, 't')).toEqual(left);
+    expect(shop.warnings).toContainEqual(expect.objectContaining({ action, ...body }));
   });
 });
 
@@ -130,7 +168,7 @@ it('does not apply the outcome of a step to an earlier one when the log has gone
 it('warns of a saga that is given up, and tells a repeat of its key not to try again', async () => {
   const thrown = { code: 402, message: 'card expired' };
   const shop = await shopWith({
-    saga: held.step('pay', { run: () => Promise.reject(thrown), attemptsMax: 2 }),
+    saga: held.step('pay', { run: () => Promise.reject(thrown), compensate() {}, attemptsMax: 2 }),
   });
   await expect(shop.saga.run(1, { key: 'k' })).rejects.toMatchObject({ httpStatus: 503 });
   const again = await shop.saga.run(1, { key: 'k' }).catch((error) => error);
@@ -193,6 +231,25 @@ describe('locks', () => {
     await poll(() => shop.both.status(id)).toMatchObject({ steps: [{ state: 'committed' }] });
   });
 
+  it('stay while a failover has lost the commit that `after` followed', async () => {
+    const steps = () => shop.database.selectFrom('holdfast_shop_steps').selectAll().executeTakeFirst();
+    const after = () => shop.database.updateTable('holdfast_shop_steps').set(prepared).execute();
+    const shop = await shopWith({ both }, { x: { ...x, after } });
+    await shop.send(paths.participant, request('prepare'));
+    const prepared = await steps();
+    const response = await shop.send(paths.participant, request('commit'));
+    expect(await response.json()).toMatchObject({ type: 'failed' });
+    expect(await (await shop.send(paths.locks)).json()).toHaveLength(1);
+  });
+
+  it('make a guarded call fail with 503, and report their age', async () => {
+    const shop = await shopWith({ both }, { x });
+    await shop.send(paths.participant, request('prepare'));
+    const checked = shop.database.transaction().execute((tx) => shop.guard.check(tx, ['k']));
+    await expect(checked).rejects.toMatchObject({ httpStatus: 503 });
+    await poll(() => metricsOf(shop)).toMatch(/^holdfast_transactions_lock_age_seconds (?!0$)/m);
+  });
+
   it('end although old records cannot be removed', async () => {
     const shop = await shopWith({ both }, { x: { ...x, abort() {} } });
     const { id: log } = await shop.database
@@ -210,4 +267,58 @@ describe('locks', () => {
     await shop.send(paths.participant, request('prepare', { log }));
     await poll(async () => (await shop.send(paths.locks)).json()).toEqual([]);
   });
+});
+
+it('takes seven codes as a refusal, retries every other, and counts the outcomes', async () => {
+  const tried = new Set();
+  const run = ({ input }) => {
+    if (tried.size < tried.add(input).size) throw new HoldfastError(input, 'No.');
+  };
+  const shop = await shopWith({ saga: defineSaga('s').step('x', { run, compensate() {} }) });
+  const ends = Object.keys(errorCodes).map((each) =>
+    shop.saga.run(each).then(
+      () => [],
+      ({ code }) => code,
+    ),
+  );
+  expect((await Promise.all(ends)).flat().sort().join(' ')).toBe(
+    'aborted already_exists failed_precondition invalid_argument not_found out_of_range permission_denied',
+  );
+  const metrics = await metricsOf(shop);
+  expect(metrics).toContain('holdfast_transactions_finished_total{name="s",outcome="aborted"} 7');
+  expect(metrics).toContain('holdfast_transactions_finished_total{name="s",outcome="committed"} 9');
+});
+
+it('logs, counts and lists first a stuck saga without its input, and retries it on request', async () => {
+  const gate = Promise.withResolvers();
+  const run = inTurn(
+    () => gate.promise.then(fail),
+    () => {},
+  );
+  const transactions = { saga: defineSaga('s').step('x', { run, pivot: true }) };
+  const shop = await shopWith(transactions);
+  const id = await shop.saga.start('secret');
+  const data = sql`json_set(data, '$.failures', 19, '$.version', 1000)`;
+  await shop.database.updateTable('holdfast_shop_log').set({ data, version: 1000 }).execute();
+  expect(await metricsOf(shop)).toMatch(/^holdfast_transactions_active 1$/m);
+  gate.resolve();
+  await poll(() => shop.warnings).toMatchObject([{ status: 'transaction stuck', step: 'x' }]);
+  await shop.saga.run();
+  const list = await (await shop.send(paths.transactions)).text();
+  expect(JSON.parse(list)).toMatchObject([{ id, state: 'stuck' }, { state: 'committed' }]);
+  expect(list).not.toContain('secret');
+  const other = await shop.start('shop', { migrations: table('t'), transactions, isFurther: true });
+  await poll(() => metricsOf(other)).toMatch(/^holdfast_transactions_stuck 1$/m);
+  await shop.operate(id, 'retry', {});
+  await shop.saga.wait(id, { timeoutMs: 10_000 });
+});
+
+it('stores a bigint in a result as a number or a string, and an instance as its fields', async () => {
+  class Receipt {
+    id = 7;
+  }
+  const shop = await shopWith({
+    saga: defineSaga('s').step('x', { run: () => [1n, 2n ** 60n, new Receipt()] }),
+  });
+  expect(await shop.saga.run()).toStrictEqual({ x: [1, '1152921504606846976', { id: 7 }] });
 });

@@ -81,11 +81,15 @@ export class Extractor {
           this.#warn(`${page.missed} events had expired, so the tables are read again.`);
           backfill = this.#beginning.backfill;
         }
+        if (page.lost > 0) {
+          this.#warn(`It has lost ${page.lost} events, whose facts remain. The tables are read again.`);
+          backfill = this.#beginning.backfill;
+        }
         for (const event of page.events) this.source.stage(event, batch);
         cursor = page.cursor;
       } while (cursor.position < head && !isFull());
-      const { stream, position } = this.#checkpoint.cursor;
-      if (cursor.position !== position || cursor.stream !== stream)
+      const { stream, position, mark } = this.#checkpoint.cursor;
+      if (cursor.position !== position || cursor.stream !== stream || cursor.mark !== mark)
         await this.#commit(batch, { cursor, backfill });
       if (backfill.tables.length === 0 && head > start)
         this.share = Math.max(this.share, Math.min(1, (cursor.position - start) / (head - start)));

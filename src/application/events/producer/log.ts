@@ -69,8 +69,9 @@ export class EventLog {
         .where('service', '=', service)
         .returning(['head', 'stamped', 'stamp']);
       const locked = await log.set({ head: sql`head` }).executeTakeFirstOrThrow();
-      const now = Math.floor(clock.wallMs()) * 1_000 + (random.u32() % 1_000);
-      const stamp = Math.max(now, locked.stamp + 1, this.#stampMax + 1);
+      // The random part tells two histories apart even while the stamps are ahead of the clock.
+      const least = Math.max(Math.floor(clock.wallMs()) * 1_000, locked.stamp + 1, this.#stampMax + 1);
+      const stamp = least + (random.u32() % 1_000);
       // With `position = 0 ORDER BY id`, PostgreSQL may walk the primary key through all numbered events.
       const { numAffectedRows } =
         await sql`UPDATE holdfast_events SET position = numbered.n + ${locked.head}, stamp = ${stamp}

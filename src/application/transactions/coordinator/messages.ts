@@ -16,7 +16,8 @@ export function logChange(
     if (lost === undefined || before.steps[index]?.lost !== undefined) continue;
     log.warn({ status: 'result not stored', ...about, step, error: describeLoss(step, lost) });
   }
-  if (record.kind === 'saga' && cause?.code === 'unavailable' && before.cause === undefined) {
+  const isGivenUp = cause?.code === 'unavailable' || cause?.code === 'unknown';
+  if (record.kind === 'saga' && isGivenUp && before.cause === undefined) {
     const error = thrown ?? steps.find((step) => step.name === cause.step)?.error;
     log.warn({ status: 'saga given up', ...about, step: cause.step, error });
   }

@@ -5,7 +5,6 @@ import type { TransactionRecord } from '../core/record.ts';
 import { currentStep, resume as resumeSaga, settle } from '../core/saga.ts';
 import { resume as resumeTwoPhase } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
-import { limits } from '../limits.ts';
 import { defineResult } from '../values.ts';
 
 export const stepNamed = (
@@ -36,8 +35,7 @@ export function markFinalSteps(
 export function claim(draft: TransactionRecord, nowMs: number, plan: Plan): void {
   draft.epoch += 1;
   markFinalSteps(draft, plan.definition);
-  const attemptsMax =
-    stepNamed(plan.definition, currentStep(draft)?.name)?.attemptsMax ?? limits.attemptsMax;
+  const attemptsMax = stepNamed(plan.definition, currentStep(draft)?.name)?.attemptsMax;
   if (draft.kind === 'saga') resumeSaga(draft, nowMs, attemptsMax);
   else resumeTwoPhase(draft, nowMs);
   skipExcluded(draft, nowMs, plan);

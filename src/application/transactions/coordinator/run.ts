@@ -78,11 +78,11 @@ export class Run {
     if (step?.kind !== kind) return { type: 'missing', error: this.#missing(name) };
     const { decision } = this.#record;
     const code = decision === 'abort' ? step.compensate : step.run;
-    const { attemptsMax = limits.attemptsMax, timeoutMs = limits.stepTimeoutMs } = step;
+    const { attemptsMax, timeoutMs = limits.stepTimeoutMs } = step;
     // A step that is compensated may have made other calls before the one that was not sent.
     const reachIn = (error: unknown): Reach | undefined => {
       const reach = reachOf(error);
-      return reach === 'unsent' && step.pivot !== true ? undefined : reach;
+      return reach === 'unsent' && step.pivot !== true && current.isFinal !== true ? undefined : reach;
     };
     const failed = (error: unknown): Outcome => {
       this.#thrown = error;
@@ -193,6 +193,7 @@ export class Run {
     const record = this.#record;
     const step = this.#stepNamed(name);
     if (step?.service === undefined) return { type: 'failed', error: this.#missing(name) };
+    let isSent = false;
     try {
       const needsInput = phase === 'run' || phase === 'prepare';
       const input = !needsInput
@@ -208,13 +209,14 @@ export class Run {
         mayRefuse: mayRefuse(record),
       };
       const timeoutMs = step.timeoutMs ?? limits.participantTimeoutMs;
+      isSent = true;
       return await post(context, step.service, { path: paths.participant, json, timeoutMs });
     } catch (error) {
       this.#thrown = error;
       return {
         type: 'failed',
         error: errorText(error),
-        reach: reachOf(error) === 'cut off' ? 'cut off' : undefined,
+        reach: isSent && reachOf(error) !== 'unsent' ? 'cut off' : undefined,
       };
     }
   }

@@ -154,8 +154,13 @@ export function wake(record: TransactionRecord, nowMs: number): void {
 export const isPastPivot = ({ steps }: TransactionRecord): boolean =>
   steps.some(({ isPivot, attempts }) => isPivot === true && attempts > 0);
 
+/** Whether the step may have had an effect that nothing compensates. A participant knows that of its own. */
+export const hasLastingEffect = ({ isFinal, kind, hasEffect }: StepRecord): boolean =>
+  isFinal === true && kind !== 'remote' && hasEffect === true;
+
 /** Whether a final step has taken effect or still may. A local one in flight can be rolled back. */
 export const isPastFinalStep = ({ steps, isLeased }: TransactionRecord): boolean =>
+  steps.some(hasLastingEffect) ||
   steps.some(
     ({ isFinal, kind, state, isInDoubt }) =>
       isFinal === true &&

@@ -85,3 +85,19 @@ it('makes a saga stuck, and does not give it up, while the program lacks its ste
     'no step pay',
   ]);
 });
+
+it('keeps retrying a final step that sets no attemptsMax', () => {
+  const record = attempting({ isFinal: true });
+  for (let count = 0; count < 20; count++) {
+    settle(record, { type: 'failed', error: 'down' }, 0);
+    resume(record, 0);
+  }
+  expect([stateOf(record), record.decision]).toEqual(['stuck', undefined]);
+});
+
+it('ends as abandoned if an earlier release accepts a cancellation during a final step', () => {
+  const record = attempting({ isFinal: true });
+  record.isCancelled = true;
+  while (record.finishedMs === undefined) settle(record, { type: 'done' }, 0);
+  expect([stateOf(record), record.cause.code]).toEqual(['abandoned', 'unknown']);
+});

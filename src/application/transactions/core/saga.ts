@@ -10,6 +10,7 @@ import {
   cancellation,
   type Failure,
   finish,
+  hasLastingEffect,
   isPastPivot,
   lease,
   park,
@@ -33,7 +34,8 @@ export type Outcome =
   | {
       readonly type: 'failed';
       readonly error: string;
-      readonly attemptsMax: number;
+      /** The step's own limit, if it sets one. */
+      readonly attemptsMax: number | undefined;
       /** Set if the error says whether the attempt has reached the other side. */
       readonly reach?: Reach | undefined;
     }
@@ -58,7 +60,7 @@ export function mayRefuse(record: TransactionRecord): boolean {
 }
 
 /** Continues a saga that is new, due, or whose owner's lease has expired. */
-export function resume(record: TransactionRecord, nowMs: number, attemptsMax: number): void {
+export function resume(record: TransactionRecord, nowMs: number, attemptsMax?: number): void {
   if (record.isLeased) {
     fail(record, interruption, 'cut off');
     record.interruptions = (record.interruptions ?? 0) + 1;
@@ -69,7 +71,8 @@ export function resume(record: TransactionRecord, nowMs: number, attemptsMax: nu
   else proceed(record, nowMs);
 }
 
-function holdBack(record: TransactionRecord, nowMs: number, attemptsMax: number): void {
+function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | undefined): void {
+  const attemptsMax = attemptsMaxOf(record, ownMax);
   const step = must(currentStep(record), 'a step that was attempted');
   const { interruptions = 0 } = record;
   const isLimited = record.decision === undefined && !isPastPivot(record) && Number.isFinite(attemptsMax);
@@ -120,7 +123,8 @@ export function settle(record: TransactionRecord, outcome: Outcome, nowMs: numbe
     record.failures += 1;
   } else if (outcome.type === 'failed') {
     fail(record, outcome.error, outcome.reach);
-    if (mayGiveUp(record, step) && step.attempts >= outcome.attemptsMax) giveUp(record, step);
+    const isSpent = step.attempts >= attemptsMaxOf(record, outcome.attemptsMax);
+    if (isSpent && mayGiveUp(record, step)) giveUp(record, step);
   } else if (mayRefuse(record) && hasEffectForGood(step) && outcome.isConclusive !== true) {
     fail(
       record,
@@ -158,7 +162,7 @@ export function signal(
 
 /** Moves on to the next attempt, wait or end. */
 export function proceed(record: TransactionRecord, nowMs: number): void {
-  if (isCancelling(record)) abort(record, cancellation, 'cancelled');
+  if (isCancelling(record)) abort(record, admitting(record, cancellation), 'cancelled');
   const step = currentStep(record);
   if (step === undefined) {
     record.decision ??= 'commit';
@@ -182,21 +186,29 @@ export function proceed(record: TransactionRecord, nowMs: number): void {
 }
 
 /** Whether an earlier attempt may have had an effect that nothing compensates. */
-export function hasEffectForGood({ kind, isPivot, isFinal, hasEffect, isInDoubt }: StepRecord): boolean {
-  return (
-    kind === 'step' && (isPivot === true ? hasEffect === true : isFinal === true && isInDoubt === true)
-  );
-}
+export const hasEffectForGood = ({ kind, isPivot, isFinal, hasEffect }: StepRecord): boolean =>
+  kind === 'step' && (isPivot === true || isFinal === true) && hasEffect === true;
+
+/** Only a step's own limit gives up a saga that would leave an effect behind. */
+const attemptsMaxOf = ({ steps }: TransactionRecord, ownMax: number | undefined): number =>
+  ownMax ?? (steps.some(hasLastingEffect) ? Number.POSITIVE_INFINITY : limits.attemptsMax);
 
 const mayGiveUp = (record: TransactionRecord, step: StepRecord): boolean =>
-  record.decision === undefined && !isPastPivot(record) && !hasEffectForGood(step);
+  record.decision === undefined &&
+  !isPastPivot(record) &&
+  !(hasLastingEffect(step) && step.isInDoubt === true);
 
 function giveUp(record: TransactionRecord, { name }: StepRecord): void {
-  abort(record, {
-    code: 'unavailable',
-    message: `The step ${name} did not succeed: try again later.`,
-    step: name,
-  });
+  const message = `The step ${name} did not succeed: try again later.`;
+  abort(record, admitting(record, { code: 'unavailable', message, step: name }));
+}
+
+/** Returns the cause, or one that makes the saga end as `abandoned` if an effect may remain. */
+function admitting({ steps }: TransactionRecord, cause: Failure): Failure {
+  const lasting = steps.find(hasLastingEffect);
+  if (lasting === undefined) return cause;
+  const message = `The transaction was given up, and an effect of its step ${lasting.name} may remain.`;
+  return { code: 'unknown', message, step: cause.step };
 }
 
 function complete(
@@ -211,7 +223,7 @@ function complete(
     return;
   }
   if (record.decision === 'abort') {
-    step.state = 'compensated';
+    step.state = record.cause?.code === 'unknown' && hasLastingEffect(step) ? 'abandoned' : 'compensated';
     step.hasEffect = false;
     return;
   }

@@ -78,7 +78,7 @@ export class Participant {
           .get(record.action)
           ?.after?.({ input, result, transactionId, phase: isKept ? 'run' : phase });
       }
-      if (phase === 'commit' && this.#actions.get(record.action)?.after) await this.#locks.release(request);
+      if (phase === 'commit' && this.#actions.get(record.action)?.after) await this.#unlock(request);
       return { type: isKept ? 'kept' : 'done', result, lost };
     } catch (error) {
       // The coordinator gets only the message. Waiting for a lock or the database is no fault of the action.
@@ -94,6 +94,15 @@ export class Participant {
       const mayHaveEffect = isApplied || isOutcomeUnknown(error);
       return { type: 'failed', error: errorText(error), ...(mayHaveEffect && { reach: 'cut off' }) };
     }
+  }
+
+  /** A failover may have lost the commit, and the keys must then stay locked until it is repeated. */
+  #unlock(request: StepRequest): Promise<void> {
+    return this.#locks.write([], async (tx) => {
+      if ((await this.#find(tx, request.id, request.step))?.state !== 'committed')
+        throw new HoldfastError('unavailable', 'The database has lost the commit.');
+      await this.#locks.release(request, tx);
+    });
   }
 
   /** Has the prepared steps that are due follow their decisions. Returns whether more may be due. */

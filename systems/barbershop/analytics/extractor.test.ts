@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { Extractor } from './extractor.ts';
+import { sources } from './sources.ts';
+
+it('loads the events that replace lost ones at the same positions, and reads the tables again', async () => {
+  const payload = JSON.stringify({ userId: 7, ratingTenths: 45 });
+  const tip = { stream: 's', mark: '1:9', next: 1, missed: 0, events: [] };
+  const request = async ({ path, json }) => {
+    if (path.includes('export')) return { rows: [], lastId: 0 };
+    if (json === undefined) return { log: { head: 1 } };
+    return json.mark === tip.mark
+      ? tip
+      : { ...tip, lost: 1, events: [{ name: 'authen.barber-rated', payload }] };
+  };
+  const [loads, warnings] = [[], []];
+  const context = {
+    env: {},
+    host: { clock: { nowMs: () => 0 } },
+    log: { warn: ({ error }) => warnings.push(error) },
+    calls: { request: (_, sent) => request(sent).then((body) => ({ status: 200, json: () => body })) },
+  };
+  const warehouse = { load: async ({ barbers }, { checkpoint }) => loads.push({ barbers, ...checkpoint }) };
+  const saved = { cursor: { stream: 's', position: 1, mark: '1:5' }, backfill: { tables: [] } };
+  await new Extractor(sources[0], warehouse, saved, context).catchUp(new AbortController().signal);
+  expect(loads).toMatchObject([
+    { barbers: [[7, null, null, 45, false]], cursor: { mark: '1:9' }, backfill: { tables: ['barbers'] } },
+    { backfill: { tables: [] } },
+  ]);
+  expect(warnings).toEqual([expect.stringContaining('lost 1 events')]);
+});
