@@ -8,6 +8,6 @@ export default defineConfig({
     payments: { module: './app/payments.ts', api: Payments, instances: 2, env },
     mail: { module: './app/mail.ts', api: Mail, instances: 2, env },
   },
-  drill: { clients: () => import('./app/drill.ts') },
+  scenario: () => import('./app/scenario.ts'),
   try: [`curl {gateway}/orders -d '{"id":"o1","email":"ada@example.com","cents":250}'`],
 });

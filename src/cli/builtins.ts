@@ -271,12 +271,35 @@ export const builtins: readonly Builtin[] = [
     load: async () => (await import('./commands/transactions.ts')).run,
   },
   {
+    name: 'simulate',
+    args: '[scenario]',
+    summary: 'run a scenario on virtual time, with faults chosen by seeds',
+    group: testing,
+    yieldsToSystem: true,
+    options: [
+      ['--seeds <count>', 'how many seeds; 100 by default'],
+      ['--seed <number>', 'the first seed; without --seeds, the only one'],
+      ['--postgres [url]', 'run the statements on this PostgreSQL server, or that of DATABASE_URL'],
+      ['--generated', 'generate calls from the contracts, even if there is a scenario'],
+      ['--break <bug>', "turn on one of a system's deliberate bugs"],
+      ['--workers <count>', 'processes; one for each core by default'],
+      ['--json', 'for programs: the summary'],
+    ],
+    examples: [
+      ['npx holdfast simulate', "the config's scenario, or calls generated from its contracts"],
+      ['npx holdfast simulate refunds.ts --seeds 1000', 'the scenario in this file'],
+      ['npx holdfast simulate --seed 17', 'replay a failure'],
+    ],
+    load: async () => (await import('./commands/simulate.ts')).run,
+  },
+  {
     name: 'drill',
     args: '[drill] [system]',
     summary: 'inject faults under load, and check what was lost',
     group: testing,
     options: [
       ['--cut <names>', 'partition: what is cut off from the rest of its system, with commas between'],
+      ['--scenario <file>', "run this scenario in place of the config's clients"],
       ['--json', 'for programs: what happens, one JSON object a line'],
     ],
     examples: [

@@ -21,6 +21,13 @@ export interface Invocation {
     readonly name?: string | undefined;
     readonly image?: string | undefined;
     readonly tls?: string | undefined;
+    readonly scenario?: string | undefined;
+    readonly seed?: string | undefined;
+    readonly seeds?: string | undefined;
+    readonly workers?: string | undefined;
+    readonly generated?: boolean | undefined;
+    /** True if it is given without a URL. */
+    readonly postgres?: string | true | undefined;
     readonly warm?: boolean | undefined;
     readonly cut?: string | undefined;
     readonly reason?: string | undefined;

@@ -112,4 +112,6 @@ export const limits = {
   /** For a query of `holdfast logs` to a deployment's collector. */
   collectorTimeoutMs: 30_000,
   databaseErrorLengthMax: 2000,
+  /** A worker of `holdfast simulate` is replaced after this many seeds. */
+  seedsPerWorker: 1_000,
 } as const;

@@ -15,17 +15,18 @@ export const ranks: readonly (readonly string[])[] = [
   ['application/events', 'application/replicas'],
   ['application/transactions'],
   ['application/api'],
-  ['verification/simulator', 'verification/checkers'],
+  ['verification/simulator', 'verification/checkers', 'verification/virtual-node'],
   ['verification/simulate'],
   ['operations/topology'],
-  ['operations/control', 'operations/engines', 'operations/deploy'],
+  ['operations/control', 'operations/engines', 'operations/deploy', 'operations/scenario'],
   ['servers'],
-  ['cli', 'entries/telemetry'],
+  ['cli', 'entries/telemetry', 'entries/simulate'],
 ];
 
 /** Places inside a folder of src, besides its own index, where others may enter. */
 export const subEntries: readonly string[] = [
   'src/application/api/testing',
+  'src/application/api/schemas',
   'src/foundation/host/node',
   'src/foundation/tls/issue',
   'src/foundation/tls/testing',
@@ -51,6 +52,7 @@ export const proofFolders: readonly string[] = [
   'verification/simulator',
   'verification/checkers',
   'verification/simulate',
+  'verification/virtual-node',
 ];
 
 export function rankOf(folder: string): number | undefined {

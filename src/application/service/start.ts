@@ -1,10 +1,10 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
 import type { FastifyInstance } from 'fastify';
 import type { Accept } from '../../foundation/host/index.ts';
 import { type AssertionFailure, assert, must } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { Instance, InstanceState } from '../../network/calls/index.ts';
 import { addresseeMetadata } from '../../network/calls/serving/index.ts';
+import { outsideContext } from '../../network/calls/serving/index.ts';
 import { addCallsRoute } from './calls.ts';
 import { ClientErrors } from './client-errors.ts';
 import { ServiceDatabase } from './database.ts';
@@ -47,7 +47,8 @@ export async function startService(
   options: StartOptions,
 ): Promise<RunningService> {
   checkRealHost(options.host);
-  return outside(startOutside, definition, options);
+  // The service outlives a request that starts it, so it must not inherit its trace or its deadline.
+  return outsideContext(startOutside, definition, options);
 }
 
 async function startOutside(definition: ServiceDefinition, options: StartOptions): Promise<RunningService> {
@@ -58,12 +59,6 @@ async function startOutside(definition: ServiceDefinition, options: StartOptions
   await service.start(config);
   return service;
 }
-
-/**
- * Whatever a service starts lives longer than the request that may have started it: it runs in no request's
- * context, so that no trace, nor deadline, sticks to its log lines and connections.
- */
-const outside = AsyncLocalStorage.snapshot();
 
 class Service implements RunningService {
   readonly name: string;
@@ -191,7 +186,7 @@ class Service implements RunningService {
   }
 
   drain(timeoutMs?: number): Promise<void> {
-    this.#drained ??= outside(drainService, this.#parts(), timeoutMs);
+    this.#drained ??= outsideContext(drainService, this.#parts(), timeoutMs);
     return this.#drained;
   }
 

@@ -5,12 +5,11 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { DatabaseReport } from '../../application/service/index.ts';
 import { engineUrl, readLayout } from '../../operations/engines/index.ts';
-import { fillPlaceholders, type ProcessSpec } from '../../operations/topology/index.ts';
+import { fillPlaceholders, type ProcessSpec, programVariables } from '../../operations/topology/index.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { tableLines } from '../terminal/table.ts';
 import { findRunning } from '../up/driver/control-client.ts';
-import { programVariables } from '../up/driver/launch.ts';
 import { loopback } from '../up/options.ts';
 import { loadProject } from './project.ts';
 

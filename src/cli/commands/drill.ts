@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import type { DrillEvent, DrillReport } from '../../operations/control/index.ts';
 import { type CommandContext, loadTopology, type Topology } from '../../operations/topology/index.ts';
@@ -30,7 +31,7 @@ export const run: RunCommand = async (invocation) => {
     for (const line of loaded.lines) err.line(line);
     return exitCodes.failed;
   }
-  const { topology } = loaded;
+  const topology = await withScenario(loaded.topology, invocation);
   if (name === undefined) return list(invocation, topology);
   try {
     const planned = choose(topology, name, systemName);
@@ -44,6 +45,18 @@ export const run: RunCommand = async (invocation) => {
     return error.code === 'invalid_argument' ? exitCodes.usage : exitCodes.failed;
   }
 };
+
+/** Applies `--scenario`, which replaces the clients of every system. */
+async function withScenario(topology: Topology, { options, folder }: Invocation): Promise<Topology> {
+  if (options.scenario === undefined) return topology;
+  const scenario = (await import('../../operations/scenario/index.ts')).scenarioAt(
+    resolve(folder, options.scenario),
+  );
+  return {
+    ...topology,
+    systems: topology.systems.map((system) => ({ ...system, scenario, drill: undefined })),
+  };
+}
 
 async function stop({ options, folder, out, err }: Invocation): Promise<number> {
   const { dataFolder } = findWorkspace(options, folder);

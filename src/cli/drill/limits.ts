@@ -11,6 +11,8 @@ export const limits = {
   /** Timeout for a service to elect a leader. */
   leaderWaitMaxMs: 10_000,
   pollMs: 100,
+  /** Between two rounds of a scenario's workload. */
+  roundPauseMs: 50,
   /** Until an engine has failed over, or a node has rejoined. */
   engineWaitMaxMs: 50_000,
   enginePollMs: 300,

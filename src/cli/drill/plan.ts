@@ -1,6 +1,12 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ProcessRow, SystemList } from '../../operations/control/index.ts';
-import { didYouMean, type ResolvedSystem, type Topology } from '../../operations/topology/index.ts';
+import {
+  type Clients,
+  type DrillContext,
+  didYouMean,
+  type ResolvedSystem,
+  type Topology,
+} from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
 import { drillsFor } from './drills.ts';
 
@@ -12,9 +18,20 @@ export interface Planned {
 
 /** Pairs every drill with every system that it applies to. */
 export function planAll(topology: Topology): readonly Planned[] {
-  return topology.systems.flatMap((system) =>
+  return drillable(topology).flatMap((system) =>
     drillsFor(system, topology).map((drill) => ({ drill, system })),
   );
+}
+
+/** Gives each system that has a scenario, and no drill clients, clients that run the scenario. */
+function drillable(topology: Topology): ResolvedSystem[] {
+  return topology.systems.map((system) => {
+    const { scenario, drill } = system;
+    if (scenario === undefined || drill !== undefined) return system;
+    const startClients = async (context: DrillContext): Promise<Clients> =>
+      (await import('./scenario.ts')).startScenario(scenario, topology, context);
+    return { ...system, drill: { clients: async () => ({ startClients }) } };
+  });
 }
 
 /** Lists the systems and their drills for the console. */
@@ -23,7 +40,7 @@ export function systemList(
   refusal: string | undefined,
   rows: readonly ProcessRow[],
 ): SystemList {
-  const systems = topology.systems.map((system) => ({
+  const systems = drillable(topology).map((system) => ({
     name: system.name,
     summary: system.summary ?? null,
     services: system.services,

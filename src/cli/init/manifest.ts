@@ -33,7 +33,9 @@ export function manifestFor(folderName: string, files: Files): Manifest {
     type: 'module',
     scripts: {
       start: 'holdfast up --watch',
-      test: 'holdfast node --test',
+      test: files.has('app/scenario.ts')
+        ? 'holdfast node --test && holdfast simulate --seeds 30'
+        : 'holdfast node --test',
       check: page === undefined ? 'tsc' : `tsc && tsc -p ${page}`,
       ...(page !== undefined && { build: buildCommand(page) }),
     },

@@ -2,8 +2,13 @@ import { hostname, networkInterfaces } from 'node:os';
 import { parseEnvironment, plaintextWarning } from '../../application/service/index.ts';
 import { authorityOf, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
 import { consoleTokenOf } from '../../operations/control/index.ts';
-import { fillVariables, type ProcessSpec, type Topology } from '../../operations/topology/index.ts';
-import { gatewayText, programVariables } from '../up/driver/launch.ts';
+import {
+  fillVariables,
+  gatewayText,
+  type ProcessSpec,
+  programVariables,
+  type Topology,
+} from '../../operations/topology/index.ts';
 import { loopback } from '../up/options.ts';
 
 /** The variable that supplies each placeholder whose value depends on the deployment. */

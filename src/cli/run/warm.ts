@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { fillPlaceholders, type Topology } from '../../operations/topology/index.ts';
+import { fillPlaceholders, type LaunchSettings, type Topology } from '../../operations/topology/index.ts';
 import { limits } from '../limits.ts';
-import { type LaunchSettings, launch } from '../up/driver/launch.ts';
+import { launch } from '../up/driver/launch.ts';
 import { checkPorts } from '../up/driver/ports.ts';
 import { loopback } from '../up/options.ts';
 

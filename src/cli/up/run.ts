@@ -10,6 +10,7 @@ import {
 } from '../../operations/control/index.ts';
 import { enginesFolder } from '../../operations/engines/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
+import { type LaunchSettings, telemetryVariables } from '../../operations/topology/index.ts';
 import { systemList } from '../drill/plan.ts';
 import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';
@@ -25,7 +26,7 @@ import { Ejector } from './driver/ejector.ts';
 import { Fleet, stopOrder } from './driver/fleet.ts';
 import { Guard } from './driver/guard.ts';
 import { Injector } from './driver/injector.ts';
-import { type LaunchSettings, launch, telemetryVariables } from './driver/launch.ts';
+import { launch } from './driver/launch.ts';
 import { Log } from './driver/log.ts';
 import { watchParents } from './driver/parents.ts';
 import { deregister } from './driver/registry-notice.ts';

@@ -16,6 +16,7 @@ export function writeTo(write: (line: string) => void): LogDestination {
   return { write, flush: () => Promise.resolve(), flushSync: () => {} };
 }
 
+/** The destinations with lines to write. */
 const open = new Set<FileDestination>();
 
 function flushAll(): void {
@@ -29,10 +30,8 @@ export function standardOutput(): LogDestination {
 }
 
 export function openDestination(fd: number): FileDestination {
-  if (open.size === 0) process.on('exit', flushAll);
-  const destination = new FileDestination(fd);
-  open.add(destination);
-  return destination;
+  if (!process.listeners('exit').includes(flushAll)) process.on('exit', flushAll);
+  return new FileDestination(fd);
 }
 
 /**
@@ -112,6 +111,7 @@ export class FileDestination implements LogDestination {
   }
 
   #sendNext(): void {
+    open.add(this);
     this.#sending = Buffer.from(this.#waiting);
     this.#waiting = '';
     this.#sent = 0;
@@ -170,6 +170,7 @@ export class FileDestination implements LogDestination {
   }
 
   #settleFlushes(): void {
+    open.delete(this);
     const flushed = this.#flushed;
     this.#flushed = [];
     for (const done of flushed) done();

@@ -118,7 +118,7 @@ export type StartTrace = (sent: TraceContext | undefined, random: Random) => Tra
 
 const sentOrNew: StartTrace = (sent, random) => sent ?? new NewTrace(random, random.u32(), false);
 
-const storage = new AsyncLocalStorage<CallContext>();
+const storage = new AsyncLocalStorage<CallContext | undefined>();
 
 /** Runs `handle` so that everything it starts, however late, belongs to `context`. */
 export function runInContext<Args extends readonly unknown[], Result>(
@@ -127,6 +127,14 @@ export function runInContext<Args extends readonly unknown[], Result>(
   ...args: Args
 ): Result {
   return storage.run(context, handle, ...args);
+}
+
+/** @internal Runs `work` so that nothing it starts belongs to the current request. */
+export function outsideContext<Args extends readonly unknown[], Result>(
+  work: (...args: Args) => Result,
+  ...args: Args
+): Result {
+  return storage.run(undefined, work, ...args);
 }
 
 export function currentContext(): CallContext | undefined {

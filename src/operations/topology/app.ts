@@ -42,6 +42,8 @@ export interface AppConfig<Systems extends readonly System[] = readonly [], Name
   readonly routes?: readonly Route<NoInfer<Name>>[] | undefined;
   /** Clients for drills of the application's own services. By default they request each health path. */
   readonly drill?: SystemDrill<NoInfer<Name>> | undefined;
+  /** The scenario for `holdfast simulate`. Without `drill`, drills run it too. */
+  readonly scenario?: System['scenario'];
   /** Command lines that `up` suggests, as in a system. By default they request each health path. */
   readonly try?: System['try'];
   readonly gateway?: Config<readonly [...Systems, System<NoInfer<Name>>]>['gateway'];
@@ -104,7 +106,7 @@ export function expandApp(written: AnyConfig): Expanded {
 }
 
 function withApp(config: AnyConfig): Expanded {
-  const { systems = [], services = {}, routes, drill, try: tries, ...rest } = config;
+  const { systems = [], services = {}, routes, drill, scenario, try: tries, ...rest } = config;
   const entries = Object.entries(services);
   const own = entries.filter((entry): entry is [string, AppService] => isAppService(entry[1]));
   const overrides = Object.fromEntries(entries.filter(([, service]) => !isAppService(service)));
@@ -135,7 +137,12 @@ function withApp(config: AnyConfig): Expanded {
     summary: 'the services that the config lists',
     services: Object.fromEntries(own.map(([name, service]) => [name, planned(service)])),
     routes: routed,
-    drill: drill ?? { clients: async () => (await import('./health-drill.ts')).healthDrill(probes) },
+    scenario,
+    drill:
+      drill ??
+      (scenario
+        ? undefined
+        : { clients: async () => (await import('./health-drill.ts')).healthDrill(probes) }),
     try:
       tries ??
       probes.slice(0, 5).flatMap(({ prefix, health = '/' }) => {

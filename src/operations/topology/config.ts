@@ -1,6 +1,6 @@
 import type { Api } from '../../application/api/index.ts';
 import type { CommandContext } from './command-context.ts';
-import type { SystemDrill } from './drill.ts';
+import type { ScenarioSource, SystemDrill } from './drill.ts';
 import type { GatewaySettings, Page, Route } from './gateway.ts';
 import type { ClusterNetwork, GatewayNetwork } from './network.ts';
 
@@ -24,6 +24,8 @@ export interface System<Name extends string = string> {
   readonly load?: SystemLoad | undefined;
   /** Support for `holdfast drill`: clients that check their responses while faults are injected. */
   readonly drill?: SystemDrill<NoInfer<Name>> | undefined;
+  /** The scenario for `holdfast simulate`. Without `drill`, drills run it too. */
+  readonly scenario?: ScenarioSource | undefined;
   /**
    * Fills a new system with demo data, and must leave a used one alone. `up` calls it when all is ready,
    * except with `--no-demo` or `production`, at every start until it has resolved once, so it must resume

@@ -27,6 +27,9 @@ export interface SystemDrill<Name extends string = string> {
   readonly leader?: ((context: CommandContext) => Promise<RunningInstance | undefined>) | undefined;
 }
 
+/** Loads the file whose default export is made with `defineScenario`: `() => import('./scenario.ts')`. */
+export type ScenarioSource = () => Promise<{ readonly default: object }>;
+
 export interface DrillContext extends CommandContext {
   /** Call this for every client operation, when it has completed or was abandoned. */
   record(operation: ClientOperation): void;

@@ -26,6 +26,7 @@ export type {
   ClientOperation,
   Clients,
   DrillContext,
+  ScenarioSource,
   SystemDrill,
 } from './drill.ts';
 export type {
@@ -54,3 +55,11 @@ export {
 export { type Problem, pathText } from './problem.ts';
 export { checkTopology, type Resolution, type ResolveOptions, resolveTopology } from './resolve.ts';
 export type { ProcessSpec, ResolvedSystem, Topology } from './topology.ts';
+export {
+  dataVariables,
+  environmentOf,
+  gatewayText,
+  type LaunchSettings,
+  programVariables,
+  telemetryVariables,
+} from './variables.ts';

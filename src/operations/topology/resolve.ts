@@ -79,7 +79,7 @@ function resolve(config: Config, options: ResolveOptions): Resolution {
 }
 
 function resolvedSystem(system: Config['systems'][number]): ResolvedSystem {
-  const { name, summary, services, commands = [], load, drill, demo, try: tries = [] } = system;
+  const { name, summary, services, commands = [], load, drill, scenario, demo, try: tries = [] } = system;
   const apis = apisOf(system);
   return {
     name,
@@ -89,6 +89,7 @@ function resolvedSystem(system: Config['systems'][number]): ResolvedSystem {
     commands,
     load,
     drill,
+    ...(scenario && { scenario }),
     demo,
     try: tries,
   };

@@ -119,6 +119,7 @@ const outage = leaf<string>(nameRule, isName).refine((name) => /(?<!^registry)-d
   error: ({ input }: Failure) => `${show(input)} must end in -down, and registry-down is there already`,
 });
 const clients = leaf<() => unknown>("a function such as () => import('./load/drill.ts')", isFunction);
+const scenario = leaf<() => unknown>("a function such as () => import('./scenario.ts')", isFunction);
 const drill = object('a drill { clients }', {
   clients,
   transactions: object('{ participants, clients }', {
@@ -149,6 +150,7 @@ const system = object('a system made by defineSystem', {
   commands: list('commands', command, limits.commandsMax).optional(),
   load: load.optional(),
   drill: drill.optional(),
+  scenario: scenario.optional(),
   demo: aFunction.optional(),
   try: tries.optional(),
 });
@@ -193,6 +195,7 @@ const config = object('an object made by defineConfig', {
   services: record('services', text, z.unknown()).optional(),
   routes: list('routes', route, limits.routesMax).optional(),
   drill: drill.optional(),
+  scenario: scenario.optional(),
   try: tries.optional(),
   registry: server.or(z.literal(false)).optional(),
   gateway: gateway.or(z.literal(false)).optional(),
@@ -209,13 +212,13 @@ export type Checked =
 
 /** Whether a value has the shape of a config; if not, everything that is wrong with it. */
 export function checkShape(value: unknown): Checked {
-  const { services, routes, drill, try: tries } = (value ?? {}) as AnyConfig;
+  const { services, routes, drill, scenario, try: tries } = (value ?? {}) as AnyConfig;
   const entries = typeof services === 'object' && services !== null ? Object.entries(services) : [];
   const hasApp = entries.some(([, service]) => isAppService(service));
   const problems = [
     ...problemsIn(entries.length > 0 ? config.partial({ systems: true }) : config, value, []),
     ...entries.flatMap(([name, service]) => serviceProblems(name, service)),
-    ...Object.entries(hasApp ? {} : { routes, drill, try: tries }).flatMap(([key, given]) => {
+    ...Object.entries(hasApp ? {} : { routes, drill, scenario, try: tries }).flatMap(([key, given]) => {
       const message = 'is for services with a module or a command, and the config lists none';
       return given === undefined ? [] : { path: [key], atKey: true, message };
     }),

@@ -1,7 +1,7 @@
 import type { Api } from '../../application/api/index.ts';
 import type { Program } from './app.ts';
 import type { DeployOptions, System, SystemCommand, SystemLoad } from './config.ts';
-import type { SystemDrill } from './drill.ts';
+import type { ScenarioSource, SystemDrill } from './drill.ts';
 import type { GatewayConfig } from './gateway.ts';
 import type { NetworkConfig } from './network.ts';
 
@@ -30,6 +30,7 @@ export interface ResolvedSystem {
   readonly commands: readonly SystemCommand[];
   readonly load: SystemLoad | undefined;
   readonly drill: SystemDrill | undefined;
+  readonly scenario?: ScenarioSource | undefined;
   readonly demo: System['demo'];
   readonly try: readonly string[];
 }

@@ -44,7 +44,7 @@ export async function openDatabase<Tables = AnyTables>(
 ): Promise<Database<Tables>> {
   let engine: Engine | undefined;
   try {
-    engine = await openEngine(place, options);
+    engine = await engines.open(place, options);
     return await openDatabaseOn(engine, options);
   } catch (error) {
     await engine?.close();
@@ -70,6 +70,9 @@ export async function openDatabaseOn<Tables = AnyTables>(
   await (schema === undefined ? loadCatalog() : database.migrate(schema.owner, schema.migrations));
   return database;
 }
+
+/** A simulation replaces `open`, to put faults between a database and its engine. */
+export const engines = { open: openEngine };
 
 /** Only the engine that is used is loaded. */
 export async function openEngine(place: DatabasePlace, options: OpenOptions<AnyTables>): Promise<Engine> {

@@ -1,18 +1,14 @@
-/**
- * Runs your own services in one process on virtual time, with crashes and lost messages chosen by a seed.
- *
- * ```ts
- * await simulate({
- *   services: [orders, payments],
- *   seeds: 500,
- *   workload: ({ client }) => client(Orders).place(order).catch(() => {}),
- *   async invariant({ database }) {
- *     const charges = await database('payments').selectFrom('charges').selectAll().execute();
- *     assert.ok(charges.length <= 1);
- *   },
- * });
- * ```
- */
-export type { Simulated } from './run.ts';
-export { type SimulateOptions, type SimulateSummary, SimulationFailure, simulate } from './simulate.ts';
-export type { FaultKind } from './world.ts';
+/** Plays a scenario on a plan of processes, with faults. `operations/scenario` makes the plan. */
+
+export { connectClient } from './client.ts';
+export type { External, ReceivedRequest } from './externals.ts';
+export { generatedScenario } from './generated/scenario.ts';
+export { limits as simulateLimits } from './limits.ts';
+export { Outcomes, recordFetch } from './outcomes.ts';
+export { postgresAddress } from './postgres/address.ts';
+export type { Plan, Program } from './programs.ts';
+export { SimulationFailure } from './report.ts';
+export { defineScenario, type Scenario, type ScenarioSettings, type Simulated } from './scenario.ts';
+export { type SeedResult, Simulation, type SimulationSettings, virtualize } from './simulation.ts';
+export { listOf, type SimulateSummary, Tally } from './summary.ts';
+export { type FaultKind, faultKinds } from './world.ts';

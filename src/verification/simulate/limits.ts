@@ -1,4 +1,4 @@
-/** Bounds of `simulate`. Times are virtual unless they say otherwise. */
+/** Bounds of `simulate`. Times are virtual. */
 export const limits = {
   seeds: 100,
   instances: 2,
@@ -7,20 +7,28 @@ export const limits = {
   faultsMs: 15_000,
   /** The invariant is first checked when nothing was written for longer than a lease or a backoff. */
   quietMs: 6_000,
+  /** The same, for the check that repeating an operation changes nothing. */
+  repeatQuietMs: 1_200,
   /** How long the invariant may take to become true after the faults have ended. */
   settleMs: 120_000,
-  /** How long a service may take to start, and the workload or the invariant to finish. */
+  /** How long the services may take to start, and the workload or the invariant to finish. */
+  startMsMax: 120_000,
   waitMsMax: 3_600_000,
-  /** Real time for the first start of the services, which loads their modules. */
-  loadRealMsMax: 30_000,
-  /** The default timeout of the workload's requests, as at the gateway, and of those between services. */
+  /** The default timeout of the workload's requests, as at the gateway. */
   clientTimeoutMs: 6_000,
-  callTimeoutMs: 1_000,
-  attemptsMax: 3,
   /** The longest pause, delay, partition and clock error. Each exceeds the lease of a transaction. */
   disturbanceMsMax: 9_000,
-  /** Lines of the story before the fault that it turns on, and in all. */
-  storyLinesBefore: 8,
-  storyLines: 30,
+  /** How long a crashed instance stays listed, as in the registry. */
+  leaseMs: 6_000,
+  /** Runs that may be spent on reducing a failure to fewer faults. */
+  reductionRunsMax: 200,
+  /** Lines of the story in a failure's message: before each fault, and in all. */
+  storyLinesBefore: 4,
+  storyLines: 40,
   storyWidth: 140,
+  /** Events on the page of a failure, and characters of one body there. */
+  pageEventsMax: 5_000,
+  bodyLengthMax: 256 * 1024,
+  /** PostgreSQL's default `deadlock_timeout`. */
+  deadlockMs: 1_000,
 } as const;

@@ -1,87 +1,146 @@
-import { setImmediate } from 'node:timers/promises';
-import { type Api, type Client, createClient } from '../../application/api/index.ts';
-import type { Prng } from '../../foundation/std/index.ts';
-import type { Calls } from '../../network/calls/index.ts';
-import type { AnyTables, Database } from '../../storage/database/index.ts';
+import { mkdirSync, rmSync } from 'node:fs';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { leave, type Universe, type VirtualProcess } from '../virtual-node/index.ts';
+import { connectClient } from './client.ts';
+import { Databases } from './databases.ts';
+import { Directory } from './directory.ts';
+import { ExternalServer } from './externals.ts';
 import { limits } from './limits.ts';
-import { clusterKey, Services, type ServicesOptions } from './services.ts';
-import type { FaultKind, World } from './world.ts';
+import { Outcomes } from './outcomes.ts';
+import type { Lockstep } from './postgres/lockstep.ts';
+import { type Plan, startPrograms } from './programs.ts';
+import type { Scenario, Simulated } from './scenario.ts';
+import type { World } from './world.ts';
 
-/** The context of the workload and the invariant. */
-export interface Simulated {
-  /** A typed client. Its calls can fail while faults are injected, and may name a `user`. */
-  client<A extends Api>(api: A): Client<A>;
-  readonly request: Calls['request'];
-  /** A service's database, without faults. */
-  database<Tables = AnyTables>(service: string): Database<Tables>;
-  /** Seeded random numbers. */
-  readonly random: Prng;
-  /** Lets virtual time pass. */
-  sleep(delayMs: number): Promise<void>;
-  /** Moves all wall clocks forward at once, for timers of days. */
-  skip(byMs: number): void;
-}
+const runs = new WeakMap<Universe, Run>();
 
-export interface RunOptions<Result> extends ServicesOptions {
-  /** Uses the services while faults are injected. It fails the run by throwing. */
-  workload(simulated: Simulated): Result | Promise<Result>;
-  /**
-   * Must hold once the faults have ended and the services are idle. It fails by throwing or returning false.
-   */
-  invariant(simulated: Simulated & { readonly result: Result }): unknown;
-  /** The kinds of faults to choose from; all by default. */
-  readonly faults?: readonly FaultKind[] | undefined;
-  /** How long the invariant may take to become true; 120 s of virtual time by default. */
-  readonly settleMs?: number | undefined;
-}
+export const runOf = (process: VirtualProcess): Run | undefined => runs.get(process.universe);
 
-/** Plays one seed. Rejects with what went wrong. */
-export async function run<Result>(world: World, options: RunOptions<Result>): Promise<void> {
-  const services = new Services(world, options);
-  const { request } = services.network.callsOf(services.client, limits.clientTimeoutMs);
-  const simulated: Simulated = {
-    request,
-    client: (api) => createClient(api, request, clusterKey),
-    database: (name) => services.database(name) as never,
-    random: world.simulation.prng,
-    sleep: (delayMs) => world.sleep(delayMs),
-    skip(byMs) {
-      for (const host of world.simulation.hosts) host.jumpClock(byMs);
-      world.busy();
-    },
-  };
-  try {
-    await world.until(services.start(), 'The start of the services');
-    world.faultsUntilMs = world.nowMs + limits.faultsMs;
-    const result = await world.until((async () => options.workload(simulated))(), 'The workload');
-    const endMs = Math.max(world.nowMs, world.faultsUntilMs) + (options.settleMs ?? limits.settleMs);
-    const check = async (): Promise<void> => {
-      if ((await options.invariant({ ...simulated, result })) === false) {
-        throw new Error('The invariant returned false.');
-      }
-    };
-    await world.until(settle(world, endMs, check), 'The invariant');
-  } finally {
-    // Node reports unhandled rejections only when the event loop turns, and a run never lets it.
-    await setImmediate();
-    await services.close();
-    world.throwIfFailed();
+/** The system and its client in one world. */
+export class Run {
+  readonly world: World;
+  readonly outcomes = new Outcomes();
+  readonly databases: Databases;
+  readonly client: VirtualProcess;
+  readonly #plan: Plan;
+  readonly #postgres: Lockstep | undefined;
+  readonly #externals = new Map<string, ExternalServer>();
+
+  constructor(world: World, plan: Plan, postgres: Lockstep | undefined) {
+    this.world = world;
+    this.#plan = plan;
+    this.#postgres = postgres;
+    this.databases = new Databases(world);
+    this.client = world.universe.spawn({ name: 'client', env: { ...process.env } });
+    runs.set(world.universe, this);
   }
-}
 
-/** Checks when the services are idle, and again at growing intervals, because recovery may still be due. */
-async function settle(world: World, endMs: number, check: () => Promise<void>): Promise<void> {
-  for (let pauseMs: number = limits.quietMs; ; pauseMs *= 2) {
-    for (let leftMs = 1; leftMs > 0; ) {
-      await world.sleep(leftMs);
-      leftMs = Math.min(world.busyUntilMs + limits.quietMs, endMs) - world.nowMs;
-    }
-    world.faultsUntilMs = 0;
+  /** Rejects with what went wrong. */
+  async play<Result>(scenario: Scenario<Result>): Promise<void> {
+    const { world, client } = this;
     try {
-      return await check();
-    } catch (error) {
-      if (world.nowMs >= endMs) throw error;
+      mkdirSync(this.#plan.dataFolder, { recursive: true });
+      await this.#postgres?.serve(world);
+      for (const [origin, handle] of Object.entries(scenario.externals ?? {})) {
+        this.#externals.set(new URL(origin).origin, new ExternalServer(world, origin, handle));
+      }
+      const simulated = await world.complete(
+        client,
+        'The start of the services',
+        () => this.#start(),
+        limits.startMsMax,
+      );
+      world.story.splice(0, Number.POSITIVE_INFINITY, ...world.story.filter(({ type }) => type === 'note'));
+      world.faultsUntilMs = world.nowMs + limits.faultsMs;
+      const result = await world.complete(client, 'The workload', () => scenario.workload(simulated));
+      this.outcomes.isRecording = false;
+      const endMs = Math.max(world.nowMs, world.faultsUntilMs) + (scenario.settleMs ?? limits.settleMs);
+      const check = async (): Promise<void> => {
+        if ((await scenario.invariant({ ...simulated, result })) === false)
+          throw new Error('The invariant returned false.');
+      };
+      await world.complete(client, 'The invariant', () => this.#settle(endMs, check));
+    } finally {
+      await this.#close();
     }
-    await world.sleep(Math.min(pauseMs, endMs - world.nowMs));
+  }
+
+  async #start(): Promise<Simulated> {
+    const { world, client, outcomes } = this;
+    const { programs } = this.#plan;
+    const directory = new Directory(
+      world,
+      programs.map(({ service }) => service),
+    );
+    await startPrograms(world, programs, directory);
+    await this.databases.openDirectly();
+    const address = (name: string): string => {
+      const found = programs.find(({ service, instance }) => service === name || instance === name);
+      return found
+        ? `http://127.0.0.1:${found.port}`
+        : leave(client, `called ${name}`, 'add it or a stand-in to the services');
+    };
+    const hasRegistry = programs.some(({ service }) => service === 'registry');
+    const calls = connectClient(hasRegistry ? [address('registry')] : directory, this.#plan, outcomes);
+    // The gateway and the callers learn of the last instance.
+    await client.sleep(50);
+    return {
+      address,
+      request: calls.request,
+      client: calls.client,
+      database: (name) => this.databases.get(name) as never,
+      received: (origin) => this.#external(origin).received,
+      random: client.random('workload'),
+      sleep: (delayMs) => client.sleep(delayMs),
+      skip(byMs) {
+        world.universe.epochMs += byMs;
+        world.busy();
+      },
+    };
+  }
+
+  get clusterKey(): string {
+    return this.#plan.clusterKey;
+  }
+
+  /** Resolves when nothing has been written and no fault has lasted for `quietMs`, or at `endMs`. */
+  async untilQuiet(quietMs: number, endMs: number): Promise<void> {
+    for (
+      let leftMs = 1;
+      leftMs > 0.001;
+      leftMs = Math.min(this.world.busyUntilMs + quietMs, endMs) - this.world.nowMs
+    ) {
+      await this.client.sleep(leftMs);
+    }
+  }
+
+  #external(origin: string): ExternalServer {
+    const server = this.#externals.get(URL.parse(origin)?.origin ?? '');
+    if (server === undefined)
+      throw new HoldfastError('invalid_argument', `externals has no stand-in for ${origin}.`);
+    return server;
+  }
+
+  /** Checks when the services are idle, and again at growing intervals, because recovery may still be due. */
+  async #settle(endMs: number, check: () => Promise<void>): Promise<void> {
+    const { world, client } = this;
+    for (let pauseMs: number = limits.quietMs; ; pauseMs *= 2) {
+      await this.untilQuiet(limits.quietMs, endMs);
+      world.faultsUntilMs = 0;
+      try {
+        return await check();
+      } catch (error) {
+        if (world.nowMs >= endMs - 1) throw error;
+      }
+      await client.sleep(Math.min(pauseMs, endMs - world.nowMs));
+    }
+  }
+
+  async #close(): Promise<void> {
+    await this.world.universe.close();
+    await this.databases.close();
+    await this.#postgres?.release();
+    rmSync(this.#plan.dataFolder, { recursive: true, force: true });
+    this.world.scheduler.throwIfFailed();
   }
 }

@@ -1,6 +1,8 @@
+import { crc32 } from 'node:zlib';
 import { Prng } from '../../foundation/std/index.ts';
-import { createSimulation, type Simulation } from '../simulator/index.ts';
+import { type Scheduler, Universe, type VirtualProcess } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
+import { Traffic } from './traffic.ts';
 
 export const faultKinds = [
   'crash',
@@ -11,102 +13,149 @@ export const faultKinds = [
   'partition',
   'clock',
   'commit',
+  'external',
 ] as const;
 export type FaultKind = (typeof faultKinds)[number];
 
-export interface StoryLine {
-  readonly atMs: number;
-  readonly who: string;
-  readonly text: string;
-  readonly isFault: boolean;
+export interface Fault {
+  /** The same point in another run of the seed has the same key. */
+  readonly key: string;
+  readonly kind: FaultKind;
+  readonly durationMs: number;
+  /** For the fault's further choices. */
+  readonly random: Prng;
 }
 
-/** The time, the faults and the story of one run. */
+export interface StoryEvent {
+  readonly atMs: number;
+  readonly type: 'request' | 'response' | 'commit' | 'fault' | 'note';
+  readonly from: string;
+  readonly to?: string | undefined;
+  readonly text: string;
+  /** A whole message, or the statements of a transaction. */
+  detail?: string | undefined;
+}
+
+/** The faults and the story of one run. */
 export class World {
-  readonly simulation: Simulation;
-  readonly prng: Prng;
-  readonly story: StoryLine[] = [];
-  readonly faults = new Map<FaultKind, number>();
-  faultCount = 0;
+  readonly universe: Universe;
+  readonly scheduler: Scheduler;
+  readonly story: StoryEvent[] = [];
+  readonly faults: Fault[] = [];
+  /** The processes that can crash, stall or have a wrong clock. */
+  readonly fallible = new Set<VirtualProcess>();
   faultsUntilMs = 0;
   /** When the last write happened, or the last injected fault ends, whichever is later. */
   busyUntilMs = 0;
+  /** A checksum of all messages and events, with their times. */
+  traceHash = 0;
   readonly #chances: ReadonlyMap<FaultKind, number>;
-  readonly #faultsMax: number;
-  #failure: { readonly error: unknown } | undefined;
+  readonly #only: ReadonlySet<string> | undefined;
+  readonly #visits = new Map<string, number>();
 
-  /** A run with fewer `faultsMax` is the same as the full one up to that fault. */
-  constructor(seed: number, kinds: readonly FaultKind[], faultsMax: number) {
-    this.simulation = createSimulation({ seed });
-    this.prng = new Prng(this.simulation.prng.u32());
-    this.#faultsMax = faultsMax;
+  /** `only` has the keys of the faults to keep. */
+  constructor(seed: number, kinds: readonly FaultKind[], only?: ReadonlySet<string>) {
+    this.universe = new Universe(seed, new Traffic(this).carry);
+    this.scheduler = this.universe.scheduler;
+    this.#only = only;
     // Swarm testing: a run that leaves some kinds out reaches states that one with all of them does not.
+    const prng = new Prng(seed);
     const drawn = faultKinds.map((kind) => {
-      const chance = this.prng.chance(0.5) ? 0.005 * 20 ** this.prng.fraction() : 0;
-      return [kind, kinds.includes(kind) ? chance : 0] as const;
+      const chance = prng.chance(0.5) ? 0.005 * 30 ** prng.fraction() : 0;
+      // There are few calls to the outside, and far more ways for them to fail.
+      return [kind, kinds.includes(kind) ? chance * (kind === 'external' ? 5 : 1) : 0] as const;
     });
     this.#chances = new Map(drawn);
   }
 
   get nowMs(): number {
-    return this.simulation.nowMs;
+    return this.scheduler.nowMs;
   }
 
-  /** Decides whether a fault of this kind happens at this point. */
-  strikes(kind: FaultKind, who: string, describe: () => string): boolean {
-    if (this.nowMs >= this.faultsUntilMs || this.faultCount >= this.#faultsMax) return false;
-    if (!this.prng.chance(this.#chances.get(kind) ?? 0)) return false;
-    this.faultCount += 1;
-    this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
-    this.tell(who, describe(), true);
-    return true;
-  }
-
-  /** Calls `end` when a fault is over. Short and long faults are equally likely. */
-  lasting(end: () => void): void {
-    const durationMs = (this.prng.chance(0.5) ? 300 : limits.disturbanceMsMax) * this.prng.fraction();
+  /**
+   * Decides whether a fault of this kind happens at this point. The decision depends on the point alone, so
+   * that taking one fault out of a run leaves the others in place.
+   */
+  strikes(
+    kind: FaultKind,
+    who: string,
+    point: string,
+    describe: (fault: Fault) => string,
+  ): Fault | undefined {
+    const chance = this.#chances.get(kind) ?? 0;
+    if (chance === 0 || this.nowMs >= this.faultsUntilMs) return undefined;
+    const place = `${kind} ${who} ${point}`;
+    const visit = (this.#visits.get(place) ?? 0) + 1;
+    this.#visits.set(place, visit);
+    const key = `${place} ${visit}`;
+    const random = new Prng(crc32(`${this.universe.seed} ${key}`));
+    if (!random.chance(chance) || this.#only?.has(key) === false) return undefined;
+    // Short and long faults are equally likely.
+    const durationMs = (random.chance(0.5) ? 300 : limits.disturbanceMsMax) * random.fraction();
+    const fault = { key, kind, durationMs, random };
+    this.faults.push(fault);
     this.busy(durationMs);
-    this.simulation.after(durationMs, end);
+    this.tell({ type: 'fault', from: who, text: describe(fault) });
+    return fault;
+  }
+
+  /** A point at which the process may crash or stall, or its clock may jump. */
+  point(process: VirtualProcess, where: string): void {
+    if (!process.isAlive || !this.fallible.has(process) || this.nowMs < process.pausedUntilMs) return;
+    const { name } = process;
+    if (this.strikes('crash', name, where, () => `crashes ${where}`)) {
+      process.crash();
+      return;
+    }
+    const pause = this.strikes('pause', name, where, (fault) => `stalls for ${durationOf(fault)} ${where}`);
+    if (pause !== undefined) process.pausedUntilMs = this.nowMs + pause.durationMs;
+    const jump = this.strikes(
+      'clock',
+      name,
+      where,
+      (fault) => `has a wrong wall clock for ${durationOf(fault)}`,
+    );
+    if (jump === undefined) return;
+    const byMs = Math.round(limits.disturbanceMsMax * (2 * jump.random.fraction() - 1));
+    process.clockErrorMs += byMs;
+    this.scheduler.after(jump.durationMs, () => {
+      process.clockErrorMs -= byMs;
+    });
   }
 
   busy(forMs = 0): void {
     this.busyUntilMs = Math.max(this.busyUntilMs, this.nowMs + forMs);
   }
 
-  latencyMs(): number {
-    return 0.1 + 2 * this.prng.fraction();
+  /** The time that a message or a statement of the process takes. */
+  latencyMs(process: VirtualProcess): number {
+    return 0.1 + 2 * process.random('latency').fraction();
   }
 
-  tell(who: string, text: string, isFault = false): void {
-    this.story.push({ atMs: this.nowMs, who, text, isFault });
+  tell(event: Omit<StoryEvent, 'atMs'>): StoryEvent {
+    const told = { atMs: this.nowMs, ...event };
+    this.story.push(told);
+    if (event.type !== 'note') this.trace(`${event.from} ${event.text}`);
+    return told;
   }
 
-  /** Ends the run before its next event. */
-  fail(error: unknown): void {
-    this.#failure ??= { error };
+  trace(data: string | Buffer): void {
+    this.traceHash = crc32(data, (this.traceHash + this.nowMs * 1_000) >>> 0);
   }
 
-  throwIfFailed(): void {
-    if (this.#failure !== undefined) throw this.#failure.error;
-  }
-
-  /** Runs events until `promise` settles. After each event, all promise continuations run to their end. */
-  async until<T>(promise: Promise<T>, what: string): Promise<T> {
-    let isSettled = false;
-    const settled = (): void => {
-      isSettled = true;
-    };
-    promise.then(settled, settled);
-    for (const endMs = this.nowMs + limits.waitMsMax; ; ) {
-      await new Promise((resolve) => process.nextTick(resolve));
-      this.throwIfFailed();
-      if (isSettled) return promise;
-      if (!this.simulation.step(endMs))
-        throw new Error(`${what} did not finish within an hour of virtual time.`);
-    }
-  }
-
-  sleep(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.simulation.after(delayMs, resolve));
+  /** Runs the world until `work`, which is started in `process`, has settled. */
+  async complete<T>(
+    process: VirtualProcess,
+    what: string,
+    work: () => T | Promise<T>,
+    timeoutMs: number = limits.waitMsMax,
+  ): Promise<T> {
+    const promise = new Promise<T>((resolve) => process.after(0, () => resolve((async () => work())())));
+    const result = await this.scheduler.until(promise, timeoutMs);
+    if (result === undefined)
+      throw new Error(`${what} did not finish within ${timeoutMs / 60_000} minutes of virtual time.`);
+    return result.value;
   }
 }
+
+export const durationOf = ({ durationMs }: Fault): string => `${(durationMs / 1_000).toFixed(2)} s`;

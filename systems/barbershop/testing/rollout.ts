@@ -70,8 +70,10 @@ export class Rollout {
   /** Each version's own code decides on the variables, as its `holdfast up` would. */
   #processesOf(root: string): Map<string, ServiceProcess> {
     const load = createRequire(path.resolve(root, 'package.json'));
-    const { resolveTopology, fillPlaceholders } = load('holdfast/topology');
-    const { environmentOf } = load('./src/cli/up/driver/launch.ts');
+    const { resolveTopology, fillPlaceholders, environmentOf } = {
+      ...load('./src/cli/up/driver/launch.ts'),
+      ...load('holdfast/topology'),
+    };
     const system = load('./systems/barbershop/system.ts').default;
     // Hashing a password on a busy machine can exceed the default timeout, which says nothing of upgrades.
     const defaults = { ...system.gateway.defaults, timeoutMs: 30_000 };

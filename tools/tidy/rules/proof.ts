@@ -1,12 +1,15 @@
 import { importRule } from '../import-rule.ts';
 import { isLoad, isTest, isUnder, proofFolders, srcFolderOf } from '../layout.ts';
 
+/** `holdfast simulate`, its library, and the scenarios that it runs. */
+const simulates = /\/(simulate|scenario)(\/|\.ts$)/;
+
 /** The simulator and the checkers prove what runs; they are no part of it. */
 export const proof = importRule('proof', ({ from, to }) => {
   const own = srcFolderOf(from);
   const other = srcFolderOf(to);
   const ships = own !== undefined || isUnder(from, 'systems') || !from.includes('/');
-  if (!ships || isTest(from) || own === 'verification/simulate') return undefined;
+  if (!ships || isTest(from) || simulates.test(from)) return undefined;
   const isProof = other !== undefined && other !== own && proofFolders.includes(other) && !isLoad(from);
   return isProof || isTest(to)
     ? `What ships does not use ${to}: that is for tests and simulations.`

@@ -3,7 +3,7 @@ import { importRule } from '../import-rule.ts';
 import { isTest, isUnder } from '../layout.ts';
 
 const folder = 'src/foundation/host/node';
-const composers = ['src/cli', 'tools', 'bench', 'simulations'];
+const composers = ['src/cli', 'tools', 'bench', 'simulations', 'src/verification/simulate'];
 
 /** The real clock, network and disk are chosen where a process is put together, and nowhere else. */
 export const realHost = importRule('real-host', ({ from, to }) => {

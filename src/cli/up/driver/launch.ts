@@ -1,111 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Breakage } from '../../../foundation/host/index.ts';
-import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
-
-/** How the console reaches this `up`, and how its users authenticate. */
-export interface ConsoleSettings {
-  readonly controlPort: number;
-  readonly controlKey: string;
-  readonly token: string;
-}
-
-/** What every process of one `up` is started with. */
-export interface LaunchSettings {
-  readonly host: string;
-  /** Base addresses of the registries; empty without one. */
-  readonly registries: readonly string[];
-  /** Base address of the collector, when there is one. */
-  readonly collector: string | undefined;
-  /**
-   * Returns the console's settings. It is called when the console starts, once the control server listens.
-   */
-  readonly console: () => ConsoleSettings | undefined;
-  readonly clusterKey: string;
-  readonly faults: boolean;
-  /** The deliberate bug to enable in the services. */
-  readonly broken: Breakage | undefined;
-  readonly dataFolder: string;
-  readonly gateway: GatewayConfig;
-  /** The folder of the config: relative paths in arguments and variables mean it. */
-  readonly workingFolder: string;
-  readonly environment: NodeJS.ProcessEnv;
-}
-
-/** The variables of a service process; see docs of `holdfast/service` for their meaning. */
-export function environmentOf(
-  spec: ProcessSpec,
-  settings: LaunchSettings,
-): Record<string, string | undefined> {
-  const data = join(settings.dataFolder, 'data', spec.instance);
-  const registries = spec.role === 'registry' ? [] : settings.registries;
-  return {
-    ...telemetryVariables(settings),
-    // Every request that delivers telemetry would produce more telemetry.
-    ...(spec.role === 'collector' ? { [endpointName]: undefined } : {}),
-    ...spec.env,
-    CLUSTER_KEY: settings.clusterKey,
-    PORT: String(spec.port),
-    HOST: settings.host,
-    // `up`, the other commands and the console reach every process on loopback.
-    ...(!['127.0.0.1', '0.0.0.0', '::'].includes(settings.host) && { HOLDFAST_ALSO_LOOPBACK: 'true' }),
-    HOLDFAST_INSTANCE: spec.instance,
-    ...programVariables(spec),
-    // Undefined removes a value inherited from `up`, so that `ps` shows the effective one.
-    HOLDFAST_WEIGHT: spec.weight?.toString(),
-    HOLDFAST_ZONE: spec.zone,
-    HOLDFAST_REGISTRY: registries.length === 0 ? 'none' : registries.join(','),
-    HOLDFAST_FAULTS: settings.faults ? 'on' : 'off',
-    HOLDFAST_BREAK: spec.role === 'service' ? settings.broken : undefined,
-    // The console shows the variables that the topology sets for a service.
-    HOLDFAST_VARIABLES: Object.keys(spec.env).join(',') || undefined,
-    HOLDFAST_DATA: data,
-    DATA_DIR: data,
-    HOLDFAST_SERVICE_DATA: join(settings.dataFolder, 'data', spec.service),
-    ...(spec.role === 'console' ? consoleVariables(settings) : {}),
-    ...(spec.role === 'gateway' ? { HOLDFAST_ROUTES: gatewayText(settings.gateway) } : {}),
-  };
-}
-
-/** What the runners in `src/servers/module` and `src/servers/command` read. */
-export function programVariables({ service, program }: ProcessSpec): Record<string, string | undefined> {
-  if (program === undefined) return {};
-  if (program.command === undefined) return { HOLDFAST_SERVICE: service, HOLDFAST_MODULE: program.module };
-  return { HOLDFAST_SERVICE: service, HOLDFAST_COMMAND: program.command, HOLDFAST_HEALTH: program.health };
-}
-
-/** Telemetry goes to the collector, unless another endpoint is configured. */
-export function telemetryVariables({
-  environment,
-  collector,
-}: Pick<LaunchSettings, 'environment' | 'collector'>): Record<string, string | undefined> {
-  return { ...environment, [endpointName]: environment[endpointName] || collector };
-}
+import {
+  environmentOf,
+  type LaunchSettings,
+  type ProcessSpec,
+} from '../../../operations/topology/index.ts';
 
 /** It is not compiled, so it lies in `src` in the package too. */
 const resolver = new URL('../../../../src/cli/resolve.mjs', import.meta.url).href;
-
-const endpointName = 'OTEL_EXPORTER_OTLP_ENDPOINT';
-
-function consoleVariables({ console, dataFolder }: LaunchSettings): Record<string, string> {
-  const settings = console();
-  if (settings === undefined) return {};
-  const { controlPort, controlKey, token } = settings;
-  return {
-    CONSOLE_TOKEN: token,
-    CONSOLE_CONTROL: `http://127.0.0.1:${controlPort}`,
-    CONSOLE_CONTROL_KEY: controlKey,
-    CONSOLE_REPORTS: join(dataFolder, 'drills'),
-  };
-}
-
-/** Uses the short form, a list of routes, if the config has nothing else. */
-export function gatewayText(gateway: GatewayConfig): string {
-  const { routes, ...settings } = gateway;
-  const isShort = Object.values(settings).every((setting) => setting === undefined);
-  return JSON.stringify(isShort ? routes : gateway);
-}
 
 /**
  * Spawns a process in its own session, so that Ctrl-C and SIGHUP reach only `up`, which stops the others in

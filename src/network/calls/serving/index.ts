@@ -5,6 +5,7 @@ export {
   contextFromHeaders,
   currentContext,
   currentTraceparent,
+  outsideContext,
   previousAttemptsHeader,
   readAttempt,
   runInContext,

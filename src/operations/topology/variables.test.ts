@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { ProcessSpec } from '../../../operations/topology/index.ts';
-import { environmentOf, type LaunchSettings } from './launch.ts';
+import type { ProcessSpec } from './topology.ts';
+import { environmentOf, type LaunchSettings } from './variables.ts';
 
 const ours = 'http://127.0.0.1:4318';
 const theirs = 'https://telemetry.example';

@@ -1,0 +1,161 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { randomInt } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
+import { nodeHost } from '../../foundation/host/node/index.ts';
+import { describeError, Prng } from '../../foundation/std/index.ts';
+import { engineUrl, readLayout } from '../../operations/engines/index.ts';
+import { loadScenario, routedServices } from '../../operations/scenario/index.ts';
+import {
+  type Clients,
+  type DrillContext,
+  dataVariables,
+  fillPlaceholders,
+  type ScenarioSource,
+  type Topology,
+} from '../../operations/topology/index.ts';
+import {
+  type AnyTables,
+  type Database,
+  databasePlace,
+  openDatabase,
+} from '../../storage/database/index.ts';
+import {
+  connectClient,
+  Outcomes,
+  recordFetch,
+  type Scenario,
+  type Simulated,
+  simulateLimits,
+} from '../../verification/simulate/index.ts';
+import { findRunning } from '../up/driver/control-client.ts';
+import { loopback } from '../up/options.ts';
+import { limits } from './limits.ts';
+
+const unsupported = (what: string) => (): never => {
+  throw new Error(`A drill runs real processes, so the scenario cannot use ${what}.`);
+};
+
+/** Runs the workload again and again during a drill. Afterwards the invariant must hold for each round. */
+export async function startScenario(
+  source: ScenarioSource,
+  topology: Topology,
+  context: DrillContext,
+): Promise<Clients> {
+  const scenario = await loadScenario(source);
+  if (scenario.workload === undefined || scenario.invariant === undefined)
+    throw new Error('The scenario has no workload and invariant.');
+  const { workload, invariant, externals, settleMs = simulateLimits.settleMs } = scenario as Scenario;
+  if (externals !== undefined) unsupported('externals: they would call the real APIs')();
+  const outcomes = new Outcomes(({ operation, startMs, error, isRefusal }) =>
+    context.record({
+      client: operation,
+      startMs,
+      error: isRefusal || error === undefined ? undefined : `${operation}: ${error}`,
+    }),
+  );
+  const databases = await openDatabases(topology, context);
+  const { close, ...calls } = connectClient(
+    context.registries,
+    { ...context, routed: routedServices(topology) },
+    outcomes,
+  );
+  const simulated: Simulated = {
+    ...calls,
+    address: context.addressOf,
+    database: (name) =>
+      (databases.get(name) ?? unsupported(`the database of ${name}, which was not found`)()) as never,
+    random: new Prng(randomInt(2 ** 31)),
+    sleep: (delayMs) => setTimeout(delayMs),
+    received: unsupported('received'),
+    skip: unsupported('skip'),
+  };
+  const results: unknown[] = [];
+  const thrown: string[] = [];
+  let isStopped = false;
+  const running = withRecordedFetch(outcomes, async () => {
+    while (!isStopped) {
+      await (async () => results.push(await workload(simulated)))().catch((error) =>
+        thrown.push(describeError(error)),
+      );
+      await setTimeout(limits.roundPauseMs);
+    }
+  });
+  return {
+    async stop() {
+      isStopped = true;
+      await running;
+      outcomes.isRecording = false;
+    },
+    async check() {
+      const nothing = scenario.allowOnlyErrors ? undefined : outcomes.onlyError;
+      const problems = [
+        ...new Set(thrown),
+        ...(nothing === undefined ? [] : [`Every call failed, most often ${nothing}`]),
+      ];
+      const checks = results.map((result) => async () => invariant({ ...simulated, result }));
+      return [
+        { name: 'workload', counterExample: problems },
+        { name: 'invariant', counterExample: await violationOf(checks, settleMs) },
+      ];
+    },
+    async cleanUp() {
+      await Promise.all([close(), ...[...databases.values()].map((database) => database.destroy())]);
+    },
+  };
+}
+
+/** Each check has until `settleMs` from now to pass, because recovery may still be going on. */
+async function violationOf(
+  checks: readonly (() => Promise<unknown>)[],
+  settleMs: number,
+): Promise<string[]> {
+  const endMs = performance.now() + Math.min(settleMs, limits.checksMaxMs / 2);
+  for (const check of checks) {
+    for (;;) {
+      const problem = await check().then(
+        (held) => (held === false ? 'The invariant returned false.' : undefined),
+        describeError,
+      );
+      if (problem === undefined) break;
+      if (performance.now() > endMs) return problem.split('\n');
+      await setTimeout(limits.pollMs);
+    }
+  }
+  return [];
+}
+
+/** The drill's own requests use `fetch` too, and must not count. */
+async function withRecordedFetch(outcomes: Outcomes, work: () => Promise<void>): Promise<void> {
+  const { fetch } = globalThis;
+  const inWork = new AsyncLocalStorage<true>();
+  globalThis.fetch = (...args) =>
+    inWork.getStore() ? recordFetch(outcomes, fetch, ...args) : fetch(...args);
+  await inWork.run(true, work).finally(() => {
+    globalThis.fetch = fetch;
+  });
+}
+
+/** Opens the databases where the services of the running `up` have them. */
+async function openDatabases(
+  topology: Topology,
+  { dataFolder }: DrillContext,
+): Promise<Map<string, Database<AnyTables>>> {
+  const up = await findRunning(dataFolder);
+  const hasEngines = up.kind === 'running' && up.list.processes.some(({ role }) => role === 'engine');
+  const urlOf = hasEngines ? engineUrl.bind(undefined, readLayout(dataFolder)) : undefined;
+  const specs = fillPlaceholders(topology.processes, { host: loopback, dataFolder }, urlOf);
+  const databases = new Map<string, Database<AnyTables>>();
+  for (const spec of new Map(
+    specs.filter(({ role }) => role === 'service').map((each) => [each.service, each]),
+  ).values()) {
+    const place = databasePlace(spec.service, {
+      ...process.env,
+      ...spec.env,
+      ...dataVariables(spec, dataFolder),
+    });
+    if ('url' in place || existsSync(place.file))
+      databases.set(spec.service, await openDatabase(place, { host: nodeHost({ faultsAllowed: false }) }));
+  }
+  return databases;
+}

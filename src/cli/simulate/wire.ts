@@ -1,0 +1,22 @@
+import type { SeedResult } from '../../verification/simulate/index.ts';
+
+/** What a worker simulates. It is the worker's first message. */
+export interface Task {
+  readonly configFile: string;
+  readonly systems: readonly string[] | undefined;
+  /** The scenario: a file, that of a system, or with neither the generated one. */
+  readonly file?: string | undefined;
+  readonly system?: string | undefined;
+  readonly postgres: string | undefined;
+  /** The deliberate bug to enable in the services. */
+  readonly bug: string | undefined;
+  readonly reportFolder: string;
+  /** The command that replays a seed, without `--seed`. */
+  readonly command: string;
+}
+
+/** A worker gets its next seed, or null, in response to each report that is no failure. */
+export type Report =
+  | { readonly type: 'ready' }
+  | { readonly type: 'passed'; readonly result: SeedResult }
+  | { readonly type: 'failed'; readonly text: string };

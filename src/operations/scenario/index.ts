@@ -1,0 +1,3 @@
+export { loadScenario, scenarioAt } from './load.ts';
+export { routedServices } from './plan.ts';
+export { type SimulateOptions, simulate, withSimulation } from './simulate.ts';

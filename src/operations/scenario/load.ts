@@ -1,0 +1,19 @@
+import { pathToFileURL } from 'node:url';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Scenario } from '../../verification/simulate/index.ts';
+import type { ScenarioSource } from '../topology/index.ts';
+
+/** A config's `scenario`, for a file. */
+export const scenarioAt =
+  (file: string): ScenarioSource =>
+  () =>
+    import(pathToFileURL(file).href);
+
+export async function loadScenario(source: ScenarioSource): Promise<Partial<Scenario>> {
+  const { default: scenario } = await source();
+  if (typeof scenario === 'object' && scenario !== null) return scenario;
+  throw new HoldfastError(
+    'invalid_argument',
+    'The file exports no scenario. Write: export default defineScenario({ ... })',
+  );
+}

@@ -1,0 +1,177 @@
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { ServiceDefinition } from '../../application/service/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import {
+  type Plan,
+  type Program,
+  postgresAddress,
+  simulateLimits,
+} from '../../verification/simulate/index.ts';
+import { Modules, readExports } from '../../verification/virtual-node/index.ts';
+import {
+  environmentOf,
+  fillPlaceholders,
+  loadTopology,
+  type ProcessSpec,
+  type Topology,
+} from '../topology/index.ts';
+
+export interface SystemOptions {
+  /**
+   * The services, each as its definition or as the path of a module whose default export it is. An instance
+   * of a module has variables of its own, and loses them in a crash.
+   */
+  readonly services?: readonly (ServiceDefinition | string | URL)[] | undefined;
+  /** The path of a `holdfast.config.ts`, in place of `services`. Its gateway runs too. */
+  readonly config?: string | URL | undefined;
+  /** The systems of the config to run; all by default. */
+  readonly systems?: readonly string[] | undefined;
+  /** Instances of each service; 2 by default, or as many as the config says. */
+  readonly instances?: number | undefined;
+  /** The URL of a PostgreSQL server on which databases may be created. Without it the services use SQLite. */
+  readonly postgres?: string | undefined;
+}
+
+interface PlanOptions extends SystemOptions {
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  readonly without?: readonly string[] | undefined;
+}
+
+type Spec = ProcessSpec & { readonly define?: () => Promise<ServiceDefinition> };
+
+const clusterKey = 'simulated-cluster-key';
+/** These would point a simulated service at real servers and files. */
+const notInherited = /^(DATABASE_|PG|OTEL_|HOLDFAST_|LOG_|TLS_|REDIS_|DATA_DIR$|GATEWAYS$|AUTH$)/;
+
+const refuse = (text: string): never => {
+  throw new HoldfastError('invalid_argument', text);
+};
+
+/** Works out the processes as `holdfast up` would, without the collector and the console. */
+export async function planOf(options: PlanOptions, dataFolder: string): Promise<Plan> {
+  const { config, without = [], postgres } = options;
+  const file =
+    config === undefined ? undefined : config instanceof URL ? fileURLToPath(config) : resolve(config);
+  const topology = file === undefined ? await ofServices(options) : await ofConfig(file, options);
+  const unknown = without.find((name) => !topology.processes.some(({ service }) => service === name));
+  if (unknown !== undefined) refuse(`without names ${unknown}, which is not a service.`);
+  const specs = topology.processes
+    .filter(
+      ({ role, service }) =>
+        ['registry', 'service', 'gateway'].includes(role) && !without.includes(service),
+    )
+    .map((spec, index) => ({ ...spec, port: spec.port || 20_000 + index }));
+  const command = specs.find(({ program }) => program?.command !== undefined);
+  if (command !== undefined) {
+    refuse(`${command.service} is a command, which cannot be simulated: list it in \`without\`.`);
+  }
+  const inherited = Object.entries(process.env).filter(([name]) => !notInherited.test(name));
+  const workingFolder = dirname(file ?? resolve('config'));
+  const settings = {
+    ...{
+      host: '127.0.0.1',
+      clusterKey,
+      dataFolder,
+      workingFolder,
+      gateway: topology.gateway,
+      faults: false,
+    },
+    ...{ collector: undefined, console: () => undefined, broken: undefined },
+    registries: specs
+      .filter(({ role }) => role === 'registry')
+      .map(({ port }) => `http://127.0.0.1:${port}`),
+    environment: {
+      ...Object.fromEntries(inherited),
+      LOG_LEVEL: 'warn',
+      LOG_FORMAT: 'text',
+      HOLDFAST_WORKERS: '1',
+    },
+  };
+  const urlOf = (service: string): string =>
+    `postgres://holdfast@${postgresAddress.host}:${postgresAddress.port}/${service}`;
+  const programs = fillPlaceholders(specs, settings).map((spec: Spec) => {
+    const { service, instance, port, args, program, define } = spec;
+    const env = {
+      ...environmentOf(spec, settings),
+      ...options.env,
+      ...(postgres !== undefined && { DATABASE_URL: urlOf(service) }),
+      ...(program?.module !== undefined && { HOLDFAST_MODULE: resolve(workingFolder, program.module) }),
+      ...(spec.role === 'registry' && { HOLDFAST_DATA: undefined, DATA_DIR: undefined }),
+      HOLDFAST_SERVICE: service,
+    };
+    const main: Program['main'] = async (directory) =>
+      define ? directory.start(await define()) : new Modules().load(spec.main.href);
+    return { service, instance, port, args, env, main };
+  });
+  const apis = topology.systems
+    .flatMap((system) => system.apis ?? [])
+    .filter(({ name }) => !without.includes(name));
+  return {
+    programs,
+    clusterKey,
+    dataFolder,
+    apis,
+    routed: routedServices({ ...topology, processes: specs }),
+  };
+}
+
+/** The services whose public operations the gateway has routes for. */
+export function routedServices({ systems, processes }: Topology): string[] {
+  const hasGateway = processes.some(({ role }) => role === 'gateway');
+  return hasGateway ? systems.flatMap(({ apis = [] }) => apis.map(({ name }) => name)) : [];
+}
+
+async function ofConfig(file: string, { systems, instances }: PlanOptions): Promise<Topology> {
+  const loaded = await loadTopology(file, { systems });
+  if (!loaded.ok) return refuse(loaded.lines.join('\n'));
+  const { topology } = loaded;
+  if (topology.processes[0]?.role !== 'registry')
+    refuse('A simulation needs the registry, which the config turns off.');
+  if (instances === undefined) return topology;
+  const processes = [...Map.groupBy(topology.processes, ({ service }) => service).values()].flatMap(
+    (specs) => (specs[0]?.role === 'service' ? copiesOf(specs[0], instances) : specs),
+  );
+  return { ...topology, processes };
+}
+
+async function ofServices({
+  services = [],
+  instances = simulateLimits.instances,
+}: PlanOptions): Promise<Topology> {
+  const specs: Spec[] = [];
+  for (const given of Array.isArray(services) ? services : []) {
+    const url = typeof given === 'string' ? pathToFileURL(resolve(given)) : given;
+    const isPath = url instanceof URL;
+    if (isPath && !existsSync(url)) refuse(`There is no file ${given}.`);
+    const { name } = (isPath ? (await readExports(url.href)).default : given) ?? {};
+    if (isPath && typeof name !== 'string')
+      refuse(`${given} exports no service. Write: export default implement(...)`);
+    const define = async (): Promise<ServiceDefinition> =>
+      isPath ? ((await new Modules().load(url.href)).default as ServiceDefinition) : given;
+    specs.push({
+      role: 'service',
+      service: name,
+      instance: name,
+      main: url,
+      port: 0,
+      env: {},
+      args: [],
+      define,
+    });
+  }
+  const names = new Set(specs.map(({ service }) => service).filter(Boolean));
+  if (names.size === 0 || names.size < specs.length)
+    refuse('services must be a list of services with different names.');
+  const processes = specs.flatMap((spec) => copiesOf(spec, instances));
+  return { production: false, faults: false, systems: [], processes, gateway: { routes: [] } };
+}
+
+function copiesOf(spec: Spec, count: number): Spec[] {
+  return Array.from({ length: count }, (_, index) => ({
+    ...spec,
+    port: 0,
+    instance: `${spec.service}-${index + 1}`,
+  }));
+}

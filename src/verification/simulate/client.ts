@@ -1,0 +1,42 @@
+import { createClient } from '../../application/api/index.ts';
+import { nodeHost } from '../../foundation/host/node/index.ts';
+import { keyHeader } from '../../foundation/std/index.ts';
+import { type Calls, createCalls, type Discovery } from '../../network/calls/index.ts';
+import { createRegistryClient } from '../../network/registry/client/index.ts';
+import { limits } from './limits.ts';
+import type { Outcomes } from './outcomes.ts';
+import type { Simulated } from './scenario.ts';
+
+export interface ClientSettings {
+  readonly clusterKey: string | undefined;
+  /** The services whose public operations the gateway has routes for. */
+  readonly routed: readonly string[];
+}
+
+/** The calls of a scenario, in a simulation and in a drill. `from` may be the addresses of registries. */
+export function connectClient(
+  from: Discovery | readonly string[],
+  { clusterKey, routed }: ClientSettings,
+  outcomes: Outcomes,
+): Pick<Simulated, 'client' | 'request'> & { close(): Promise<unknown> } {
+  const host = nodeHost({ faultsAllowed: false });
+  const registry =
+    'watch' in from
+      ? { discovery: from, close() {} }
+      : createRegistryClient({ host, registries: from, key: clusterKey });
+  const calls = createCalls({ host, discovery: registry.discovery });
+  const send: Calls['request'] = (service, options) =>
+    calls.request(service, { timeoutMs: limits.clientTimeoutMs, ...options });
+  // An internal operation, and a call that names its user, have the key.
+  const sendTyped: Calls['request'] = (service, options) =>
+    send(
+      routed.includes(service) && options.headers?.[keyHeader] === undefined ? 'gateway' : service,
+      options,
+    );
+  return {
+    request: (service, options) =>
+      outcomes.ofRequest(options.method ?? 'GET', service + options.path, send(service, options)),
+    client: (api) => outcomes.ofClient(api, createClient(api, sendTyped, clusterKey)),
+    close: () => Promise.all([calls.close(), registry.close()]),
+  };
+}

@@ -1,0 +1,68 @@
+import { nodeHost } from '../../foundation/host/node/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { type Engine, engines, openDatabaseOn } from '../../storage/database/engines/index.ts';
+import type { AnyTables, Database } from '../../storage/database/index.ts';
+import { runIn, type VirtualProcess } from '../virtual-node/index.ts';
+import { withFaults } from './engine.ts';
+import type { World } from './world.ts';
+
+type Open = typeof engines.open;
+type Opened = Parameters<Open>;
+
+/** The databases of one run. The instances of a service share one SQLite engine, as they would a file. */
+export class Databases {
+  readonly #world: World;
+  /** Owns the timers of the SQLite engines. */
+  readonly #sqlite: VirtualProcess;
+  readonly #files = new Map<string, Promise<Engine>>();
+  readonly #firstOpened = new Map<string, Opened>();
+  readonly #direct = new Map<string, Database<AnyTables>>();
+
+  constructor(world: World) {
+    this.#world = world;
+    this.#sqlite = world.universe.spawn({ name: sqliteProcess, env: {} });
+  }
+
+  /** Takes the place of `engines.open` in a simulated process. */
+  async open(process: VirtualProcess, open: Open, ...[place, options]: Opened): Promise<Engine> {
+    const service = process.env.HOLDFAST_SERVICE;
+    if (service !== undefined && !this.#firstOpened.has(service))
+      this.#firstOpened.set(service, [place, options]);
+    const file = 'file' in place && place.file !== ':memory:' ? place.file : undefined;
+    if (file !== undefined && !this.#files.has(file)) {
+      const shared = (): Promise<Engine> =>
+        open(place, { ...options, host: nodeHost({ faultsAllowed: false }) });
+      this.#files.set(file, runIn(this.#sqlite, shared));
+    }
+    const engine = await (this.#files.get(file ?? '') ?? open(place, options));
+    return withFaults(engine, this.#world, process, file !== undefined);
+  }
+
+  /** Prepares the workload's own access to each service's database. Call it in the workload's process. */
+  async openDirectly(): Promise<void> {
+    const host = nodeHost({ faultsAllowed: false });
+    for (const [service, [place, { plugins, statementTimeoutMs }]] of this.#firstOpened) {
+      const options = { host, plugins, statementTimeoutMs };
+      const engine =
+        'file' in place ? await this.#files.get(place.file) : await engines.open(place, options);
+      if (engine !== undefined) this.#direct.set(service, await openDatabaseOn(engine, options));
+    }
+  }
+
+  get services(): readonly string[] {
+    return [...this.#direct.keys()];
+  }
+
+  get(service: string): Database<AnyTables> {
+    const database = this.#direct.get(service);
+    if (database !== undefined) return database;
+    throw new HoldfastError('invalid_argument', `No simulated service named ${service} has a database.`);
+  }
+
+  async close(): Promise<void> {
+    for (const opening of this.#files.values())
+      await opening.then((engine) => engine.close()).catch(() => {});
+  }
+}
+
+export const sqliteProcess = 'sqlite';

@@ -1,0 +1,76 @@
+import { type ServiceDefinition, startService } from '../../application/service/index.ts';
+import { nodeHost } from '../../foundation/host/node/index.ts';
+import { describeError, must } from '../../foundation/std/index.ts';
+import { type Discovery, type Instance, instanceAt } from '../../network/calls/index.ts';
+import { currentProcess } from '../virtual-node/index.ts';
+import { limits } from './limits.ts';
+import type { World } from './world.ts';
+
+/** Lists the instances of a run without a config, which is much cheaper than running the registry. */
+export class Directory implements Discovery {
+  readonly #world: World;
+  readonly #instances: ReadonlyMap<string, Map<string, Instance>>;
+  readonly #watchers = new Set<{ readonly service: string; notify(): void }>();
+
+  constructor(world: World, services: readonly string[]) {
+    this.#world = world;
+    this.#instances = new Map(services.map((name) => [name, new Map()]));
+  }
+
+  readonly watch: Discovery['watch'] = (service, listener) => {
+    const process = must(currentProcess(), 'a simulated process');
+    const listed = this.#instances.get(service);
+    const tell = (): void => {
+      // Calls wait for a service that has not started yet.
+      const isStarting = listed?.size === 0 && this.#world.faults.length === 0;
+      listener(
+        isStarting ? { status: 'asking' } : { status: 'known', instances: [...(listed?.values() ?? [])] },
+      );
+    };
+    const watcher = {
+      service,
+      notify: () => process.after(1, () => this.#watchers.has(watcher) && tell()),
+    };
+    this.#watchers.add(watcher);
+    tell();
+    return () => this.#watchers.delete(watcher);
+  };
+
+  /** Starts the service in the current process. It stays listed after a crash until its lease would end. */
+  async start(definition: ServiceDefinition): Promise<void> {
+    const own = must(currentProcess(), 'a simulated process');
+    let incarnation = '';
+    const onState = (news: { readonly incarnation: string }): void => {
+      incarnation = news.incarnation;
+    };
+    const options = {
+      host: nodeHost({ faultsAllowed: false }),
+      env: process.env,
+      discovery: this,
+      onState,
+    };
+    const {
+      name,
+      address,
+      instance: id,
+      metadata,
+    } = await startService(definition, options).catch((error: unknown) => {
+      own.options.onOutput?.(describeError(error));
+      return process.exit(1);
+    });
+    const instance = { ...instanceAt(name, address), id, metadata, incarnation };
+    const listed = must(this.#instances.get(name), 'a planned service');
+    const change = (make: () => unknown): void => {
+      make();
+      for (const watcher of this.#watchers) if (watcher.service === name) watcher.notify();
+    };
+    change(() => listed.set(id, instance));
+    own.onCrash.add(() =>
+      this.#world.scheduler.after(
+        limits.leaseMs,
+        () => listed.get(id) === instance && change(() => listed.delete(id)),
+      ),
+    );
+    process.send?.({ state: 'ready' });
+  }
+}

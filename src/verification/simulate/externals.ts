@@ -1,0 +1,87 @@
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { addressOf, type VirtualProcess } from '../virtual-node/index.ts';
+import { durationOf, type Fault, type World } from './world.ts';
+
+/** Stands in for an outside API. */
+export type External = (request: Request) => Response | Promise<Response>;
+
+/** A request that a stand-in has handled, whether or not its response arrived. */
+export interface ReceivedRequest {
+  readonly method: string;
+  /** With its query. */
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+const troubles = ['slow', 'down', '429', '500', 'lost'] as const;
+type Trouble = (typeof troubles)[number];
+
+const troubleOf = ({ durationMs }: Fault): Trouble =>
+  troubles[Math.floor(durationMs * 1_000) % troubles.length] as Trouble;
+
+function describe(fault: Fault, what: string): string {
+  return {
+    slow: `takes ${durationOf(fault)} for ${what}`,
+    down: `is down for ${durationOf(fault)}`,
+    429: `refuses ${what} with 429`,
+    500: `fails ${what} with 500`,
+    lost: `carries out ${what}, but the response is lost`,
+  }[troubleOf(fault)];
+}
+
+/** Serves one origin as a simulated process. */
+export class ExternalServer {
+  readonly received: ReceivedRequest[] = [];
+  readonly #world: World;
+  readonly #origin: URL;
+  readonly #handle: External;
+  readonly #process: VirtualProcess;
+  #downUntilMs = 0;
+
+  constructor(world: World, origin: string, handle: External) {
+    this.#world = world;
+    this.#origin = new URL(origin);
+    this.#handle = handle;
+    this.#process = world.universe.spawn({ name: this.#origin.host, env: { ...process.env } });
+    this.#process.run(() =>
+      createServer((request, response) => void this.#serve(request, response)).listen(
+        addressOf(this.#origin),
+      ),
+    );
+  }
+
+  async #serve(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
+    const { method = 'GET', url: path = '/' } = incoming;
+    const body = await buffer(incoming).catch(() => undefined);
+    if (body === undefined) return;
+    const what = `${method} ${path.split('?', 1)}`;
+    const world = this.#world;
+    const fault = world.strikes('external', this.#process.name, what, (each) => describe(each, what));
+    const trouble = fault && troubleOf(fault);
+    const durationMs = fault?.durationMs ?? 0;
+    if (trouble === 'down') this.#downUntilMs = world.nowMs + durationMs;
+    if (world.nowMs < this.#downUntilMs) return void incoming.socket.resetAndDestroy();
+    if (trouble === '429')
+      return void outgoing.writeHead(429, { 'retry-after': String(Math.ceil(durationMs / 1_000)) }).end();
+    if (trouble === '500') return void outgoing.writeHead(500).end();
+    if (trouble === 'slow') await this.#process.sleep(durationMs);
+    const headers = incoming.headers as Record<string, string>;
+    this.received.push({ method, path, headers, body: body.toString() });
+    world.busy();
+    const request = new Request(new URL(path, this.#origin), {
+      method,
+      headers,
+      body: body.length > 0 ? body : null,
+    });
+    const response = await this.#handle(request);
+    if (!(response instanceof Response))
+      throw new TypeError(`The stand-in for ${this.#origin.origin} must return a Response.`);
+    if (trouble === 'lost') return void incoming.socket.resetAndDestroy();
+    outgoing.writeHead(response.status, [...response.headers].flat());
+    // The caller may be gone.
+    await pipeline(response.body ?? [], outgoing).catch(() => {});
+  }
+}

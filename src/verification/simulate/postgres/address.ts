@@ -1,0 +1,2 @@
+/** Where simulated processes find PostgreSQL. Each database name stands for a database of the simulation. */
+export const postgresAddress = { host: 'postgres.simulated', port: 5432 } as const;

@@ -1,0 +1,81 @@
+import type { Socket } from 'node:net';
+import type pg from 'pg';
+import { LeftSimulation } from '../../virtual-node/index.ts';
+import { errorField, type Message, MessageReader, query, typeOf } from './wire.ts';
+
+/** A statement never waits for a lock inside the server, where the order would not be the seed's. */
+const settings = `SET lock_timeout = 1; SET statement_timeout = 0;
+  SET idle_in_transaction_session_timeout = 0; SET synchronous_commit = off`;
+
+/**
+ * A real connection. `pg` opens it, and then it carries the messages of one simulated connection at a time.
+ */
+export class Backend {
+  readonly database: string;
+  readonly pid: number;
+  /** Idle, in a transaction, or in a failed one. */
+  status: 'I' | 'T' | 'E' = 'I';
+  readonly #socket: Socket;
+  readonly #reader = new MessageReader();
+  readonly #waiting: PromiseWithResolvers<Message[]>[] = [];
+  #received: Message[] = [];
+  #failure: Error | undefined;
+
+  constructor(client: pg.Client, database: string) {
+    this.database = database;
+    this.pid = Reflect.get(client, 'processID');
+    this.#socket = client.connection.stream as Socket;
+    client.on('error', () => {});
+    this.#socket.removeAllListeners('data').on('data', (bytes: Buffer) => this.#read(bytes));
+    this.#socket.on('close', () => {
+      this.#failure = new LeftSimulation(
+        'lost its connection to PostgreSQL',
+        'check the server and run it again',
+      );
+      for (const each of this.#waiting.splice(0)) each.reject(this.#failure);
+    });
+  }
+
+  /** Sends messages that end in one Sync or Query, and resolves to the response up to ReadyForQuery. */
+  send(messages: readonly Message[]): Promise<Message[]> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    const waiting = Promise.withResolvers<Message[]>();
+    if (this.#socket.writableCorked === 0) {
+      this.#socket.cork();
+      process.nextTick(() => this.#socket.uncork());
+    }
+    this.#waiting.push(waiting);
+    for (const each of messages) this.#socket.write(each);
+    return waiting.promise;
+  }
+
+  /** Runs statements of the simulation itself, which must succeed. */
+  async command(sql: string): Promise<void> {
+    const problem = errorField(await this.send([query(sql)]), 'M');
+    if (problem !== undefined)
+      throw new LeftSimulation(`made "${sql.slice(0, 40)}" fail (${problem})`, 'use SQLite');
+  }
+
+  /** Ends the transaction and the session's locks, and forgets its settings. */
+  async reset(): Promise<void> {
+    await Promise.all([
+      this.status === 'I' ? undefined : this.command('ROLLBACK'),
+      this.command('DISCARD ALL'),
+      this.command(settings),
+    ]);
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  #read(bytes: Buffer): void {
+    for (const message of this.#reader.read(bytes)) {
+      this.#received.push(message);
+      if (typeOf(message) !== 'Z') continue;
+      this.status = message.toString('latin1', 5) as Backend['status'];
+      this.#waiting.shift()?.resolve(this.#received);
+      this.#received = [];
+    }
+  }
+}

@@ -1,0 +1,148 @@
+import { randomBytes } from 'node:crypto';
+import pg from 'pg';
+import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { Backend } from './backend.ts';
+
+const tables = `SELECT c.oid, c.oid::regclass::text AS name, pg_relation_size(c.oid) > 0 AS is_used,
+  (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute
+    WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '') AS columns
+  FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+  WHERE relkind = 'r' AND nspname !~ '^(pg_|information_schema$|holdfast_snapshot$)'`;
+
+interface Table {
+  readonly oid: number;
+  readonly name: string;
+  readonly columns: string;
+  readonly is_used: boolean;
+}
+
+interface Place {
+  readonly name: string;
+  readonly admin: pg.Client;
+  readonly idle: Backend[];
+  /** The statements that bring back the rows and sequences of the snapshot. */
+  refill: string;
+  isUsed: boolean;
+}
+
+/** The real databases of one simulation. They are created at their first use, and removed at its end. */
+export class RealDatabases {
+  /** What the server tells a new connection about itself. */
+  readonly parameters = new Map<string, string>();
+  readonly #url: string;
+  readonly #prefix = `holdfast_sim_${randomBytes(6).toString('hex')}_`;
+  readonly #places = new Map<string, Place>();
+  readonly #backends: Backend[] = [];
+  #admin!: pg.Client;
+
+  constructor(url: string) {
+    this.#url = url;
+  }
+
+  async open(): Promise<void> {
+    this.#admin = await this.#connect(undefined);
+  }
+
+  async acquire(database: string): Promise<Backend> {
+    const place = this.#places.get(database) ?? (await this.#create(database));
+    place.isUsed = true;
+    const idle = place.idle.pop();
+    if (idle !== undefined) return idle;
+    const backend = new Backend(await this.#connect(place.name), database);
+    this.#backends.push(backend);
+    await backend.reset();
+    return backend;
+  }
+
+  async release(backend: Backend): Promise<void> {
+    await backend.reset();
+    this.#places.get(backend.database)?.idle.push(backend);
+  }
+
+  /** Resolves to the backends that `pid` waits for; none if it does not wait. */
+  async blockersOf(pid: number): Promise<number[]> {
+    return (await this.#admin.query('SELECT pg_blocking_pids($1) AS pids', [pid])).rows[0].pids;
+  }
+
+  async cancel(pid: number): Promise<void> {
+    await this.#admin.query('SELECT pg_cancel_backend($1)', [pid]);
+  }
+
+  /**
+   * Remembers the rows and sequences as they are now. Creating the tables for each seed would take longer.
+   */
+  async snapshot(): Promise<void> {
+    for (const place of this.#places.values()) {
+      const { admin } = place;
+      const all = (await admin.query<Table>(tables)).rows;
+      // Statistics would change the plans, and so the order of rows, at unforeseeable moments.
+      const statements = all.map(({ name }) => `ALTER TABLE ${name} SET (autovacuum_enabled = false)`);
+      const inserts: string[] = [];
+      for (const { oid, name, columns } of all.filter((table) => table.is_used)) {
+        statements.push(`CREATE TABLE holdfast_snapshot.t${oid} AS SELECT ${columns} FROM ONLY ${name}`);
+        inserts.push(
+          `t${oid} AS (INSERT INTO ${name} (${columns}) OVERRIDING SYSTEM VALUE
+            TABLE holdfast_snapshot.t${oid})`,
+        );
+      }
+      await admin.query(`CREATE SCHEMA holdfast_snapshot; ${statements.join('; ')};
+        CREATE TABLE holdfast_snapshot.sequences AS SELECT format('%I.%I', schemaname, sequencename) AS name,
+          coalesce(last_value, start_value) AS value, last_value IS NOT NULL AS is_called FROM pg_sequences`);
+      // In one statement, foreign keys are checked at its end.
+      const rows = inserts.length === 0 ? '' : `WITH ${inserts.join(', ')}`;
+      place.refill = `${rows} SELECT setval(name, value, is_called) FROM holdfast_snapshot.sequences`;
+    }
+  }
+
+  /** Brings back the snapshot, with the rows in the same physical order each time. */
+  async restore(): Promise<void> {
+    const restore = async (place: Place): Promise<void> => {
+      const used = (await place.admin.query<Table>(tables)).rows.filter((table) => table.is_used);
+      const truncate =
+        used.length === 0 ? '' : `TRUNCATE ${used.map(({ name }) => name).join(', ')} CASCADE;`;
+      await place.admin.query(`${truncate} ${place.refill}`);
+      place.isUsed = false;
+    };
+    await Promise.all([...this.#places.values()].filter(({ isUsed }) => isUsed).map(restore));
+  }
+
+  async close(): Promise<void> {
+    for (const backend of this.#backends) backend.close();
+    for (const { name, admin } of this.#places.values()) {
+      await admin.end();
+      await this.#admin.query(`DROP DATABASE IF EXISTS ${name} WITH (FORCE)`);
+    }
+    await this.#admin.end();
+  }
+
+  async #create(database: string): Promise<Place> {
+    const name = `${this.#prefix}${this.#places.size}`;
+    await this.#admin.query(`CREATE DATABASE ${name} TEMPLATE template0`).catch(refuse);
+    const admin = await this.#connect(name);
+    const place = { name, admin, idle: [], refill: '', isUsed: false };
+    this.#places.set(database, place);
+    await admin.query('SET synchronous_commit = off');
+    // It keeps triggers from firing during a restore, and needs a superuser.
+    await admin.query('SET session_replication_role = replica').catch(() => {});
+    return place;
+  }
+
+  async #connect(database: string | undefined): Promise<pg.Client> {
+    const url = URL.parse(this.#url);
+    if (!url?.protocol.startsWith('postgres'))
+      refuse(new Error('It must be like postgres://user:password@host:5432/name.'));
+    if (database !== undefined) url.pathname = database;
+    const client = new pg.Client({ connectionString: url.href, connectionTimeoutMillis: 10_000 });
+    client.on('error', () => {});
+    client.connection.on('parameterStatus', ({ parameterName, parameterValue }) =>
+      this.parameters.set(parameterName, parameterValue),
+    );
+    await client.connect().catch(refuse);
+    return client;
+  }
+}
+
+function refuse(cause: unknown): never {
+  const text = `The PostgreSQL server of the simulation cannot be used: ${describeError(cause)}`;
+  throw new HoldfastError('failed_precondition', text, { cause });
+}

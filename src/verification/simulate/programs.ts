@@ -1,0 +1,92 @@
+import type { Api } from '../../application/api/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Environment, VirtualProcess } from '../virtual-node/index.ts';
+import type { Directory } from './directory.ts';
+import { infrastructure } from './traffic.ts';
+import type { World } from './world.ts';
+
+/** One process of the simulated system. It reports its state to its parent, as under `holdfast up`. */
+export interface Program {
+  readonly service: string;
+  readonly instance: string;
+  readonly port: number;
+  readonly env: Environment;
+  readonly args?: readonly string[] | undefined;
+  /** Runs in the simulated process, at each of its starts. */
+  main(directory: Directory): Promise<unknown>;
+}
+
+/** What is simulated. */
+export interface Plan {
+  readonly programs: readonly Program[];
+  readonly clusterKey: string;
+  readonly apis: readonly Api[];
+  /** The services whose public operations the gateway has routes for. */
+  readonly routed: readonly string[];
+  /** The services' files are in here. It is emptied after each run. */
+  readonly dataFolder: string;
+}
+
+/** Starts the programs, and restarts each after a crash. Resolves when all are ready and registered. */
+export async function startPrograms(
+  world: World,
+  programs: readonly Program[],
+  directory: Directory,
+): Promise<void> {
+  for (const { port } of programs) world.universe.network.reserve({ host: 'localhost', port });
+  for (const isRegistry of [true, false]) {
+    const group = programs.filter(({ service }) => isRegistry === (service === infrastructure.registry));
+    await Promise.all(
+      group.map((program) => new Promise<void>((ready) => start(world, program, directory, ready))),
+    );
+  }
+}
+
+function start(
+  world: World,
+  program: Program,
+  directory: Directory,
+  onFirstReady: (() => void) | undefined,
+): void {
+  const { instance: name, env, args } = program;
+  let isReady = false;
+  let lastLine = '';
+  const onOutput = (text: string): void => {
+    for (const line of process.isAlive ? text.trimEnd().split(/\n(?=\S)/) : []) {
+      lastLine = line.replace(/^\d{4}-\S+ \S+ /, '').trim();
+      world.tell({ type: 'note', from: name, text: lastLine.split('\n', 1).join(), detail: lastLine });
+    }
+  };
+  const onMessage = (message: unknown): void => {
+    const { state, listed } = message as { readonly state?: string; readonly listed?: boolean };
+    isReady ||= state === 'ready';
+    if (state === 'ready' && listed !== false) onFirstReady?.();
+  };
+  const onExit = (code: number): void => {
+    // A fault can keep an instance from starting again. It is then restarted, like one that has crashed.
+    if (!isReady && onFirstReady === undefined) return;
+    const what = isReady ? `exited with code ${code}` : 'cannot start';
+    // The last lines of its log may still be buffered.
+    world.scheduler.after(0, () =>
+      world.scheduler.fail(new HoldfastError('failed_precondition', `${name} ${what}: ${lastLine}`)),
+    );
+  };
+  const process: VirtualProcess = world.universe.spawn({
+    name,
+    env: { ...env },
+    args,
+    onOutput,
+    onMessage,
+    onExit,
+  });
+  if (program.service !== infrastructure.registry) world.fallible.add(process);
+  process.onCrash.add(() => {
+    const delayMs = world.faults.findLast(({ kind }) => kind === 'crash')?.durationMs ?? 0;
+    world.busy(delayMs);
+    world.scheduler.after(delayMs + 50, () => {
+      world.tell({ type: 'note', from: name, text: 'restarts' });
+      start(world, program, directory, undefined);
+    });
+  });
+  process.after(0, () => void program.main(directory));
+}

@@ -1,0 +1,68 @@
+import type { Api, Client } from '../../application/api/index.ts';
+import type { Prng } from '../../foundation/std/index.ts';
+import type { Calls } from '../../network/calls/index.ts';
+import type { AnyTables, Database } from '../../storage/database/index.ts';
+import type { External, ReceivedRequest } from './externals.ts';
+import type { FaultKind } from './world.ts';
+
+/** What a workload and an invariant use the system through. */
+export interface Simulated {
+  /** A typed client. Its calls can fail while faults are injected, and may name a `user`. */
+  client<A extends Api>(api: A): Client<A>;
+  readonly request: Calls['request'];
+  /** The base URL of a service or of the `gateway`, for `fetch` and `WebSocket`. */
+  address(service: string): string;
+  /** A service's database, without faults. */
+  database<Tables = AnyTables>(service: string): Database<Tables>;
+  /** The requests that the stand-in for an origin has handled. */
+  received(origin: string): readonly ReceivedRequest[];
+  /** Seeded random numbers. */
+  readonly random: Prng;
+  /** Lets time pass. */
+  sleep(delayMs: number): Promise<void>;
+  /** Moves all wall clocks forward at once, for timers of days. A drill cannot do that. */
+  skip(byMs: number): void;
+}
+
+/** A workload, and what must be true after it. */
+export interface Scenario<Result = unknown> extends ScenarioSettings {
+  /** Uses the services while faults are injected. It fails the run by throwing. */
+  workload(simulated: Simulated): Result | Promise<Result>;
+  /**
+   * Must hold once the faults have ended and the services are idle. It fails by throwing or returning false.
+   */
+  invariant(simulated: Simulated & { readonly result: Result }): unknown;
+}
+
+export interface ScenarioSettings {
+  /** Stand-ins for outside APIs, by origin. They suffer faults too. */
+  readonly externals?: Readonly<Record<string, External>> | undefined;
+  /** The kinds of faults to choose from; all by default. */
+  readonly faults?: readonly FaultKind[] | undefined;
+  /** How long the invariant may take to become true; 120 s by default. */
+  readonly settleMs?: number | undefined;
+  /** Lets a run pass in which every call of the workload ends in an unexpected error. */
+  readonly allowOnlyErrors?: boolean | undefined;
+  /** Environment variables for all simulated services. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  /** Services of the config that are not simulated. */
+  readonly without?: readonly string[] | undefined;
+}
+
+/**
+ * Describes a scenario for `holdfast simulate` and `holdfast drill`. The argument is returned unchanged.
+ *
+ * @example
+ * export default defineScenario({
+ *   workload: ({ client }) => Promise.allSettled([client(Orders).place(order)]),
+ *   async invariant({ database }) {
+ *     assert.ok((await database('payments').selectFrom('charges').selectAll().execute()).length <= 1);
+ *   },
+ * });
+ */
+export function defineScenario<Result>(scenario: Scenario<Result>): Scenario<Result>;
+/** Without a workload and an invariant, calls are generated from the contracts. */
+export function defineScenario(settings: ScenarioSettings): ScenarioSettings;
+export function defineScenario(scenario: ScenarioSettings): ScenarioSettings {
+  return scenario;
+}

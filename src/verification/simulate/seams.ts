@@ -1,0 +1,52 @@
+import fs from 'node:fs';
+import { nodeHost } from '../../foundation/host/node/index.ts';
+import { createCalls, type RequestOptions } from '../../network/calls/index.ts';
+import { engines } from '../../storage/database/engines/index.ts';
+import type { Patches } from '../virtual-node/index.ts';
+import { sqliteProcess } from './databases.ts';
+import { recordFetch } from './outcomes.ts';
+import { runOf } from './run.ts';
+import { durationOf } from './world.ts';
+
+/** The few places where a run needs more than virtual Node can see. */
+export function patchPlatform(patches: Patches): void {
+  patches.replace(engines, 'open', (process, open) => (place, options) => {
+    return runOf(process)?.databases.open(process, open, place, options) ?? open(place, options);
+  });
+  // A crash ends a process, not its machine, so SQLite's log need not be flushed.
+  patches.replace(fs.promises, 'open', (process, open) => {
+    return process.name === sqliteProcess ? async () => ({ async datasync() {}, async close() {} }) : open;
+  });
+  const calls = createCalls({
+    host: nodeHost({ faultsAllowed: false }),
+    discovery: { watch: () => () => {} },
+  });
+  // Only the caller knows whether a request may be repeated.
+  patches.replace(
+    Object.getPrototypeOf(calls),
+    'request',
+    (process, request) =>
+      function (service: string, options: RequestOptions) {
+        const { method = 'GET', path, idempotent = !/^(POST|PATCH)$/.test(method) } = options;
+        const what = `${method} ${path.split('?', 1)}`;
+        const isCandidate = idempotent && !/^\/_holdfast\/(events|coordinator)/.test(path);
+        const fault =
+          isCandidate &&
+          runOf(process)?.world.strikes(
+            'duplicate',
+            process.name,
+            what,
+            (each) => `will send ${what} again after ${durationOf(each)}`,
+          );
+        if (fault)
+          process.after(fault.durationMs, () =>
+            request.call(this, service, { ...options, signal: undefined }).catch(() => {}),
+          );
+        return request.call(this, service, options);
+      },
+  );
+  patches.replace(globalThis, 'fetch', (process, fetch) => (input, init) => {
+    const run = runOf(process);
+    return run?.client === process ? recordFetch(run.outcomes, fetch, input, init) : fetch(input, init);
+  });
+}

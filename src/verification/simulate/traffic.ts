@@ -1,0 +1,84 @@
+import type { Carry, Endpoint, Fate } from '../virtual-node/index.ts';
+import { limits } from './limits.ts';
+import { Conversation, type Message } from './messages.ts';
+import { durationOf, type StoryEvent, type World } from './world.ts';
+
+/** Their traffic is neither shown nor disturbed. */
+export const infrastructure = { registry: 'registry', postgres: 'postgres' } as const;
+
+/** Decides what happens to each message between two processes, and puts it into the story. */
+export class Traffic {
+  readonly #world: World;
+  readonly #conversations = new WeakMap<Endpoint, Conversation>();
+  readonly #lastTold = new WeakMap<Endpoint, StoryEvent>();
+  /** When the partition of each pair of processes ends. */
+  readonly #partitions = new Map<string, number>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  readonly carry: Carry = (from, bytes) => {
+    const world = this.#world;
+    const [sender, receiver] = [from.process, from.peer.process];
+    const latencyMs = world.latencyMs(sender);
+    const isQuiet =
+      Object.hasOwn(infrastructure, sender.name) || Object.hasOwn(infrastructure, receiver.name);
+    const message = bytes === undefined || isQuiet ? undefined : this.#read(from, bytes);
+    const pair =
+      sender.name < receiver.name ? `${sender.name} ${receiver.name}` : `${receiver.name} ${sender.name}`;
+    const fate = message && this.#disturb(from, message, pair);
+    if (fate !== undefined && 'resetMs' in fate) return fate;
+    const leavesMs = Math.max(
+      fate?.arrivalMs ?? world.nowMs,
+      sender.pausedUntilMs,
+      this.#partitions.get(pair) ?? 0,
+    );
+    return { arrivalMs: leavesMs + latencyMs };
+  };
+
+  /** Returns the first message that a fault can strike. */
+  #read(from: Endpoint, bytes: Buffer): Message | undefined {
+    const client = from.isClient ? from : from.peer;
+    const conversation = this.#conversations.get(client) ?? new Conversation();
+    this.#conversations.set(client, conversation);
+    const messages = conversation.read(bytes, from.isClient).filter(({ isBackground }) => !isBackground);
+    this.#world.trace(conversation.isRepeatable ? bytes : from.process.name);
+    for (const { type, text, detail, isContinued } of messages) {
+      const last = isContinued ? this.#lastTold.get(from) : undefined;
+      if (last !== undefined) last.detail = `${last.detail}${detail}`.slice(0, limits.bodyLengthMax);
+      else
+        this.#lastTold.set(
+          from,
+          this.#world.tell({ type, from: from.process.name, to: from.peer.process.name, text, detail }),
+        );
+    }
+    return messages.find(({ isContinued }) => !isContinued);
+  }
+
+  #disturb(from: Endpoint, { label }: Message, pair: string): Fate | undefined {
+    const world = this.#world;
+    const [sender, receiver] = [from.process, from.peer.process];
+    const { nowMs } = world;
+    const { name } = sender;
+    world.point(sender, `before sending ${label}`);
+    if (!sender.isAlive) return { resetMs: nowMs };
+    const partition = world.strikes(
+      'partition',
+      name,
+      label,
+      (fault) => `is cut off from ${receiver.name} for ${durationOf(fault)}`,
+    );
+    if (partition !== undefined) this.#partitions.set(pair, nowMs + partition.durationMs);
+    // TCP resends what is lost, so a message is lost only with its connection.
+    const loss = world.strikes(
+      'loss',
+      name,
+      label,
+      (fault) => `loses ${label}; the connection is reset after ${durationOf(fault)}`,
+    );
+    if (loss !== undefined) return { resetMs: nowMs + loss.durationMs };
+    const delay = world.strikes('delay', name, label, (fault) => `delays ${label} by ${durationOf(fault)}`);
+    return delay && { arrivalMs: nowMs + delay.durationMs };
+  }
+}

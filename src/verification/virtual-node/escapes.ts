@@ -1,0 +1,56 @@
+import { fileURLToPath } from 'node:url';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { VirtualProcess } from './process.ts';
+
+/** Holdfast's `src` or `dist`. */
+export const platformUrl = new URL('../../', import.meta.url).href;
+
+const socket = ['used the real network', 'use TCP, with a stand-in in `externals`'] as const;
+const file = ['used the real file system', 'keep data in the database'] as const;
+const program = ['started a process', 'replace it with a service or a stand-in in `externals`'] as const;
+
+/** By the type of Node's asynchronous resource: what happened, and what to do instead. */
+export const escapes: Readonly<Record<string, readonly [string, string]>> = {
+  TCPWRAP: socket,
+  TCPSERVERWRAP: socket,
+  UDPWRAP: socket,
+  GETADDRINFOREQWRAP: socket,
+  GETNAMEINFOREQWRAP: socket,
+  QUERYWRAP: socket,
+  FSREQCALLBACK: file,
+  FSREQPROMISE: file,
+  FSEVENTWRAP: file,
+  PROCESSWRAP: program,
+  WORKER: ['started a thread', 'do the work in this thread'],
+};
+
+/** Code did something that cannot be simulated. That is no finding about the services. */
+export class LeftSimulation extends HoldfastError {
+  constructor(what: string, instead: string) {
+    const place = callerPlace();
+    const at = place === undefined ? '' : ` at ${place}`;
+    super('failed_precondition', `The code left the simulation${at}: it ${what}. Instead, ${instead}.`);
+  }
+}
+
+/** Ends the run even if the calling code catches the error. */
+export function leave(process: VirtualProcess, what: string, instead: string): never {
+  const error = new LeftSimulation(what, instead);
+  if (process.isAlive) process.universe.scheduler.fail(error);
+  throw error;
+}
+
+/** Returns the innermost place on the stack that is in the user's own code. */
+function callerPlace(): string | undefined {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 100;
+  const { stack = '' } = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  const frames = stack.matchAll(/^ +at (?:.*\(|async )?((?:file:\/\/|\/|[A-Z]:\\).*)(:\d+:\d+)\)?$/gm);
+  for (const [, source = '', position] of frames) {
+    const file = source.startsWith('file:') ? fileURLToPath(source) : source;
+    const isPlatform = file.startsWith(fileURLToPath(platformUrl)) && !file.endsWith('.test.ts');
+    if (!isPlatform && !/[\\/]node_modules[\\/]/.test(file)) return file + position;
+  }
+  return undefined;
+}

@@ -1,0 +1,16 @@
+import { Modules } from './modules.ts';
+import { Universe } from './universe.ts';
+
+/** Evaluates a module in a process of its own, so that what it starts at its top level ends with that. */
+export async function readExports(url: string): Promise<Readonly<Record<string, unknown>>> {
+  const universe = new Universe(0, () => ({ arrivalMs: 0 }));
+  const process = universe.spawn({ name: 'module', env: { ...globalThis.process.env } });
+  try {
+    const loading = new Promise<Readonly<Record<string, unknown>>>((resolve) =>
+      process.after(0, () => resolve(new Modules().load(url))),
+    );
+    return (await universe.scheduler.until(loading, 60_000))?.value ?? {};
+  } finally {
+    await universe.close();
+  }
+}

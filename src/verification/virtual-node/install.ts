@@ -1,0 +1,95 @@
+import { createHook, type HookCallbacks } from 'node:async_hooks';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { syncBuiltinESMExports } from 'node:module';
+import { patchClocks } from './clock.ts';
+import { escapes, LeftSimulation } from './escapes.ts';
+import { patchHttpClients } from './http-clients.ts';
+import { patchKeys } from './keys.ts';
+import { limits } from './limits.ts';
+import { Patches } from './patch.ts';
+import { currentProcess, currentThread, runIn } from './process.ts';
+import { patchProcess } from './process-object.ts';
+import { patchRandom } from './random.ts';
+import { patchSockets } from './sockets.ts';
+import { adoptCryptoJob, adoptZlib, patchFiles } from './thread-pool.ts';
+import { patchWorkers } from './threads.ts';
+import { adoptImmediate, adoptTimeout, patchTimers } from './timers.ts';
+
+const patches = new Patches();
+let users = 0;
+
+/**
+ * Virtualizes Node for simulated processes until the result is disposed of. Other code is not affected.
+ * `extend` adds patches of the caller's own.
+ */
+export function virtualizeNode(extend?: (patches: Patches) => void): Disposable {
+  if (users++ === 0) {
+    const all = [patchClocks, patchTimers, patchRandom, patchKeys, patchFiles, patchProcess, patchSockets];
+    for (const patch of [...all, patchHttpClients, patchWorkers, watchResources, watchImports])
+      patch(patches);
+    extend?.(patches);
+    syncBuiltinESMExports();
+  }
+  return {
+    [Symbol.dispose]() {
+      if (--users > 0) return;
+      patches.undo();
+      syncBuiltinESMExports();
+    },
+  };
+}
+
+let importCount = 0;
+
+/** Takes over, or refuses, each asynchronous resource that simulated code creates. */
+function watchResources(patches: Patches): void {
+  const init = (_id: number, type: string, _trigger: number, resource: object): void => {
+    const thread = currentThread();
+    if (thread === undefined) return;
+    const { process } = thread;
+    const { scheduler } = process.universe;
+    if (type === 'TickObject') scheduler.hasTicks = true;
+    else if (type === 'Timeout') adoptTimeout(resource, thread);
+    else if (type === 'Immediate' && !process.universe.isOver) adoptImmediate(resource, thread);
+    else if (type === 'ZLIB') adoptZlib(resource, process);
+    else if (type === 'HTTP2SESSION') process.usesHttp2 = true;
+    else if (type.endsWith('REQUEST') && 'run' in resource) adoptCryptoJob(resource, process);
+    else if (
+      escapes[type] !== undefined &&
+      process.isAlive &&
+      !(importCount > 0 && type.startsWith('FS'))
+    ) {
+      scheduler.fail(new LeftSimulation(...escapes[type]));
+    }
+  };
+  const hook = createHook({ init, trackPromises: false } as HookCallbacks).enable();
+  patches.onUndo(() => hook.disable());
+}
+
+/** Loading a module takes no virtual time. */
+function watchImports(patches: Patches): void {
+  const pending = new WeakMap<object, () => void>();
+  const onStart = (message: unknown): void => {
+    const scheduler = currentProcess()?.universe.scheduler;
+    if (scheduler === undefined) return;
+    importCount += 1;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    // A module that awaits a virtual timer at its top level would never finish.
+    const timer = runIn(undefined, () => setTimeout(resolve, limits.importRealMsMax));
+    pending.set(message as object, resolve);
+    scheduler.hold(
+      promise.then(() => {
+        importCount -= 1;
+        clearTimeout(timer);
+      }),
+    );
+  };
+  const onEnd = (message: unknown): void => pending.get(message as object)?.();
+  for (const [name, listener] of [
+    ['start', onStart],
+    ['asyncEnd', onEnd],
+  ] as const) {
+    subscribe(`tracing:module.import:${name}`, listener);
+    patches.onUndo(() => unsubscribe(`tracing:module.import:${name}`, listener));
+  }
+}

@@ -1,0 +1,20 @@
+/** Bounds of virtual Node. Times are virtual unless they say otherwise. */
+export const limits = {
+  /** The wall clock at the start of a run: 2030-01-01. */
+  epochMs: Date.UTC(2030, 0, 1),
+  /** After this many immediates without time passing, each further one takes a millisecond. */
+  immediatesMax: 1_000,
+  /** After this many readings of the clock without time passing, each further one takes `busyReadMs`. */
+  clockReadsMax: 10_000,
+  busyReadMs: 0.1,
+  /** The longest time that a task of the thread pool takes. */
+  taskMsMax: 5,
+  /** A socket's writes complete at once until this many bytes are unread by its peer. */
+  unreadBytesMax: 256 * 1024,
+  firstFreePort: 40_000,
+  /** Real time that an `import()` may take before virtual time goes on without it. */
+  importRealMsMax: 20_000,
+  /** Events between two turns of the real event loop, which keep the rest of the program alive. */
+  eventsPerTurn: 20_000,
+  closeRoundsMax: 10,
+} as const;

@@ -1,0 +1,225 @@
+import { http2Frames, startsHttp2 } from './http2.ts';
+import { limits } from './limits.ts';
+import type { VirtualProcess } from './process.ts';
+import type { Scheduler } from './scheduler.ts';
+
+/** What happens to the bytes that one side of a connection has written in one event. */
+export type Fate =
+  /** They arrive then, or after earlier bytes. */
+  | { readonly arrivalMs: number }
+  /** The connection breaks: both sides see a reset then, and nothing before. */
+  | { readonly resetMs: number };
+
+/** Decides on latency and faults. It is called for bytes, and with none for a handshake or a close. */
+export type Carry = (from: Endpoint, bytes: Buffer | undefined) => Fate;
+
+export interface Receiver {
+  /** Returns false to stop reading until `resume` is called. */
+  data(bytes: Buffer): boolean;
+  end(): void;
+  reset(): void;
+}
+
+export interface Listener {
+  readonly process: VirtualProcess;
+  accept(endpoint: Endpoint): void;
+}
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+const isLoopback = (host: string): boolean =>
+  /^(localhost|127\..*|::1?|0\.0\.0\.0|::ffff:127\..*)$/.test(host);
+const keyOf = ({ host, port }: Address): string => `${isLoopback(host) ? '' : host.toLowerCase()}:${port}`;
+
+/**
+ * TCP between simulated processes. They share loopback, as under `holdfast up`; stand-ins have host names.
+ */
+export class VirtualNetwork {
+  readonly scheduler: Scheduler;
+  readonly carry: Carry;
+  /** An address without a listener is known, and refuses connections. Any other is outside the simulation. */
+  readonly #listeners = new Map<string, Listener | undefined>();
+  #freePort: number = limits.firstFreePort;
+
+  constructor(scheduler: Scheduler, carry: Carry) {
+    this.scheduler = scheduler;
+    this.carry = carry;
+  }
+
+  freePort(): number {
+    return this.#freePort++;
+  }
+
+  reserve(address: Address): void {
+    if (!this.knows(address)) this.#listeners.set(keyOf(address), undefined);
+  }
+
+  knows(address: Address): boolean {
+    return this.#listeners.has(keyOf(address));
+  }
+
+  /** Returns the function that stops listening, or undefined if the address is in use. */
+  listen(address: Address, listener: Listener): (() => void) | undefined {
+    const key = keyOf(address);
+    if (this.#listeners.get(key) !== undefined) return undefined;
+    const close = (): void => {
+      listener.process.onCrash.delete(close);
+      if (this.#listeners.get(key) === listener) this.#listeners.set(key, undefined);
+    };
+    this.#listeners.set(key, listener);
+    listener.process.onCrash.add(close);
+    return close;
+  }
+
+  /** Calls `done` in `process`, with no endpoint if the connection is refused. */
+  connect(process: VirtualProcess, address: Address, done: (endpoint: Endpoint | undefined) => void): void {
+    const listener = this.#listeners.get(keyOf(address));
+    if (listener === undefined) {
+      process.after(1, () => done(undefined));
+      return;
+    }
+    const client = new Endpoint(this, process, this.freePort(), true);
+    const server = new Endpoint(this, listener.process, address.port, false);
+    client.peer = server;
+    server.peer = client;
+    client.signal(() => {
+      const isOpen = this.#listeners.get(keyOf(address)) === listener;
+      if (isOpen) listener.process.wake(() => listener.accept(server));
+      process.wake(() => done(isOpen ? client : undefined));
+    });
+  }
+}
+
+/** One side of a connection. */
+export class Endpoint {
+  readonly process: VirtualProcess;
+  readonly port: number;
+  readonly isClient: boolean;
+  peer: Endpoint = this;
+  readonly #network: VirtualNetwork;
+  #receiver: Receiver | undefined;
+  #isReading = false;
+  #isClosed = false;
+  #hasEnded = false;
+  #isBroken = false;
+  /**
+   * On a real socket, Node runs the ticks of each HTTP/2 frame before it reads the next, which puts a
+   * stream's `response` before its `data`. Here each frame must be an event of its own for that.
+   */
+  #isHttp2 = false;
+  #written: Buffer[] = [];
+  #arrivalMs = 0;
+  /** What has arrived and is not read yet. */
+  readonly #inbox: (Buffer | 'end' | 'reset')[] = [];
+  #unreadBytes = 0;
+  #onDrained: (() => void) | undefined;
+  readonly #onCrash = (): void => {
+    this.#written = [];
+    this.close();
+  };
+
+  constructor(network: VirtualNetwork, process: VirtualProcess, port: number, isClient: boolean) {
+    this.#network = network;
+    this.process = process;
+    this.port = port;
+    this.isClient = isClient;
+    process.onCrash.add(this.#onCrash);
+  }
+
+  attach(receiver: Receiver): void {
+    this.#receiver = receiver;
+  }
+
+  pause(): void {
+    this.#isReading = false;
+  }
+
+  resume(): void {
+    this.#isReading = true;
+    if (this.#inbox.length > 0) this.process.after(0, () => this.#read());
+  }
+
+  /** Calls `done` at once, unless the peer is far behind. */
+  write(bytes: Buffer, done?: () => void): void {
+    if (bytes.length > 0 && this.process.isAlive) {
+      if (this.#written.push(bytes) === 1) this.#network.scheduler.after(0, () => this.#flush());
+      this.#unreadBytes += bytes.length;
+    }
+    if (this.#unreadBytes <= limits.unreadBytesMax) done?.();
+    else this.#onDrained = done;
+  }
+
+  end(last: 'end' | 'reset' = 'end'): void {
+    if (this.#hasEnded && last === 'end') return;
+    this.#hasEnded = true;
+    this.#network.scheduler.after(0, () => this.signal(() => this.peer.#arrive(last)));
+  }
+
+  close(last: 'end' | 'reset' = 'end'): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.process.onCrash.delete(this.#onCrash);
+    this.end(this.#inbox.some(Buffer.isBuffer) ? 'reset' : last);
+  }
+
+  /** Runs `arrive` when a packet without bytes has reached the peer. */
+  signal(arrive: () => void, bytes?: Buffer): void {
+    if (this.#isBroken) return;
+    const { scheduler, carry } = this.#network;
+    const fate = carry(this, bytes);
+    if ('arrivalMs' in fate) {
+      this.#arrivalMs = Math.max(this.#arrivalMs, fate.arrivalMs);
+      scheduler.at(this.#arrivalMs, arrive);
+      return;
+    }
+    for (const side of [this, this.peer]) {
+      side.#isBroken = true;
+      scheduler.at(fate.resetMs, () => side.#arrive('reset'));
+    }
+  }
+
+  #flush(): void {
+    if (this.#written.length === 0) return;
+    const bytes = Buffer.concat(this.#written);
+    this.#written = [];
+    if (startsHttp2(bytes)) [this.#isHttp2, this.peer.#isHttp2] = [true, true];
+    this.signal(() => this.peer.#arrive(bytes), bytes);
+  }
+
+  #arrive(item: Buffer | 'end' | 'reset'): void {
+    if (this.#isClosed) {
+      if (typeof item !== 'string') this.end('reset');
+      return;
+    }
+    this.#inbox.push(...(this.#isHttp2 && typeof item !== 'string' ? http2Frames(item) : [item]));
+    this.process.wake(() => this.#read());
+  }
+
+  #read(): void {
+    const receiver = this.#receiver;
+    while (receiver !== undefined && !this.#isClosed) {
+      const isBlocked = !this.#isReading && !(this.#onDrained && this.#inbox.includes('reset'));
+      const item = isBlocked ? undefined : this.#inbox.shift();
+      if (item === undefined) return;
+      if (typeof item === 'string') receiver[item]();
+      else {
+        this.peer.#acknowledge(item.length);
+        if (!receiver.data(item)) this.#isReading = false;
+      }
+      if (!this.#isHttp2) continue;
+      if (this.#inbox.length > 0) this.process.after(0, () => this.#read());
+      return;
+    }
+  }
+
+  #acknowledge(length: number): void {
+    this.#unreadBytes -= length;
+    const done = this.#onDrained;
+    if (done === undefined || this.#unreadBytes > limits.unreadBytesMax) return;
+    this.#onDrained = undefined;
+    this.process.after(0.1, done);
+  }
+}

@@ -1,0 +1,55 @@
+import { currentProcess, type VirtualProcess } from './process.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: each replacement declares the parameters of its original
+export type AnyFunction = (this: any, ...args: any[]) => any;
+
+/** Changes to Node's objects, which can be undone. */
+export class Patches {
+  readonly #undos: (() => void)[] = [];
+
+  /**
+   * Replaces a function for simulated processes only. `make` gets the process and the original, and returns
+   * the function to call instead.
+   */
+  replace(
+    target: object,
+    name: string,
+    make: (process: VirtualProcess, original: AnyFunction) => AnyFunction,
+  ): void {
+    const original: AnyFunction | undefined = Reflect.get(target, name);
+    if (original === undefined) return;
+    function patched(this: unknown, ...args: unknown[]): unknown {
+      const process = currentProcess();
+      return (
+        process === undefined ? (original as AnyFunction) : make(process, original as AnyFunction)
+      ).apply(this, args);
+    }
+    // These include the name, and what `util.promisify` needs.
+    const { prototype: _, ...properties } = Object.getOwnPropertyDescriptors(original);
+    this.define(target, name, {
+      value: Object.defineProperties(patched, properties as PropertyDescriptorMap),
+      writable: true,
+    });
+  }
+
+  define(target: object, name: string | symbol, descriptor: PropertyDescriptor): void {
+    const before = Object.getOwnPropertyDescriptor(target, name);
+    Object.defineProperty(target, name, {
+      enumerable: before?.enumerable ?? false,
+      configurable: true,
+      ...descriptor,
+    });
+    this.onUndo(() => {
+      if (before === undefined) Reflect.deleteProperty(target, name);
+      else Object.defineProperty(target, name, before);
+    });
+  }
+
+  onUndo(undo: () => void): void {
+    this.#undos.push(undo);
+  }
+
+  undo(): void {
+    for (const undo of this.#undos.splice(0).reverse()) undo();
+  }
+}

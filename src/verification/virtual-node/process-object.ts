@@ -1,0 +1,84 @@
+import childProcess from 'node:child_process';
+import dgram from 'node:dgram';
+import dns from 'node:dns';
+import os from 'node:os';
+import perfHooks from 'node:perf_hooks';
+import { escapes, leave } from './escapes.ts';
+import type { AnyFunction, Patches } from './patch.ts';
+import { currentThread, runIn, type Thread } from './process.ts';
+
+/** Unwinds the code that called `process.exit`. Nothing reports it, because its thread has ended. */
+class Exited extends Error {}
+
+/** Gives each simulated process its own environment, exit, parent channel and uncaught errors. */
+export function patchProcess(patches: Patches): void {
+  const own = (name: string, read: (thread: Thread) => unknown): void => {
+    let real: unknown = Reflect.get(process, name);
+    const get = (): unknown => {
+      const thread = currentThread();
+      return (thread && read(thread)) ?? real;
+    };
+    // The program may assign it meanwhile.
+    patches.onUndo(() => Reflect.set(process, name, real));
+    const set = (value: unknown): void => {
+      real = value;
+    };
+    patches.define(process, name, { get, set });
+  };
+  const { argv } = process;
+  own('env', (thread) => thread.env);
+  own('argv', (thread) => [...argv.slice(0, 2), ...(thread.process.options.args ?? [])]);
+  own('pid', () => 1);
+  own('connected', (thread) => thread.process.options.onMessage && true);
+  own('send', (thread) => thread.process.options.onMessage);
+  patches.replace(os, 'hostname', (simulated) => () => simulated.name);
+  patches.replace(process, 'exit', () => (code) => {
+    currentThread()?.exit(Number(code ?? 0));
+    throw new Exited();
+  });
+  for (const name of ['on', 'once', 'addListener']) patches.replace(process, name, () => () => process);
+  patches.replace(process, 'emit', (simulated, emit) => (event, ...args) => {
+    if (event !== 'uncaughtException' && event !== 'unhandledRejection')
+      return emit.call(process, event, ...args);
+    simulated.uncaught(args[0], currentThread() ?? simulated);
+    return true;
+  });
+  // A test runner may send these elsewhere, with timers and sockets of its own.
+  const outside = (_: unknown, original: AnyFunction): AnyFunction =>
+    function (...args) {
+      return runIn(undefined, () => original.apply(this, args));
+    };
+  for (const name of ['log', 'info', 'debug', 'warn', 'error', 'dir', 'table'])
+    patches.replace(console, name, outside);
+  patches.replace(process, 'emitWarning', outside);
+  for (const stream of [process.stdout, process.stderr]) patches.replace(stream, 'write', outside);
+  // They would measure the real process, and keep the simulated one in memory.
+  patches.replace(perfHooks.PerformanceObserver.prototype, 'observe', () => () => {});
+  patches.replace(perfHooks, 'monitorEventLoopDelay', () => () => {
+    return Object.assign(perfHooks.createHistogram({ highest: 2, figures: 1 }), {
+      enable: () => true,
+      disable: () => true,
+    });
+  });
+  refuseAccess(patches);
+}
+
+/** An async hook reports these too, but cannot keep them from happening. */
+function refuseAccess(patches: Patches): void {
+  const queries = Object.getOwnPropertyNames(dns.Resolver.prototype).filter((name) =>
+    name.startsWith('re'),
+  );
+  const refused = [
+    [childProcess.ChildProcess.prototype, ['spawn'], escapes.PROCESSWRAP],
+    [childProcess, ['spawnSync', 'execSync', 'execFileSync'], escapes.PROCESSWRAP],
+    [dgram.Socket.prototype, ['bind', 'connect', 'send'], escapes.UDPWRAP],
+    ...[dns, dns.promises].flatMap((each) => [
+      [each, ['lookupService', ...queries], escapes.QUERYWRAP] as const,
+      [each.Resolver.prototype, queries, escapes.QUERYWRAP] as const,
+    ]),
+  ] as const;
+  for (const [target, names, [what, instead] = ['', '']] of refused) {
+    for (const name of names)
+      patches.replace(target, name, (simulated) => () => leave(simulated, what, instead));
+  }
+}

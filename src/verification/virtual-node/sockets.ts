@@ -1,0 +1,254 @@
+import dns from 'node:dns';
+import net from 'node:net';
+import tls from 'node:tls';
+import { leave } from './escapes.ts';
+import type { Address, Endpoint } from './network.ts';
+import type { AnyFunction, Patches } from './patch.ts';
+import { captureContext, currentThread, runIn, type VirtualProcess } from './process.ts';
+
+// Sockets and servers stay Node's own objects. Only their libuv handle is replaced.
+
+type Writes = readonly { readonly chunk: string | Uint8Array; readonly encoding: BufferEncoding }[];
+
+interface NodeSocket extends Omit<net.Socket, 'connecting'> {
+  connecting: boolean;
+  _handle: object | null;
+  _unrefTimer(): void;
+  _writeGeneric(
+    isMany: boolean,
+    data: never,
+    encoding: BufferEncoding,
+    done: (error?: Error) => void,
+  ): void;
+}
+
+interface NodeServer extends net.Server {
+  _handle: object | null;
+  _connections: number;
+  readonly allowHalfOpen: boolean;
+  readonly pauseOnConnect: boolean;
+}
+
+const loopback = '127.0.0.1';
+
+export function patchSockets(patches: Patches): void {
+  patches.replace(
+    net.Socket.prototype,
+    'connect',
+    (process) =>
+      function (...args) {
+        const [options, onConnect] = normalize(args);
+        if (onConnect !== undefined) this.once('connect', onConnect);
+        return connect(process, this, options);
+      },
+  );
+  // Nothing is encrypted: the other side is a stand-in, which speaks plain HTTP/1.1.
+  patches.replace(tls, 'connect', (process) => (...args) => {
+    const [given, onConnect] = normalize(args);
+    const options = { ...given, ...args.findLast((arg) => typeof arg === 'object') };
+    const socket = options.socket ?? connect(process, new net.Socket() as never, options);
+    const secure = {
+      encrypted: true,
+      authorized: true,
+      alpnProtocol: 'http/1.1',
+      servername: options.servername,
+    };
+    if (onConnect !== undefined) socket.once('secureConnect', onConnect);
+    return Object.assign(socket, secure).once('connect', () => socket.emit('secureConnect'));
+  });
+  patches.replace(
+    net.Server.prototype,
+    'listen',
+    (process) =>
+      function (...args) {
+        const [options, onListening] = normalize(args);
+        if (onListening !== undefined) this.once('listening', onListening);
+        if (options.path !== undefined) leave(process, 'listened on a Unix socket', 'listen on a port');
+        return listen(process, this, { host: options.host ?? loopback, port: Number(options.port ?? 0) });
+      },
+  );
+  const found = { address: loopback, family: 4 };
+  patches.replace(dns.promises, 'lookup', () => async (_host, options) => (options?.all ? [found] : found));
+  patches.replace(dns, 'lookup', () => (_host, ...rest) => {
+    const callback = rest.pop();
+    queueMicrotask(() => (rest[0]?.all ? callback(null, [found]) : callback(null, loopback, 4)));
+  });
+}
+
+interface Target {
+  readonly host?: string;
+  readonly port?: number | string;
+  readonly path?: string;
+}
+
+function normalize(args: unknown[]): [Target, AnyFunction | undefined] {
+  const [options, callback] = Array.isArray(args[0]) ? args[0] : Reflect.get(net, '_normalizeArgs')(args);
+  return [options, callback ?? undefined];
+}
+
+/** Ends the run unless a simulated process or a stand-in has the address. */
+export function requireKnown(process: VirtualProcess, address: Address): void {
+  if (process.universe.network.knows(address)) return;
+  leave(
+    process,
+    `connected to ${address.host}:${address.port}`,
+    'give that origin a stand-in in `externals`',
+  );
+}
+
+function connect(process: VirtualProcess, socket: NodeSocket, { host, port, path }: Target): NodeSocket {
+  if (path)
+    leave(process, `connected to the Unix socket ${path}`, 'use TCP, with a stand-in in `externals`');
+  const address = { host: host || 'localhost', port: Number(port) };
+  requireKnown(process, address);
+  const inContext = captureContext();
+  const bind = virtualize(process, socket);
+  socket.connecting = true;
+  socket._unrefTimer();
+  process.universe.network.connect(process, address, (endpoint) =>
+    inContext(() => {
+      if (socket.destroyed) return endpoint?.close();
+      if (endpoint === undefined)
+        return void socket.destroy(systemError('connect', 'ECONNREFUSED', address));
+      bind(endpoint);
+      socket.connecting = false;
+      socket._unrefTimer();
+      socket.emit('connect');
+      socket.emit('ready');
+      if (!socket.isPaused()) socket.read(0);
+    }),
+  );
+  return socket;
+}
+
+function listen(process: VirtualProcess, server: NodeServer, wanted: Address): NodeServer {
+  const { network, cleanUps } = process.universe;
+  const address = { host: wanted.host, port: wanted.port || network.freePort() };
+  const inContext = captureContext();
+  const accept = (endpoint: Endpoint): void => {
+    if (server._connections >= (server.maxConnections ?? Number.POSITIVE_INFINITY)) {
+      endpoint.close();
+      return;
+    }
+    const socket = new net.Socket({ allowHalfOpen: server.allowHalfOpen });
+    virtualize(process, socket as never)(endpoint);
+    if (server.pauseOnConnect) socket.pause();
+    else socket.read(0);
+    server._connections += 1;
+    server.emit('connection', Object.assign(socket, { server, _server: server }));
+  };
+  const close = network.listen(address, { process, accept: (endpoint) => inContext(accept, endpoint) });
+  if (close === undefined) {
+    queueMicrotask(() => server.emit('error', systemError('listen', 'EADDRINUSE', address)));
+    return server;
+  }
+  server._handle = { close, getsockname: nameOf(() => address.port), ref() {}, unref() {} };
+  cleanUps.push(close);
+  globalThis.process.nextTick(() => server.emit('listening'));
+  return server;
+}
+
+const nameOf =
+  (port: () => number | undefined) =>
+  (name: object): number => {
+    Object.assign(name, { address: loopback, family: 'IPv4', port: port() });
+    return 0;
+  };
+
+const succeed = (): number => 0;
+
+/** Gives the socket a handle, and returns the function that connects the handle to an endpoint. */
+function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: Endpoint) => void {
+  const thread = currentThread();
+  let endpoint: Endpoint | undefined;
+  const handle = {
+    reading: false,
+    bytesRead: 0,
+    bytesWritten: 0,
+    getsockname: nameOf(() => endpoint?.port),
+    getpeername: nameOf(() => endpoint?.peer.port),
+    readStart: () => endpoint?.resume() ?? 0,
+    readStop: () => endpoint?.pause() ?? 0,
+    // 1 tells Node that the shutdown is complete.
+    shutdown: () => endpoint?.end() ?? 1,
+    close(done?: () => void) {
+      endpoint?.close();
+      if (done !== undefined) setImmediate(done);
+    },
+    ...{ getAsyncId: succeed, setNoDelay: succeed, setKeepAlive: succeed, ref: succeed, unref: succeed },
+  };
+  socket._handle = handle;
+  const { _writeGeneric: writeWhenOpen } = socket;
+  socket._writeGeneric = (isMany, data, encoding, done) => {
+    if (socket.connecting || socket._handle === null)
+      return writeWhenOpen.call(socket, isMany, data, encoding, done);
+    socket._unrefTimer();
+    const writes: Writes = isMany ? data : [{ chunk: data, encoding }];
+    // The caller may reuse its buffer once the write is done, so this copies.
+    const bytes = Buffer.concat(
+      writes.map((each) =>
+        typeof each.chunk === 'string' ? Buffer.from(each.chunk, each.encoding) : each.chunk,
+      ),
+    );
+    handle.bytesWritten += bytes.length;
+    endpoint?.write(bytes, done);
+  };
+  socket.resetAndDestroy = () => {
+    endpoint?.close('reset');
+    return socket.destroy() as never;
+  };
+  // An open socket keeps its HTTP parser, and with it the whole process, in memory.
+  process.universe.cleanUps.push(() => {
+    if (socket.destroyed) return;
+    runIn(thread, () => socket.on('error', () => {}).destroy());
+  });
+  return (given) => {
+    const inContext = captureContext();
+    const push = readerOf(socket);
+    endpoint = given;
+    given.attach({
+      data(bytes) {
+        handle.bytesRead += bytes.length;
+        socket._unrefTimer();
+        if (thread?.isAlive === false || inContext(push, bytes)) return true;
+        handle.reading = false;
+        return false;
+      },
+      end: () =>
+        inContext(() => {
+          socket.push(null);
+          socket.read(0);
+        }),
+      reset: () => inContext(() => void socket.destroy(systemError('read', 'ECONNRESET'))),
+    });
+  };
+}
+
+/** Returns how the socket takes bytes: as a stream, or through the buffers of its `onread` option. */
+function readerOf(socket: NodeSocket): (bytes: Buffer) => boolean {
+  const symbols = Object.getOwnPropertySymbols(socket);
+  const field = (name: string) =>
+    Reflect.get(socket, symbols.find((each) => each.description === name) ?? '');
+  const onRead: AnyFunction | null = field('kBufferCb');
+  if (!onRead) return (bytes) => socket.push(bytes);
+  const nextBuffer = (): Uint8Array => field('kBufferGen')?.() ?? field('kBuffer');
+  let buffer = nextBuffer();
+  return (bytes) => {
+    let wantsMore = true;
+    for (let offset = 0; offset < bytes.length && !socket.destroyed; buffer = nextBuffer()) {
+      const length = bytes.copy(buffer, 0, offset);
+      offset += length;
+      wantsMore = onRead.call(socket, length, buffer) !== false;
+    }
+    return wantsMore;
+  };
+}
+
+function systemError(syscall: string, code: string, at?: Address): Error {
+  const where = at === undefined ? '' : ` ${at.host}:${at.port}`;
+  return Object.assign(
+    new Error(`${syscall} ${code}${where}`),
+    { code, syscall },
+    at && { address: at.host, port: at.port },
+  );
+}

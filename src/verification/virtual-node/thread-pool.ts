@@ -1,0 +1,73 @@
+import fs from 'node:fs';
+import type { AnyFunction, Patches } from './patch.ts';
+import type { VirtualProcess } from './process.ts';
+
+// Work for the thread pool is really carried out, and its result is delivered as a scheduled event.
+
+interface CryptoJob {
+  run: AnyFunction;
+  ondone?: AnyFunction;
+}
+
+/** A job returns its result, returns a promise (Web Crypto), or calls `ondone`. */
+export function adoptCryptoJob(resource: object, process: VirtualProcess): void {
+  const job = resource as CryptoJob;
+  const { run } = job;
+  job.run = (...args) => {
+    const { ondone } = job;
+    if (ondone !== undefined) {
+      const done = new Promise<unknown[]>((resolve) => {
+        job.ondone = (...result) => resolve(result);
+      });
+      void process.deliver(done).then((result) => ondone.apply(job, result));
+    }
+    const result = run.apply(job, args);
+    return result instanceof Promise ? process.deliver(result) : result;
+  };
+}
+
+interface ZlibHandle {
+  init: AnyFunction;
+  write: AnyFunction;
+  writeSync: AnyFunction;
+}
+
+/** Each write is done synchronously, at a later event. */
+export function adoptZlib(resource: object, process: VirtualProcess): void {
+  const handle = resource as ZlibHandle;
+  const { init } = handle;
+  handle.init = (...args) => {
+    const onWritten: AnyFunction = args.find((arg) => typeof arg === 'function');
+    handle.write = (...written) => {
+      const stream = ownerOf(handle);
+      void process.deliver(Promise.resolve()).then(() => {
+        if (!stream.destroyed) handle.writeSync(...written);
+        if (!stream.errored) onWritten.call(handle);
+      });
+    };
+    return init.apply(handle, args);
+  };
+}
+
+function ownerOf(handle: object): { readonly destroyed: boolean; readonly errored: unknown } {
+  const owner = Object.getOwnPropertySymbols(handle).find(
+    ({ description }) => description === 'owner_symbol',
+  );
+  return Reflect.get(handle, owner ?? '');
+}
+
+/** Files can be read. Other asynchronous access ends the run, and the standard streams are captured. */
+export function patchFiles(patches: Patches): void {
+  const read = (process: VirtualProcess, path: string, options?: undefined): Promise<unknown> =>
+    process.deliver((async () => fs.readFileSync(path, options))());
+  patches.replace(fs.promises, 'readFile', (process) => (path, options) => read(process, path, options));
+  patches.replace(fs, 'readFile', (process) => (path, ...rest) => {
+    const callback = rest.pop();
+    void read(process, path, rest[0]).then((data) => callback(null, data), callback);
+  });
+  patches.replace(fs, 'write', (process, write) => (fd, data, ...rest) => {
+    if (fd !== 1 && fd !== 2) return write(fd, data, ...rest);
+    process.options.onOutput?.(String(data));
+    queueMicrotask(() => rest.at(-1)(null, Buffer.byteLength(data), data));
+  });
+}

@@ -1,0 +1,82 @@
+import { EventEmitter } from 'node:events';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import workerThreads, { type WorkerOptions } from 'node:worker_threads';
+import { leave } from './escapes.ts';
+import { Modules } from './modules.ts';
+import type { Patches } from './patch.ts';
+import { currentThread, type Environment, type Thread } from './process.ts';
+
+/** A worker runs its own copy of a module, on the events of the process that started it. */
+export function patchWorkers(patches: Patches): void {
+  const Worker = new Proxy(workerThreads.Worker, {
+    construct(Real, [file, options], newTarget) {
+      const parent = currentThread();
+      return parent === undefined
+        ? Reflect.construct(Real, [file, options], newTarget)
+        : new VirtualWorker(parent, file, options);
+    },
+  });
+  patches.define(workerThreads, 'Worker', { value: Worker, writable: true });
+}
+
+class VirtualWorker extends EventEmitter {
+  readonly #thread: Thread;
+  readonly #port = Object.assign(new EventEmitter(), { close() {}, ref() {}, unref() {} });
+
+  constructor(parent: Thread, file: string | URL, options: WorkerOptions = {}) {
+    super();
+    const { process } = parent;
+    const url = file instanceof URL ? file.href : pathToFileURL(resolve(file)).href;
+    if (
+      options.eval ||
+      !/\.(m?ts|m?js)$/.test(url) ||
+      (url.includes('/node_modules/') && !url.includes('/holdfast/'))
+    ) {
+      leave(
+        process,
+        'started a thread that is not an ES module of the project',
+        'do the work in this thread',
+      );
+    }
+    const thread: Thread = {
+      process,
+      env: { ...(typeof options.env === 'object' ? (options.env as Environment) : parent.env) },
+      isAlive: true,
+      exit: (code) => {
+        if (thread.isAlive) post(parent, this, 'exit', code);
+        thread.isAlive = false;
+      },
+    };
+    this.#thread = thread;
+    const parentPort = Object.assign(this.#port, {
+      postMessage: (value: unknown) => post(parent, this, 'message', value),
+    });
+    const own = {
+      ...workerThreads,
+      isMainThread: false,
+      parentPort,
+      workerData: structuredClone(options.workerData),
+    };
+    const modules = new Modules({ 'node:worker_threads': { ...own, default: own } });
+    process.after(0, () => void modules.load(url), thread);
+    post(parent, this, 'online', undefined);
+  }
+
+  postMessage(value: unknown): void {
+    post(this.#thread, this.#port, 'message', value);
+  }
+
+  async terminate(): Promise<number> {
+    this.#thread.exit(1);
+    return 1;
+  }
+
+  ref(): void {}
+  unref(): void {}
+}
+
+function post(thread: Thread, target: EventEmitter, event: string, value: unknown): void {
+  const copy = structuredClone(value);
+  thread.process.after(0.1, () => target.emit(event, copy), thread);
+}

@@ -1,0 +1,95 @@
+import { clearImmediate, clearTimeout, setTimeout } from 'node:timers';
+import { limits } from './limits.ts';
+import type { AnyFunction, Patches } from './patch.ts';
+import { captureContext, type Thread } from './process.ts';
+
+// Timers are taken over as Node creates them, not by replacing `setTimeout`. That includes Node's own timers,
+// such as those of sockets and of `AbortSignal.timeout`, and those of code that kept a copy of the function.
+
+const arm = Symbol('arm');
+
+interface NodeTimeout extends NodeJS.Timeout {
+  /** Unset once it is cleared. */
+  _onTimeout: AnyFunction;
+  _timerArgs: unknown[] | undefined;
+  _idleTimeout: number;
+  _idleStart: number | null;
+  _repeat: number | null;
+  [arm]?: (() => void) | undefined;
+}
+
+interface NodeImmediate extends NodeJS.Immediate {
+  _argv: unknown[] | undefined;
+}
+
+/** The real timer stays scheduled, for this long, so that `clearTimeout` and `unref` work as ever. */
+const neverMs = 2 ** 31 - 1;
+
+const sample = setTimeout(() => {}, neverMs);
+clearTimeout(sample);
+const { refresh } = sample;
+
+export function patchTimers(patches: Patches): void {
+  patches.define(Object.getPrototypeOf(sample), 'refresh', {
+    writable: true,
+    value(this: NodeTimeout) {
+      if (this[arm] === undefined) return refresh.call(this);
+      this[arm]();
+      return this;
+    },
+  });
+}
+
+export function adoptTimeout(resource: object, thread: Thread): void {
+  const timeout = resource as NodeTimeout;
+  const { process } = thread;
+  const { name } = timeout._onTimeout;
+  // It expires the Date header that node:http caches for the whole program.
+  if (name === 'resetCache') return;
+  const delayMs = timeout._idleTimeout;
+  timeout._idleTimeout = neverMs;
+  // A timer that Node reuses is already scheduled.
+  if (timeout._idleStart !== null) refresh.call(timeout);
+  process.universe.cleanUps.push(() => {
+    timeout[arm] = undefined;
+    clearTimeout(timeout);
+  });
+  // node:http measures the age of incomplete requests in real time.
+  if (name === 'bound checkConnections') return;
+  const inContext = captureContext();
+  let armings = 0;
+  const own = (): void => {
+    const arming = ++armings;
+    const isLive = (): boolean => arming === armings && timeout[arm] === own && Boolean(timeout._onTimeout);
+    const fire = (): void => {
+      if (!isLive()) return;
+      if (timeout._repeat !== null) own();
+      inContext(() => timeout._onTimeout(...(timeout._timerArgs ?? [])));
+    };
+    process.after(delayMs, fire, thread);
+  };
+  timeout[arm] = own;
+  own();
+}
+
+export function adoptImmediate(resource: object, thread: Thread): void {
+  const immediate = resource as NodeImmediate;
+  const { process } = thread;
+  const { scheduler } = process.universe;
+  const callback: AnyFunction = immediate._onImmediate as AnyFunction;
+  const inContext = captureContext();
+  const run = (): void => inContext(() => callback.apply(immediate, immediate._argv ?? []));
+  let hasFired = false;
+  // The real event loop calls this only if native code made the immediate during one of its turns.
+  const fire = (): void => {
+    if (hasFired || !immediate._onImmediate) return;
+    hasFired = true;
+    if (++scheduler.immediateCount > limits.immediatesMax) process.after(1, run, thread);
+    else process.wake(run, thread);
+  };
+  immediate._onImmediate = fire;
+  scheduler.immediately(() => {
+    fire();
+    clearImmediate(immediate);
+  });
+}

@@ -1,0 +1,43 @@
+import { setImmediate } from 'node:timers/promises';
+import { limits } from './limits.ts';
+import { type Carry, VirtualNetwork } from './network.ts';
+import { type ProcessOptions, VirtualProcess } from './process.ts';
+import { Scheduler } from './scheduler.ts';
+
+/** The processes of one run, and the time and the network that they share. */
+export class Universe {
+  readonly seed: number;
+  readonly scheduler = new Scheduler();
+  readonly network: VirtualNetwork;
+  /** The wall clock at virtual time 0. */
+  epochMs: number = limits.epochMs;
+  /** Release real resources when the run has ended. */
+  readonly cleanUps: (() => void)[] = [];
+  isOver = false;
+  readonly #processes: VirtualProcess[] = [];
+
+  constructor(seed: number, carry: Carry) {
+    this.seed = seed;
+    this.network = new VirtualNetwork(this.scheduler, carry);
+  }
+
+  spawn(options: ProcessOptions): VirtualProcess {
+    const incarnation = this.#processes.filter(({ name }) => name === options.name).length;
+    const process = new VirtualProcess(this, options, incarnation);
+    this.#processes.push(process);
+    return process;
+  }
+
+  /** Ends all processes. Closing a socket can make its owner open another, so this takes several rounds. */
+  async close(): Promise<void> {
+    // Node reports unhandled rejections when a turn of the event loop ends.
+    await setImmediate();
+    this.isOver = true;
+    for (const process of this.#processes) process.isAlive = false;
+    for (let round = 0; round < limits.closeRoundsMax && this.cleanUps.length > 0; round++) {
+      for (const cleanUp of this.cleanUps.splice(0)) cleanUp();
+      await setImmediate();
+      await setImmediate();
+    }
+  }
+}
