@@ -1,0 +1,36 @@
+// A charge is sent again after an error, although the first one may have gone through.
+
+import assert from 'node:assert/strict';
+import { setTimeout } from 'node:timers/promises';
+import { defineApi, implement } from 'holdfast/api';
+import { defineScenario } from 'holdfast/simulate';
+import { z } from 'zod';
+import { effectsOf, externals, provider } from './provider.ts';
+
+const isFixed = process.env.FIXED === 'true';
+const Shop = defineApi('shop', { pay: { input: z.string() } });
+
+export default implement(Shop, {
+  handlers: {
+    async pay(order) {
+      const headers: Record<string, string> = isFixed ? { 'idempotency-key': order } : {};
+      for (let attempt = 0; attempt < 3; attempt++) {
+        const response = await fetch(`${provider}/charges`, { method: 'POST', headers, body: order }).catch(
+          () => undefined,
+        );
+        if (response?.ok) return;
+        await setTimeout(100 * 2 ** attempt);
+      }
+      throw new Error('The provider is down.');
+    },
+  },
+});
+
+export const scenario = defineScenario({
+  externals,
+  workload: ({ client }) => Promise.allSettled(['o1', 'o2', 'o3'].map((order) => client(Shop).pay(order))),
+  invariant(simulated) {
+    const charged = effectsOf(simulated).map(({ body }) => body);
+    assert.equal(charged.length, new Set(charged).size, 'An order was charged twice.');
+  },
+});
