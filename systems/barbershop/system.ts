@@ -132,6 +132,7 @@ export default defineSystem({
       clients: () => import('./load/deletion-drill.ts'),
     },
   },
+  scenario: () => import('./scenario.ts'),
   demo,
   try: ['http://{gateway}/barbershop in a browser: talk to a barber'],
 });

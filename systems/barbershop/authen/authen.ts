@@ -28,7 +28,11 @@ export interface Authen {
   close(): Promise<void>;
 }
 
-export async function openAuthen(app: FastifyInstance, context: ServiceContext<Tables>): Promise<Authen> {
+export async function openAuthen(
+  app: FastifyInstance,
+  context: ServiceContext<Tables>,
+  memoryKib: number = limits.argon2.memoryKib,
+): Promise<Authen> {
   const { clock, random } = context.host;
   const { database } = context;
   const keys = await SigningKeys.open(database, clock);
@@ -42,7 +46,7 @@ export async function openAuthen(app: FastifyInstance, context: ServiceContext<T
   await users.fillKeys();
   const attempts = new Attempts(database, clock);
   const gateways = new Gateways(context);
-  const passwords = new Passwords(random);
+  const passwords = new Passwords(random, { ...limits.argon2, memoryKib });
   const callers = new Callers({ users, keys, gateways }, context);
   const revocations = new Revocations(changes, gateways, context);
   const endUpkeep = keepUp(context, async () => {

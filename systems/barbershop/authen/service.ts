@@ -26,7 +26,7 @@ export function authenService(environment: AuthenEnvironment) {
     errorBody: ({ message }) => ({ detail: message }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
     async http(app, context) {
-      const authen = await openAuthen(app, context);
+      const authen = await openAuthen(app, context, environment.passwordMemoryKib);
       opened.resolve(authen);
       app.addHook('onClose', () => authen.close());
       if (authen.callers.isLab) {

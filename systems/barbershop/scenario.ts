@@ -1,0 +1,187 @@
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defineScenario, type Simulated } from 'holdfast/simulate';
+import { Chatter } from './load/chatter.ts';
+
+/** More than the deliberate bug `double-message` lets through before it strikes. */
+const messageCount = 22;
+const attemptsMax = 100;
+
+interface User {
+  readonly id: number;
+  readonly token: string;
+}
+
+interface Response {
+  readonly status: number;
+  // biome-ignore lint/suspicious/noExplicitAny: each route has a body of its own
+  readonly body: any;
+}
+
+/** The barbershop as its page uses it. A request that fails for a passing reason is sent again. */
+class Shop {
+  readonly #gateway: string;
+
+  constructor(gateway: string) {
+    this.#gateway = gateway;
+  }
+
+  async send(user: User | undefined, route: string, expected: number[], json?: object): Promise<Response> {
+    const [method = '', path = ''] = route.split(' ');
+    const headers = {
+      'idempotency-key': crypto.randomUUID(),
+      ...(user && { authorization: `Bearer ${user.token}` }),
+    };
+    for (let attempt = 1; ; attempt++) {
+      const init = {
+        method,
+        headers,
+        body: JSON.stringify(json) ?? null,
+        signal: AbortSignal.timeout(8_000),
+      };
+      const { status, text } = await fetch(this.#gateway + path, init)
+        .then(async (response) => ({ status: response.status, text: await response.text() }))
+        .catch((error) => ({ status: 503, text: JSON.stringify(String(error)) }));
+      if (expected.includes(status)) return { status, body: JSON.parse(text || 'null') };
+      assert.ok(
+        [429, 502, 503, 504].includes(status) && attempt < attemptsMax,
+        `${route} got ${status} ${text}`,
+      );
+      await sleep(500);
+    }
+  }
+
+  async join(type: 'customer' | 'employee'): Promise<User> {
+    const account = { username: crypto.randomUUID().slice(0, 8), password: 'correct horse battery' };
+    // 400: an earlier attempt has taken the name, and its response was lost.
+    await this.send(undefined, 'POST /authen/authen/signup', [201, 400], {
+      ...account,
+      first_name: 'A',
+      last_name: 'B',
+      type,
+    });
+    const { body } = await this.send(undefined, 'POST /authen/authen/signin', [200], account);
+    return { id: body.user_id, token: body.token };
+  }
+
+  /** Books a slot, and resolves to the appointment's id. */
+  async book(customer: User, barber: User, hour: number): Promise<number> {
+    const wanted = { employee_id: barber.id, starts_at: `2097-01-07T${hour}:00:00Z` };
+    for (;;) {
+      // 409: an earlier attempt holds the slot, and may yet be given up.
+      await this.send(customer, 'POST /booking/appointments', [201, 409], wanted);
+      const { body } = await this.send(customer, 'GET /booking/appointments', [200]);
+      const booked = body.find(({ state }: { state: string }) => state === 'requested');
+      if (booked !== undefined) return booked.id;
+      await sleep(500);
+    }
+  }
+
+  /** Says `count` messages, and resolves to all that it heard once there are `messageCount`. */
+  async talk(user: User, identifier: string, count: number): Promise<string[]> {
+    const heard: { readonly seq?: number; readonly id?: string }[] = [];
+    const said = (): string[] => heard.flatMap(({ id }) => id ?? []);
+    for (let attempt = 1; new Set(said()).size < messageCount; attempt++) {
+      assert.ok(attempt < attemptsMax, `User ${user.id} heard only ${said().length} messages.`);
+      const url = `${this.#gateway}/chat/chat/${identifier}?after=${heard.at(-1)?.seq ?? 0}`;
+      const chatter = new Chatter(url, { authorization: `Bearer ${user.token}` });
+      const converse = async (): Promise<void> => {
+        await chatter.hears('has joined');
+        for (let index = 0; index < count; index++) {
+          const id = `${user.id}-${index}.`;
+          if (said().includes(id)) continue;
+          chatter.say(id, id);
+          await chatter.hears(id);
+        }
+        while (new Set([...said(), ...chatter.messages.flatMap(({ id }) => id ?? [])]).size < messageCount)
+          await chatter.reaches(Math.max(chatter.lastSeq, heard.at(-1)?.seq ?? 0) + 1);
+      };
+      await converse().catch(() => sleep(500));
+      chatter.socket.terminate();
+      heard.push(...chatter.messages);
+    }
+    return said();
+  }
+}
+
+/** Three customers chat and book. One is refused the deletion of their account, and two get it. */
+async function workload({ address }: Simulated) {
+  const shop = new Shop(address('gateway'));
+  const [barber, stayer, leaver, lingerer] = (await Promise.all(
+    (['employee', 'customer', 'customer', 'customer'] as const).map((type) => shop.join(type)),
+  )) as [User, User, User, User];
+  const hours = { time_zone: 'UTC', slot_minutes: 60, price: 1, week: { mon: [['00:00', '24:00']] } };
+  await shop.send(barber, 'PUT /booking/hours', [200], hours);
+  const visit = async (customer: User, hour: number, verdict: string): Promise<string> => {
+    const { body } = await shop.send(customer, `POST /chat/chats/start?employee_id=${barber.id}`, [201]);
+    const id = await shop.book(customer, barber, hour);
+    await shop.send(barber, `POST /booking/appointments/${id}/${verdict}`, [200, 409]);
+    return body.connect_url.split('/').at(-1);
+  };
+  const stay = async (): Promise<void> => {
+    const identifier = await visit(stayer, 10, 'confirm');
+    const [own, barbers] = await Promise.all([
+      shop.talk(stayer, identifier, messageCount - 2),
+      shop.talk(barber, identifier, 2),
+    ]);
+    assert.equal(own.length, new Set(own).size, `A message arrived twice: ${own}`);
+    assert.deepEqual(own, barbers, 'The members of a chat heard different messages.');
+    // 503: it was aborted for another reason.
+    await shop.send(stayer, `DELETE /accounts/${stayer.id}`, [409, 503]);
+  };
+  // Resolves to whether the deletion was acknowledged. 401 follows one whose response was lost.
+  const leave = async (customer: User, hour: number, verdict: string, query: string): Promise<boolean> => {
+    await visit(customer, hour, verdict);
+    const { status } = await shop.send(
+      customer,
+      `DELETE /accounts/${customer.id}${query}`,
+      [202, 204, 401, 409, 503],
+    );
+    return status === 204;
+  };
+  const [, isDeleted] = await Promise.all([
+    stay(),
+    leave(leaver, 11, 'decline', ''),
+    leave(lingerer, 12, 'confirm', '?mode=saga&grace_s=1'),
+  ]);
+  return { shop, barber, stayer, leaver, lingerer, isDeleted };
+}
+
+export default defineScenario({
+  // The warehouse is DuckDB: native code with threads and files of its own.
+  without: ['analytics'],
+  env: { PASSWORD_MEMORY_KIB: '8' },
+  workload,
+  async invariant({ result: { shop, barber, stayer, leaver, lingerer, isDeleted } }) {
+    const partsOf = async ({ id }: User): Promise<string> => {
+      const isIn = async (path: string): Promise<boolean> =>
+        (await shop.send(barber, `GET ${path}`, [200])).body.some(
+          (row: { customer_id: number }) => row.customer_id === id,
+        );
+      const account =
+        (await shop.send(barber, `GET /authen/utilities/check?user_id=${id}`, [200, 400])).status === 200;
+      const parts = {
+        account,
+        chat: await isIn('/chat/chats/list/my'),
+        appointment: await isIn('/booking/appointments'),
+      };
+      return (
+        Object.entries(parts)
+          .flatMap(([name, isThere]) => (isThere ? name : []))
+          .join(', ') || 'nothing'
+      );
+    };
+    const whole = 'account, chat, appointment';
+    for (const [user, allowed] of [
+      [stayer, [whole]],
+      [leaver, isDeleted ? ['nothing'] : [whole, 'nothing']],
+      [lingerer, [whole, 'nothing']],
+    ] as const) {
+      const parts = await partsOf(user);
+      assert.ok(
+        (allowed as readonly string[]).includes(parts),
+        `A deletion is not all or nothing: user ${user.id} has ${parts}.`,
+      );
+    }
+  },
+});
