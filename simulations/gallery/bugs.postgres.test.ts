@@ -1,10 +1,11 @@
+import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, it } from 'vitest';
 import { gallery, simulateApp } from './gallery.ts';
 
 it.each(gallery)(
   'finds the bug of $name, and passes that seed once it is fixed',
   async ({ name, failure, needsPostgres }) => {
-    const postgres = needsPostgres && 'postgres://postgres@127.0.0.1/postgres';
+    const postgres = needsPostgres && postgresUrl;
     const found = await simulateApp(name, { isFixed: false, seeds: 200, postgres }).catch((error) => error);
     expect(found.cause?.message).toContain(failure);
     await simulateApp(name, { isFixed: true, seed: found.seed, seeds: 1, postgres });

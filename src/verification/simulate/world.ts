@@ -73,7 +73,7 @@ export class World {
   }
 
   /**
-   * Decides whether a fault of this kind happens at this point. The decision depends on the point alone, so
+   * Decides whether a fault of this kind happens at this point. A fault is named after its point, so
    * that taking one fault out of a run leaves the others in place.
    */
   strikes(
@@ -89,7 +89,11 @@ export class World {
     this.#visits.set(place, visit);
     const key = `${place} ${visit}`;
     const random = new Prng(crc32(`${this.universe.seed} ${key}`));
-    if (!random.chance(chance) || this.#only?.has(key) === false) return undefined;
+    const points = (this.#visits.get(kind) ?? 0) + 1;
+    this.#visits.set(kind, points);
+    // The rate falls as the run goes on, so that a long workload gets a few more faults, not hundreds.
+    const isDrawn = random.chance(chance * Math.min(1, limits.pointsAtFullRate / points));
+    if (!(this.#only?.has(key) ?? isDrawn)) return undefined;
     // Short and long faults are equally likely.
     const durationMs = (random.chance(0.5) ? 300 : limits.disturbanceMsMax) * random.fraction();
     const fault = { key, kind, durationMs, random };

@@ -3,7 +3,7 @@ import pg from 'pg';
 import type { TestPlace } from '../place.ts';
 
 /** The server that tests share. A password, if it needs one, comes from PGPASSWORD. */
-const serverUrl = 'postgres://postgres@127.0.0.1:5432';
+export const serverUrl = 'postgres://postgres@127.0.0.1:5432';
 
 /** Creates an empty database on the local server. */
 export async function newPostgres(): Promise<TestPlace & { readonly place: { readonly url: string } }> {
