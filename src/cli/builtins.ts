@@ -213,13 +213,17 @@ export const builtins: readonly Builtin[] = [
   {
     name: 'db',
     args: '<what> [service...]',
-    summary: "show the status of the services' databases, or migrate them",
+    summary: "show the status of the services' databases, migrate them, or write their types",
     group: looking,
     yieldsToSystem: true,
-    options: [['--json', 'for programs: service, system, version, latest, servers']],
+    options: [
+      ['--json', 'for programs: service, system, version, latest, servers'],
+      ['--check', 'with types: write nothing, and fail if a file is stale'],
+    ],
     examples: [
       ['npx holdfast db status', 'pending migrations, and the role and lag of each server'],
       ['npx holdfast db migrate authen', 'apply its migrations now, instead of at its next start'],
+      ['npx holdfast db types', 'write the table types beside each service, from its migrations'],
     ],
     load: async () => (await import('./commands/db.ts')).run,
   },

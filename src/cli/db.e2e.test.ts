@@ -74,3 +74,17 @@ it('of the examples, it finds the services with a database', async () => {
   expect([code, err]).toEqual([0, '']);
   expect(out.replace(/ was migrated from version 0 .*/g, '')).toBe('authen\nchat\nbooking\n');
 }, 60_000);
+
+it('types writes the tables, and --check fails until they match the migrations', async () => {
+  const { folder, declare } = project();
+  const check = () => folder.run('db', 'types', 'notes', '--check');
+  declare(first);
+  expect(await check()).toMatchObject({ code: 1, err: expect.stringContaining('is missing') });
+  expect(await folder.run('db', 'types')).toMatchObject({ code: 0, out: 'Wrote notes.tables.ts.\n' });
+  expect((await check()).code).toBe(0);
+  declare(first, second);
+  expect(await check()).toMatchObject({ code: 1, err: expect.stringContaining('is stale') });
+  expect(existsSync(`${folder.data}/data`)).toBe(false);
+  folder.write('notes.tables.ts', 'mine');
+  expect((await folder.run('db', 'types', 'notes')).err).toContain('was not written by holdfast db types');
+});

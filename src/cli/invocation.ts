@@ -8,6 +8,7 @@ export interface Invocation {
     readonly demo?: boolean | undefined;
     readonly engines?: boolean | undefined;
     readonly watch?: boolean | undefined;
+    readonly check?: boolean | undefined;
     readonly example?: string | undefined;
     readonly internal?: boolean | undefined;
     readonly json?: boolean | undefined;

@@ -2,10 +2,11 @@ import type { Scope } from 'holdfast/api';
 import { HoldfastError } from 'holdfast/std';
 import { defineSaga } from 'holdfast/transactions';
 import { Order, OrderPaid, type Payments } from './contracts.ts';
+import type { Tables } from './orders.tables.ts';
 
 // If a step refuses, the earlier ones are compensated. After a crash, another instance continues.
 export const checkout = defineSaga('checkout', Order)
-  .using<Scope<{ payments: typeof Payments }>>()
+  .using<Scope<{ payments: typeof Payments }, Tables>>()
   .step('pay', {
     run: ({ payments, input }) => payments.charge(input),
     compensate: ({ payments, input }) => payments.refund(input),

@@ -1,8 +1,15 @@
 import { implement } from 'holdfast/api';
+import type { Migrations } from 'holdfast/database';
 import { Mail, OrderPaid } from './contracts.ts';
+import type { Tables } from './mail.tables.ts';
+
+const migrations: Migrations<Tables> = [
+  'CREATE TABLE mails (number {id}, id TEXT NOT NULL, email TEXT NOT NULL, cents BIGINT NOT NULL)',
+  'CREATE INDEX mails_by_email ON mails (email, number)',
+];
 
 export default implement(Mail, {
-  database: { migrations: ['CREATE TABLE mails (number {id}, id TEXT, email TEXT, cents INTEGER)'] },
+  database: { migrations },
   consumers: {
     receipts: {
       on: OrderPaid,

@@ -1,10 +1,16 @@
 import { implement } from 'holdfast/api';
+import type { Migrations } from 'holdfast/database';
 import { checkout } from './checkout.ts';
 import { OrderPaid, Orders, Payments } from './contracts.ts';
+import type { Tables } from './orders.tables.ts';
+
+const migrations: Migrations<Tables> = [
+  'CREATE TABLE orders (id TEXT NOT NULL, email TEXT NOT NULL, cents BIGINT NOT NULL, item TEXT UNIQUE)',
+];
 
 export default implement(Orders, {
   uses: { payments: Payments },
-  database: { migrations: ['CREATE TABLE orders (id TEXT, email TEXT, cents INTEGER, item TEXT UNIQUE)'] },
+  database: { migrations },
   publishes: [OrderPaid],
   sagas: { checkout },
   handlers: { place: async (order, { sagas }) => (await sagas.checkout.run(order, { key: order.id })).pay },

@@ -1,8 +1,15 @@
 import { implement } from 'holdfast/api';
+import type { Migrations } from 'holdfast/database';
 import { Payments } from './contracts.ts';
+import type { Tables } from './payments.tables.ts';
+
+const migrations: Migrations<Tables> = [
+  'CREATE TABLE charges (payment {id}, id TEXT NOT NULL, cents BIGINT NOT NULL)',
+  'CREATE INDEX charges_by_id ON charges (id)',
+];
 
 export default implement(Payments, {
-  database: { migrations: ['CREATE TABLE charges (payment {id}, id TEXT, cents INTEGER)'] },
+  database: { migrations },
   handlers: {
     async charge({ id, cents }, { tx, fail }) {
       // A refund leaves a row with 0 cents, because a delayed charge can arrive after it.

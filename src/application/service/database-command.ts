@@ -10,6 +10,7 @@ import type { ServiceDefinition } from './define.ts';
  */
 export type DatabaseReport =
   | { readonly kind: 'started' | 'none' | 'declared' }
+  | { readonly kind: 'types'; readonly source: string }
   | { readonly kind: 'failed'; readonly error: string }
   | ({
       readonly kind: 'found';
@@ -46,11 +47,16 @@ async function reportOn(
 ): Promise<DatabaseReport> {
   // `holdfast render` only needs to know whether there is a database.
   if (command === 'declared') return { kind: declared === undefined ? 'none' : 'declared' };
-  if (command !== 'status' && command !== 'migrate') {
-    const text = `HOLDFAST_DATABASE_COMMAND must be status or migrate, not ${JSON.stringify(command)}.`;
+  if (command !== 'status' && command !== 'migrate' && command !== 'types') {
+    const text = `HOLDFAST_DATABASE_COMMAND must be status, migrate or types, not "${command}".`;
     throw new HoldfastError('invalid_argument', text);
   }
   if (declared === undefined) return { kind: 'none' };
+  if (command === 'types') {
+    if (declared.migrations.length === 0) return { kind: 'none' };
+    const { tableTypes } = await import('../../storage/database/engines/index.ts');
+    return { kind: 'types', source: await tableTypes(name, declared, host) };
+  }
   const { databasePlace, openDatabase } = await import('../../storage/database/index.ts');
   const place = databasePlace(name, process.env);
   const latest = declared.migrations.length;

@@ -11,16 +11,24 @@ import { limits } from '../limits.ts';
 import { tableLines } from '../terminal/table.ts';
 import { findRunning } from '../up/driver/control-client.ts';
 import { loopback } from '../up/options.ts';
+import { saveTypes, typesFileOf } from './db-types.ts';
 import { loadProject } from './project.ts';
 
 type Found = DatabaseReport & { readonly kind: 'found'; readonly service: string };
 
-/** `holdfast db status|migrate [service...]`, which works whether or not the topology is running. */
+/** `holdfast db status|migrate|types [service...]`, which works whether or not the topology is running. */
 export const run: RunCommand = async (invocation) => {
-  const { args, options, out, err } = invocation;
+  const { args, options, err } = invocation;
   const [command, ...names] = args;
-  if (command !== 'status' && command !== 'migrate') {
-    err.line(`"${command}" is not a database command: use status or migrate. See: npx holdfast db --help`);
+  if (command !== 'status' && command !== 'migrate' && command !== 'types') {
+    err.line(
+      `"${command}" is not a database command: use status, migrate or types. See: npx holdfast db --help`,
+    );
+    return exitCodes.usage;
+  }
+  const misplaced = command === 'types' ? options.json && '--json' : options.check && '--check';
+  if (misplaced) {
+    err.line(`${misplaced} does not apply to db ${command}. See: npx holdfast db --help`);
     return exitCodes.usage;
   }
   const project = await loadProject(invocation);
@@ -44,16 +52,52 @@ export const run: RunCommand = async (invocation) => {
     return exitCodes.usage;
   }
 
+  const chosen = [...services.values()].filter(
+    ({ service }) => names.length === 0 || names.includes(service),
+  );
+  const ask = (spec: ProcessSpec): Promise<DatabaseReport> =>
+    askDatabase(spec, command, { ...invocation, folder: dirname(configFile) }, dataFolder);
+  if (command === 'types') return writeTypes(chosen, ask, dirname(configFile), invocation);
+  return showDatabases(chosen, ask, invocation);
+};
+
+type Ask = (spec: ProcessSpec) => Promise<DatabaseReport>;
+
+async function writeTypes(
+  specs: readonly ProcessSpec[],
+  ask: Ask,
+  configFolder: string,
+  invocation: Invocation,
+): Promise<number> {
+  const { args, out, err } = invocation;
+  const outcomes: boolean[] = [];
+  for (const spec of specs) {
+    const file = typesFileOf(spec, configFolder);
+    const report = file === undefined ? undefined : await ask(spec);
+    if (file !== undefined && report?.kind === 'types')
+      outcomes.push(saveTypes(file, report.source, invocation));
+    else if (report?.kind === 'failed' || args.length > 1) {
+      const why = report?.kind === 'failed' ? report.error : 'It has no migrations in this project.';
+      err.line(`${spec.service}: ${why}`);
+      outcomes.push(false);
+    }
+  }
+  if (outcomes.length === 0) out.line('No service has migrations in this project.');
+  return outcomes.includes(false) ? exitCodes.failed : exitCodes.fine;
+}
+
+async function showDatabases(
+  specs: readonly ProcessSpec[],
+  ask: Ask,
+  invocation: Invocation,
+): Promise<number> {
+  const { args, options, out, err } = invocation;
+  const [command, ...names] = args;
   const found: Found[] = [];
   let hasFailed = false;
-  for (const [service, spec] of services) {
-    if (names.length > 0 && !names.includes(service)) continue;
-    const report = await askDatabase(
-      spec,
-      command,
-      { ...invocation, folder: dirname(configFile) },
-      dataFolder,
-    );
+  for (const spec of specs) {
+    const { service } = spec;
+    const report = await ask(spec);
     if (report.kind === 'found') found.push({ service, ...report });
     else if (report.kind === 'failed' || names.length > 0) {
       err.line(
@@ -74,7 +118,7 @@ export const run: RunCommand = async (invocation) => {
   else if (command === 'migrate') for (const each of found) out.line(migratedText(each));
   else if (found.length > 0) for (const line of statusLines(found, invocation)) out.line(line);
   return hasFailed ? exitCodes.failed : exitCodes.fine;
-};
+}
 
 /** Starts the service's program, in which `runService` carries out the command instead of serving. */
 export function askDatabase(

@@ -34,7 +34,7 @@ export function manifestFor(folderName: string, files: Files): Manifest {
     scripts: {
       start: 'holdfast up --watch',
       test: files.has('app/scenario.ts')
-        ? 'holdfast node --test && holdfast simulate --seeds 30'
+        ? 'holdfast db types --check && holdfast node --test && holdfast simulate --seeds 30'
         : 'holdfast node --test',
       check: page === undefined ? 'tsc' : `tsc && tsc -p ${page}`,
       ...(page !== undefined && { build: buildCommand(page) }),

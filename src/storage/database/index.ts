@@ -14,7 +14,14 @@
  * });
  * ```
  */
-export { type Generated, type Insertable, type RawBuilder, type Selectable, sql } from 'kysely';
+export {
+  type Generated,
+  type GeneratedAlways,
+  type Insertable,
+  type RawBuilder,
+  type Selectable,
+  sql,
+} from 'kysely';
 export type { Database } from './database.ts';
 export { isOutcomeUnknown } from './errors.ts';
 export type { AnyTables, Migration, Migrations } from './migrations/list.ts';

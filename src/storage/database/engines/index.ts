@@ -2,3 +2,4 @@
 export type { Engine, Session } from '../engine.ts';
 export { DatabaseUnavailable, OutcomeUnknown } from '../errors.ts';
 export { engines, openDatabaseOn } from '../open.ts';
+export { tableTypes } from '../table-types.ts';

@@ -1,0 +1,41 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { resolve, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { ProcessSpec } from '../../operations/topology/index.ts';
+import type { Invocation } from '../invocation.ts';
+import { shown } from '../workspace.ts';
+
+/** The types of `orders.ts` are in `orders.tables.ts`. A service of an installed package has no such file. */
+export function typesFileOf({ main, program }: ProcessSpec, configFolder: string): string | undefined {
+  const entry = resolve(configFolder, program?.module ?? fileURLToPath(main));
+  if (entry.includes(`${sep}node_modules${sep}`)) return undefined;
+  return `${entry.replace(/\.[cm]?[jt]s$/, '')}.tables.ts`;
+}
+
+/** Writes the types of one service, or with `--check` only compares them. Returns whether that succeeded. */
+export function saveTypes(
+  file: string,
+  source: string,
+  { options, folder, out, err }: Invocation,
+): boolean {
+  const name = shown(file, folder);
+  const before = existsSync(file) ? readFileSync(file, 'utf8') : undefined;
+  if (before !== undefined && withoutLayout(before) === withoutLayout(source)) {
+    out.line(`${name} is up to date.`);
+    return true;
+  }
+  if (before !== undefined && !before.includes('`holdfast db types`')) {
+    err.line(`${name} was not written by holdfast db types: move it, and run the command again.`);
+    return false;
+  }
+  if (options.check === true) {
+    err.line(`${name} is ${before === undefined ? 'missing' : 'stale'}. Run: npx holdfast db types`);
+    return false;
+  }
+  writeFileSync(file, source);
+  out.line(`Wrote ${name}.`);
+  return true;
+}
+
+/** A formatter may change white space, quotes and semicolons without making the file stale. */
+const withoutLayout = (source: string): string => source.replaceAll(/[\s'";]/g, '');

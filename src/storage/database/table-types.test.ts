@@ -1,0 +1,45 @@
+import { CamelCasePlugin } from 'kysely';
+import { expect, test } from 'vitest';
+import { tableTypes } from './table-types.ts';
+import { host } from './testing/open.ts';
+
+test('types portable, nullable, generated and computed columns after the last migration', async () => {
+  const migrations = [
+    `CREATE TABLE notes (id {id}, at {timestamp} NOT NULL DEFAULT {now}, day {date}, done {boolean} NOT NULL,
+      body {json} NOT NULL, file {bytes}, n BIGINT NOT NULL, old TEXT, "a b" VARCHAR(9), odd POINT,
+      twice BIGINT GENERATED ALWAYS AS (n * 2) STORED)`,
+    ['ALTER TABLE notes DROP COLUMN old', 'CREATE VIEW days AS SELECT day, count(*) AS n FROM notes'],
+  ];
+  expect(await tableTypes('notes', { migrations }, host)).toContain(`
+import type { Generated, GeneratedAlways } from 'holdfast/database';
+
+export interface Tables {
+  days: {
+    day: string | null;
+    n: unknown;
+  };
+  notes: {
+    id: Generated<number>;
+    at: Generated<Date>;
+    day: string | null;
+    done: boolean;
+    body: string | number | boolean | object;
+    file: Uint8Array | null;
+    n: number;
+    "a b": string | null;
+    odd: unknown;
+    twice: GeneratedAlways<number | null>;
+  };
+}`);
+});
+
+test('uses the names that the plugins give', async () => {
+  const migrations = ['CREATE TABLE line_items (unit_price INTEGER PRIMARY KEY)'];
+  const source = await tableTypes('shop', { migrations, plugins: [new CamelCasePlugin()] }, host);
+  expect(source).toContain('  lineItems: {\n    unitPrice: number;');
+});
+
+test('names the migration that SQLite cannot run', async () => {
+  const types = tableTypes('shop', { migrations: ["CREATE TYPE mood AS ENUM ('ok')"] }, host);
+  await expect(types).rejects.toThrow(/on SQLite: Migration 1 of shop/);
+});

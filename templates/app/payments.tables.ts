@@ -1,0 +1,10 @@
+// Written by `holdfast db types` from the migrations. Do not edit it.
+import type { Generated } from 'holdfast/database';
+
+export interface Tables {
+  charges: {
+    payment: Generated<number>;
+    id: string;
+    cents: number;
+  };
+}
