@@ -197,7 +197,9 @@ class Connection implements DatabaseConnection {
   /** Converts the values of a statement in both directions. */
   async #send(statement: Statement, send: (bound: Statement) => Promise<Result>): Promise<Result> {
     const { engine, catalog, differences } = this.#options;
-    const result = await send(bindParameters(statement, engine.system, catalog.bindsFloats));
+    const bound = bindParameters(statement, engine.system, catalog.bindsFloats);
+    if (statement.rawRows !== undefined) return send({ ...bound, rawRows: statement.rawRows });
+    const result = await send(bound);
     convertComputed(result, statement.sql, engine.system, catalog);
     differences?.check(statement, result);
     return result;

@@ -3,6 +3,8 @@ import type { QueryResult, TransactionSettings } from 'kysely';
 export interface Statement {
   readonly sql: string;
   readonly parameters: readonly unknown[];
+  /** For a library that converts values itself. Arrays keep columns of the same name apart. */
+  readonly rawRows?: 'arrays' | 'objects' | undefined;
 }
 
 export interface Result extends QueryResult<unknown> {

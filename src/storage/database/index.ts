@@ -23,6 +23,7 @@ export {
   sql,
 } from 'kysely';
 export type { Database } from './database.ts';
+export { drizzleDriver } from './drizzle.ts';
 export { isOutcomeUnknown } from './errors.ts';
 export type { AnyTables, Migration, Migrations } from './migrations/list.ts';
 export { type DatabaseDefinition, type OpenOptions, openDatabase } from './open.ts';

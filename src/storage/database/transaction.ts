@@ -8,6 +8,7 @@ import {
 } from 'kysely';
 import type { Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import { withoutDrizzleWrapper } from './drizzle.ts';
 
 interface WithPlugins {
   withoutPlugins(): unknown;
@@ -86,9 +87,13 @@ export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Table
     return retry(async () => {
       const pending: Promise<void>[] = [];
       const result = await this.#builder.execute(async (tx) => {
-        const value = await work(withPublish(tx, outbox, pending));
-        if (pending.length > 0) await pending.at(-1);
-        return value;
+        try {
+          const value = await work(withPublish(tx, outbox, pending));
+          if (pending.length > 0) await pending.at(-1);
+          return value;
+        } catch (error) {
+          throw withoutDrizzleWrapper(error);
+        }
       });
       if (pending.length > 0) outbox.committed();
       return result;

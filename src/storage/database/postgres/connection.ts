@@ -1,8 +1,14 @@
-import type pg from 'pg';
+import pg from 'pg';
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import type { Statement } from '../engine.ts';
 import { limits } from '../limits.ts';
 import { type Opening, OpeningQuery } from './opening-query.ts';
+
+/** DATE, TIMESTAMP, TIMESTAMPTZ and INTERVAL, their arrays, and NUMERIC[]: Drizzle parses their text. */
+const unparsedTypes: ReadonlySet<number> = new Set([1082, 1114, 1184, 1186, 1182, 1115, 1185, 1187, 1231]);
+const rawTypes = {
+  getTypeParser: (oid: number): unknown => (unparsedTypes.has(oid) ? String : pg.types.getTypeParser(oid)),
+};
 
 /** A pooled connection. Statements are pipelined: each is sent without waiting for earlier responses. */
 export class PostgresConnection {
@@ -32,10 +38,15 @@ export class PostgresConnection {
 
   /** Runs exactly one statement. It has no name, since named statements break behind a pooler. */
   query(
-    { sql, parameters }: Statement,
+    { sql, parameters, rawRows }: Statement,
     timeoutMs = this.#timeoutMs,
     opening?: Opening,
   ): Promise<pg.QueryResult> {
+    if (rawRows !== undefined) {
+      const rowMode = rawRows === 'arrays' ? 'array' : undefined;
+      const raw = { text: sql, queryMode: 'extended', rowMode, types: rawTypes };
+      return this.#send(raw, parameters, timeoutMs, opening);
+    }
     if (opening !== undefined) return this.#send(sql, parameters, timeoutMs, opening);
     // Without parameters `pg` would use the simple protocol, which accepts several statements.
     const query = parameters.length > 0 ? sql : { text: sql, queryMode: 'extended' };
@@ -84,7 +95,10 @@ export class PostgresConnection {
         else resolve(result);
       };
       if (opening === undefined) this.#client.query(query as string, parameters as unknown[], callback);
-      else this.#client.query(new OpeningQuery(opening, { text: query, values: parameters, callback }));
+      else {
+        const config = typeof query === 'string' ? { text: query } : query;
+        this.#client.query(new OpeningQuery(opening, { ...config, values: parameters, callback }));
+      }
     });
   }
 

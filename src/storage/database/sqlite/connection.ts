@@ -21,9 +21,17 @@ export class SqliteConnection {
     this.native.exec('PRAGMA temp_store = MEMORY');
   }
 
-  query({ sql, parameters }: Statement): Omit<Result, 'server'> {
+  query({ sql, parameters, rawRows }: Statement): Omit<Result, 'server'> {
     const { statement, returnsRows } = this.#prepared.get(sql) ?? this.#prepare(sql);
     const values = parameters as readonly SQLInputValue[];
+    if (returnsRows && rawRows !== undefined) {
+      statement.setReturnArrays(rawRows === 'arrays');
+      try {
+        return { rows: statement.all(...values) };
+      } finally {
+        statement.setReturnArrays(false);
+      }
+    }
     if (returnsRows) return decode(statement.all(...values), statement);
     return { rows: [], numAffectedRows: BigInt(statement.run(...values).changes) };
   }
