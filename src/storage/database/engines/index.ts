@@ -1,4 +1,4 @@
-/** For `holdfast/simulate`, which puts faults between a database and its engine. */
+/** For `holdfast/simulate`, which puts faults between a database and its engine, and for `holdfast db`. */
 export type { Engine, Session } from '../engine.ts';
 export { DatabaseUnavailable, OutcomeUnknown } from '../errors.ts';
 export { engines, openDatabaseOn } from '../open.ts';
