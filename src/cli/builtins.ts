@@ -93,6 +93,8 @@ export const builtins: readonly Builtin[] = [
     group: running,
     options: [
       ['--watch', 'restart the services that a changed file affects, one instance at a time'],
+      ['--inspect <service>', 'open a service to a debugger; a breakpoint trips no timeout'],
+      ['--verbose', 'also show the routine log lines of the start'],
       [
         '--engines',
         'also run PostgreSQL with two replicas and a Redis Cluster, for services that use them',
@@ -213,7 +215,7 @@ export const builtins: readonly Builtin[] = [
   {
     name: 'db',
     args: '<what> [service...]',
-    summary: "show the status of the services' databases, migrate them, or write their types",
+    summary: "show the databases' status, migrate them, or write table types",
     group: looking,
     yieldsToSystem: true,
     options: [

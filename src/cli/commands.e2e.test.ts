@@ -80,7 +80,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
   it('restart waits until callers know of an instance before it stops the next', async () => {
     const own = new TestFolder(configText("late: { main, port: 0, instances: 2, env: { MODE: 'late' } }"));
     try {
-      const up = await own.up();
+      const up = await own.up(['--verbose']);
       await expect.poll(() => up.out.match(/INFO listed/g), { timeout: waitMs }).toHaveLength(2);
       const before = up.out.length;
       expect((await own.run('restart', 'late')).code).toBe(0);

@@ -22,9 +22,11 @@ it('writes nothing when a file is in the way', async () => {
   expect(read('app/orders.ts')).toBe('mine');
 });
 
-it('writes a shop of at most 100 lines, with its config and without its saga and generated types', async () => {
+it('writes a shop of at most 100 lines, with its config, without its saga and types', async () => {
   expect((await folder.run('init')).code).toBe(0);
-  const sources = files().filter((name) => /\.ts$/.test(name) && !/tables|test|scenario|checkout/.test(name));
+  const sources = files().filter(
+    (name) => /\.ts$/.test(name) && !/tables|test|scenario|checkout/.test(name),
+  );
   expect(sources).toHaveLength(5);
   expect(sources.map(read).join('').split('\n').length - 1).toBeLessThanOrEqual(100);
   expect(Object.keys(JSON.parse(read('package.json')).dependencies)).toEqual(['holdfast', 'zod']);

@@ -8,6 +8,8 @@ export interface Invocation {
     readonly demo?: boolean | undefined;
     readonly engines?: boolean | undefined;
     readonly watch?: boolean | undefined;
+    readonly inspect?: string | undefined;
+    readonly verbose?: boolean | undefined;
     readonly check?: boolean | undefined;
     readonly example?: string | undefined;
     readonly internal?: boolean | undefined;

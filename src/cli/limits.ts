@@ -9,6 +9,13 @@ export const limits = {
   probationMarginMs: 1000,
   /** How long all processes have to stay ready before `up` says that they are. */
   readyHoldMs: 300,
+  /** Node's usual inspector port, which `up --inspect` takes if it is free. */
+  inspectPort: 9229,
+  /** How often the inspected process moves the shared clock's limit, and how far: less than any timeout. */
+  inspectAdvanceMs: 10,
+  inspectLeadMs: 40,
+  /** An inspected process that stands still for this long during a shutdown is killed. */
+  inspectStopMs: 2_000,
   /** File changes this close together are one change for `up --watch`. */
   watchDebounceMs: 100,
   /** How long `up --watch` may take to check a service's files. */

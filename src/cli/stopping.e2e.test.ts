@@ -131,7 +131,7 @@ describe('what a service has started itself', { timeout: waitMs }, () => {
   /** Starts `up` and resolves with the pid of a process that echo-a started. */
   const grandchild = async (): Promise<{ up: Cli; pid: number }> => {
     folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'parent' } }"));
-    const up = await folder.up();
+    const up = await folder.up(['--verbose']);
     await up.sees(/child pid=\d+\n/);
     return { up, pid: Number(/child pid=(\d+)\n/.exec(up.out)?.[1]) };
   };

@@ -14,7 +14,8 @@ const answerOf = async (
 describe('holdfast up', { timeout: waitMs }, () => {
   it('starts everything, registry first, and shows one table with what to try', async () => {
     folder = new TestFolder(configText(twoServices));
-    const up = await folder.up();
+    const up = await folder.up(['--verbose']);
+    expect(up.out).toContain('registry | INFO listening');
     expect(up.out).toMatch(/holdfast \| Starting registry, echo-a-1, echo-a-2, echo-b-1, gateway\.\n/);
     const table = up.out.slice(up.out.indexOf('\n\n'));
     expect(table).toMatch(/ {2}service +instance +pid +port +state\n/);
@@ -136,7 +137,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
 
   it('passes output on line by line, made safe, and keeps it in a file for each', async () => {
     folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
-    const up = await folder.up();
+    const up = await folder.up(['--verbose']);
     await up.sees(/echo-a-1 \| INFO ünïcode x{1000}\n/);
     const file = readFileSync(join(folder.data, 'logs', 'echo-a-1.log'), 'utf8');
     expect(file).toMatch(/^\d{4}-\d\d-\d\dT[\d:.]+Z INFO listening port=\d+\n/);

@@ -32,7 +32,8 @@ export const run: RunCommand = async ({ args, options, folder, environment, out,
     const { config, dataFolder } = workspace;
     const demo = options.demo !== false && !topology.production;
     const given = { topology, demo, watch: options.watch, broken, config, configFile, dataFolder };
-    return await up({ ...given, engines: options.engines, out, err, environment });
+    const { engines, inspect, verbose } = options;
+    return await up({ ...given, systems: args, engines, inspect, verbose, out, err, environment });
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
     err.line(error.message);

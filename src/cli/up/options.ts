@@ -11,6 +11,12 @@ export interface UpOptions {
   readonly demo: boolean;
   /** `--watch`: services are restarted when their files change. */
   readonly watch?: boolean | undefined;
+  /** The systems named on the command line. */
+  readonly systems?: readonly string[] | undefined;
+  /** `--inspect`: the service or instance to debug. */
+  readonly inspect?: string | undefined;
+  /** `--verbose`: routine log lines are shown during the start too. */
+  readonly verbose?: boolean | undefined;
   /** `--engines`: PostgreSQL and Redis are started for the services that refer to them. */
   readonly engines?: boolean | undefined;
   /** The config's file, as it is shown. */

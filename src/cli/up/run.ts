@@ -16,6 +16,8 @@ import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';
 import { duration, readyText, reportText, slowStartText } from './core/describe.ts';
 import { proposals } from './core/proposals.ts';
+import { isStartNoise } from './core/start-noise.ts';
+import type { Development } from './development.ts';
 import { actOnAll } from './driver/act.ts';
 import { type Controlled, startControlServer } from './driver/control-server.ts';
 import { type DataFolder, unwritable } from './driver/data-folder.ts';
@@ -26,7 +28,6 @@ import { Ejector } from './driver/ejector.ts';
 import { Fleet, stopOrder } from './driver/fleet.ts';
 import { Guard } from './driver/guard.ts';
 import { Injector } from './driver/injector.ts';
-import { launch } from './driver/launch.ts';
 import { Log } from './driver/log.ts';
 import { watchParents } from './driver/parents.ts';
 import { deregister } from './driver/registry-notice.ts';
@@ -39,6 +40,7 @@ import { faultsRefusal, loopback, type UpOptions } from './options.ts';
 export class Run {
   readonly #options: UpOptions;
   readonly #record: RunRecord;
+  readonly #development: Development;
   readonly #log: Log;
   readonly #guard = new Guard();
   readonly #fleet: Fleet;
@@ -57,10 +59,13 @@ export class Run {
   /** The services' telemetry variables, which also apply to the log of `up`. */
   readonly #telemetry: Readonly<Record<string, string | undefined>>;
   readonly #clusterKey: string | undefined;
+  readonly #collector: string | undefined;
   #controlPort = 0;
   #events: readonly ProcessEvent[] = [];
 
-  constructor(options: UpOptions, folder: DataFolder, record: RunRecord, specs: readonly ProcessSpec[]) {
+  constructor(options: UpOptions, folder: DataFolder, record: RunRecord, development: Development) {
+    const { specs } = development;
+    this.#development = development;
     this.#options = options;
     this.#record = record;
     const instances = specs.map(({ instance }) => instance);
@@ -85,11 +90,12 @@ export class Run {
       workingFolder: dirname(options.configFile),
       environment,
     };
+    this.#collector = settings.collector;
     this.#clusterKey = settings.clusterKey;
     this.#telemetry = telemetryVariables(settings);
     this.#fleet = new Fleet(specs, {
-      launch: (spec) => launch(spec, { ...settings, host: hostOf(spec, topology.network) }),
-      heard: ({ spec }, lines) => this.#log.lines(spec.instance, lines),
+      launch: (spec) => development.launch(spec, { ...settings, host: hostOf(spec, topology.network) }),
+      heard: ({ spec }, lines) => this.#log.lines(spec.instance, lines, this.#toShow(spec, lines)),
       report: ({ spec }, report, reason) => {
         // Only the first exit of a crash loop is recorded.
         if (report.kind === 'ended' && !report.exit.asked && report.againInMs === limits.backoffFirstMs)
@@ -147,7 +153,11 @@ export class Run {
     if (!this.#draining) {
       this.#showTable();
       this.#log.export(this.#telemetry);
-      if (this.#options.watch) await this.#watch();
+      await this.#development.watch(
+        this.#fleet,
+        (text) => this.#log.own(text),
+        () => this.#draining,
+      );
     }
     flushCompileCache();
 
@@ -161,10 +171,12 @@ export class Run {
     return this.#failed ? 1 : 0;
   }
 
-  async #watch(): Promise<void> {
-    const { Watcher } = await import('./watch/watcher.ts');
-    const say = (text: string): void => this.#log.own(text);
-    new Watcher(this.#fleet, this.#options.configFile, say, () => this.#draining).start();
+  /** Before the table, only the lines that need attention are shown. The log files get all. */
+  #toShow({ role }: ProcessSpec, lines: readonly string[]): readonly string[] {
+    const { verbose, out } = this.#options;
+    if (this.#shown || this.#draining || verbose) return lines;
+    const options = { collector: this.#collector, keepsPort: role === 'service' && !out.terminal };
+    return lines.filter((line) => !isStartNoise(line, options));
   }
 
   /** Opens the control server after the first process is spawned. No client needs it earlier. */
@@ -283,6 +295,7 @@ export class Run {
     const { out } = this.#options;
     const address = this.#consoleAddress();
     if (address !== null) out.line(`See it all: ${address}`);
+    if (this.#development.inspection) out.line(this.#development.inspection.text);
     out.line('Ctrl-C stops everything. From a second terminal: npx holdfast ps, npx holdfast --help');
     out.line();
   }
@@ -342,6 +355,7 @@ export class Run {
     if (this.#draining) return;
     this.#draining = true;
     this.#log.own(why);
+    this.#development.inspection?.stop();
     const startedMs = performance.now();
     const alive = this.#fleet.rows().filter(({ pid }) => pid !== null).length;
     void this.#fleet.drain().then(() => {

@@ -5,6 +5,7 @@ import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { notRunningText } from '../commands/not-running.ts';
 import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';
+import { prepareDevelopment } from './development.ts';
 import { findRunning } from './driver/control-client.ts';
 import { isClusterKey, keyRule, makeDataFolder, openDataFolder, unwritable } from './driver/data-folder.ts';
 import { checkPorts } from './driver/ports.ts';
@@ -73,7 +74,8 @@ export async function up(options: UpOptions): Promise<number> {
     }
     joinCluster(variables, specs);
     const secured = { ...options, environment: { ...environment, ...variables } };
-    return await new Run(secured, folder, record, specs).run(folder.clusterKey);
+    const development = await prepareDevelopment(options, specs);
+    return await new Run(secured, folder, record, development).run(folder.clusterKey);
   } finally {
     releaseFolder(dataFolder, record.id);
   }

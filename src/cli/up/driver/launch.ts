@@ -9,14 +9,25 @@ import {
 /** It is not compiled, so it lies in `src` in the package too. */
 const resolver = new URL('../../../../src/cli/resolve.mjs', import.meta.url).href;
 
+/** What a flag of `up` adds to the start of a process. */
+export interface LaunchExtras {
+  readonly nodeOptions?: readonly string[];
+  readonly variables?: Readonly<Record<string, string>>;
+}
+
 /**
  * Spawns a process in its own session, so that Ctrl-C and SIGHUP reach only `up`, which stops the others in
  * order. The process detects the death of `up` through its IPC channel.
  */
-export function launch(spec: ProcessSpec, settings: LaunchSettings): ChildProcess {
-  return spawn(process.execPath, nodeArguments(spec), {
+export function launch(
+  spec: ProcessSpec,
+  settings: LaunchSettings,
+  extras: readonly LaunchExtras[] = [],
+): ChildProcess {
+  const options = extras.flatMap(({ nodeOptions = [] }) => nodeOptions);
+  return spawn(process.execPath, [...options, ...nodeArguments(spec)], {
     cwd: settings.workingFolder,
-    env: environmentOf(spec, settings),
+    env: Object.assign(environmentOf(spec, settings), ...extras.map(({ variables }) => variables)),
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     detached: process.platform !== 'win32',
     windowsHide: true,

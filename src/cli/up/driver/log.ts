@@ -21,10 +21,11 @@ export class Log {
     this.#prefixes = prefixesOf(output, [ownName, ...names]);
   }
 
-  lines(name: string, lines: readonly string[]): void {
+  /** The file gets `lines`, and the terminal those that are `shown`. */
+  lines(name: string, lines: readonly string[], shown = lines): void {
     this.#file(name).append(Date.now(), lines);
     const prefix = this.#prefixes.get(name) ?? `${name} | `;
-    this.#output.write(lines.map((line) => this.#output.beside(prefix, line)).join(''));
+    this.#output.write(shown.map((line) => this.#output.beside(prefix, line)).join(''));
   }
 
   /** A line of `up` itself. `about`: the instance that it speaks of. */

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { globSync, statSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ProcessSpec } from '../../../operations/topology/index.ts';
+import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
 
 /** The files that a service consists of, and why they cannot run, if they cannot. */
@@ -12,6 +12,7 @@ export interface Sources {
 }
 
 const link = fileURLToPath(new URL('./link.ts', import.meta.url));
+const printRoutes = fileURLToPath(new URL('./print-routes.ts', import.meta.url));
 
 /** The command that checks a file's syntax without running it, by extension. */
 const syntaxChecks: Readonly<Record<string, readonly string[]>> = {
@@ -40,6 +41,20 @@ export async function inspect(
   return { files, error: undefined };
 }
 
+/** Finds the files that the config imports, such as contracts. */
+export function inspectConfig(file: string): Promise<Sources> {
+  return run([process.execPath, link, file]);
+}
+
+/** Loads the config again. Resolves to the gateway's part of it, or to what is wrong. */
+export async function loadGateway(
+  file: string,
+  systems: readonly string[],
+): Promise<GatewayConfig | string> {
+  const { message, error } = await runForMessage([process.execPath, printRoutes, file, ...systems]);
+  return error ?? (message as GatewayConfig | undefined) ?? 'The config could not be loaded.';
+}
+
 /** Without globs: for each file that the command names, those of the same type in its folder and below. */
 function commandFiles(command: string, globs: readonly string[] | undefined, folder: string): string[] {
   const isFile = (name: string): boolean => {
@@ -53,27 +68,35 @@ function commandFiles(command: string, globs: readonly string[] | undefined, fol
     .map((name) => resolve(folder, name));
 }
 
-function run([program = '', ...args]: readonly string[]): Promise<Sources> {
+async function run(command: readonly string[]): Promise<Sources> {
+  const { message = [], error } = await runForMessage(command);
+  return { files: message as readonly string[], error };
+}
+
+function runForMessage([program = '', ...args]: readonly string[]): Promise<{
+  message: unknown;
+  error: string | undefined;
+}> {
   const child = spawn(program, args, {
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     env: { ...process.env, NODE_NO_WARNINGS: '1' },
     timeout: limits.watchCheckMaxMs,
   });
-  let files: readonly string[] = [];
+  let message: unknown;
   let output = '';
-  child.on('message', (message) => {
-    files = message as readonly string[];
+  child.on('message', (sent) => {
+    message = sent;
   });
   child.stderr?.on('data', (chunk) => {
     output += String(chunk);
   });
   return new Promise((resolve) => {
     // Without the checker the restart itself shows what is wrong.
-    child.on('error', () => resolve({ files, error: undefined }));
+    child.on('error', () => resolve({ message, error: undefined }));
     child.on('close', (code) => {
-      const [message = ''] = output.split(/\n\s+at |\nNode\.js v/);
-      const error = message.replace(/^node:.*\n.*\n.*\n/, '').trim() || 'The check did not finish.';
-      resolve({ files, error: code === 0 ? undefined : error });
+      const [first = ''] = output.split(/\n\s+at |\nNode\.js v/);
+      const error = first.replace(/^node:.*\n.*\n.*\n/, '').trim() || 'The check did not finish.';
+      resolve({ message, error: code === 0 ? undefined : error });
     });
   });
 }

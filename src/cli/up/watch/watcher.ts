@@ -6,15 +6,24 @@ import { shown } from '../../workspace.ts';
 import { actOnAll } from '../driver/act.ts';
 import type { Fleet } from '../driver/fleet.ts';
 import type { Member } from '../driver/member.ts';
-import { inspect, type Sources } from './sources.ts';
+import type { UpOptions } from '../options.ts';
+import type { RoutesFile } from './routes-file.ts';
+import { inspect, inspectConfig, loadGateway, type Sources } from './sources.ts';
+
+type WatchOptions = Pick<UpOptions, 'configFile' | 'systems'> & { readonly routes: RoutesFile | undefined };
+
+const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 
 /**
  * `up --watch`: restarts the services that a changed file belongs to, one instance at a time. A service whose
- * files fail their check is not restarted, so its old instances keep serving.
+ * files fail their check is not restarted, so its old instances keep serving. The gateway's routes follow
+ * the config and the contracts that it imports.
  */
 export class Watcher {
   readonly #fleet: Fleet;
   readonly #configFile: string;
+  readonly #options: WatchOptions;
+  #config: Sources = { files: [], error: undefined };
   readonly #folder: string;
   readonly #say: (text: string) => void;
   readonly #isStopping: () => boolean;
@@ -27,7 +36,9 @@ export class Watcher {
   /** Changes are handled one batch after the other. */
   #work: Promise<void> = Promise.resolve();
 
-  constructor(fleet: Fleet, configFile: string, say: (text: string) => void, isStopping: () => boolean) {
+  constructor(fleet: Fleet, options: WatchOptions, say: (text: string) => void, isStopping: () => boolean) {
+    const { configFile } = options;
+    this.#options = options;
     this.#fleet = fleet;
     this.#configFile = configFile;
     this.#folder = dirname(configFile);
@@ -44,6 +55,7 @@ export class Watcher {
         const { files } = await this.#inspect(service, new Set());
         if (files.length === 0) this.#say(`${service} is not watched: list its files in \`watch\`.`);
       }
+      await this.#inspectConfig();
       this.#say('Watching for changes.');
     });
   }
@@ -91,11 +103,13 @@ export class Watcher {
     const changed = this.#changed;
     this.#changed = new Set();
     for (const file of [this.#configFile, join(this.#folder, '.env')]) {
-      if (changed.has(file)) this.#say(`${basename(file)} has changed: restart holdfast up to apply it.`);
+      const what = file === this.#configFile && this.#options.routes ? 'more than its routes' : 'it';
+      if (changed.has(file))
+        this.#say(`${basename(file)} has changed: restart holdfast up to apply ${what}.`);
     }
     for (const [service, { files, error }] of [...this.#sources]) {
       // A new file may be the import that was missing.
-      const isCandidate = (file: string): boolean => error !== undefined && /\.[cm]?[jt]s$/.test(file);
+      const isCandidate = (file: string): boolean => error !== undefined && isModule(file);
       const cause = files.find((file) => changed.has(file)) ?? [...changed].find(isCandidate);
       if (cause === undefined || this.#isStopping()) continue;
       // A file that failed before has to pass now, whichever file has changed.
@@ -103,6 +117,27 @@ export class Watcher {
       if (checked.error === undefined) await this.#restart(service, shown(cause, this.#folder));
       else for (const line of `${service} is not restarted:\n${checked.error}`.split('\n')) this.#say(line);
     }
+    // After the restarts, so that a new route leads to instances that serve it.
+    await this.#updateRoutes(changed);
+  }
+
+  async #inspectConfig(): Promise<void> {
+    const { files, error } = await inspectConfig(this.#configFile);
+    this.#config = { files: [...new Set([...files, ...this.#config.files])], error };
+    this.#watch(this.#config.files);
+  }
+
+  async #updateRoutes(changed: ReadonlySet<string>): Promise<void> {
+    const { routes, systems = [] } = this.#options;
+    const { files, error } = this.#config;
+    const isCause = (file: string): boolean =>
+      files.includes(file) || (error !== undefined && isModule(file));
+    if (routes === undefined || this.#isStopping() || ![...changed].some(isCause)) return;
+    await this.#inspectConfig();
+    const gateway = await loadGateway(this.#configFile, systems);
+    if (typeof gateway === 'string') {
+      for (const line of `The gateway keeps its routes:\n${gateway}`.split('\n')) this.#say(line);
+    } else if (routes.write(gateway)) this.#say('The gateway gets the new routes.');
   }
 
   async #restart(service: string, file: string): Promise<void> {

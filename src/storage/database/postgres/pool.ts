@@ -22,11 +22,13 @@ export class ConnectionPool {
 
   constructor(url: UrlSettings, { clock, statementTimeoutMs, poolSize }: PoolOptions) {
     this.#url = url;
+    // A transaction may wait at a breakpoint for any time.
+    const isDebugged = process.execArgv.some((argument) => argument.startsWith('--inspect'));
     // As startup parameters, PgBouncer would refuse these.
     const settings =
       (url.schema === undefined ? '' : `SET search_path = ${quoteIdentifier(url.schema)}; `) +
       `SET statement_timeout = ${statementTimeoutMs}; ` +
-      `SET idle_in_transaction_session_timeout = ${limits.idleInTransactionMsMax}`;
+      `SET idle_in_transaction_session_timeout = ${isDebugged ? 0 : limits.idleInTransactionMsMax}`;
     this.#pool = new pg.Pool({
       connectionString: url.connectionString,
       enableChannelBinding: url.usesChannelBinding,

@@ -1,0 +1,14 @@
+const routine = /^(?:[\d-]+ [\d:.]+ )?(?:INFO|DEBUG) |^\{.*?"(?:log\.)?level":"(?:info|debug)"/i;
+
+export interface StartNoiseOptions {
+  /** The address of the collector, which starts last: a failed export to it is expected. */
+  readonly collector: string | undefined;
+  /** The line that names the port is shown, for programs that read the output. */
+  readonly keepsPort: boolean;
+}
+
+/** Whether a line that a process logs while the topology starts is left out of the output of `up`. */
+export function isStartNoise(line: string, { collector, keepsPort }: StartNoiseOptions): boolean {
+  if (routine.test(line)) return !(keepsPort && /\blistening\b/.test(line));
+  return collector !== undefined && /Exporting \w+ to /.test(line) && line.includes(` to ${collector}/`);
+}

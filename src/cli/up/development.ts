@@ -1,0 +1,43 @@
+import type { ChildProcess } from 'node:child_process';
+import type { LaunchSettings, ProcessSpec } from '../../operations/topology/index.ts';
+import type { Fleet } from './driver/fleet.ts';
+import { launch } from './driver/launch.ts';
+import { Inspection } from './inspect/inspection.ts';
+import type { UpOptions } from './options.ts';
+import { RoutesFile } from './watch/routes-file.ts';
+
+/** What `--inspect` and `--watch` change about a run. */
+export interface Development {
+  /** The processes to run. */
+  readonly specs: readonly ProcessSpec[];
+  readonly inspection: Inspection | undefined;
+  launch(spec: ProcessSpec, settings: LaunchSettings): ChildProcess;
+  watch(fleet: Fleet, say: (text: string) => void, isStopping: () => boolean): Promise<void>;
+}
+
+export async function prepareDevelopment(
+  options: UpOptions,
+  specs: readonly ProcessSpec[],
+): Promise<Development> {
+  const { inspect, watch, environment, dataFolder, topology } = options;
+  const inspection = inspect === undefined ? undefined : await Inspection.open(inspect, specs, dataFolder);
+  const routes = watch ? RoutesFile.open(specs, environment, dataFolder) : undefined;
+  routes?.write(topology.gateway);
+  return {
+    specs: inspection?.specs ?? specs,
+    inspection,
+    launch(spec, settings) {
+      const child = launch(spec, settings, [
+        inspection?.extrasFor(spec) ?? {},
+        routes?.extrasFor(spec) ?? {},
+      ]);
+      inspection?.launched(spec, child);
+      return child;
+    },
+    async watch(fleet, say, isStopping) {
+      if (!watch) return;
+      const { Watcher } = await import('./watch/watcher.ts');
+      new Watcher(fleet, { ...options, routes }, say, isStopping).start();
+    },
+  };
+}

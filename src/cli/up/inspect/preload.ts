@@ -1,0 +1,25 @@
+// Preloaded into every process under `up --inspect`. Holdfast measures all deadlines and leases with the two
+// functions replaced here, and its timers fire only when they are due by `performance.now`.
+
+import inspector from 'node:inspector';
+import { isMainThread } from 'node:worker_threads';
+import { limits } from '../../limits.ts';
+import { clockVariable, PausableClock } from './pausable-clock.ts';
+
+const clock = new PausableClock(process.env[clockVariable] ?? '', 'r+');
+const [realNow, realDateNow] = [performance.now.bind(performance), Date.now];
+const stoppedBeforeMs = clock.stoppedMs();
+let latestMs = 0;
+
+performance.now = () => {
+  // The two clocks are read a moment apart, which must not make time run backwards.
+  latestMs = Math.max(latestMs, realNow() - (clock.stoppedMs() - stoppedBeforeMs));
+  return latestMs;
+};
+Date.now = () => Math.round(realDateNow() - clock.stoppedMs());
+
+if (isMainThread && process.execArgv.some((argument) => argument.startsWith('--inspect='))) {
+  setInterval(() => clock.advance(), limits.inspectAdvanceMs).unref();
+  // Node would otherwise wait for the debugger to disconnect, and delay every restart.
+  process.on('exit', () => inspector.close());
+}

@@ -1,0 +1,41 @@
+import { renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
+import type { LaunchExtras } from '../driver/launch.ts';
+
+const fileVariable = 'HOLDFAST_GATEWAY_CONFIG';
+
+/** Under `up --watch` the gateway reads its config from a file, and applies a change without a restart. */
+export class RoutesFile {
+  readonly #file: string;
+  #text = '';
+
+  /** Returns undefined if there is no gateway, or if it has a config file of the user's. */
+  static open(
+    specs: readonly ProcessSpec[],
+    environment: NodeJS.ProcessEnv,
+    dataFolder: string,
+  ): RoutesFile | undefined {
+    const gateway = specs.find(({ role }) => role === 'gateway');
+    if (gateway === undefined || gateway.env[fileVariable] || environment[fileVariable]) return undefined;
+    return new RoutesFile(join(dataFolder, 'watched-gateway.json'));
+  }
+
+  private constructor(file: string) {
+    this.#file = file;
+  }
+
+  extrasFor({ role }: ProcessSpec): LaunchExtras {
+    return role === 'gateway' ? { variables: { [fileVariable]: this.#file } } : {};
+  }
+
+  /** Returns whether the config has changed. */
+  write(gateway: GatewayConfig): boolean {
+    const text = JSON.stringify(gateway, undefined, 2);
+    if (text === this.#text) return false;
+    writeFileSync(`${this.#file}.new`, text, { mode: 0o600 });
+    renameSync(`${this.#file}.new`, this.#file);
+    this.#text = text;
+    return true;
+  }
+}
