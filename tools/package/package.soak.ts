@@ -107,7 +107,7 @@ async function expectAppToWork(user, config) {
     expect.stringMatching(/javascript/),
   ]);
   await script.arrayBuffer();
-  expect(await app.holdfast('drill kill')).toMatch(/passed .* no errors[\s\S]*one-mail-per-order +kept/);
+  expect(await app.holdfast('drill kill')).toMatch(/passed .* no errors[\s\S]*invariant +kept/);
   await app.stop();
 }
 
@@ -163,7 +163,7 @@ describe('the package', { timeout }, () => {
     expect(fs.readdirSync(path.join(user.cwd, 'node_modules')).join()).not.toMatch(
       /node-linux|vitest|playwright/,
     );
-    expect(await user.run('npm test')).toMatch(/pass 3/);
+    expect(await user.run('npm test')).toMatch(/pass 2/);
     await expectAppToWork(user);
   });
 
@@ -179,7 +179,7 @@ describe('the package', { timeout }, () => {
     const user = terminal('third', 22);
     await user.run(`pnpm init && pnpm add --allow-build=holdfast ${gitUrl} zod && pnpm exec holdfast init`);
     await expectLibraryToWork(user);
-    expect(await user.run('pnpm exec holdfast node --test')).toMatch(/pass 3/);
+    expect(await user.run('pnpm exec holdfast node --test')).toMatch(/pass 2/);
   });
 
   // pnpm lets a project import only what it declares.

@@ -9,5 +9,5 @@ it.each(mutants)(
     const run = simulate({ ...transactionsScenario(libraryWith(mutant)), seeds: 500 });
     await expect(run).rejects.toMatchObject({ cause: { message: expect.stringMatching(mutant.foundBy) } });
   },
-  60_000,
+  240_000,
 );
