@@ -32,7 +32,10 @@ try {
     : undefined;
   const source = file === undefined ? own : scenarioAt(file);
   const scenario = source && (await loadScenario(source));
-  const env = { ...scenario?.env, ...(task.bug !== undefined && { HOLDFAST_BREAK: task.bug }) };
+  const env = {
+    ...scenario?.env,
+    ...(task.bug !== undefined && { HOLDFAST_BREAK: task.bug, HOLDFAST_FAULTS: 'on' }),
+  };
   const replay = (seed: number): string => `Replay it with: ${task.command} --seed ${seed}`;
   await withSimulation(
     { ...scenario, env, config, systems, postgres, reportFolder },

@@ -16,6 +16,9 @@ export class Lockstep {
   /** The responses to health checks, which are most of the traffic and show nothing that a run depends on. */
   readonly healthChecks = new Map<string, Message[]>();
 
+  /** Counts the commits to each database. */
+  readonly commits = new Map<string, number>();
+
   private constructor(url: string) {
     this.databases = new RealDatabases(url);
   }

@@ -36,6 +36,8 @@ export class Session {
   /** Counts the statements that have ended, so that a timer can tell whether it still applies. */
   #endedCount = 0;
   readonly #timeouts: Partial<Record<TimeoutName, number>> = {};
+  /** Idle services poll all the time. A read is repeated for real only after a commit. */
+  readonly #reads = new Map<string, { readonly commits: number; readonly response: Message[] }>();
   #localTimeouts: Partial<Record<TimeoutName, number>> = {};
 
   constructor(lockstep: Lockstep, world: World, endpoint: Endpoint) {
@@ -142,10 +144,7 @@ export class Session {
 
   async #attempt(): Promise<void> {
     const statement = this.#statements[0] as Statement;
-    const healthCheck = statement.sql.includes('pg_control_system()')
-      ? this.#lockstep.healthChecks
-      : undefined;
-    const known = healthCheck?.get(statement.sql);
+    const known = this.#recall(statement);
     if (known !== undefined) return this.#end(known, false);
     this.backend ??= await this.#lockstep.databases.acquire(this.#database ?? '');
     const { backend } = this;
@@ -157,7 +156,7 @@ export class Session {
     this.#hasSavepoint = isGuarded;
     const [response] = await Promise.all([backend.send(statement.messages), guard]);
     if (errorField(response, 'C') !== '55P03' || errorField(response, 'R') !== 'ProcessInterrupts') {
-      healthCheck?.set(statement.sql, response);
+      this.#remember(statement, response);
       // A failed transaction can only be rolled back, so nothing but the end of one releases locks.
       return this.#end(
         response,
@@ -174,6 +173,24 @@ export class Session {
     this.#later(limits.deadlockMs, async () => {
       if (await this.#lockstep.isDeadlocked(this)) await this.#raise('deadlock');
     });
+  }
+
+  get #commits(): number {
+    return this.#lockstep.commits.get(this.#database ?? '') ?? 0;
+  }
+
+  #recall({ sql, readKey = '' }: Statement): Message[] | undefined {
+    const read = this.#reads.get(readKey);
+    return read?.commits === this.#commits && this.backend?.status === 'I'
+      ? read.response
+      : this.#lockstep.healthChecks.get(sql);
+  }
+
+  #remember({ sql, readKey }: Statement, response: Message[]): void {
+    if (this.backend?.status !== 'I') return;
+    if (sql.includes('pg_control_system()')) this.#lockstep.healthChecks.set(sql, response);
+    else if (readKey !== undefined) this.#reads.set(readKey, { commits: this.#commits, response });
+    else this.#lockstep.commits.set(this.#database ?? '', this.#commits + 1);
   }
 
   /** Takes back what a blocked statement has done. */

@@ -8,6 +8,8 @@ export interface Statement {
   readonly sql: string;
   /** It begins or ends a transaction, or changes one in a way that a savepoint would undo or forbid. */
   readonly isControl: boolean;
+  /** For a read whose result depends on the tables alone, what identifies it. */
+  readonly readKey: string | undefined;
   /** The time that its `pg_sleep` calls take. */
   sleepMs: number;
   readonly timeouts: { readonly name: TimeoutName; readonly ms: number; readonly isLocal: boolean }[];
@@ -19,6 +21,13 @@ const setting =
   /\bSET\s+(LOCAL\s+)?((?:statement|lock|idle_in\w+)_timeout)\s*(?:=|TO)\s*'?(\d+) ?(\w*)'?/gi;
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, min: 60_000 };
 const control = /(^|;)\s*(begin|start|commit|end|rollback|abort|savepoint|release|set transaction)\b/i;
+
+/** What may stand before a parenthesis without being a function that has effects or a changing result. */
+const pure = /\b(select|from|join|on|where|and|or|not|in|exists|as|min|max|count|sum|coalesce|cast)\s*\(/gi;
+
+const isPureRead = (sql: string): boolean =>
+  /^\s*select/i.test(sql) &&
+  !/[\w"]\s*\(|;|\b(for|into|current_\w+|localtime\w*|pg_\w+)\b/i.test(sql.replace(pure, ' '));
 
 export function readStatement(given: readonly Message[]): Statement {
   const statement = { sql: '', sleepMs: 0, timeouts: [] as Statement['timeouts'], names: [] as string[] };
@@ -53,5 +62,9 @@ export function readStatement(given: readonly Message[]): Statement {
   const isControl = control.test(
     isSimple && !statement.sql.includes('$$') ? statement.sql : statement.sql.split(';', 1).join(),
   );
-  return { ...statement, messages, isControl };
+  const isPure =
+    given.filter((each) => 'PQ'.includes(typeOf(each))).length === 1 && isPureRead(statement.sql);
+  const readKey =
+    isPure && statement.names.length === 0 ? Buffer.concat(given).toString('latin1') : undefined;
+  return { ...statement, messages, isControl, readKey };
 }

@@ -1,0 +1,31 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { simulate } from 'holdfast/simulate';
+import { expect, it } from 'vitest';
+import scenario from '../../../templates/app/scenario.ts';
+
+const app = new URL('../../../templates/app/', import.meta.url);
+const services = ['orders', 'payments', 'mail'].map((name) => `${app.pathname}${name}.ts`);
+setFlagsFromString('--expose-gc');
+const collect = runInNewContext('gc');
+
+it('repeats 1,000 seeds in a competing process, and keeps memory flat over 5,000', async () => {
+  const program = `import { simulate } from 'holdfast/simulate'; import scenario from '${app}scenario.ts';
+    const { traceHash } = await simulate({ ...scenario, services: ${JSON.stringify(services)}, seeds: 1000 });
+    console.log(traceHash);`;
+  const other = promisify(execFile)(process.execPath, ['--input-type=module', '-e', program]);
+  const heapMib = [];
+  for (let seed = 1; seed < 5_000; seed += 1_000) {
+    const { traceHash } = await simulate({ ...scenario, services, seed, seeds: 1_000 });
+    if (seed === 1) expect((await other).stdout.trim()).toBe(traceHash);
+    collect();
+    const { heapUsed, rss } = process.memoryUsage();
+    heapMib.push(heapUsed >> 20);
+    console.log(
+      `From seed ${seed}: trace ${traceHash}, heap ${heapUsed >> 20} MiB, resident ${rss >> 20} MiB`,
+    );
+  }
+  expect(heapMib.at(-1)).toBeLessThan(heapMib[0] * 1.2);
+}, 7_200_000);

@@ -1,0 +1,33 @@
+import { postgresUrl } from 'holdfast/database/testing/postgres';
+import { simulate } from 'holdfast/simulate';
+import { expect, it } from 'vitest';
+import scenario from './scenario.ts';
+
+const options = {
+  ...scenario,
+  config: new URL('../../holdfast.config.ts', import.meta.url),
+  systems: ['barbershop'],
+};
+const engines = [
+  { engine: 'SQLite', postgres: undefined },
+  { engine: 'PostgreSQL', postgres: postgresUrl },
+];
+
+it.each(engines)(
+  'passes 1,000 seeds on $engine',
+  async ({ postgres }) => {
+    expect(await simulate({ ...options, postgres, seeds: 1_000 })).toMatchObject({ warnings: [] });
+  },
+  7_200_000,
+);
+
+it.each(engines)('finds both deliberate bugs on $engine', async ({ postgres }) => {
+  const broken = (bug) =>
+    simulate({
+      ...options,
+      postgres,
+      env: { ...scenario.env, HOLDFAST_FAULTS: 'on', HOLDFAST_BREAK: bug },
+    });
+  await expect(broken('double-message')).rejects.toThrow('A message arrived twice');
+  await expect(broken('early-commit')).rejects.toThrow('A deletion is not all or nothing');
+});
