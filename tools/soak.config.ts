@@ -8,6 +8,8 @@ export default defineConfig({
     include: ['{src,systems,simulations,tools}/**/*.soak.ts'],
     exclude: ['**/node_modules/**'],
     pool: 'forks',
+    // As in the tests, Node runs the files as they are.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     fileParallelism: false,
     testTimeout: 15 * 60_000,
     hookTimeout: 60_000,

@@ -38,7 +38,7 @@ export async function benchSimulate(): Promise<void> {
 }
 
 const method = [
-  `\`npm run bench -- simulate\`. One process plays ${seeds} seeds of the scenario that \`holdfast init\` writes,`,
+  `\`npm run bench -- simulate\`. One process plays ${seeds} seeds of the \`init\` shop's scenario,`,
   'after 10 to warm up, with all kinds of faults. Each seed starts two instances of each of three services.',
   'PostgreSQL runs on the same machine, and the time includes creating and removing its databases.',
 ];

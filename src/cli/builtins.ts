@@ -246,7 +246,7 @@ export const builtins: readonly Builtin[] = [
   },
   {
     name: 'transactions',
-    args: '<what> [id] [step]',
+    args: '<what> [id...]',
     summary: 'list sagas, commits (ls) and locks, or act on one',
     group: looking,
     yieldsToSystem: true,

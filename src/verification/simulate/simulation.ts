@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { LeftSimulation, virtualizeNode } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 import type { OutcomeCounts } from './outcomes.ts';
@@ -58,6 +59,13 @@ export class Simulation<Result> {
     const world = new World(0, []);
     // Whatever this start leaves in the tables has expired when a seed begins.
     world.universe.epochMs -= 60_000;
+    // A test runner may load modules in its own way, which takes real time.
+    const waitForModules = (): Promise<void> | undefined => {
+      if (world.faultsUntilMs > 0) return undefined;
+      world.scheduler.after(100, waitForModules);
+      return setTimeout(25);
+    };
+    world.scheduler.after(500, waitForModules);
     const { externals } = this.#scenario;
     await new Run(world, this.#plan, this.#postgres).play({ externals, workload() {}, invariant() {} });
     await this.#postgres?.snapshot();

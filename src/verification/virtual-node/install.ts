@@ -52,6 +52,8 @@ function watchResources(patches: Patches): void {
     else if (type === 'Timeout') adoptTimeout(resource, thread);
     else if (type === 'Immediate' && !process.universe.isOver) adoptImmediate(resource, thread);
     else if (type === 'ZLIB') adoptZlib(resource, process);
+    else if (type === 'MESSAGEPORT')
+      process.universe.cleanUps.push(() => (resource as MessagePort).close());
     else if (type === 'HTTP2SESSION') process.usesHttp2 = true;
     else if (type.endsWith('REQUEST') && 'run' in resource) adoptCryptoJob(resource, process);
     else if (

@@ -18,6 +18,13 @@ export function patchWorkers(patches: Patches): void {
     },
   });
   patches.define(workerThreads, 'Worker', { value: Worker, writable: true });
+  // The real event loop delivers these messages, at its next turn.
+  for (const { prototype } of [workerThreads.MessagePort, workerThreads.BroadcastChannel]) {
+    patches.replace(prototype, 'postMessage', (process, postMessage) => {
+      process.universe.scheduler.needsTurn = true;
+      return postMessage;
+    });
+  }
 }
 
 class VirtualWorker extends EventEmitter {

@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { clearImmediate, clearTimeout, setTimeout } from 'node:timers';
 import { limits } from './limits.ts';
 import type { AnyFunction, Patches } from './patch.ts';
@@ -30,6 +31,17 @@ clearTimeout(sample);
 const { refresh } = sample;
 
 export function patchTimers(patches: Patches): void {
+  // Node keeps such a signal, and so its listeners and their process, in memory until it aborts.
+  for (const name of ['timeout', 'any']) {
+    patches.replace(AbortSignal, name, (process, make) => (argument) => {
+      const signal: AbortSignal = make.call(AbortSignal, argument);
+      process.universe.cleanUps.push(() => {
+        for (const listener of getEventListeners(signal, 'abort'))
+          signal.removeEventListener('abort', listener as never);
+      });
+      return signal;
+    });
+  }
   patches.define(Object.getPrototypeOf(sample), 'refresh', {
     writable: true,
     value(this: NodeTimeout) {

@@ -16,7 +16,12 @@ const onStuckCount = (count: number): void => {
 try {
   // A gateway that is open to clients does not open this port too, if only this machine needs it.
   const local = announcedHost(parseEnvironment(process.env)) === '127.0.0.1' && { HOST: '127.0.0.1' };
-  const service = await startService(coordinatorService(workerData as CoordinatorSetting, onStuckCount), {
+  const definition = coordinatorService(
+    workerData as CoordinatorSetting,
+    onStuckCount,
+    (url) => import(url),
+  );
+  const service = await startService(definition, {
     host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
     isAuxiliary: true,
     env: { ...process.env, ...local, PORT: '0', HOLDFAST_INSTANCE: undefined },

@@ -12,10 +12,14 @@ import { currentContext } from '../../../network/calls/index.ts';
 import { coordinatorName } from '../config/index.ts';
 import { type CoordinatorSetting, type Routing, routingHeader } from './wire.ts';
 
+/** `main.ts` imports the routes, so that in a simulation each gateway has its own copy of them. */
+type ImportModule = (url: string) => Promise<{ readonly default?: TransactionRoute }>;
+
 /** It registers like any service, so that a participant can query the coordinator of any gateway. */
 export function coordinatorService(
   { modules, secret }: CoordinatorSetting,
   onStuckCount: (count: number) => void,
+  importModule: ImportModule,
 ): ServiceDefinition {
   const isSecret = keyCheck(secret);
   const routingOf = ({ headers }: FastifyRequest): Routing | undefined => {
@@ -31,7 +35,7 @@ export function coordinatorService(
     limits: { drainNoticeMs: 0, drainQuietMs: 0 },
     async http(app, context) {
       const routes = new Map<string, TransactionRoute>();
-      for (const file of modules) routes.set(file, await load(file));
+      for (const file of modules) routes.set(file, await load(file, importModule));
       app.setErrorHandler((error, request, reply) => {
         const style = routingOf(request)?.errors;
         const { status, code, message, retryAfterS } = toErrorResponse(error);
@@ -52,8 +56,8 @@ export function coordinatorService(
   });
 }
 
-async function load(file: string): Promise<TransactionRoute> {
-  const { default: route } = (await import(pathToFileURL(file).href)) as { default?: TransactionRoute };
+async function load(file: string, importModule: ImportModule): Promise<TransactionRoute> {
+  const { default: route } = await importModule(pathToFileURL(file).href);
   if (typeof route?.start === 'function' && Array.isArray(route.transactions)) return route;
   const text = `${file} exports no route. Write: export default defineTransactionRoute({ ... })`;
   throw new HoldfastError('invalid_argument', text);
