@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { expectOutput, sectionOf, writeExample } from './example.ts';
 
 it.each([
+  ['../README', 'Your own app'],
   ['guides/cache', 'Invalidation'],
   ['guides/calling', ''],
   ['guides/journal', ''],
@@ -14,8 +15,10 @@ it.each([
   ['guides/test-tools', 'Processes'],
   ['reference/errors', ''],
   ['reference/telemetry', ''],
-])('the example of %s prints what the page shows', (page, heading) =>
-  expectOutput(sectionOf(page, heading)),
+])(
+  'the example of %s prints what the page shows',
+  (page, heading) => expectOutput(sectionOf(page, heading)),
+  60_000,
 );
 
 it('the example of the registry guide prints what the page shows', async () => {
