@@ -245,6 +245,28 @@ export const builtins: readonly Builtin[] = [
     load: async () => (await import('./commands/events.ts')).run,
   },
   {
+    name: 'jobs',
+    args: '<what> [name...]',
+    summary: 'list jobs and schedules (ls), or show, retry, cancel or run one',
+    group: looking,
+    yieldsToSystem: true,
+    options: [['--json', 'for programs']],
+    examples: [
+      [
+        'npx holdfast jobs ls',
+        'every queue, schedule and dead letter; "ls mail send" lists the jobs of one',
+      ],
+      ['npx holdfast jobs show mail <id>', 'a job with its payload, last error and trace'],
+      [
+        'npx holdfast jobs retry mail <id>',
+        'run a dead letter or a delayed job now; "all" takes dead letters',
+      ],
+      ['npx holdfast jobs cancel mail <id>', 'discard a job; "all" takes dead letters'],
+      ['npx holdfast jobs run mail nightly', 'run a schedule now, or a job with a payload in JSON'],
+    ],
+    load: async () => (await import('./commands/jobs.ts')).run,
+  },
+  {
     name: 'transactions',
     args: '<what> [id...]',
     summary: 'list sagas, commits (ls) and locks, or act on one',

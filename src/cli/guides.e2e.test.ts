@@ -47,7 +47,7 @@ const patternOf = (output: string): RegExp =>
     's',
   );
 
-it.each(['apis', 'events', 'authentication', 'testing', 'replicated-log', 'causal-store'])(
+it.each(['apis', 'events', 'jobs', 'authentication', 'testing', 'replicated-log', 'causal-store'])(
   'the example of the guide %s compiles and runs as written',
   async (guide) => {
     const { folder, lines } = setUp(guide);

@@ -105,3 +105,27 @@ tests:
             exp_annotations:
               summary: 'chat has held a lock for 45s.'
               action: 'It cannot reach its coordinator, or its commit fails: npx holdfast transactions ls'
+  - interval: 1m
+    input_series:
+      - series: 'holdfast_jobs_stored{service="mail", queue="send", state="dead"}'
+        values: '0 3'
+      - series: 'holdfast_jobs_age_seconds{service="mail", queue="send"}'
+        values: '5 700'
+    alert_rule_test:
+      - alertname: JobDead
+        eval_time: 0m
+        exp_alerts: []
+      - alertname: JobDead
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: warning, service: mail, queue: send }
+            exp_annotations:
+              summary: 'mail has dead letters of send: 3.'
+              action: 'npx holdfast jobs ls'
+      - alertname: JobsLate
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: warning, service: mail, queue: send }
+            exp_annotations:
+              summary: 'A job of send in mail has been due for over 10 minutes.'
+              action: 'Raise its limits, or add instances: npx holdfast jobs ls'

@@ -79,6 +79,18 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} misses members of its store: {{ $value }} are live.'
           action: 'Start them again, or take one out for good: npx holdfast kvs view remove <host:port>'
+      - alert: JobDead
+        expr: max by (service, queue) (holdfast_jobs_stored{state="dead"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.service }} has dead letters of {{ $labels.queue }}: {{ $value }}.'
+          action: 'npx holdfast jobs ls'
+      - alert: JobsLate
+        expr: max by (service, queue) (holdfast_jobs_age_seconds) > 600
+        labels: { severity: warning }
+        annotations:
+          summary: 'A job of {{ $labels.queue }} in {{ $labels.service }} has been due for over 10 minutes.'
+          action: 'Raise its limits, or add instances: npx holdfast jobs ls'
       - alert: TransactionStuck
         expr: max by (service) (holdfast_transactions_stuck) > 0
         labels: { severity: critical }

@@ -3,6 +3,7 @@ import type { InputOf, OutputOf } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import { type EventOptions, planConsumers, usesEvents } from '../events/index.ts';
+import { type JobOptions, planQueues, usesJobs } from '../jobs/index.ts';
 import type { ServiceContext, ServiceDefinition, VariablesOf, VariablesSchema } from '../service/index.ts';
 import type { TransactionClients, TransactionDefinitions } from '../transactions/index.ts';
 import type { Clients } from './client.ts';
@@ -57,7 +58,9 @@ export interface Implementation<
   Env extends VariablesSchema,
   Ons,
   Sagas = None,
+  Jobs = unknown,
 > extends Omit<ServiceDefinition<Tables, Env>, 'name' | 'errorBody' | 'http'>,
+    JobOptions<Jobs, NoInfer<Scope<Uses, Tables, Env, Sagas>>, NoInfer<Tables>>,
     EventOptions<Ons, NoInfer<Scope<Uses, Tables, Env, Sagas>>, NoInfer<Tables>> {
   /** The APIs that the service calls. Handlers get a typed client for each, under the same name. */
   readonly uses?: Uses | undefined;
@@ -89,12 +92,15 @@ export function implement<
   Env extends VariablesSchema = Record<never, never>,
   Ons = unknown,
   Sagas extends TransactionDefinitions = None,
->(api: A, implementation: Implementation<A, Uses, Tables, Env, Ons, Sagas>): TypedService<A> {
+  Jobs = unknown,
+>(api: A, implementation: Implementation<A, Uses, Tables, Env, Ons, Sagas, Jobs>): TypedService<A> {
   const options = implementation as unknown as OpenOptions & Omit<ServiceDefinition, 'name'>;
   check(api, options);
   planConsumers(api.name, options);
+  planQueues(options);
   const needsDatabase =
     usesEvents(options) ||
+    usesJobs(options) ||
     options.sagas !== undefined ||
     api.bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
   return {

@@ -1,5 +1,6 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { type AnyEventOptions, openEvents, usesEvents } from '../events/index.ts';
+import { type AnyJobOptions, openJobs, usesJobs } from '../jobs/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import type { TransactionDefinitions } from '../transactions/index.ts';
 import { createClient, type Send } from './client.ts';
@@ -10,7 +11,7 @@ import { openUsers } from './users.ts';
 import { type OperationSummary, operationsPath } from './wire.ts';
 
 /** The options of `implement` without their types. */
-export interface OpenOptions extends AnyEventOptions {
+export interface OpenOptions extends AnyEventOptions, AnyJobOptions {
   readonly handlers: Readonly<Record<string, AnyHandler>>;
   readonly uses?: Readonly<Record<string, Api>> | undefined;
   readonly idempotencyRetentionMs?: number | undefined;
@@ -57,6 +58,7 @@ export async function openService(
       transactions &&
       owned(await transactions.prepareCoordinator(scope, options.sagas ?? {}, { retentionMs }));
     scope.sagas = sagas?.clients;
+    const jobs = usesJobs(options) ? owned(await openJobs(options, scope)) : undefined;
     const events = usesEvents(options) ? owned(await openEvents(name, options, scope)) : undefined;
     const hasAuth = bindings.some(({ auth }) => auth !== 'none');
     const users = hasAuth ? owned(await openUsers(name, context)) : undefined;
@@ -68,7 +70,8 @@ export async function openService(
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));
     // Steps may publish, so they resume only now that the outbox is open.
     sagas?.resume();
-    const internal = [...(events?.endpoints ?? []), ...(sagas?.endpoints ?? []), listing(api)];
+    jobs?.start();
+    const internal = [...[events, sagas, jobs].flatMap((part) => part?.endpoints ?? []), listing(api)];
     return { endpoints: [...endpoints, ...internal], scope, close };
   } catch (error) {
     await close();

@@ -40,8 +40,11 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   callsBy(discovery: Discovery): Calls;
   /** Guards an internal route: `app.put('/internal', { onRequest: requireKey }, ...)`. */
   readonly requireKey: onRequestHookHandler;
-  /** Calls `end` when the service drains, to end long-lived responses such as event streams. */
-  onDrain(end: () => void): void;
+  /**
+   * Calls `end` when the service drains, to end long-lived responses such as event streams. If it returns a
+   * promise, the drain waits for that as it does for a request.
+   */
+  onDrain(end: () => unknown): void;
   /**
    * Serves a custom protocol on the service's port: a connection that begins with `magic` is handed to
    * `accept`, including those bytes. Call it at most once, during start-up. A drain neither waits for these

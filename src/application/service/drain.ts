@@ -27,7 +27,7 @@ export interface DrainParts {
   readonly linkEndpoints: { close(): Promise<void> } | undefined;
   readonly calls: Calls;
   /** The service's own `onDrain` callbacks. */
-  readonly enders: readonly (() => void)[];
+  readonly enders: readonly (() => unknown)[];
   setState(state: InstanceState): void;
 }
 
@@ -57,8 +57,12 @@ export async function drainService(parts: DrainParts, timeoutMs?: number): Promi
 
   const closed = listener.close(isOrphan ? 0 : limits.drainQuietMs);
   grpc?.stopAccepting();
-  for (const end of parts.enders) end();
-  const isDone = await within(clock, atMost(limits.drainTimeoutMs), finished(parts, closed));
+  const ending = Promise.allSettled(parts.enders.map((end) => end()));
+  const isDone = await within(
+    clock,
+    atMost(limits.drainTimeoutMs),
+    finished(parts, Promise.all([closed, ending])),
+  );
   // Closing idle connections loses nothing.
   if (!isDone && underWay(parts) > 0) log.warn('cut off', { under_way: underWay(parts) });
   grpc?.destroy();
@@ -83,7 +87,7 @@ function underWay({ intake, grpc, listener }: DrainParts): number {
 }
 
 /** Without connections nothing new can come; handlers whose callers have left may still be at work. */
-async function finished({ intake, grpc }: DrainParts, closed: Promise<void>): Promise<void> {
+async function finished({ intake, grpc }: DrainParts, closed: Promise<unknown>): Promise<void> {
   await closed;
   await new Promise<void>((resolve) => intake.whenIdle(resolve));
   if (grpc !== undefined) await new Promise<void>((resolve) => grpc.whenIdle(resolve));

@@ -26,6 +26,12 @@ export interface StepOptions<Context> {
   /** Before the pivot, the saga is compensated after this many failed attempts. The default is 10. */
   readonly attemptsMax?: number | undefined;
   /**
+   * The pause after a failure doubles from `backoffMs` up to `backoffMsMax`. With either set, they default
+   * to 1 s and 1 hour as for a job, and Retry-After is honoured. Otherwise they are 100 ms and 5 s.
+   */
+  readonly backoffMs?: number | undefined;
+  readonly backoffMsMax?: number | undefined;
+  /**
    * Timeout of one attempt: 30 s by default, and 2 s at a participant. A local step has the database's
    * timeouts.
    */
@@ -229,6 +235,8 @@ function check(name: string, steps: readonly StepDefinition[]): void {
     if (pivot >= 0 && index >= pivot && step.compensate !== undefined) {
       refuse(`${about} is not before the pivot, so its compensation would never run`);
     }
+    if (![step.backoffMs, step.backoffMsMax].every((ms = 1) => Number.isSafeInteger(ms) && ms >= 1))
+      refuse(`${about} needs whole numbers of 1 or more for backoffMs and backoffMsMax`);
     for (const option of ['attemptsMax', 'timeoutMs'] as const) {
       if (!((step[option] ?? 1) >= 1))
         refuse(`${about} has ${option} ${step[option]}: it must be 1 or more`);

@@ -322,3 +322,14 @@ it('stores a bigint in a result as a number or a string, and an instance as its 
   });
   expect(await shop.saga.run()).toStrictEqual({ x: [1, '1152921504606846976', { id: 7 }] });
 });
+
+it.each([
+  ['its own backoff', fail, 60_000],
+  ['Retry-After', () => Promise.reject(new Response('', { headers: { 'retry-after': '600' } })), 600_000],
+])('pauses a step for %s', async (_, run, pauseMs) => {
+  const shop = await shopWith({ saga: defineSaga('s').step('x', { run, backoffMs: 60_000 }) });
+  const id = await shop.saga.start();
+  await poll(() => shop.saga.status(id)).toMatchObject({ mayRetry: true });
+  const { nextMs, updatedMs } = await shop.saga.status(id);
+  expect((nextMs - updatedMs) / pauseMs).toSatisfy((share) => share >= 1 && share <= 1.1);
+});

@@ -1,9 +1,7 @@
 import { type EventsStatus, eventsPath } from '../../application/events/index.ts';
-import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { ask, type ProcessRow } from '../../operations/control/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
-import { tableLines } from '../terminal/table.ts';
-import { findCluster } from './cluster.ts';
+import { gather, type Request, reachServices, section } from './services.ts';
 
 const usage = 'Use: events ls [service...], retry|skip <service> <id|all>, or forget <service> <consumer>';
 const pastTense: Readonly<Record<string, string>> = {
@@ -11,10 +9,8 @@ const pastTense: Readonly<Record<string, string>> = {
   skip: 'Skipped',
   forget: 'Forgot',
 };
-const waitMs = 10_000;
 
 type Status = EventsStatus & { readonly service: string };
-type Request = <Response>(service: string, path: string, body?: unknown) => Promise<Response>;
 
 /** `holdfast events ls|retry|skip|forget`. Any instance of a service can respond for all of them. */
 export const run: RunCommand = async (invocation) => {
@@ -26,16 +22,9 @@ export const run: RunCommand = async (invocation) => {
     err.line(usage);
     return exitCodes.usage;
   }
-  const cluster = await findCluster(invocation);
-  if (cluster === undefined) return exitCodes.failed;
-  const rows = cluster.processes.filter(({ role }) => role === 'service');
-  const services = [...new Set(rows.map((row) => row.service))];
-  const unknown = (action === 'ls' ? rest : [service]).find((name) => !services.includes(name));
-  if (unknown !== undefined) {
-    err.line(`There is no service ${unknown}. The services are: ${services.join(', ')}.`);
-    return exitCodes.usage;
-  }
-  const request = requester(rows, cluster.key);
+  const reached = await reachServices(invocation, action === 'ls' ? rest : [service]);
+  if (typeof reached === 'number') return reached;
+  const { services, request } = reached;
   if (action === 'ls') return list(rest.length > 0 ? rest : services, request, invocation);
   try {
     const { count } = await request<{ count: number }>(service, `${eventsPath}/${action}`, { id });
@@ -48,36 +37,19 @@ export const run: RunCommand = async (invocation) => {
   }
 };
 
-function requester(rows: readonly ProcessRow[], key: string): Request {
-  return (service, path, body) => {
-    const row = rows.find((each) => each.service === service && each.state === 'ready');
-    if (row !== undefined) return ask({ host: row.host, port: row.port, key, path, body, waitMs });
-    return Promise.reject(new HoldfastError('unavailable', `No instance of ${service} is ready.`));
-  };
-}
-
 async function list(
   services: readonly string[],
   request: Request,
   invocation: Invocation,
 ): Promise<number> {
-  const { out, err, options } = invocation;
-  const statuses: Status[] = [];
-  let hasFailed = false;
-  for (const service of services) {
-    try {
-      const status = await request<EventsStatus>(service, eventsPath);
-      if (Array.isArray(status.consumers)) statuses.push({ service, ...status });
-    } catch (error) {
-      // A service without events responds 404, which another program may send in any format.
-      const isWithout =
-        error instanceof HoldfastError
-          ? ['not_found', 'unknown'].includes(error.code)
-          : error instanceof SyntaxError;
-      if (!isWithout) err.line(`${service}: ${describeError(error)}`);
-      hasFailed ||= !isWithout;
-    }
-  }
+  const { out, options } = invocation;
+  const { statuses, hasFailed } = await gather<EventsStatus>(
+    services,
+    request,
+    eventsPath,
+    'consumers',
+    invocation,
+  );
   const lines = statusLines(statuses, invocation);
   if (options.json === true) out.exact(JSON.stringify(statuses, undefined, 2));
   else if (lines.length === 0 && !hasFailed) out.line('No service publishes or consumes events.');
@@ -86,21 +58,6 @@ async function list(
 }
 
 function statusLines(statuses: readonly Status[], { out }: Invocation): string[] {
-  const table = (titles: string, rows: readonly (string | number)[][]): string[] => {
-    const cells = rows.map((row) =>
-      row.map((value) => ({ text: String(value).replaceAll(/\p{C}/gu, ' ') })),
-    );
-    return rows.length === 0
-      ? []
-      : [
-          '',
-          ...tableLines(
-            out,
-            titles.split(',').map((title) => ({ title })),
-            cells,
-          ),
-        ];
-  };
   const feeds = statuses.flatMap(({ service, log }) => {
     const readers =
       log?.subscribers.map(({ consumer, lag, lagMs }) => [consumer, lag, `${lagMs} ms`]) ?? [];
@@ -135,8 +92,8 @@ function statusLines(statuses: readonly Status[], { out }: Invocation): string[]
     ]),
   );
   return [
-    ...table('PRODUCER,PUBLISHED,RETAINED,CONSUMER,UNREAD,LAG', feeds),
-    ...table('CONSUMER,SOURCE,RETRYING,WAITING,DEAD,LOST BY SOURCE', counts),
-    ...table('SERVICE,DEAD LETTER,CONSUMER,EVENT,KEY,ATTEMPTS,ERROR', dead),
+    ...section(out, 'PRODUCER,PUBLISHED,RETAINED,CONSUMER,UNREAD,LAG', feeds),
+    ...section(out, 'CONSUMER,SOURCE,RETRYING,WAITING,DEAD,LOST BY SOURCE', counts),
+    ...section(out, 'SERVICE,DEAD LETTER,CONSUMER,EVENT,KEY,ATTEMPTS,ERROR', dead),
   ];
 }

@@ -20,6 +20,6 @@ export { allowedOriginHeader, keyHeader, userHeader } from './headers.ts';
 export { Heap } from './heap.ts';
 export { didYouMean, nearest } from './nearest.ts';
 export { ignore, type Observe, toAll } from './observe.ts';
-export { eventsPath, locksPath, operationsPath, transactionsPath } from './paths.ts';
+export { eventsPath, jobsPath, locksPath, operationsPath, transactionsPath } from './paths.ts';
 export { Prng } from './prng.ts';
 export { type DecodedText, decodeTextFile } from './text.ts';

@@ -17,3 +17,6 @@ export const transactionsPath = '/_holdfast/transactions';
 
 /** The key locks of a participant in two-phase commits. */
 export const locksPath = '/_holdfast/locks';
+
+/** @internal All endpoints of jobs are below this path. `GET` returns `JobsStatus`. */
+export const jobsPath = '/_holdfast/jobs';

@@ -7,6 +7,7 @@ import { deployedPlatform } from './deployed.ts';
 import { DrillFeed } from './drill-feed.ts';
 import { addEffectiveConfig } from './effective.ts';
 import { InstanceClient } from './instance-client.ts';
+import { addJobs } from './jobs.ts';
 import { addPage } from './page-files.ts';
 import { UpPlatform } from './platform.ts';
 import { Poller } from './poller.ts';
@@ -65,7 +66,9 @@ export function consoleService(): ServiceDefinition {
           rows.flatMap(({ service, protocol }) => (Object.keys(protocol).some(has) ? service : [])),
         );
       };
-      addTransactions(app, { servicesWith, processesOf, clusterKey, audit, isReadOnly: !control });
+      const operating = { servicesWith, processesOf, clusterKey, audit, isReadOnly: !control };
+      addTransactions(app, operating);
+      addJobs(app, operating);
       addPage(app);
       poller.start();
       drills.follow();

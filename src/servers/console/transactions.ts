@@ -1,10 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { HeldLocks, TransactionDetails } from '../../application/transactions/index.ts';
-import { describeError, HoldfastError, locksPath, transactionsPath } from '../../foundation/std/index.ts';
-import { ask, type ProcessRow } from '../../operations/control/index.ts';
-import type { Audit } from './audit.ts';
-import { readOnlyText } from './deployed.ts';
-import { limits } from './limits.ts';
+import { describeError, locksPath, transactionsPath } from '../../foundation/std/index.ts';
+import { type OperatingParts, operatorOf } from './operating.ts';
 
 export type ListedTransaction = TransactionDetails & { readonly service: string };
 
@@ -15,23 +12,9 @@ export interface TransactionList {
   readonly problems: readonly string[];
 }
 
-export interface TransactionParts {
-  /** The services that have a metric whose name begins like this. */
-  servicesWith(metric: string): Iterable<string>;
-  processesOf(service: string): readonly ProcessRow[];
-  readonly clusterKey: string | undefined;
-  readonly audit: Audit;
-  readonly isReadOnly?: boolean;
-}
-
-export function addTransactions(app: FastifyInstance, parts: TransactionParts): void {
-  const { servicesWith, processesOf, clusterKey: key = '', audit } = parts;
-  const send = async <Response>(service: string, path: string, body?: unknown): Promise<Response> => {
-    if (body !== undefined && parts.isReadOnly) throw new HoldfastError('permission_denied', readOnlyText);
-    const { host, port } = processesOf(service).find(({ state }) => state === 'ready') ?? {};
-    if (port === undefined) throw new HoldfastError('unavailable', `No instance of ${service} is ready.`);
-    return ask({ host, port, key, path, body, waitMs: limits.lookTimeoutMs });
-  };
+export function addTransactions(app: FastifyInstance, parts: OperatingParts): void {
+  const { servicesWith } = parts;
+  const { send, audited } = operatorOf(parts);
   app.get<{ Querystring: { state?: string } }>('/api/transactions', async ({ query: { state } }) => {
     const problems: string[] = [];
     const gather = async <Item>(metric: string, path: string): Promise<(Item & { service: string })[]> => {
@@ -62,12 +45,7 @@ export function addTransactions(app: FastifyInstance, parts: TransactionParts): 
         `${action === 'release' ? locksPath : transactionsPath}/${id}/${action}`,
         body ?? {},
       );
-      const outcome = await sent.then(
-        () => 'accepted',
-        (error: unknown) => `refused: ${describeError(error)}`,
-      );
-      audit.write({ action: `transactions ${action} ${id}`, outcome, from: ip });
-      return sent;
+      return audited(`transactions ${action} ${id}`, ip, sent);
     });
   }
 }

@@ -2,6 +2,7 @@ import { Kysely, type KyselyPlugin } from 'kysely';
 import type { ReadonlyKysely } from 'kysely/readonly';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { type DialectOptions, dialectOf } from './dialect.ts';
+import { type Enqueuer, type JobTable, noJobTable } from './enqueuer.ts';
 import { readHistory } from './migrations/history.ts';
 import type { Migrations } from './migrations/list.ts';
 import { Migrator } from './migrations/migrator.ts';
@@ -39,6 +40,7 @@ export class Database<Tables> extends Kysely<Tables> {
     this.#exclusive = this.#with({ kind: 'exclusive' });
     this.#parts = {
       outbox: noOutbox,
+      jobs: noJobTable,
       retry: (attempt) => withRetries(options.host, attempt, options.telemetry.countRetry),
     };
   }
@@ -53,13 +55,29 @@ export class Database<Tables> extends Kysely<Tables> {
 
   /** Starts a transaction that the caller ends. It is not retried. */
   override startTransaction(): ManualTransactionBuilder<Tables> {
-    return new ManualTransactionBuilder(super.startTransaction(), this.#parts.outbox);
+    return new ManualTransactionBuilder(super.startTransaction(), this.#parts);
   }
 
   /** Sets where `tx.publish` stores events. `holdfast/events` calls this. */
   useOutbox(outbox: Outbox): void {
     this.#parts.outbox = outbox;
   }
+
+  /** @internal Sets where jobs are stored. */
+  useJobTable(jobs: JobTable): void {
+    this.#parts.jobs = jobs;
+  }
+
+  /** Stores a job of `holdfast/jobs`, and returns its id once that is durable. */
+  readonly enqueue: Enqueuer['enqueue'] = async (job, payload, options) =>
+    (await this.#parts.jobs.add(job, [payload], options))[0] as string;
+
+  /** Stores a job for each payload, all or none. */
+  readonly enqueueAll: Enqueuer['enqueueAll'] = (job, payloads, options) =>
+    this.#parts.jobs.add(job, payloads, options);
+
+  /** Removes the waiting job with this key. Returns false if there is none. */
+  readonly cancelJob: Enqueuer['cancelJob'] = (job, key) => this.#parts.jobs.cancel(job, key);
 
   /** Like `transaction()`, and no other exclusive transaction overlaps it, on any instance. */
   exclusively<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {

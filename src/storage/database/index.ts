@@ -24,6 +24,7 @@ export {
 } from 'kysely';
 export type { Database } from './database.ts';
 export { drizzleDriver } from './drizzle.ts';
+export type { EnqueueOptions, JobTable } from './enqueuer.ts';
 export { isOutcomeUnknown } from './errors.ts';
 export type { AnyTables, Migration, Migrations } from './migrations/list.ts';
 export { type DatabaseDefinition, type OpenOptions, openDatabase } from './open.ts';

@@ -9,6 +9,7 @@ import {
 import type { Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { withoutDrizzleWrapper } from './drizzle.ts';
+import type { Enqueuer, JobTable } from './enqueuer.ts';
 
 interface WithPlugins {
   withoutPlugins(): unknown;
@@ -24,8 +25,8 @@ interface Publisher {
   publish<Payload>(event: Publishable<Payload>, ...payloads: readonly NoInfer<Payload>[]): Promise<void>;
 }
 
-/** A Kysely transaction that can also publish events. */
-export type Transaction<Tables> = KyselyTransaction<Tables> & Publisher;
+/** A Kysely transaction that can also publish events and enqueue jobs. */
+export type Transaction<Tables> = KyselyTransaction<Tables> & Publisher & Enqueuer;
 
 /** @internal Stores published events. `holdfast/events` implements it. */
 export interface Outbox {
@@ -44,23 +45,40 @@ export const noOutbox: Outbox = {
 /** State shared by the transactions of one database. */
 export interface TransactionParts {
   outbox: Outbox;
+  jobs: JobTable;
   retry<T>(attempt: () => Promise<T>): Promise<T>;
 }
 
-/** Adds `publish` to `tx`. Each call is added to `pending`, so that one that is not awaited still counts. */
-function withPublish<Tx extends WithPlugins>(
+/** What a transaction has published or enqueued. A call that is not awaited still counts. */
+interface Writes {
+  last?: Promise<unknown>;
+  readonly onCommit: (() => void)[];
+}
+
+function extend<Tx extends WithPlugins>(
   tx: Tx,
-  outbox: Outbox,
-  pending: Promise<void>[],
-): Tx & Publisher {
-  const publish: Publisher['publish'] = (event, ...payloads) => {
-    // Chained, because validation is asynchronous and must not reorder the events.
-    const added = Promise.resolve(pending.at(-1)).then(() => outbox.add(tx, event, payloads));
-    added.catch(() => {});
-    pending.push(added);
-    return added;
+  parts: TransactionParts,
+  writes: Writes,
+): Tx & Publisher & Enqueuer {
+  const inOrder = <T>(write: () => Promise<T>): Promise<T> => {
+    // Chained, because validation is asynchronous and must not reorder the calls.
+    const written = Promise.resolve(writes.last).then(write);
+    written.catch(() => {});
+    writes.last = written;
+    return written;
   };
-  return Object.assign(tx, { publish });
+  const publish: Publisher['publish'] = (event, ...payloads) => {
+    writes.onCommit.push(() => parts.outbox.committed());
+    return inOrder(() => parts.outbox.add(tx, event, payloads));
+  };
+  const within = { tx, onCommit: writes.onCommit };
+  const enqueuer: Enqueuer = {
+    enqueue: (job, payload, options) =>
+      inOrder(async () => (await parts.jobs.add(job, [payload], options, within))[0] as string),
+    enqueueAll: (job, payloads, options) => inOrder(() => parts.jobs.add(job, payloads, options, within)),
+    cancelJob: (job, key) => inOrder(() => parts.jobs.cancel(job, key, within)),
+  };
+  return Object.assign(tx, enqueuer, { publish });
 }
 
 export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Tables> {
@@ -83,44 +101,43 @@ export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Table
   }
 
   override execute<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
-    const { outbox, retry } = this.#parts;
-    return retry(async () => {
-      const pending: Promise<void>[] = [];
+    return this.#parts.retry(async () => {
+      const writes: Writes = { onCommit: [] };
       const result = await this.#builder.execute(async (tx) => {
         try {
-          const value = await work(withPublish(tx, outbox, pending));
-          if (pending.length > 0) await pending.at(-1);
+          const value = await work(extend(tx, this.#parts, writes));
+          if (writes.last !== undefined) await writes.last;
           return value;
         } catch (error) {
           throw withoutDrizzleWrapper(error);
         }
       });
-      if (pending.length > 0) outbox.committed();
+      for (const committed of writes.onCommit) committed();
       return result;
     });
   }
 }
 
-/** Starts a transaction that the caller ends. The caller must await `publish` before it commits. */
+/** Starts a transaction that the caller ends. It must await `publish` and `enqueue` before it commits. */
 export class ManualTransactionBuilder<Tables> extends ControlledTransactionBuilder<Tables> {
   readonly #builder: ControlledTransactionBuilder<Tables>;
-  readonly #outbox: Outbox;
+  readonly #parts: TransactionParts;
 
-  constructor(builder: ControlledTransactionBuilder<Tables>, outbox: Outbox) {
+  constructor(builder: ControlledTransactionBuilder<Tables>, parts: TransactionParts) {
     super({} as never);
     this.#builder = builder;
-    this.#outbox = outbox;
+    this.#parts = parts;
   }
 
   override setAccessMode(mode: AccessMode): ManualTransactionBuilder<Tables> {
-    return new ManualTransactionBuilder(this.#builder.setAccessMode(mode), this.#outbox);
+    return new ManualTransactionBuilder(this.#builder.setAccessMode(mode), this.#parts);
   }
 
   override setIsolationLevel(level: IsolationLevel): ManualTransactionBuilder<Tables> {
-    return new ManualTransactionBuilder(this.#builder.setIsolationLevel(level), this.#outbox);
+    return new ManualTransactionBuilder(this.#builder.setIsolationLevel(level), this.#parts);
   }
 
-  override async execute(): Promise<ControlledTransaction<Tables> & Publisher> {
-    return withPublish(await this.#builder.execute(), this.#outbox, []);
+  override async execute(): Promise<ControlledTransaction<Tables> & Publisher & Enqueuer> {
+    return extend(await this.#builder.execute(), this.#parts, { onCommit: [] });
   }
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { after } from '../../../foundation/host/index.ts';
+import { after, type Host } from '../../../foundation/host/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import {
@@ -12,6 +12,7 @@ import {
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
 import { newSqlite, type TestPlace } from '../../../storage/database/testing/index.ts';
 import { type EventsStatus, eventsPath } from '../../events/index.ts';
+import { type JobsStatus, jobsPath } from '../../jobs/index.ts';
 import {
   type RunningService,
   type ServiceContext,
@@ -49,10 +50,20 @@ interface Started {
   readonly context: ServiceContext;
 }
 
+function shifted(host: Host, aheadMs: () => number): Host {
+  const { clock } = host;
+  const wallMs = (): number => clock.wallMs() + aheadMs();
+  return {
+    ...host,
+    clock: { wallMs, nowMs: () => clock.nowMs(), setTimer: (ms, fire) => clock.setTimer(ms, fire) },
+  };
+}
+
 export class TestServices {
   readonly clusterKey: string;
   readonly #options: StartServicesOptions;
-  readonly #host = nodeHost({ faultsAllowed: false });
+  #aheadMs = 0;
+  readonly #host = shifted(nodeHost({ faultsAllowed: false }), () => this.#aheadMs);
   readonly #calls: Calls;
   /** Calls to these wait until they have started. */
   readonly #expected: Set<string>;
@@ -96,11 +107,46 @@ export class TestServices {
 
   /** Returns a service's lag and dead letters, or undefined if it uses no events. */
   async events(name: string): Promise<EventsStatus | undefined> {
-    const headers = { [keyHeader]: this.clusterKey };
-    const response = await fetch(this.address(name) + eventsPath, { headers });
-    const body = await response.json();
-    if (response.ok || response.status === 404) return response.ok ? (body as EventsStatus) : undefined;
-    throw new HoldfastError('unavailable', `${name} responded ${response.status}: ${JSON.stringify(body)}`);
+    return this.#internal(this.#find(name), eventsPath);
+  }
+
+  /** Returns a service's queues and dead letters, or undefined if it has no jobs or schedules. */
+  async jobs(name: string): Promise<JobsStatus | undefined> {
+    return this.#internal(this.#find(name), jobsPath);
+  }
+
+  /** Moves `host.clock.wallMs()` of all services forward. `Date` and timers are not affected. */
+  moveClock(byMs: number): void {
+    if (!(byMs >= 0 && Number.isFinite(byMs)))
+      throw new HoldfastError(
+        'invalid_argument',
+        `The clock moves forward by milliseconds, not by ${byMs}.`,
+      );
+    this.#aheadMs += byMs;
+  }
+
+  /** Resolves when every job and schedule that is due has succeeded, or has failed and is due no longer. */
+  async runJobs(timeoutMs = 10_000): Promise<void> {
+    const { clock } = this.#host;
+    const [startMs, endMs] = [clock.wallMs(), clock.nowMs() + timeoutMs];
+    // A job may have enqueued one in a service that was read before it, so two rounds must agree.
+    for (let quiet = 0, round = 0; quiet < 2; await after(clock, Math.min(5 * round++, 250))) {
+      await Promise.all(this.#started.map((each) => this.#internal(each, `${jobsPath}/poll`, 'POST')));
+      const names = new Set(this.#started.map(({ service }) => service.name));
+      const busy = (await Promise.all([...names.values()].map((name) => this.jobs(name))))
+        .flatMap((status) => status?.queues ?? [])
+        .filter(
+          ({ hasHandler, due, running, nextMs = Infinity }) =>
+            hasHandler && (due + running > 0 || nextMs <= startMs),
+        );
+      quiet = busy.length === 0 ? quiet + 1 : 0;
+      if (quiet > 0 || clock.nowMs() < endMs) continue;
+      const states = busy.map(({ name, due, running }) => `${name} (${due} due, ${running} running)`);
+      throw new HoldfastError(
+        'deadline_exceeded',
+        `Jobs are left after ${timeoutMs} ms: ${states.join(', ')}.`,
+      );
+    }
   }
 
   /** Resolves when the running consumers have handled every event, or have made it a dead letter. */
@@ -164,6 +210,17 @@ export class TestServices {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  async #internal<Body>({ service }: Started, path: string, method = 'GET'): Promise<Body | undefined> {
+    const response = await fetch(service.address + path, {
+      method,
+      headers: { [keyHeader]: this.clusterKey },
+    });
+    const body = await response.json();
+    if (response.ok || response.status === 404) return response.ok ? (body as Body) : undefined;
+    const text = `${service.name} responded ${response.status}: ${JSON.stringify(body)}`;
+    throw new HoldfastError('unavailable', text);
   }
 
   #set(started: readonly Started[]): void {

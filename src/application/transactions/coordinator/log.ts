@@ -3,11 +3,11 @@ import { CompiledQuery, type Kysely } from 'kysely';
 import type { Host } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type AnyTables, type Database, sql } from '../../../storage/database/index.ts';
+import { Batcher } from '../../background/index.ts';
 import { draftOf, stateOf, type TransactionRecord, type TransactionState } from '../core/record.ts';
 import { limits } from '../limits.ts';
 import { coordinatorMigrations, tablePrefix } from '../schema.ts';
 import { isTransactionId } from '../wire.ts';
-import { Batcher } from './batcher.ts';
 
 /** The database, or an open transaction on it. */
 export type Executor = Kysely<AnyTables>;

@@ -1,5 +1,6 @@
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { isOutcomeUnknown } from '../../../storage/database/index.ts';
+import { pauseMsAfter, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { Phase } from '../core/participation.ts';
 import { lease, type TransactionRecord } from '../core/record.ts';
@@ -17,7 +18,6 @@ import { acknowledge, decide, uninformed, type Votes } from '../core/two-phase.t
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import { errorText, misuse, reachOf, refusalIn } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { settlesWithin } from '../timing.ts';
 import { storable, storableResult } from '../values.ts';
 import { paths, post, type StepRequest, type StepResponse } from '../wire.ts';
 import type { Change, TransactionLog } from './log.ts';
@@ -145,7 +145,13 @@ export class Run {
   }
 
   #settle(draft: TransactionRecord, outcome: Outcome, nowMs: number): void {
-    settle(draft, outcome, nowMs);
+    const { backoffMs, backoffMsMax } = this.#stepNamed(currentStep(draft)?.name) ?? {};
+    const failure = { earlierCount: draft.failures, error: this.#thrown };
+    const isOwn = (backoffMs ?? backoffMsMax) !== undefined && outcome.type !== 'done';
+    const pauseMs = isOwn
+      ? pauseMsAfter(failure, { backoffMs, backoffMsMax }, this.#parts.context.host)
+      : undefined;
+    settle(draft, outcome, nowMs, pauseMs);
     skipExcluded(draft, nowMs, { context: this.#parts.context, definition: this.#definition });
   }
 
@@ -231,7 +237,7 @@ export class Run {
     return { ...given, result, cause, compensationKey: `${id}:${step}:compensation` };
   }
 
-  #stepNamed(name: string): StepDefinition | undefined {
+  #stepNamed(name: string | undefined): StepDefinition | undefined {
     return stepNamed(this.#definition, name);
   }
 

@@ -1,10 +1,11 @@
 import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { CallContext, runInContext } from '../../../network/calls/index.ts';
+import { Poller, settlesWithin } from '../../background/index.ts';
 import { stateOf, type TransactionRecord } from '../core/record.ts';
 import { currentStep } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
-import { Poller, settlesWithin } from '../timing.ts';
+import { recoveryEvery } from '../timing.ts';
 import { logChange } from './messages.ts';
 import { claim } from './plan.ts';
 import { Fenced, Run, type RunParts } from './run.ts';
@@ -43,8 +44,8 @@ export class Scheduler {
       stored: (record, before, thrown) => this.#stored(record, before, thrown),
       isStopped: () => this.#state === 'closed',
     };
-    this.#poller = new Poller(context, limits.pollMs, () => this.#poll());
-    this.#maintenance = new Poller(context, limits.maintenanceMs, async () => {
+    this.#poller = new Poller(context, recoveryEvery(limits.pollMs), () => this.#poll());
+    this.#maintenance = new Poller(context, recoveryEvery(limits.maintenanceMs), async () => {
       this.#stuckCount = await log.countStuck();
       options.onStuckCount?.(this.#stuckCount);
       if (await log.removeFinished(context.host.clock.wallMs() - retentionMs)) {

@@ -104,8 +104,8 @@ export function mayStillCommit({ decision, isCancelled, steps }: TransactionReco
   );
 }
 
-/** Applies the outcome of the attempt at the current step. */
-export function settle(record: TransactionRecord, outcome: Outcome, nowMs: number): void {
+/** Applies the outcome of the attempt at the current step. `pauseMs` replaces the default backoff. */
+export function settle(record: TransactionRecord, outcome: Outcome, nowMs: number, pauseMs?: number): void {
   const step = must(currentStep(record), 'a step that was attempted');
   const failuresBefore = record.failures;
   delete record.interruptions;
@@ -139,8 +139,9 @@ export function settle(record: TransactionRecord, outcome: Outcome, nowMs: numbe
   } else {
     fail(record, outcome.failure.message);
   }
-  if (record.failures > failuresBefore && !isCancelling(record)) backOff(record, nowMs);
-  else proceed(record, nowMs);
+  if (record.failures <= failuresBefore || isCancelling(record)) proceed(record, nowMs);
+  else if (pauseMs === undefined) backOff(record, nowMs);
+  else park(record, nowMs + pauseMs);
 }
 
 /**

@@ -1,9 +1,10 @@
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from '../../../foundation/std/index.ts';
+import { Poller } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import { participantMigrations, tablePrefix } from '../schema.ts';
-import { Poller } from '../timing.ts';
+import { recoveryEvery } from '../timing.ts';
 import { LockRelease, parse, paths, StepRequest } from '../wire.ts';
 import type { Action } from './action.ts';
 import { type Guard, Locks } from './locks.ts';
@@ -33,12 +34,12 @@ export async function openParticipant<Tables, Inputs>(
   const locks = new Locks(database, host.clock, `${prefix}_locks`);
   const participant = new Participant(context, byName, locks, `${prefix}_steps`);
   let lockAgeMs = 0;
-  const poller = new Poller(context, limits.inquiryMs, async () => {
+  const poller = new Poller(context, recoveryEvery(limits.inquiryMs), async () => {
     lockAgeMs = await locks.oldestAgeMs();
     if (await participant.inquire()) poller.within(0);
   });
   // A backlog of old records must not delay the inquiries that end locks.
-  const cleanup = new Poller(context, limits.maintenanceMs, async () => {
+  const cleanup = new Poller(context, recoveryEvery(limits.maintenanceMs), async () => {
     if (await participant.forget()) cleanup.within(0);
   });
   for (const each of [poller, cleanup]) each.within(0);

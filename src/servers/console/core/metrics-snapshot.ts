@@ -39,14 +39,14 @@ const durationNames = [
   'holdfast_message_duration_seconds',
 ];
 const callNames = ['http_client_request_duration_seconds', 'rpc_client_call_duration_seconds'];
-const protocolName = /^holdfast_(store|log|db|api|events|transactions)_/;
+const protocolName = /^holdfast_(store|log|db|api|events|jobs|transactions)_/;
 const beginnings = [
   ...durationNames,
   ...callNames,
   ...['holdfast_server_shed', 'holdfast_call_retries_total', 'process_cpu_time', 'process_memory_usage'],
   ...['nodejs_eventloop_delay_p99', 'holdfast_store_', 'holdfast_log_', 'holdfast_db_'],
   ...['holdfast_api_operations', 'holdfast_events_retained', 'holdfast_events_parked'],
-  ...['holdfast_transactions_stuck', 'holdfast_transactions_lock_age'],
+  ...['holdfast_transactions_stuck', 'holdfast_transactions_lock_age', 'holdfast_jobs_age'],
 ];
 
 /** Returns undefined without Holdfast's metrics: a third-party program has its own, or returns its page. */

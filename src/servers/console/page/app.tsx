@@ -3,6 +3,7 @@ import { Config } from './config/config.tsx';
 import { Drills } from './drills/drills.tsx';
 import { Frame, isWithin } from './frame.tsx';
 import { Instances } from './instances/instances.tsx';
+import { hasJobs, Jobs } from './jobs/jobs.tsx';
 import { useCell } from './live/cell.ts';
 import { now } from './live/now.ts';
 import { Logs } from './logs/logs.tsx';
@@ -25,6 +26,7 @@ const screens = [
   { path: '/logs', name: 'Logs', Screen: Logs },
   { path: '/state', name: 'State', Screen: State },
   { path: '/apis', name: 'APIs', Screen: Apis },
+  { path: '/jobs', name: 'Jobs', Screen: Jobs },
   { path: '/transactions', name: 'Transactions', Screen: Transactions },
   { path: '/config', name: 'Config', Screen: Config },
 ] as const;
@@ -37,6 +39,7 @@ export function App() {
   const hidden = [
     !hasState && '/state',
     servicesWithContracts(instances).length === 0 && '/apis',
+    !hasJobs(instances) && '/jobs',
     !hasTransactions(instances) && '/transactions',
   ];
   const Screen = screens.find((screen) => isWithin(path, screen.path))?.Screen;

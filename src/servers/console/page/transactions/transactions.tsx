@@ -7,6 +7,8 @@ import { useCell } from '../live/cell.ts';
 import { request } from '../live/request.ts';
 import { useBeat } from '../live/use-beat.ts';
 import { useResponse } from '../live/use-response.ts';
+import { Columns } from '../parts/columns.tsx';
+import { dateAndTime } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { goTo, place, queryOf, withParameter } from '../place.ts';
@@ -19,9 +21,6 @@ const lockAgeMsMin = 3_000;
 
 export const hasTransactions = (instances: readonly InstanceRow[]): boolean =>
   instances.some(({ protocol }) => Object.keys(protocol).some((name) => name.startsWith('transactions.')));
-
-const timeOf = (atMs: number): string =>
-  new Date(atMs).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
 
 /** The transactions of all coordinators, stuck ones first, and the steps of the chosen one. */
 export function Transactions() {
@@ -81,8 +80,8 @@ function Held({ held: { id, service, keyCount, sinceMs }, onAction }: HeldProps)
   return (
     <section className="transaction" aria-label={`Locks of ${id} at ${service}`}>
       <p>
-        <code>{id}</code> has locked {keyCount} of the keys of {service} since {timeOf(sinceMs)}. Give all
-        its participants the same outcome.{' '}
+        <code>{id}</code> has locked {keyCount} of the keys of {service} since {dateAndTime(sinceMs)}. Give
+        all its participants the same outcome.{' '}
         <label>
           <input
             type="checkbox"
@@ -94,20 +93,6 @@ function Held({ held: { id, service, keyCount, sinceMs }, onAction }: HeldProps)
       </p>
       <Resolve {...{ choices, onAction }} />
     </section>
-  );
-}
-
-function Columns({ names }: { readonly names: readonly string[] }) {
-  return (
-    <thead>
-      <tr>
-        {names.map((name) => (
-          <th key={name} scope="col">
-            {name}
-          </th>
-        ))}
-      </tr>
-    </thead>
   );
 }
 
@@ -133,7 +118,7 @@ function List({ transactions, chosen, state: filter }: ListProps) {
               <td data-bad={state === 'stuck' || undefined}>{state}</td>
               <td>{kind}</td>
               <td>{service}</td>
-              <td>{timeOf(createdMs)}</td>
+              <td>{dateAndTime(createdMs)}</td>
               <td>
                 {steps.find((step) => /^(running|waiting|compensating|prepared)$/.test(step.state))?.name ??
                   '–'}
@@ -165,7 +150,7 @@ function Resolutions({
     <>
       {resolutions.map(({ action, step, reason, atMs }) => (
         <p key={`${action} ${step}`}>
-          An operator chose {action} for {step} at {timeOf(atMs)}: {reason}
+          An operator chose {action} for {step} at {dateAndTime(atMs)}: {reason}
         </p>
       ))}
       {step !== undefined && <Resolve {...{ choices, onAction }} />}
@@ -199,7 +184,7 @@ function Chosen({ id, service, again, onAction }: ChosenProps) {
       <p>
         State: {state}
         {state === 'stuck' && decision !== undefined && ` after the decision to ${decision}`}. {cause}{' '}
-        {nextMs !== undefined && `Resumes at ${timeOf(nextMs)}. `}
+        {nextMs !== undefined && `Resumes at ${dateAndTime(nextMs)}. `}
         {traceId !== undefined && <Link to={`/requests/${traceId}`}>View trace</Link>}
       </p>
       <p className="actions">

@@ -1,5 +1,6 @@
-import type { Clock } from '../../../foundation/host/index.ts';
-import { limits } from '../limits.ts';
+import type { Clock } from '../../foundation/host/index.ts';
+
+const batchLengthMax = 128;
 
 interface Entry<Row> {
   readonly row: Row;
@@ -35,12 +36,12 @@ export class Batcher<Row extends { readonly id: string }> {
   }
 
   async #flush(): Promise<void> {
-    const batch = this.#queue.splice(0, limits.batchLengthMax);
+    const batch = this.#queue.splice(0, batchLengthMax);
     // Of two writes to one row the first is tried, and the second loses as it would against another process.
     const first = new Map<string, Row>();
     for (const { row } of batch) if (!first.has(row.id)) first.set(row.id, row);
     try {
-      // One order for all coordinators avoids deadlocks.
+      // One order for all instances avoids deadlocks.
       const written = await this.#write([...first.values()].sort((a, b) => (a.id < b.id ? -1 : 1)));
       for (const { row, resolve } of batch) resolve(first.get(row.id) === row && written.has(row.id));
     } catch (error) {

@@ -1,0 +1,100 @@
+import { describe, expect, it } from 'vitest';
+import { insert, poll, range, shopWith } from './jobs-stage.ts';
+
+const hourMs = 3_600_000;
+const handle = ({ dueAtMs }, context) => insert({ payload: dueAtMs }, context);
+const hourly = (more) => ({ schedules: { tick: { cron: '0 * * * *', handle, ...more } } });
+
+/** Tests the guarantees of schedules on a database engine. */
+export function schedulesAcceptance(database): void {
+  /** Starts at half past, with nothing due. `hours` gives the due times that have run, counted from there. */
+  async function start(options, instances = 1) {
+    const shop = await shopWith(database, { jobs: {} });
+    const zeroMs = Math.ceil(Date.now() / (24 * hourMs)) * 24 * hourMs;
+    let aheadMs = 0;
+    const moveTo = (hour) => {
+      const byMs = zeroMs + hour * hourMs + 2 - Date.now() - aheadMs;
+      aheadMs += byMs;
+      shop.all.moveClock(byMs);
+    };
+    moveTo(0.5);
+    await shop.all.stop('shop');
+    for (const _ of range(instances)) await shop.add(options);
+    const runAt = async (...hours) => {
+      for (const hour of hours) await shop.all.runJobs(moveTo(hour));
+    };
+    const hours = async () => (await shop.seen()).map((ms) => (ms - zeroMs) / hourMs);
+    return { ...shop, moveTo, runAt, hours };
+  }
+  describe('due times', { timeout: 30_000 }, () => dueTimes(start));
+  describe('releases', { timeout: 30_000 }, () => releases(start));
+}
+
+function dueTimes(start): void {
+  it('fires each once on three instances, and once more on request', async () => {
+    const shop = await start(hourly(), 3);
+    await shop.runAt(0.9, 1, 2, 3, 3.5);
+    expect(await shop.hours()).toEqual([1, 2, 3]);
+    await shop.operate('run', { name: 'tick' });
+    await poll(shop.hours).toEqual([1, 2, 3, expect.closeTo(3.5, 1)]);
+  });
+
+  it.each([
+    [undefined, [3, 4]],
+    ['all', [1, 2, 3, 4]],
+    ['none', [4]],
+  ])('after downtime with catchUp %s runs %j', async (catchUp, hours) => {
+    const options = hourly({ cron: undefined, everyMs: hourMs, catchUp });
+    const shop = await start(options);
+    await shop.all.stop('shop');
+    shop.moveTo(3.5);
+    await shop.add(options);
+    await shop.runAt(3.6, 4);
+    expect(await shop.hours()).toEqual(hours);
+  });
+
+  it.each([
+    [undefined, { running: 1, due: 1 }, 2],
+    ['skip', { running: 1, due: 0 }, 1],
+    ['allow', { running: 2, due: 0 }, 2],
+  ])('with overlap %s has %j during a long run', async (overlap, counts, total) => {
+    const gate = Promise.withResolvers();
+    let runs = 0;
+    const shop = await start(hourly({ handle: undefined, effect: () => ++runs && gate.promise, overlap }));
+    for (const hour of [1, 2]) {
+      const { nextMs } = await shop.queue();
+      shop.moveTo(hour);
+      await shop.operate('poll', {});
+      await poll(shop.queue).toMatchObject({
+        nextMs: nextMs + hourMs,
+        ...(hour === 1 ? { running: 1 } : counts),
+      });
+    }
+    gate.resolve();
+    await shop.all.runJobs();
+    expect([runs, shop.lines.length]).toEqual([total, 2 - total]);
+  });
+}
+
+function releases(start): void {
+  it('follows the instance that started last, and an earlier one once that has stopped firing', async () => {
+    const shop = await start(hourly());
+    await shop.add(hourly({ cron: '15 * * * *' }));
+    await shop.runAt(1, 1.25);
+    expect(await shop.hours()).toEqual([1.25]);
+    await shop.all.stop('shop');
+    await shop.add(hourly());
+    await shop.db().updateTable('holdfast_job_queues').set({ schedule: 'rolled back' }).execute();
+    await shop.runAt(2.1);
+    expect([await shop.hours(), (await shop.queue()).schedule]).toEqual([[1.25, 2], '0 * * * * (UTC)']);
+  });
+
+  it('stops a schedule that was removed, and refuses to start with a bad expression', async () => {
+    const shop = await start(hourly());
+    await shop.all.stop('shop');
+    await expect(shop.add(hourly({ cron: '61 * * * *' }))).rejects.toThrow('tick cannot use "61 * * * *"');
+    await shop.add({ schedules: {} });
+    await shop.runAt(1);
+    expect([await shop.hours(), await shop.queue()]).toEqual([[], undefined]);
+  });
+}

@@ -1,0 +1,58 @@
+import type { Timer } from '../../foundation/host/index.ts';
+import type { ServiceContext } from '../service/index.ts';
+
+/** Runs background work on request, and from then on at an interval, never twice at once. */
+export class Poller {
+  readonly #context: Pick<ServiceContext, 'host' | 'log'>;
+  readonly #intervalMs: number;
+  readonly #status: string;
+  readonly #work: () => Promise<void>;
+  #timer: Timer | undefined;
+  #nextMs = Number.POSITIVE_INFINITY;
+  #isBusy = false;
+  #isFailing = false;
+  #isClosed = false;
+
+  /** The first of a series of failures is logged with `status`. */
+  constructor(
+    context: Pick<ServiceContext, 'host' | 'log'>,
+    { intervalMs, status }: { readonly intervalMs: number; readonly status: string },
+    work: () => Promise<void>,
+  ) {
+    this.#context = context;
+    this.#intervalMs = intervalMs;
+    this.#status = status;
+    this.#work = work;
+  }
+
+  within(delayMs: number): void {
+    const { clock } = this.#context.host;
+    const atMs = clock.nowMs() + delayMs;
+    if (atMs >= this.#nextMs || this.#isClosed) return;
+    this.#nextMs = atMs;
+    this.#timer?.cancel();
+    if (!this.#isBusy) this.#timer = clock.setTimer(delayMs, () => void this.#run());
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  async #run(): Promise<void> {
+    const { host, log } = this.#context;
+    this.#isBusy = true;
+    this.#nextMs = host.clock.nowMs() + this.#intervalMs;
+    try {
+      await this.#work();
+      this.#isFailing = false;
+    } catch (error) {
+      if (!this.#isFailing && !this.#isClosed) log.warn({ status: this.#status, error });
+      this.#isFailing = true;
+    }
+    this.#isBusy = false;
+    const delayMs = this.#nextMs - host.clock.nowMs();
+    this.#nextMs = Number.POSITIVE_INFINITY;
+    this.within(delayMs);
+  }
+}

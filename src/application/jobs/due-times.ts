@@ -1,0 +1,49 @@
+import { Cron } from 'croner';
+import { describeError } from '../../foundation/std/index.ts';
+import { refuse } from './errors.ts';
+import type { Timing } from './options.ts';
+
+export interface DueTimes {
+  /** Changes whenever the due times do. */
+  readonly text: string;
+  /** The first due time after `atMs`. */
+  after(atMs: number): number;
+}
+
+/** Throws `invalid_argument` for an expression that is malformed or never due, and for an unknown zone. */
+export function dueTimesOf(
+  name: string,
+  { cron = '', timeZone = 'UTC', everyMs }: Timing,
+  nowMs: number,
+): DueTimes {
+  if (everyMs !== undefined)
+    return { text: `every ${everyMs} ms`, after: (atMs) => (Math.floor(atMs / everyMs) + 1) * everyMs };
+  try {
+    // The library would take a date for a single run.
+    if (cron.includes(':')) throw new Error('It must have five or six fields.');
+    new Intl.DateTimeFormat('en', { timeZone }).format(nowMs);
+    const parsed = new Cron(cron, {
+      timezone: timeZone,
+      mode: '5-or-6-parts',
+      sloppyRanges: true,
+      fixedTimeRule: 'no-wildcard',
+    });
+    const after = (atMs: number): number => parsed.nextRun(new Date(atMs))?.getTime() ?? Infinity;
+    if (after(nowMs) === Infinity) throw new Error('It is never due.');
+    return { text: `${cron} (${timeZone})`, after };
+  } catch (error) {
+    return refuse(`The schedule ${name} cannot use "${cron}" in ${timeZone}: ${describeError(error)}`);
+  }
+}
+
+/** The last due time from `firstMs`, which is one, up to `endMs`. It bisects, as there may be millions. */
+export function lastDueTime(times: DueTimes, firstMs: number, endMs: number): number {
+  let [last, boundMs] = [firstMs, endMs];
+  while (last < boundMs) {
+    const middleMs = Math.floor((last + boundMs) / 2);
+    const next = times.after(middleMs);
+    if (next <= endMs) last = next;
+    else boundMs = middleMs;
+  }
+  return last;
+}

@@ -1,0 +1,121 @@
+import { describeProblems, validateJson } from '../../foundation/schema/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Endpoint, ServiceContext } from '../service/index.ts';
+import type { Enqueuer } from './enqueue.ts';
+import { refuse } from './errors.ts';
+import { limits } from './limits.ts';
+import type { QueuePlan } from './options.ts';
+import { findJob, listJobs, queueStatus } from './status.ts';
+import type { Store } from './store.ts';
+import { type JobsStatus, jobsPath } from './wire.ts';
+
+interface Parts {
+  readonly plans: readonly QueuePlan[];
+  readonly store: Store;
+  readonly enqueuer: Enqueuer;
+  readonly context: ServiceContext;
+  poll(): void;
+}
+
+type Body = Readonly<Record<string, unknown>>;
+
+/** What `holdfast jobs`, the console and the test helper use. */
+export function jobEndpoints(parts: Parts): Endpoint[] {
+  const { store, context } = parts;
+  const internal = (method: string, path: string, handle: (body: Body) => Promise<unknown>): Endpoint => ({
+    ...{ method, path: jobsPath + path, isInternal: true },
+    handle: async ({ body }) => ({ status: 200, body: await handle(Object(body)) }),
+  });
+  const action = (name: string, act: (parts: Parts, body: Body) => Promise<object>): Endpoint =>
+    internal('POST', `/${name}`, async (body) => {
+      const result = await act(parts, body);
+      context.log.info(`${name} jobs`, { id: body.id, job: body.name, ...result });
+      parts.poll();
+      return result;
+    });
+  return [
+    internal('GET', '', () => status(parts)),
+    internal('POST', '/list', (body) => listJobs(store, textIn(body, 'name'), nowMsOf(parts))),
+    internal('POST', '/show', (body) => show(parts, body)),
+    internal('POST', '/poll', async () => {
+      parts.poll();
+      return {};
+    }),
+    action('retry', retry),
+    action('cancel', cancel),
+    action('run', run),
+  ];
+}
+
+const nowMsOf = ({ context }: Parts): number => Math.floor(context.host.clock.wallMs());
+
+async function status(parts: Parts): Promise<JobsStatus> {
+  const { store, plans } = parts;
+  const nowMs = nowMsOf(parts);
+  const queues = await queueStatus(store, plans, nowMs);
+  const lists = queues
+    .filter(({ dead }) => dead > 0)
+    .map(({ name }) => listJobs(store, name, nowMs, ['dead']));
+  const deadLetters = (await Promise.all(lists)).flat().sort((a, b) => (a.id < b.id ? -1 : 1));
+  return { queues, deadLetters: deadLetters.slice(0, limits.listLengthMax) };
+}
+
+async function show(parts: Parts, body: Body): Promise<object> {
+  const id = textIn(body, 'id');
+  const job = await findJob(parts.store, id, nowMsOf(parts));
+  if (job === undefined) throw new HoldfastError('not_found', `${parts.context.name} has no job ${id}.`);
+  return job;
+}
+
+/** A dead letter gets all its attempts again, and a delayed job becomes due. */
+const retry = (parts: Parts, body: Body): Promise<object> =>
+  change(parts, body, {
+    statement: `UPDATE holdfast_jobs SET state = 'ready', due = :nowMs, interruptions = 0,
+      attempts = CASE WHEN state = 'dead' THEN 0 ELSE attempts END`,
+    condition: "AND state IN ('dead', 'delayed')",
+  });
+
+const cancel = (parts: Parts, body: Body): Promise<object> =>
+  change(parts, body, { statement: 'DELETE FROM holdfast_jobs', condition: '' });
+
+/** The id `all` stands for the dead letters, of one queue if the body has `name`. */
+async function change(
+  parts: Parts,
+  body: Body,
+  how: { statement: string; condition: string },
+): Promise<object> {
+  const { store } = parts;
+  const id = textIn(body, 'id');
+  const values = {
+    id,
+    name: body.name === undefined ? undefined : textIn(body, 'name'),
+    nowMs: nowMsOf(parts),
+  };
+  const dead = `SELECT id FROM holdfast_jobs WHERE service = :service AND state = 'dead'
+    ${values.name === undefined ? '' : 'AND name = :name'} LIMIT ${10 * limits.batchMax} ${store.skipLocked}`;
+  const chosen = id === 'all' ? store.inRows(dead) : `= :id AND service = :service ${how.condition}`;
+  const { length } = await store.query(`${how.statement} WHERE id ${chosen} RETURNING 1`, values);
+  if (length > 0 || id === 'all') return { count: length };
+  await show(parts, body);
+  throw new HoldfastError('aborted', `The job ${id} is already due or running.`);
+}
+
+async function run(parts: Parts, body: Body): Promise<object> {
+  const { plans, store, enqueuer, context } = parts;
+  const name = textIn(body, 'name');
+  const plan = plans.find((each) => each.name === name);
+  if (plan === undefined)
+    throw new HoldfastError('not_found', `${context.name} has no job or schedule ${name}.`);
+  if (plan.type === undefined)
+    return { id: (await enqueuer.addRuns(store.query, name, [nowMsOf(parts)]))[0] };
+  const { problems } = await validateJson(plan.type.payload, body.payload);
+  if (problems !== undefined)
+    refuse(`The payload does not match the schema: ${describeProblems(problems)}`);
+  return { id: (await enqueuer.add(plan.type, [body.payload]))[0] };
+}
+
+function textIn(body: Body, field: string): string {
+  const value = body[field];
+  if (typeof value === 'string' && /^[\w.-]{1,100}$/.test(value)) return value;
+  return refuse(`The body needs the ${field} of a job, as in {"${field}":"..."}.`);
+}

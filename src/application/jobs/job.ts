@@ -1,0 +1,48 @@
+import { isSchema, type OutputOf, type Schema } from '../../foundation/schema/index.ts';
+import { refuse } from './errors.ts';
+
+export interface JobType<Name extends string = string, Payload extends Schema = Schema> {
+  readonly name: Name;
+  readonly payload: Payload;
+  readonly group: ((payload: never) => string | number) | undefined;
+}
+
+interface Attempted {
+  /** Unique, and the same at every attempt: use it as the idempotency key of other effects. */
+  readonly id: string;
+  readonly name: string;
+  /** 1, plus the number of failed attempts. */
+  readonly attempt: number;
+}
+
+/** A job as its handler receives it. */
+export interface Job<Type = JobType> extends Attempted {
+  readonly payload: Type extends JobType<string, infer Payload> ? OutputOf<Payload> : never;
+  readonly key: string | undefined;
+  readonly enqueuedAtMs: number;
+}
+
+/** One due time of a schedule. */
+export interface ScheduledRun extends Attempted {
+  readonly dueAtMs: number;
+}
+
+export function checkName(name: string): void {
+  if (typeof name !== 'string' || !/^\w[\w.-]{0,99}$/.test(name))
+    refuse(`The name of a job or a schedule must be letters, digits, dots and dashes, not "${name}".`);
+}
+
+/**
+ * Declares a job. `group` names the tenant of a payload: groups take turns, and each can be limited with
+ * `groupConcurrency`. Throws `invalid_argument` for a bad argument.
+ */
+export function defineJob<const Name extends string, Payload extends Schema>(
+  name: Name,
+  payload: Payload,
+  { group }: { readonly group?: (payload: OutputOf<Payload>) => string | number } = {},
+): JobType<Name, Payload> {
+  checkName(name);
+  if (!isSchema(payload) || (group !== undefined && typeof group !== 'function'))
+    refuse(`${name} needs a Standard Schema for its payload, and optionally a function for its group.`);
+  return { name, payload, group };
+}

@@ -1,0 +1,57 @@
+/** Bounds and defaults of jobs. */
+export const limits = {
+  payloadLengthMax: 256 * 1024,
+  keyLengthMax: 255,
+  priorityMax: 1_000_000,
+  errorLengthMax: 1_000,
+  /** Rows in one statement, and the characters of payloads after which an insert ends. */
+  batchMax: 1_000,
+  batchLengthMax: 4 * 1024 * 1024,
+  /** Groups that one claim takes jobs from. */
+  claimedGroupsMax: 50,
+
+  /** The defaults of a handler. 25 attempts take about 13 hours. */
+  attemptsMax: 25,
+  handleTimeoutMs: 30_000,
+  effectTimeoutMs: 2 * 3_600_000,
+  instanceConcurrency: 100,
+  /** The longest timeout, backoff and window of a rate. */
+  durationMsMax: 7 * 24 * 3_600_000,
+  /** The window of a rate is counted in this many slots. */
+  rateSlots: 50,
+
+  /** How often an instance looks for work that no commit of its own has announced. */
+  pollMs: 500,
+  heartbeatMs: 1_000,
+  /** An instance aborts its attempts this long after it sent the last heartbeat that succeeded. */
+  leaseMs: 5_000,
+  /** Another instance takes them over when it has seen no heartbeat for this long. */
+  takeoverMs: 6_000,
+  /** An instance without attempts gives up its lease after this long, and then writes nothing. */
+  idleMs: 10_000,
+  /** After this many lost leases in a row a job is a suspect, of which an instance runs one at a time. */
+  suspectAfter: 2,
+  interruptionsMax: 4,
+  /** A stopping instance lets its attempts finish for this long, and then waits for them to abort. */
+  finishMs: 5_000,
+  abortMs: 500,
+
+  /** A transaction takes further jobs for this long, which bounds how long it holds locks. */
+  batchMs: 25,
+  /** On PostgreSQL, another transaction begins when all that are open have taken this long. */
+  slowBatchMs: 50,
+  transactionsMax: 4,
+
+  /** A due time of a schedule counts as missed when it is this late. */
+  missedAfterMs: 10_000,
+  /** Runs of one schedule that may wait to start. */
+  backlogMax: 100,
+
+  metricsMs: 5_000,
+  /** While a count is large, the metrics are read less often. */
+  metricsLargeMs: 60_000,
+  countLarge: 10_000,
+  /** Counting stops here. */
+  countMax: 100_000,
+  listLengthMax: 100,
+} as const;

@@ -1,0 +1,62 @@
+import { Poller } from '../background/index.ts';
+import type { Endpoint, ServiceContext } from '../service/index.ts';
+import { jobEndpoints } from './endpoints.ts';
+import { Enqueuer } from './enqueue.ts';
+import { limits } from './limits.ts';
+import { jobMetrics } from './metrics.ts';
+import { type AnyJobOptions, planQueues } from './options.ts';
+import { queueStatus } from './status.ts';
+import { Store } from './store.ts';
+import { Worker } from './worker/worker.ts';
+
+export interface OpenedJobs {
+  readonly endpoints: readonly Endpoint[];
+  /** Jobs can be enqueued before this, and run only after it, when the rest of the service is open. */
+  start(): void;
+  close(): Promise<void>;
+}
+
+export async function open(options: AnyJobOptions, scope: ServiceContext): Promise<OpenedJobs> {
+  const { database, host } = scope;
+  const plans = planQueues(options);
+  const store = await Store.open(database, scope.name);
+  const enqueuer = new Enqueuer(
+    store,
+    plans.flatMap(({ type }) => type ?? []),
+    host,
+  );
+  const schedules = plans.some(({ timing }) => timing !== undefined)
+    ? new (await import('./schedules.ts')).Schedules(plans, store, enqueuer, scope)
+    : undefined;
+  for (const { name } of plans) await store.addQueue(store.query, name);
+  await schedules?.adopt();
+  const metrics = jobMetrics(scope);
+  const worker = new Worker(plans, { store, scope, metrics, schedules });
+  enqueuer.onCommit = (name, dueMs) => worker.added(name, dueMs);
+  database.useJobTable(enqueuer);
+  const counting: Poller = new Poller(
+    scope,
+    { intervalMs: limits.metricsLargeMs, status: 'jobs not counted' },
+    async () => {
+      // The database reports its own outages.
+      metrics.queues = await queueStatus(store, plans, Math.floor(host.clock.wallMs())).catch(() => []);
+      const isSmall = metrics.queues.every(
+        ({ delayed, due, dead }) => delayed + due + dead < limits.countLarge,
+      );
+      if (isSmall) counting.within(limits.metricsMs);
+    },
+  );
+  const close = (): Promise<void> => {
+    counting.close();
+    return worker.close();
+  };
+  scope.onDrain(close);
+  return {
+    endpoints: jobEndpoints({ plans, store, enqueuer, context: scope, poll: () => worker.poll() }),
+    start() {
+      worker.start();
+      counting.within(0);
+    },
+    close,
+  };
+}

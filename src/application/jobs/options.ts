@@ -1,0 +1,163 @@
+import { isSchema } from '../../foundation/schema/index.ts';
+import type { AnyTables, Transaction } from '../../storage/database/index.ts';
+import { refuse } from './errors.ts';
+import { checkName, type Job, type JobType, type ScheduledRun } from './job.ts';
+import { limits } from './limits.ts';
+
+interface Abortable {
+  /** Aborted at the timeout, when the lease is lost, and when the instance cannot wait any longer to stop. */
+  readonly signal: AbortSignal;
+}
+
+/** Either `handle` or `effect`, and how it is retried. */
+interface Work<Given, Context, Tables> {
+  /** Runs in a transaction that also removes the job, so its writes happen exactly once. */
+  readonly handle?: (
+    job: Given,
+    context: Context & Abortable & { readonly tx: Transaction<Tables> },
+  ) => unknown;
+  /** Runs outside a transaction, at least once. It is for calls to other systems. */
+  readonly effect?: (job: Given, context: Context & Abortable) => unknown;
+  /** Failed attempts after which the job becomes a dead letter. The default is 25, about 13 hours. */
+  readonly attemptsMax?: number | undefined;
+  /** The pause before the second attempt, 1 s by default. It doubles up to `backoffMsMax`, 1 hour. */
+  readonly backoffMs?: number | undefined;
+  readonly backoffMsMax?: number | undefined;
+  /** An attempt that takes longer has failed. The default is 30 s for `handle` and 2 hours for `effect`. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface JobHandler<On, Context, Tables = AnyTables> extends Work<Job<On>, Context, Tables> {
+  readonly on: On;
+  /** Attempts at once, in all instances together. There is no limit by default. */
+  readonly concurrency?: number | undefined;
+  /** The same for each `group` of the job type. */
+  readonly groupConcurrency?: number | undefined;
+  /** Attempts at once in one instance, up to 1,000. The default is `concurrency`, or 100. */
+  readonly instanceConcurrency?: number | undefined;
+  /** At most `count` attempts start in any `perMs`, in all instances together. */
+  readonly rate?: { readonly count: number; readonly perMs: number } | undefined;
+}
+
+/** Either `cron` or `everyMs`. */
+export interface Timing {
+  /** Five fields, or six with leading seconds. */
+  readonly cron?: string | undefined;
+  /** An IANA name such as `Europe/Berlin`. The default is UTC. */
+  readonly timeZone?: string | undefined;
+  /** The due times are the multiples of this since the Unix epoch. At least 100. */
+  readonly everyMs?: number | undefined;
+  /** Which of the due times run that were missed during downtime. The default is `latest`. */
+  readonly catchUp?: 'latest' | 'all' | 'none' | undefined;
+  /** What a run does while an earlier one has not finished. The default is `wait`. */
+  readonly overlap?: 'wait' | 'skip' | 'allow' | undefined;
+}
+
+export interface Schedule<Context, Tables = AnyTables>
+  extends Timing,
+    Work<ScheduledRun, Context, Tables> {}
+
+export interface JobOptions<Ons, Context, Tables = AnyTables> {
+  /** The jobs that the service runs, and that `enqueue` accepts. */
+  readonly jobs?: { readonly [Name in keyof Ons]: JobHandler<Ons[Name], Context, Tables> } | undefined;
+  /** Each schedule's next due time is stored under its name. */
+  readonly schedules?: Readonly<Record<string, Schedule<Context, Tables>>> | undefined;
+}
+
+/** @internal */
+export type AnyJobOptions = JobOptions<Record<string, JobType>, never>;
+
+/** A job type or a schedule with its defaults filled in. */
+export interface QueuePlan
+  extends Pick<JobHandler<never, never>, 'concurrency' | 'groupConcurrency' | 'rate'> {
+  readonly name: string;
+  /** Exactly one of these two is set. */
+  readonly type?: JobType;
+  readonly timing?: Timing;
+  readonly isTransactional: boolean;
+  readonly run: (job: Job | ScheduledRun, context: object) => unknown;
+  readonly attemptsMax: number;
+  readonly backoffMs: number | undefined;
+  readonly backoffMsMax: number | undefined;
+  readonly timeoutMs: number;
+  readonly instanceConcurrency: number;
+}
+
+/** @internal */
+export const usesJobs = ({ jobs, schedules }: AnyJobOptions): boolean =>
+  jobs !== undefined || schedules !== undefined;
+
+const workKeys = ['handle', 'effect', 'attemptsMax', 'backoffMs', 'backoffMsMax', 'timeoutMs'];
+const jobKeys = [...workKeys, 'on', 'concurrency', 'groupConcurrency', 'instanceConcurrency', 'rate'];
+const scheduleKeys = [...workKeys, 'cron', 'timeZone', 'everyMs', 'catchUp', 'overlap'];
+
+/** @internal Throws `invalid_argument` for a mistake. Cron expressions are checked at the start. */
+export function planQueues({ jobs = {}, schedules = {} }: AnyJobOptions): QueuePlan[] {
+  const plans = [
+    ...Object.entries(jobs).map(([label, handler]) => planJob(label, handler)),
+    ...Object.entries(schedules).map(([name, schedule]) => planSchedule(name, schedule)),
+  ];
+  const twice = plans.find((plan) => plans.find(({ name }) => name === plan.name) !== plan);
+  if (twice !== undefined) refuse(`Two jobs or schedules are named ${twice.name}: rename one.`);
+  return plans;
+}
+
+function planJob(label: string, handler: JobHandler<JobType, never>): QueuePlan {
+  const { on: type, concurrency, groupConcurrency, rate } = handler;
+  if (!isSchema(type?.payload) || !('group' in type)) refuse(`The job ${label} needs "on" from defineJob.`);
+  const { name } = type;
+  const work = planWork(name, handler, jobKeys);
+  if (groupConcurrency !== undefined && type.group === undefined)
+    refuse(`groupConcurrency of ${name} needs a group: defineJob(name, schema, { group }).`);
+  for (const [what, value] of Object.entries({ concurrency, groupConcurrency }))
+    if (value !== undefined) whole(`${what} of ${name}`, value, Number.MAX_SAFE_INTEGER);
+  if (rate !== undefined) {
+    whole(`rate.count of ${name}`, rate.count, Number.MAX_SAFE_INTEGER);
+    whole(`rate.perMs of ${name}`, rate.perMs, limits.durationMsMax);
+  }
+  const { instanceConcurrency = Math.min(concurrency ?? limits.instanceConcurrency, limits.batchMax) } =
+    handler;
+  whole(`instanceConcurrency of ${name}`, instanceConcurrency, limits.batchMax);
+  return { ...work, type, concurrency, groupConcurrency, rate, instanceConcurrency };
+}
+
+function planSchedule(name: string, schedule: Schedule<never>): QueuePlan {
+  const { cron, timeZone, everyMs, catchUp = 'latest', overlap = 'wait' } = schedule;
+  const work = planWork(name, schedule, scheduleKeys);
+  if (everyMs === undefined ? typeof cron !== 'string' : (cron ?? timeZone) !== undefined)
+    refuse(`The schedule ${name} needs either cron, with an optional timeZone, or everyMs.`);
+  if (everyMs !== undefined) whole(`everyMs of ${name}`, everyMs, 100 * limits.durationMsMax, 100);
+  if (!['latest', 'all', 'none'].includes(catchUp))
+    refuse(`catchUp of ${name} must be "latest", "all" or "none", not "${catchUp}".`);
+  if (!['wait', 'skip', 'allow'].includes(overlap))
+    refuse(`overlap of ${name} must be "wait", "skip" or "allow", not "${overlap}".`);
+  return {
+    ...work,
+    timing: { cron, timeZone, everyMs, catchUp, overlap },
+    concurrency: overlap === 'allow' ? undefined : 1,
+    instanceConcurrency: limits.instanceConcurrency,
+  };
+}
+
+function planWork(name: string, work: Work<never, never, AnyTables>, keys: readonly string[]) {
+  checkName(name);
+  const unknown = Object.keys(work).find((key) => !keys.includes(key));
+  if (unknown !== undefined) refuse(`${name} has no option ${unknown}. It takes ${keys.join(', ')}.`);
+  const { handle, effect, attemptsMax = limits.attemptsMax, backoffMs, backoffMsMax } = work;
+  const { timeoutMs = handle ? limits.handleTimeoutMs : limits.effectTimeoutMs } = work;
+  const run = handle ?? effect;
+  if (typeof run !== 'function' || (handle && effect)) refuse(`${name} needs either handle or effect.`);
+  if (attemptsMax !== Number.POSITIVE_INFINITY) whole(`attemptsMax of ${name}`, attemptsMax, 1_000_000);
+  for (const [what, value] of Object.entries({ backoffMs, backoffMsMax, timeoutMs }))
+    if (value !== undefined) whole(`${what} of ${name}`, value, limits.durationMsMax);
+  return {
+    ...{ name, attemptsMax, backoffMs, backoffMsMax, timeoutMs },
+    isTransactional: handle !== undefined,
+    run: run as QueuePlan['run'],
+  };
+}
+
+function whole(what: string, value: number, max: number, min = 1): void {
+  if (!(Number.isInteger(value) && value >= min && value <= max))
+    refuse(`${what} must be a whole number from ${min} to ${max}, not ${value}.`);
+}

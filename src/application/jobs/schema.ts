@@ -1,0 +1,64 @@
+import type { Migrations } from '../../storage/database/index.ts';
+
+/** Services may share a database, so every row names its service. A job that has succeeded is deleted. */
+export interface JobRow {
+  /** Starts with the time of its creation, and is random otherwise, so that a restore cannot repeat it. */
+  readonly id: string;
+  readonly name: string;
+  /** Each state has its own index, so that delayed jobs cost the due ones nothing. */
+  readonly state: 'delayed' | 'ready' | 'suspect' | 'running' | 'dead';
+  /** The group, or empty. */
+  readonly grp: string;
+  /** The priority, negated. */
+  readonly rank: number;
+  readonly due: number;
+  readonly key: string | null;
+  /** Empty while the job waits with its key, and otherwise its id, which lets another job take the key. */
+  readonly slot: string;
+  readonly payload: string;
+  readonly trace: string | null;
+  readonly created: number;
+  /** Failed attempts, and the attempts since then that have lost their lease. */
+  readonly attempts: number;
+  readonly interruptions: number;
+  /** The member that holds the lease while the job is running. */
+  readonly owner: string | null;
+  /** 1 if its key was cancelled or replaced during the attempt, which is then its last. */
+  readonly cancelled: number;
+  readonly error: string | null;
+}
+
+export function migrationsFor(isSqlite: boolean): Migrations {
+  const text = isSqlite ? 'TEXT' : 'TEXT COLLATE "C"';
+  const queue = `service ${text} NOT NULL, name ${text} NOT NULL`;
+  const index = (state: JobRow['state'], columns: string): string =>
+    `CREATE INDEX holdfast_jobs_${state} ON holdfast_jobs (service, ${columns}) WHERE state = '${state}'`;
+  return [
+    [
+      `CREATE TABLE holdfast_jobs (id ${text} NOT NULL PRIMARY KEY, ${queue}, state TEXT NOT NULL,
+        grp ${text} NOT NULL, rank INTEGER NOT NULL, due BIGINT NOT NULL, key ${text},
+        slot ${text} NOT NULL DEFAULT '', payload TEXT NOT NULL, trace TEXT, created BIGINT NOT NULL,
+        attempts INTEGER NOT NULL DEFAULT 0, interruptions INTEGER NOT NULL DEFAULT 0, owner TEXT,
+        cancelled INTEGER NOT NULL DEFAULT 0, error TEXT)`,
+      index('delayed', 'name, due'),
+      index('ready', 'name, grp, rank, due, id'),
+      index('suspect', 'name, due'),
+      index('running', 'name'),
+      index('dead', 'name, id'),
+      `CREATE UNIQUE INDEX holdfast_jobs_key ON holdfast_jobs (service, name, key, slot)
+        WHERE key IS NOT NULL`,
+      // A queue's row is the lock of its limits. `starts` counts for its rate; the rest is for a schedule.
+      `CREATE TABLE holdfast_job_queues (${queue}, starts TEXT NOT NULL DEFAULT '[]', schedule TEXT,
+        next BIGINT, PRIMARY KEY (service, name))`,
+      `CREATE TABLE holdfast_job_members (service TEXT NOT NULL, member TEXT NOT NULL, beat BIGINT NOT NULL,
+        PRIMARY KEY (service, member))`,
+      // By default a table is vacuumed when a fifth of it has changed, which counts the delayed jobs too.
+      ...(isSqlite
+        ? []
+        : [
+            `ALTER TABLE holdfast_jobs
+              SET (autovacuum_vacuum_scale_factor = 0.01, autovacuum_vacuum_threshold = 2000)`,
+          ]),
+    ],
+  ];
+}

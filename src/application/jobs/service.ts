@@ -1,0 +1,45 @@
+import type { Host } from '../../foundation/host/index.ts';
+import type { AnyTables, Database } from '../../storage/database/index.ts';
+import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
+import type { JobType } from './job.ts';
+import type { OpenedJobs } from './open.ts';
+import { type AnyJobOptions, type JobOptions, planQueues } from './options.ts';
+
+/** @internal Opens the jobs and schedules of a service without a server. Handlers get `scope`. */
+export async function openJobs(options: AnyJobOptions, scope: ServiceContext): Promise<OpenedJobs> {
+  // Contracts import this folder too, and should not load the database.
+  return (await import('./open.ts')).open(options, scope);
+}
+
+/** Adds jobs and schedules to a service made with `defineService`. `implement` takes the same options. */
+export function withJobs<Ons, Tables = AnyTables>(
+  definition: ServiceDefinition,
+  given: JobOptions<Ons, ServiceContext<Tables>, Tables>,
+): ServiceDefinition {
+  const options = given as AnyJobOptions;
+  planQueues(options);
+  return {
+    ...definition,
+    database: definition.database ?? { migrations: [] },
+    async http(app, context) {
+      const { addEndpoints } = await import('../service/index.ts');
+      const { endpoints, start, close } = await openJobs(options, context);
+      app.addHook('onClose', close);
+      app.addHook('onReady', async () => start());
+      addEndpoints(app, endpoints, context);
+      await definition.http?.(app, context);
+    },
+  };
+}
+
+/** Lets a script call `enqueue` on the database of `service`. The running service finds the jobs. */
+export async function enableEnqueuing<Tables>(
+  database: Database<Tables>,
+  { service, jobs }: { readonly service: string; readonly jobs: readonly JobType[] },
+  host: Pick<Host, 'clock' | 'random'>,
+): Promise<void> {
+  const [{ Store }, { Enqueuer }] = await Promise.all([import('./store.ts'), import('./enqueue.ts')]);
+  const store = await Store.open(database as Database<AnyTables>, service);
+  for (const { name } of jobs) await store.addQueue(store.query, name);
+  database.useJobTable(new Enqueuer(store, jobs, host));
+}

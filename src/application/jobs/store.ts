@@ -1,0 +1,102 @@
+import { CompiledQuery, type Kysely } from 'kysely';
+import type { AnyTables, Database } from '../../storage/database/index.ts';
+import { migrationsFor } from './schema.ts';
+
+/** Runs a statement. `:name` stands for `values.name`, and `:service` for the service. */
+export type Query = <Row>(text: string, values?: Readonly<Record<string, unknown>>) => Promise<Row[]>;
+
+/** One service's access to the tables of jobs. Plain SQL, because building it costs more than running it. */
+export class Store {
+  readonly isSqlite: boolean;
+  readonly database: Database<AnyTables>;
+  /** Outside a transaction. */
+  readonly query: Query;
+  /** Ends a `SELECT` of rows that are about to be changed, and leaves out those that others are changing. */
+  readonly skipLocked: string;
+  readonly #service: string;
+
+  static async open(database: Database<AnyTables>, service: string): Promise<Store> {
+    const store = new Store(database, service);
+    await database.migrate('holdfast/jobs', migrationsFor(store.isSqlite));
+    return store;
+  }
+
+  private constructor(database: Database<AnyTables>, service: string) {
+    this.isSqlite = database.status().system === 'sqlite';
+    this.database = database;
+    this.skipLocked = this.isSqlite ? '' : 'FOR UPDATE SKIP LOCKED';
+    this.#service = service;
+    this.query = this.within(database);
+  }
+
+  within(tx: { withoutPlugins(): unknown }): Query {
+    const plain = tx.withoutPlugins() as Kysely<AnyTables>;
+    return async <Row>(text: string, values: Readonly<Record<string, unknown>> = {}) => {
+      const parameters: unknown[] = [];
+      const numbered = text.replace(/:([a-z]\w*)/g, (_, name: string) => {
+        const value = name === 'service' ? this.#service : values[name];
+        parameters.push(this.isSqlite && Array.isArray(value) ? JSON.stringify(value) : value);
+        return this.isSqlite ? '?' : `$${parameters.length}`;
+      });
+      return (await plain.executeQuery<Row>(CompiledQuery.raw(numbered, parameters))).rows;
+    };
+  }
+
+  /** Runs a transaction that orders itself by row locks, so it needs no serializable isolation. */
+  transaction<T>(work: (query: Query) => Promise<T>): Promise<T> {
+    const builder = this.database.transaction().setIsolationLevel('read committed');
+    return builder.execute(async (tx) => {
+      const query = this.within(tx);
+      await this.preferIndexes(query);
+      return work(query);
+    });
+  }
+
+  /**
+   * PostgreSQL's statistics of a queue are usually outdated, and a scan in a serializable transaction would
+   * conflict with every other one. The settings last until the transaction ends.
+   */
+  async preferIndexes(query: Query): Promise<void> {
+    if (this.isSqlite) return;
+    await query(`SELECT set_config('enable_seqscan', 'off', true), set_config('enable_sort', 'off', true),
+      set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`);
+  }
+
+  /** Locks a queue's row, which orders the claims against its limits and the runs of a schedule. */
+  async lockQueue(query: Query, name: string): Promise<QueueRow> {
+    const [row] = await query<QueueRow>(
+      `SELECT starts, schedule, next FROM holdfast_job_queues WHERE service = :service AND name = :name
+        ${this.isSqlite ? '' : 'FOR UPDATE'}`,
+      { name },
+    );
+    if (row !== undefined) return row;
+    await this.addQueue(query, name);
+    return this.lockQueue(query, name);
+  }
+
+  async addQueue(query: Query, name: string): Promise<void> {
+    const text =
+      'INSERT INTO holdfast_job_queues (service, name) VALUES (:service, :name) ON CONFLICT DO NOTHING';
+    await query(text, { name });
+  }
+
+  /** Compares with the elements of the array parameter `name`. */
+  inList(name: string): string {
+    return this.isSqlite ? `IN (SELECT value FROM json_each(:${name}))` : `= ANY (:${name})`;
+  }
+
+  /** Compares with the rows of `select`, which is evaluated once. */
+  inRows(select: string): string {
+    return this.isSqlite ? `IN (${select})` : `= ANY (ARRAY (${select}))`;
+  }
+}
+
+export interface QueueRow {
+  readonly starts: string;
+  readonly schedule: string | null;
+  readonly next: number | null;
+}
+
+/** The jobs of the queue `:name` in one state. The state is a literal, so that its index applies. */
+export const inState = (state: string, name = ':name'): string =>
+  `holdfast_jobs WHERE service = :service AND name = ${name} AND state = '${state}'`;

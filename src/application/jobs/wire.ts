@@ -1,0 +1,43 @@
+export { jobsPath } from '../../foundation/std/index.ts';
+
+export interface JobsStatus {
+  readonly queues: readonly QueueStatus[];
+  /** The oldest 100 of all queues. */
+  readonly deadLetters: readonly JobDetails[];
+}
+
+/** The jobs of one type, or the runs of one schedule. Times are milliseconds since the Unix epoch. */
+export interface QueueStatus {
+  readonly name: string;
+  /** False for jobs that an earlier release has left. */
+  readonly hasHandler: boolean;
+  /** Waiting for their due time. It includes `retrying`. */
+  readonly delayed: number;
+  readonly retrying: number;
+  /** Waiting for a worker or a limit. */
+  readonly due: number;
+  readonly running: number;
+  readonly dead: number;
+  /** How long the oldest due job has been waiting. */
+  readonly ageMs: number;
+  /** For a schedule: its expression or interval, and its next due time. */
+  readonly schedule?: string | undefined;
+  readonly nextMs?: number | undefined;
+}
+
+export interface JobDetails {
+  readonly id: string;
+  readonly name: string;
+  readonly state: 'delayed' | 'due' | 'running' | 'dead';
+  readonly key?: string | undefined;
+  readonly group?: string | undefined;
+  readonly priority: number;
+  /** Failed attempts. */
+  readonly attempts: number;
+  readonly error?: string | undefined;
+  readonly enqueuedAtMs: number;
+  readonly dueAtMs: number;
+  readonly traceId?: string | undefined;
+  /** Only for a single job. */
+  readonly payload?: unknown;
+}

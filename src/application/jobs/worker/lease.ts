@@ -1,0 +1,125 @@
+/**
+ * One row for each instance is the lease of all the jobs that it runs, so a heartbeat costs the same for any
+ * number of them. No clocks are compared. The holder gives up `leaseMs` after it sent its last successful
+ * heartbeat, and others take over only after they have watched the row stand still for longer than that.
+ */
+import type { Timer } from '../../../foundation/host/index.ts';
+import { Poller } from '../../background/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import { limits } from '../limits.ts';
+import type { Store } from '../store.ts';
+import { release } from './outcomes.ts';
+
+const ownRow = 'service = :service AND member = :member';
+
+export class Lease {
+  /** Its name, which is never used again once it is lost. */
+  member: string | undefined;
+  readonly #store: Store;
+  readonly #context: ServiceContext;
+  readonly #onLoss: () => void;
+  #heartbeat: Poller | undefined;
+  #expiry: Timer | undefined;
+  #endMs = 0;
+
+  constructor(store: Store, context: ServiceContext, onLoss: () => void) {
+    this.#store = store;
+    this.#context = context;
+    this.#onLoss = onLoss;
+  }
+
+  /** After a pause of the process, this knows before the timer does. */
+  isHeldBy(member: string): boolean {
+    return member === this.member && this.#context.host.clock.nowMs() < this.#endMs;
+  }
+
+  async acquire(): Promise<string> {
+    if (this.member !== undefined && this.isHeldBy(this.member)) return this.member;
+    this.#lose();
+    const { clock, random } = this.#context.host;
+    const [member, sentMs] = [Buffer.from(random.bytes(8)).toString('hex'), clock.nowMs()];
+    await this.#store.query('INSERT INTO holdfast_job_members VALUES (:service, :member, 0)', { member });
+    this.member = member;
+    this.#extend(sentMs);
+    const every = { intervalMs: limits.heartbeatMs, status: 'lease of jobs not renewed' };
+    this.#heartbeat = new Poller(this.#context, every, () => this.#renew(member));
+    this.#heartbeat.within(limits.heartbeatMs);
+    return member;
+  }
+
+  async giveUp(): Promise<void> {
+    const { member } = this;
+    if (member === undefined) return;
+    this.#lose();
+    // If this fails, another instance removes the row.
+    await this.#store.query(`DELETE FROM holdfast_job_members WHERE ${ownRow}`, { member }).catch(() => {});
+  }
+
+  async #renew(member: string): Promise<void> {
+    const sentMs = this.#context.host.clock.nowMs();
+    const text = `UPDATE holdfast_job_members SET beat = beat + 1 WHERE ${ownRow} RETURNING 1`;
+    const { length } = await this.#store.query(text, { member });
+    if (member !== this.member) return;
+    if (length > 0) this.#extend(sentMs);
+    else this.#lose();
+  }
+
+  #extend(sentMs: number): void {
+    const { clock } = this.#context.host;
+    this.#endMs = sentMs + limits.leaseMs;
+    this.#expiry?.cancel();
+    this.#expiry = clock.setTimer(this.#endMs - clock.nowMs(), () => this.#lose());
+  }
+
+  #lose(): void {
+    this.member = undefined;
+    this.#expiry?.cancel();
+    this.#heartbeat?.close();
+    this.#onLoss();
+  }
+}
+
+/** Takes jobs away from the members whose heartbeat has stopped. */
+export class Takeover {
+  readonly #store: Store;
+  readonly #context: ServiceContext;
+  #seen = new Map<string, { readonly beat: number | undefined; readonly sinceMs: number }>();
+
+  constructor(store: Store, context: ServiceContext) {
+    this.#store = store;
+    this.#context = context;
+  }
+
+  /** `beats` has every member, and `undefined` for an owner without a row. Returns whether it took over. */
+  async observe(beats: ReadonlyMap<string, number | undefined>): Promise<boolean> {
+    const nowMs = this.#context.host.clock.nowMs();
+    const before = this.#seen;
+    this.#seen = new Map();
+    for (const [member, beat] of beats) {
+      const last = before.get(member);
+      this.#seen.set(member, last !== undefined && last.beat === beat ? last : { beat, sinceMs: nowMs });
+    }
+    const silent = [...this.#seen].filter(
+      ([, { beat, sinceMs }]) => beat === undefined || nowMs - sinceMs >= limits.takeoverMs,
+    );
+    for (const [member, { beat = -1 }] of silent) await this.#takeFrom(member, beat);
+    return silent.length > 0;
+  }
+
+  async #takeFrom(member: string, beat: number): Promise<void> {
+    const store = this.#store;
+    const jobs = await store.transaction(async (query) => {
+      await query(`DELETE FROM holdfast_job_members WHERE ${ownRow} AND beat = :beat`, { member, beat });
+      const rows = await query<{ id: string }>(
+        `SELECT id FROM holdfast_jobs WHERE service = :service AND state = 'running' AND owner = :member
+          AND NOT EXISTS (SELECT 1 FROM holdfast_job_members WHERE ${ownRow}) ${store.skipLocked}`,
+        { member },
+      );
+      return release(store, query, { ids: rows.map(({ id }) => id), owner: member, isInterrupted: true });
+    });
+    const { log } = this.#context;
+    if (jobs.length > 0) log.warn({ status: 'jobs taken over from a silent instance', count: jobs.length });
+    for (const { id, name, state, error } of jobs)
+      if (state === 'dead') log.error({ status: 'dead letter', job: name, job_id: id, error });
+  }
+}

@@ -1,0 +1,40 @@
+import { inState, type Store } from '../store.ts';
+
+export interface Survey {
+  /** For each state of each queue that has jobs in it. `atMs` is the first due time of the delayed ones. */
+  readonly waiting: readonly { readonly state: string; readonly name: string; readonly atMs: number }[];
+  readonly beats: ReadonlyMap<string, number | undefined>;
+  /** The ids of the jobs that `member` owns. */
+  readonly owned: ReadonlySet<string>;
+}
+
+/** Reads all that an instance polls for. It is the only statement that an idle worker sends. */
+export async function survey(store: Store, names: readonly string[], member = ''): Promise<Survey> {
+  const queues = store.isSqlite ? 'json_each(:names)' : 'unnest(CAST(:names AS TEXT[])) AS value';
+  const first = (state: string, order: string): string =>
+    `SELECT '${state}' AS kind, value AS name,
+      (SELECT due FROM ${inState(state, 'value')} ORDER BY ${order} LIMIT 1) AS number FROM ${queues}`;
+  const running = "holdfast_jobs WHERE service = :service AND state = 'running'";
+  const rows = await store.query<{ kind: string; name: string; number: number | null }>(
+    `${first('ready', 'grp, rank, due, id')} UNION ALL ${first('suspect', 'due')}
+      UNION ALL ${first('delayed', 'due')}
+      UNION ALL SELECT DISTINCT 'owner', owner, 0 FROM ${running}
+      UNION ALL SELECT 'owned', id, 0 FROM ${running} AND owner = :member
+      UNION ALL SELECT 'member', member, beat FROM holdfast_job_members WHERE service = :service`,
+    { names, member },
+  );
+  const of = (...kinds: string[]) =>
+    rows.filter(({ kind, number }) => number !== null && kinds.includes(kind));
+  return {
+    waiting: of('ready', 'suspect', 'delayed').map(({ kind, name, number }) => ({
+      state: kind,
+      name,
+      atMs: Number(number),
+    })),
+    beats: new Map([
+      ...of('owner').map(({ name }) => [name, undefined] as const),
+      ...of('member').map(({ name, number }) => [name, Number(number)] as const),
+    ]),
+    owned: new Set(of('owned').map(({ name }) => name)),
+  };
+}

@@ -1,0 +1,107 @@
+import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
+import type { Store } from '../store.ts';
+import type { Attempt } from './attempt.ts';
+import { complete, type Outcome } from './outcomes.ts';
+
+/** Nothing is left to record of an attempt that has committed or has lost its job. */
+type Ended = (attempt: Attempt, result: Outcome | 'committed' | 'lost') => void;
+
+class LeaseLost extends Error {}
+
+/**
+ * Runs the attempts of `handle`. Quick ones share a transaction and run one after the other, which saves
+ * commits and conflicts. Slow ones get further transactions beside them.
+ */
+export class Transactions {
+  /** How many attempts a queue should hold, judging by the latest transaction. */
+  window: number = limits.transactionsMax;
+  readonly #store: Store;
+  readonly #clock: Clock;
+  readonly #ended: Ended;
+  readonly #pending: Attempt[] = [];
+  /** What is left of transactions that have failed. These batches take no further jobs. */
+  readonly #repeats: Attempt[][] = [];
+  #openCount = 0;
+  #newestAtMs = 0;
+  #timer: Timer | undefined;
+
+  constructor(store: Store, clock: Clock, ended: Ended) {
+    this.#store = store;
+    this.#clock = clock;
+    this.#ended = ended;
+  }
+
+  add(attempts: readonly Attempt[]): void {
+    this.#pending.push(...attempts);
+    this.#begin();
+  }
+
+  /** Removes the attempts that have not begun. */
+  takePending(): Attempt[] {
+    return this.#pending.splice(0);
+  }
+
+  #begin(): void {
+    this.#timer?.cancel();
+    const openMax = this.#store.isSqlite ? 1 : limits.transactionsMax;
+    if (this.#pending.length + this.#repeats.length === 0 || this.#openCount >= openMax) return;
+    const waitMs = this.#newestAtMs + limits.slowBatchMs - this.#clock.nowMs();
+    if (this.#openCount > 0 && waitMs > 0) {
+      this.#timer = this.#clock.setTimer(waitMs, () => this.#begin());
+      return;
+    }
+    const repeat = this.#repeats.shift();
+    this.#openCount += 1;
+    this.#newestAtMs = this.#clock.nowMs();
+    void this.#run(repeat ?? this.#pending.splice(0, 1), repeat === undefined).then(() => {
+      this.#openCount -= 1;
+      this.#begin();
+    });
+    this.#begin();
+  }
+
+  async #run(batch: Attempt[], mayGrow: boolean): Promise<void> {
+    const store = this.#store;
+    const { owner } = batch[0] as Attempt;
+    let current: Attempt | undefined;
+    try {
+      await store.database.transaction().execute(async (tx) => {
+        const endMs = this.#clock.nowMs() + limits.batchMs;
+        for (current of batch) {
+          await current.run({ tx });
+          const takesMore = mayGrow && current === batch.at(-1) && this.#clock.nowMs() < endMs;
+          if (takesMore && this.#pending[0]?.owner === owner) batch.push(this.#pending.shift() as Attempt);
+        }
+        current = undefined;
+        const query = store.within(tx);
+        const ids = batch.map(({ job }) => job.id);
+        await store.preferIndexes(query);
+        if ((await complete(store, query, owner, ids)) < ids.length) throw new LeaseLost();
+        if (batch.some(({ revocation }) => revocation !== undefined)) throw new LeaseLost();
+      });
+    } catch (error) {
+      return this.#failed(batch, current, error);
+    }
+    if (mayGrow) this.window = Math.max(limits.transactionsMax * batch.length, Math.floor(this.window / 2));
+    for (const attempt of batch) this.#ended(attempt, 'committed');
+  }
+
+  /** The whole batch has rolled back. A job that may not be to blame is repeated alone to find out. */
+  #failed(batch: readonly Attempt[], thrower: Attempt | undefined, error: unknown): void {
+    const blamed = batch.length === 1 ? batch[0] : isFromDatabase(error) ? undefined : thrower;
+    const others = batch.filter((attempt) => attempt !== blamed);
+    if (blamed === undefined) this.#repeats.push(...others.map((attempt) => [attempt]));
+    else {
+      if (others.length > 0) this.#repeats.push(others);
+      this.#ended(blamed, error instanceof LeaseLost ? 'lost' : blamed.failure(error));
+    }
+  }
+}
+
+/** After a handler has hidden a failed statement, the next one gets its error. */
+const isFromDatabase = (error: unknown): boolean =>
+  error instanceof HoldfastError
+    ? error.code === 'unavailable'
+    : 'severity' in Object(error) || 'errcode' in Object(error);

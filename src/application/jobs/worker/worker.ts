@@ -1,0 +1,187 @@
+import { after } from '../../../foundation/host/index.ts';
+import { Poller, settlesWithin } from '../../background/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import { limits } from '../limits.ts';
+import type { JobMetrics } from '../metrics.ts';
+import type { QueuePlan } from '../options.ts';
+import type { Schedules } from '../schedules.ts';
+import type { Store } from '../store.ts';
+import type { Attempt } from './attempt.ts';
+import { Lease, Takeover } from './lease.ts';
+import { type Outcome, release } from './outcomes.ts';
+import { Queue } from './queue.ts';
+import { survey } from './survey.ts';
+import { Transactions } from './transactions.ts';
+
+interface WorkerParts {
+  readonly store: Store;
+  readonly scope: ServiceContext;
+  readonly metrics: JobMetrics;
+  readonly schedules: Schedules | undefined;
+}
+
+/** Runs the jobs of one instance. One loop makes all claims, so that they share few transactions. */
+export class Worker {
+  readonly #parts: WorkerParts;
+  readonly #queues: ReadonlyMap<string, Queue>;
+  readonly #lease: Lease;
+  readonly #takeover: Takeover;
+  readonly #transactions: Transactions;
+  readonly #poller: Poller;
+  #surveyAtMs = 0;
+  #busyAtMs = 0;
+  #isStarted = false;
+  /** Set once the instance is stopping, and called when it holds no job. */
+  #onIdle: (() => void) | undefined;
+  #closed: Promise<void> | undefined;
+
+  constructor(plans: readonly QueuePlan[], parts: WorkerParts) {
+    const { store, scope } = parts;
+    this.#parts = parts;
+    this.#lease = new Lease(store, scope, () => {
+      for (const attempt of this.#attempts()) this.#drop(attempt, 'The attempt has lost its lease.');
+    });
+    this.#queues = new Map(
+      plans.map((plan) => [plan.name, new Queue(plan, { ...parts, lease: this.#lease })]),
+    );
+    this.#takeover = new Takeover(store, scope);
+    this.#transactions = new Transactions(store, scope.host.clock, (...ended) => this.#ended(...ended));
+    this.#poller = new Poller(scope, { intervalMs: limits.pollMs, status: 'jobs delayed' }, () =>
+      this.#tick(),
+    );
+  }
+
+  start(): void {
+    this.#isStarted = true;
+    this.poll();
+  }
+
+  /** Looks for work now. */
+  poll(): void {
+    this.#surveyAtMs = 0;
+    if (this.#isStarted) this.#poller.within(0);
+  }
+
+  /** A job has committed in this instance. */
+  added(name: string, dueMs: number): void {
+    const queue = this.#queues.get(name) as Queue;
+    const delayMs = dueMs - this.#parts.scope.host.clock.wallMs();
+    if (delayMs <= 0) queue.hasReady = true;
+    else queue.dueMs = Math.min(queue.dueMs, dueMs);
+    if (this.#isStarted) this.#poller.within(Math.max(0, delayMs));
+  }
+
+  close(): Promise<void> {
+    this.#closed ??= this.#close();
+    return this.#closed;
+  }
+
+  async #close(): Promise<void> {
+    const { clock } = this.#parts.scope.host;
+    const idle = new Promise<void>((resolve) => {
+      this.#onIdle = resolve;
+    });
+    for (const attempt of this.#transactions.takePending()) this.#ended(attempt, { type: 'handed back' });
+    this.#poller.within(0);
+    if (!(await settlesWithin(clock, idle, limits.finishMs))) {
+      const left = this.#attempts();
+      for (const attempt of left) attempt.revoke('The instance is stopping.');
+      if (left.length > 0) await after(clock, limits.abortMs);
+      for (const attempt of left) this.#queueOf(attempt).end(attempt, { type: 'handed back' });
+      this.#poller.within(0);
+      await settlesWithin(clock, idle, limits.leaseMs / 2);
+    }
+    this.#poller.close();
+    await settlesWithin(clock, this.#lease.giveUp(), limits.abortMs);
+  }
+
+  async #tick(): Promise<void> {
+    const { scope, schedules } = this.#parts;
+    const { clock } = scope.host;
+    const errors: unknown[] = [];
+    const guarded = (work: Promise<unknown> | undefined) =>
+      work?.catch((error: unknown) => errors.push(error));
+    if (this.#onIdle === undefined) {
+      if (clock.nowMs() >= this.#surveyAtMs) await guarded(this.#survey());
+      await guarded(schedules?.fire((name) => this.added(name, 0)));
+    }
+    for (const queue of this.#queues.values()) await guarded(this.#serve(queue));
+    if ([...this.#queues.values()].some(({ held }) => held.size > 0)) this.#busyAtMs = clock.nowMs();
+    else if (this.#onIdle !== undefined) return this.#onIdle();
+    else if (clock.nowMs() - this.#busyAtMs > limits.idleMs) await this.#lease.giveUp();
+    if (errors.length > 0) throw errors[0];
+    if (this.#onIdle !== undefined) return;
+    const open = [...this.#queues.values()].filter((queue) => this.#roomIn(queue) > 0);
+    const nextMs = Math.min(
+      schedules?.nextMs ?? Infinity,
+      ...open.map(({ hasReady, dueMs }) => (hasReady ? 0 : dueMs)),
+    );
+    this.#poller.within(Math.max(0, Math.min(nextMs - clock.wallMs(), this.#surveyAtMs - clock.nowMs())));
+  }
+
+  async #serve(queue: Queue): Promise<void> {
+    const allowsSuspect = queue.hasSuspect && ![...this.#queues.values()].some((each) => each.runsSuspect);
+    const attempts = await queue.round(this.#roomIn(queue), allowsSuspect);
+    if (attempts.length > 0) this.#busyAtMs = this.#parts.scope.host.clock.nowMs();
+    if (this.#onIdle !== undefined)
+      for (const attempt of attempts) this.#ended(attempt, { type: 'handed back' });
+    else if (queue.plan.isTransactional) this.#transactions.add(attempts);
+    else {
+      for (const attempt of attempts) {
+        attempt.run().then(
+          () => this.#ended(attempt, { type: 'done' }),
+          (error: unknown) => this.#ended(attempt, attempt.failure(error)),
+        );
+      }
+    }
+  }
+
+  #roomIn({ plan, busyCount }: Queue): number {
+    const window = plan.isTransactional ? this.#transactions.window : Number.POSITIVE_INFINITY;
+    return this.#onIdle === undefined ? Math.min(plan.instanceConcurrency, window) - busyCount : 0;
+  }
+
+  #ended(attempt: Attempt, result: Outcome | 'committed' | 'lost'): void {
+    const queue = this.#queueOf(attempt);
+    if (result === 'committed') this.#parts.metrics.ended(queue.plan.name, 'succeeded');
+    else if (attempt.revocation !== undefined) return;
+    if (typeof result === 'string') queue.forget(attempt);
+    else queue.end(attempt, result);
+    this.#poller.within(0);
+  }
+
+  async #survey(): Promise<void> {
+    const { store, scope } = this.#parts;
+    const { member } = this.#lease;
+    this.#surveyAtMs = scope.host.clock.nowMs() + limits.pollMs;
+    const { waiting, beats, owned } = await survey(store, [...this.#queues.keys()], member);
+    for (const { state, name, atMs } of waiting) {
+      const queue = this.#queues.get(name) as Queue;
+      if (state === 'ready') queue.hasReady = true;
+      else if (state === 'suspect') queue.hasSuspect = true;
+      else queue.dueMs = Math.min(queue.dueMs, atMs);
+    }
+    const strays = new Set(owned);
+    for (const attempt of this.#attempts())
+      if (!strays.delete(attempt.job.id)) this.#drop(attempt, 'The job was cancelled or taken over.');
+    // These are from a claim whose commit was not confirmed.
+    if (member !== undefined && member === this.#lease.member && strays.size > 0) {
+      const jobs = { ids: [...strays], owner: member, isInterrupted: false };
+      await store.transaction((query) => release(store, query, jobs));
+    }
+    if (await this.#takeover.observe(beats)) this.#surveyAtMs = scope.host.clock.nowMs() + limits.batchMs;
+  }
+
+  #drop(attempt: Attempt, why: string): void {
+    attempt.revoke(why);
+    this.#queueOf(attempt).forget(attempt);
+  }
+
+  #attempts(): Attempt[] {
+    return [...this.#queues.values()].flatMap(({ held }) => [...held.values()]);
+  }
+
+  #queueOf({ plan }: Attempt): Queue {
+    return this.#queues.get(plan.name) as Queue;
+  }
+}

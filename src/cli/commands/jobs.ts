@@ -1,0 +1,128 @@
+import { type JobDetails, type JobsStatus, jobsPath } from '../../application/jobs/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
+import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { gather, type Request, reachServices, section } from './services.ts';
+
+const usage =
+  'Use: jobs ls [service [name]], show <service> <id>, retry|cancel <service> <id|all> [name], ' +
+  'or run <service> <name> [payload]';
+
+/** The least and the most arguments of each action. */
+const arities = new Map(
+  Object.entries({ ls: [0, 2], show: [2, 2], retry: [2, 3], cancel: [2, 3], run: [2, 3] }),
+);
+
+/** `holdfast jobs ls|show|retry|cancel|run` */
+export const run: RunCommand = async (invocation) => {
+  const { args, out, err, options } = invocation;
+  const [action = '', ...rest] = args;
+  const [least = 1, most = 0] = arities.get(action) ?? [];
+  if (rest.length < least || rest.length > most) {
+    err.line(usage);
+    return exitCodes.usage;
+  }
+  const reached = await reachServices(invocation, rest.slice(0, 1));
+  if (typeof reached === 'number') return reached;
+  if (rest.length < 2) return list(rest.length > 0 ? rest : reached.services, reached.request, invocation);
+  try {
+    const [result, lines] = await act(reached.request, invocation);
+    if (options.json === true) out.exact(JSON.stringify(result, undefined, 2));
+    else for (const line of lines) out.line(line);
+    return exitCodes.fine;
+  } catch (error) {
+    err.line(describeError(error));
+    return exitCodes.failed;
+  }
+};
+
+/** Returns the response, and the lines that describe it. */
+async function act(request: Request, { args, out }: Invocation): Promise<[unknown, string[]]> {
+  const [action, service = '', target, detail] = args;
+  const post = <Response>(path: string, body: object) =>
+    request<Response>(service, `${jobsPath}/${path}`, body);
+  if (action === 'ls') {
+    const jobs = await post<JobDetails[]>('list', { name: target });
+    const rows = jobs.map((job) => [
+      job.id,
+      job.state,
+      timeOf(job.dueAtMs),
+      job.key ?? '-',
+      job.attempts,
+      job.error ?? '-',
+    ]);
+    const lines = section(out, 'ID,STATE,DUE,KEY,FAILURES,LAST ERROR', rows).slice(1);
+    return [jobs, jobs.length > 0 ? lines : [`There are no jobs of ${target}.`]];
+  }
+  if (action === 'show') {
+    const job = await post<JobDetails>('show', { id: target });
+    const { enqueuedAtMs, dueAtMs, attempts, traceId, payload, ...rest } = job;
+    const times = { enqueued: timeOf(enqueuedAtMs), due: timeOf(dueAtMs) };
+    const facts = Object.entries({
+      ...rest,
+      ...times,
+      failures: attempts,
+      trace: traceId,
+      payload: JSON.stringify(payload),
+    });
+    const known = facts.filter(([, value]) => value !== undefined);
+    return [job, known.map(([label, value]) => `${label.padEnd(9)} ${value}`.replaceAll(/\p{C}/gu, ' '))];
+  }
+  if (action === 'run') {
+    const result = await post<{ id: string }>('run', { name: target, payload: payloadIn(detail) });
+    return [result, [`Enqueued ${target} as ${result.id}.`]];
+  }
+  const result = await post<{ count: number }>(String(action), { id: target, name: detail });
+  return [
+    result,
+    [
+      `${action === 'retry' ? 'Retrying' : 'Cancelled'} ${result.count} job${result.count === 1 ? '' : 's'}.`,
+    ],
+  ];
+}
+
+function payloadIn(text: string | undefined): unknown {
+  try {
+    return text === undefined ? undefined : JSON.parse(text);
+  } catch {
+    throw new Error(`The payload must be JSON, such as '{"id":7}', not ${text}.`);
+  }
+}
+
+async function list(
+  services: readonly string[],
+  request: Request,
+  invocation: Invocation,
+): Promise<number> {
+  const { out, options } = invocation;
+  const { statuses, hasFailed } = await gather<JobsStatus>(
+    services,
+    request,
+    jobsPath,
+    'queues',
+    invocation,
+  );
+  const queues = statuses.flatMap(({ service, queues }) => queues.map((queue) => ({ service, ...queue })));
+  const counts = queues.map(
+    ({ service, name, hasHandler, delayed, due, running, retrying, dead, ageMs }) => [
+      ...[service, hasHandler ? name : `${name} (no handler)`],
+      ...[delayed, due, running, retrying, dead, due === 0 ? '-' : `${Math.round(ageMs / 1_000)} s`],
+    ],
+  );
+  const schedules = queues.flatMap(({ service, name, schedule, nextMs = 0 }) =>
+    schedule === undefined ? [] : [[service, name, schedule, timeOf(nextMs)]],
+  );
+  const dead = statuses.flatMap(({ service, deadLetters }) =>
+    deadLetters.map(({ id, name, attempts, error = '-' }) => [service, id, name, attempts, error]),
+  );
+  const lines = [
+    ...section(out, 'SERVICE,NAME,DELAYED,DUE,RUNNING,RETRYING,DEAD,AGE', counts),
+    ...section(out, 'SERVICE,SCHEDULE,TIMES,NEXT RUN', schedules),
+    ...section(out, 'SERVICE,DEAD LETTER,NAME,FAILURES,ERROR', dead),
+  ];
+  if (options.json === true) out.exact(JSON.stringify(statuses, undefined, 2));
+  else if (lines.length === 0 && !hasFailed) out.line('No service has jobs or schedules.');
+  else for (const line of lines.slice(1)) out.line(line);
+  return hasFailed ? exitCodes.failed : exitCodes.fine;
+}
+
+const timeOf = (atMs: number): string => new Date(atMs).toJSON()?.replace(/\.\d+Z$/, 'Z') ?? 'never';
