@@ -10,11 +10,14 @@ export {
   type PublicKeys,
   type SigningKey,
 } from './keys.ts';
+export { type Argon2Cost, Passwords } from './passwords.ts';
 export type { Rejection } from './rejection.ts';
+export { SigningKeys, type SigningKeysOptions } from './signing-keys.ts';
 export {
   IdentityTokenCache,
   /** @deprecated Use `IdentityTokenCache`. */
   IdentityTokenCache as Passes,
   identityHeader,
 } from './token-cache.ts';
+export { Tokens, type TokensOptions } from './tokens.ts';
 export { type Identity, TokenVerifier, type VerifierOptions } from './verifier.ts';

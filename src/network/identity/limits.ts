@@ -25,4 +25,21 @@ export const limits = {
   /** An unknown key of a gateway is looked up this many times, at this interval. */
   gatewayKeysAttemptsMax: 3,
   gatewayKeysRetryMs: 100,
+
+  /**
+   * The cost of a password hash (RFC 9106; OWASP's choice of 2026: 19 MiB, two passes). Changing it is safe:
+   * a password is rehashed at the next sign-in.
+   */
+  argon2: { memoryKib: 19_456, passes: 2, parallelism: 1 },
+  hashBytes: 32,
+  saltBytes: 16,
+  /** Passwords being hashed or waiting for it; one more is refused with Retry-After. */
+  hashesPendingMax: 32,
+
+  /** How long a key signs, and how long before that others can already fetch it. */
+  keyRotationMs: 7 * 24 * 3_600_000,
+  keyAnnouncedMs: 3_600_000,
+  /** How often an issuer loads the keys that other instances have made. */
+  keysReloadMs: 60_000,
+  tokenLifetimeMs: 15 * 60_000,
 } as const;

@@ -2,7 +2,7 @@ import type { Database } from 'holdfast/database';
 import { openDatabase } from 'holdfast/database';
 import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
-import { Gateways } from 'holdfast/identity';
+import { type Argon2Cost, Gateways, Passwords } from 'holdfast/identity';
 import { parseEnvironment } from 'holdfast/service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { authenEvents } from '../events.ts';
@@ -10,10 +10,9 @@ import { Accounts } from './accounts.ts';
 import { Attempts } from './attempts.ts';
 import { Changes } from './changes.ts';
 import { limits } from './limits.ts';
-import { type Argon2Cost, Passwords } from './passwords.ts';
 import { Revocations } from './revocations.ts';
 import { migrations, type Tables } from './schema.ts';
-import { SigningKeys } from './signing-keys.ts';
+import { openKeys } from './signing-keys.ts';
 import { Users } from './users.ts';
 
 const host = nodeHost({ faultsAllowed: false });
@@ -44,7 +43,7 @@ async function accountsAt(cost: Argon2Cost): Promise<Accounts> {
     users: new Users(database, changes),
     passwords: new Passwords(random, cost, (event) => work.push(event.cost)),
     attempts: new Attempts(database, clock),
-    keys: await SigningKeys.open(database, clock),
+    keys: await openKeys(database, clock),
     revocations: new Revocations(changes, new Gateways(context), context),
     clock,
   });
@@ -143,7 +142,7 @@ describe('signing in', () => {
 
   it('waits in a line that is bounded', async () => {
     const passwords = new Passwords(random, cheap);
-    const many = Array.from({ length: limits.hashesPendingMax + 3 }, () => passwords.hash('x'));
+    const many = Array.from({ length: 35 }, () => passwords.hash('x'));
     const refused = (await Promise.allSettled(many)).filter(({ status }) => status === 'rejected');
     expect(refused).toHaveLength(3);
     await expect(passwords.hash('x')).resolves.toMatch(/^\$argon2id\$v=19\$m=64,t=1,p=1\$/);

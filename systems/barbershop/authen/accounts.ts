@@ -1,13 +1,12 @@
 import type { Clock } from 'holdfast/host';
+import type { Passwords, SigningKeys } from 'holdfast/identity';
 import { HoldfastError } from 'holdfast/std';
 import { tokenAudience } from '../tokens.ts';
 import type { Attempts } from './attempts.ts';
 import type { Caller } from './callers.ts';
 import { normalized, type Registration } from './core/fields.ts';
 import { limits } from './limits.ts';
-import type { Passwords } from './passwords.ts';
 import type { Revocations } from './revocations.ts';
-import type { SigningKeys } from './signing-keys.ts';
 import type { Account, User, Users } from './users.ts';
 
 export interface AccountParts {

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance } from 'fastify';
-import { Gateways } from 'holdfast/identity';
+import { Gateways, Passwords, type SigningKeys } from 'holdfast/identity';
 import type { ServiceContext } from 'holdfast/service';
 import { openParticipant } from 'holdfast/transactions';
 import { logged } from '../deletion/logged.ts';
@@ -10,10 +10,9 @@ import { Callers } from './callers.ts';
 import { Changes } from './changes.ts';
 import { deletionActions } from './deletion.ts';
 import { limits } from './limits.ts';
-import { Passwords } from './passwords.ts';
 import { Revocations } from './revocations.ts';
 import type { Tables } from './schema.ts';
-import { SigningKeys } from './signing-keys.ts';
+import { openKeys } from './signing-keys.ts';
 import { Users } from './users.ts';
 
 /** The components of an instance. */
@@ -35,7 +34,7 @@ export async function openAuthen(
 ): Promise<Authen> {
   const { clock, random } = context.host;
   const { database } = context;
-  const keys = await SigningKeys.open(database, clock);
+  const keys = await openKeys(database, clock);
   const changes = new Changes(database, clock);
   const announce = async (userId: number): Promise<void> => {
     await users.noteErased(userId);

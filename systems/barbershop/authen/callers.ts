@@ -1,10 +1,10 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import type { SigningKeys } from 'holdfast/identity';
 import { Credentials, type Gateways, type Identity } from 'holdfast/identity';
 import { isLabMode, keyCheck, type ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { idIn } from '../requests.ts';
 import { badCredentials, identityOf, issuerName, tokenAudience } from '../tokens.ts';
-import type { SigningKeys } from './signing-keys.ts';
 import type { User, Users } from './users.ts';
 
 /** A caller with the claims of the token that it brought. */

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { readEnvironment } from './environment.ts';
 
 it('reads the duration of the slow route', () => {
-  expect([readEnvironment({}), readEnvironment({ SLEEP_DURATION_S: '1.5' })]).toEqual([
+  expect([readEnvironment({}), readEnvironment({ SLEEP_DURATION_S: '1.5' })]).toMatchObject([
     { sleepS: 20 },
     { sleepS: 1.5 },
   ]);

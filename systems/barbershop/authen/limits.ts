@@ -14,15 +14,8 @@ export const limits = {
   /** Rows that get their username key in one statement. */
   keysFilledMax: 200,
 
-  /**
-   * The cost of a password hash (RFC 9106; OWASP's choice of 2026: 19 MiB, two passes). Changing it is safe:
-   * a password is rehashed at the next sign-in.
-   */
+  /** The cost of a password hash. Changing it is safe: a password is rehashed at the next sign-in. */
   argon2: { memoryKib: 19_456, passes: 2, parallelism: 1 },
-  hashBytes: 32,
-  saltBytes: 16,
-  /** Passwords being hashed or waiting for it; one more is refused with Retry-After. */
-  hashesPendingMax: 32,
 
   /** Failed sign-ins within `attemptsWindowMs`: further ones are refused until it is over. */
   attemptsWindowMs: 10 * 60_000,
@@ -38,9 +31,6 @@ export const limits = {
   /** After this time a user has to sign in again. */
   sessionMsMax: 30 * 24 * 3_600_000,
 
-  /** How long a key signs, and how long before that others can already fetch it. */
-  keyRotationMs: 7 * 24 * 3_600_000,
-  keyAnnouncedMs: 3_600_000,
   /** How often instances load new keys, and delete expired keys and attempts. */
   upkeepMs: 60_000,
 

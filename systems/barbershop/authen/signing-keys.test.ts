@@ -2,11 +2,14 @@ import { openDatabase } from 'holdfast/database';
 import { newSqlite } from 'holdfast/database/testing';
 import type { Clock } from 'holdfast/host';
 import { nodeHost } from 'holdfast/host/node';
-import { KeySource, TokenVerifier } from 'holdfast/identity';
+import { KeySource, type SigningKeys, TokenVerifier } from 'holdfast/identity';
 import { expect, it } from 'vitest';
 import { limits } from './limits.ts';
 import { migrations } from './schema.ts';
-import { SigningKeys } from './signing-keys.ts';
+import { openKeys } from './signing-keys.ts';
+
+const keyAnnouncedMs = 3_600_000;
+const keyRotationMs = 7 * 24 * keyAnnouncedMs;
 
 /** Time that goes on when it is told to. */
 const host = nodeHost({ faultsAllowed: false });
@@ -27,7 +30,7 @@ it('all instances sign with the same keys, and no token is refused while they ch
   );
   try {
     const clock = new HandClock();
-    const instances = await Promise.all(databases.map((database) => SigningKeys.open(database, clock)));
+    const instances = await Promise.all(databases.map((database) => openKeys(database, clock)));
     const [first, ...others] = instances as [SigningKeys, ...SigningKeys[]];
     expect(first.publicKeys.keys).toHaveLength(1);
     for (const { publicKeys } of others) expect(publicKeys).toEqual(first.publicKeys);
@@ -37,7 +40,7 @@ it('all instances sign with the same keys, and no token is refused while they ch
     const verifier = new TokenVerifier({ issuer: 'authen', audience: 'gateway', keys, clock });
     const issue = (by: SigningKeys) =>
       by.issue({ user: '7', audience: 'gateway', lifetimeMs: limits.tokenLifetimeMs });
-    const endMs = clock.atMs + 3 * limits.keyRotationMs;
+    const endMs = clock.atMs + 3 * keyRotationMs;
     let changedAtMs = clock.atMs;
     while (clock.atMs < endMs) {
       await Promise.all(instances.map((each) => each.refresh()));
@@ -48,8 +51,8 @@ it('all instances sign with the same keys, and no token is refused while they ch
       }
       expect(first.publicKeys.keys.length).toBeLessThanOrEqual(2);
       // Small steps until the new key signs, large ones while nothing changes.
-      const isChanging = clock.atMs < changedAtMs + 2 * limits.keyAnnouncedMs;
-      clock.atMs += limits.keyAnnouncedMs * (isChanging ? 0.5 : 12);
+      const isChanging = clock.atMs < changedAtMs + 2 * keyAnnouncedMs;
+      clock.atMs += keyAnnouncedMs * (isChanging ? 0.5 : 12);
     }
     expect(seen.size).toBe(3);
   } finally {
@@ -64,16 +67,16 @@ it('a clock that was ahead once takes no key away, and keeps none from following
     { file: ':memory:' },
     { host, schema: { owner: 'authen', migrations } },
   );
-  const signing = await SigningKeys.open(database, clock);
+  const signing = await openKeys(database, clock);
   const [first] = signing.publicKeys.keys;
-  clock.atMs += 10 * limits.keyRotationMs;
+  clock.atMs += 10 * keyRotationMs;
   await signing.refresh();
-  clock.atMs -= 10 * limits.keyRotationMs;
+  clock.atMs -= 10 * keyRotationMs;
   await signing.refresh();
   expect(signing.publicKeys.keys[0]).toEqual(first);
-  clock.atMs += limits.keyRotationMs;
+  clock.atMs += keyRotationMs;
   await signing.refresh();
-  clock.atMs += limits.keyAnnouncedMs;
+  clock.atMs += keyAnnouncedMs;
   await signing.refresh();
   expect(signing.publicKeys.keys).toHaveLength(3);
   expect(signing.publicKeys.keys[0]).not.toEqual(first);

@@ -2,9 +2,9 @@ import type { Database } from 'holdfast/database';
 import { openDatabase, sql } from 'holdfast/database';
 import type { TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
+import { Passwords } from 'holdfast/identity';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { Passwords } from '../passwords.ts';
 import { migrations, type Tables } from '../schema.ts';
 import { Instances } from './instances.ts';
 

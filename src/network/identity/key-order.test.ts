@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { limits } from '../limits.ts';
 import { isKeyDue, keysInOrder, keysKeptFromMs } from './key-order.ts';
+import { limits } from './limits.ts';
 
 const { keyAnnouncedMs, keyRotationMs, tokenLifetimeMs } = limits;
 const at = (createdAtMs: number) => ({ createdAtMs });
@@ -21,6 +21,8 @@ describe('keys', () => {
       isKeyDue([at(0)], keyRotationMs),
     ]).toEqual([true, false, true]);
     const lastSignedMs = keyRotationMs + keyAnnouncedMs;
-    expect(keysKeptFromMs([at(0), at(keyRotationMs)], lastSignedMs + tokenLifetimeMs)).toBeLessThan(0);
+    const keptFrom = (nowMs) => keysKeptFromMs([at(0), at(keyRotationMs)], nowMs, tokenLifetimeMs);
+    expect(keptFrom(lastSignedMs + tokenLifetimeMs)).toBe(0);
+    expect(keptFrom(lastSignedMs + 2 * tokenLifetimeMs)).toBe(keyRotationMs);
   });
 });

@@ -1,4 +1,4 @@
-import { limits } from '../limits.ts';
+import { limits } from './limits.ts';
 
 export interface KeyAge {
   readonly createdAtMs: number;
@@ -25,11 +25,7 @@ export function isKeyDue(keys: readonly KeyAge[], nowMs: number): boolean {
   return newestMs + limits.keyRotationMs <= nowMs;
 }
 
-/**
- * Keys created before this no longer sign, and their tokens have expired. The signing key is always kept,
- * since this clock may be ahead.
- */
-export function keysKeptFromMs(keys: readonly KeyAge[], nowMs: number): number {
-  const keptMs = nowMs - limits.keyRotationMs - limits.keyAnnouncedMs - 2 * limits.tokenLifetimeMs;
-  return Math.min(keptMs, keysInOrder(keys, nowMs)[0]?.createdAtMs ?? keptMs);
+/** Keys created before this had stopped signing two token lifetimes ago, so their tokens have expired. */
+export function keysKeptFromMs(keys: readonly KeyAge[], nowMs: number, tokenLifetimeMs: number): number {
+  return keysInOrder(keys, nowMs - 2 * tokenLifetimeMs)[0]?.createdAtMs ?? nowMs;
 }

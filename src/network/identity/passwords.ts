@@ -1,7 +1,7 @@
 import crypto, { timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
-import type { Random } from 'holdfast/host';
-import { HoldfastError, ignore, type Observe } from 'holdfast/std';
+import type { Random } from '../../foundation/host/index.ts';
+import { HoldfastError, ignore, type Observe } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
 export interface Argon2Cost {
@@ -22,14 +22,6 @@ interface Hashed {
   readonly hash: Buffer;
 }
 
-if (crypto.argon2 === undefined) {
-  throw new Error(
-    `The barbershop hashes passwords with Argon2, which needs Node 24.7 or newer, not ${process.version}. ` +
-      'Start it with HOLDFAST_NODE=pinned, and holdfast fetches a newer Node for its own use.',
-  );
-}
-const derive = promisify(crypto.argon2);
-
 /**
  * Passwords as argon2id hashes (RFC 9106), each with what it cost in its own text
  * (`$argon2id$v=19$m=19456,t=2,p=1$salt$hash`), so that the cost can change.
@@ -43,19 +35,26 @@ export class Passwords {
   #pending = 0;
 
   constructor(random: Random, cost: Argon2Cost = limits.argon2, observe: Observe<HashingEvent> = ignore) {
+    if (crypto.argon2 === undefined) {
+      throw new Error(
+        `Passwords are hashed with Argon2, which needs Node 24.7 or newer, not ${process.version}. ` +
+          'Start with HOLDFAST_NODE=pinned, and holdfast fetches a newer Node for its own use.',
+      );
+    }
     this.#random = random;
     this.#cost = cost;
     this.#observe = observe;
     this.#decoy = { cost, salt: this.#bytes(limits.saltBytes), hash: this.#bytes(limits.hashBytes) };
   }
 
+  /** Rejects with `unavailable` while too many passwords are waiting to be hashed. */
   async hash(password: string): Promise<string> {
     const salt = this.#bytes(limits.saltBytes);
     const hash = await this.#derive(password, this.#cost, salt);
     return textOf({ cost: this.#cost, salt, hash });
   }
 
-  /** The same work whether or not there is a user: without one it is wrong. */
+  /** Pass undefined for an unknown user: the result is false, and takes as long as for a known one. */
   async isRight(password: string, stored: string | undefined): Promise<boolean> {
     const { cost, salt, hash } = stored === undefined ? this.#decoy : hashedIn(stored);
     return timingSafeEqual(await this.#derive(password, cost, salt), hash);
@@ -75,7 +74,7 @@ export class Passwords {
     try {
       const { memoryKib: memory, passes, parallelism } = cost;
       const hashing = { message: password, nonce: salt, memory, passes, parallelism };
-      const hash = await derive('argon2id', { ...hashing, tagLength: limits.hashBytes });
+      const hash = await promisify(crypto.argon2)('argon2id', { ...hashing, tagLength: limits.hashBytes });
       this.#observe({ type: 'hashed', cost });
       return hash as Buffer;
     } finally {
