@@ -7,6 +7,12 @@ import { expectOutput, sectionOf, writeExample } from './example.ts';
 
 it.each([
   ['../README', 'Your own app'],
+  ['guides/authentication', 'Your own credentials'],
+  ['guides/browser', ''],
+  ['guides/http', ''],
+  ['guides/middleware', ''],
+  ['guides/streams', ''],
+  ['guides/streams', 'Files'],
   ['guides/cache', 'Invalidation'],
   ['guides/calling', ''],
   ['guides/journal', ''],

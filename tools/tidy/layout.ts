@@ -21,12 +21,14 @@ export const ranks: readonly (readonly string[])[] = [
   ['operations/topology'],
   ['operations/control', 'operations/engines', 'operations/deploy', 'operations/scenario'],
   ['servers'],
-  ['cli', 'entries/telemetry', 'entries/simulate'],
+  ['cli', 'entries/client', 'entries/telemetry', 'entries/simulate'],
 ];
 
 /** Places inside a folder of src, besides its own index, where others may enter. */
 export const subEntries: readonly string[] = [
+  'src/application/api/browser',
   'src/application/api/testing',
+  'src/application/events/browser',
   'src/application/api/schemas',
   'src/foundation/host/node',
   'src/foundation/tls/issue',

@@ -54,5 +54,11 @@ export function readTree(root: string): Tree {
 
 function readManifest(text: string | undefined): Manifest {
   const empty: Manifest = { name: '', exports: {}, bin: {}, scripts: {}, dependencies: {} };
-  return text === undefined ? empty : { ...empty, ...(JSON.parse(text) as Partial<Manifest>) };
+  const manifest = text === undefined ? empty : { ...empty, ...(JSON.parse(text) as Partial<Manifest>) };
+  // An export with conditions counts as its default.
+  const exports = Object.entries(manifest.exports).map(([name, target]) => [
+    name,
+    Object(target).default ?? target,
+  ]);
+  return { ...manifest, exports: Object.fromEntries(exports) };
 }

@@ -1,109 +1,108 @@
-import { type Arrived, decodeOutput, type InputOf } from '../../foundation/schema/index.ts';
-import { type ErrorCode, errorCodes, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
-import type { RequestOptions, ResponsePreferences } from '../../network/calls/index.ts';
-import type { Api, Binding, Operation } from './contract.ts';
-import { ApiError, InvalidInput, schemasOfReceived } from './errors.ts';
-import { requestWriter } from './request.ts';
-import { type ErrorEnvelope, operationHeader, type User, userHeader } from './wire.ts';
+import { differenceOf, type Schema, toJson, validateJson } from '../../foundation/schema/index.ts';
+import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import type { Calls, RequestOptions, ResponsePreferences } from '../../network/calls/index.ts';
+import { methodsOf, type Outgoing, type Received, receivedOf } from './call.ts';
+import type { ClientOf, FetchCallOptions } from './call-types.ts';
+import { type Api, hasOwnBody } from './contract.ts';
+import type { Judge } from './request.ts';
+import { urlReader } from './url.ts';
+import { type AnyUser, operationHeader, userHeader } from './wire.ts';
 
 /** Sends one request to a service. `calls.request` is such a function. */
 export type Send = (service: string, request: RequestOptions) => Promise<Received>;
 
-interface Received {
-  readonly status: number;
-  readonly headers?: Readonly<Record<string, unknown>>;
-  json(): unknown;
-}
-
-export interface CallOptions extends ResponsePreferences, Pick<RequestOptions, 'signal' | 'headers'> {
+export interface CallOptions extends ResponsePreferences, FetchCallOptions {
   /** The user on whose behalf the call is made. */
-  readonly user?: (Pick<User, 'id'> & Partial<User>) | undefined;
+  readonly user?: (AnyUser & { readonly claims?: Readonly<Record<string, unknown>> }) | undefined;
+  readonly cookies?: Readonly<Record<string, string>> | undefined;
 }
 
-/** The union of the failures that an operation declares. */
-export type ErrorOf<Op extends Operation> = {
-  [Reason in keyof Op['errors'] & string]: ApiError<Reason, Arrived<Op['errors'][Reason]>>;
-}[keyof Op['errors'] & string];
-
-export type Result<Op extends Operation> =
-  | { readonly ok: true; readonly value: Arrived<Op['output']>; readonly error?: undefined }
-  | { readonly ok: false; readonly error: ErrorOf<Op> };
-
-export interface Call<Op extends Operation> {
-  /** Rejects with an `ApiError` for a declared failure, and with a `HoldfastError` for any other. */
-  (input: InputOf<Op['input']>, options?: CallOptions): Promise<Arrived<Op['output']>>;
-  /** The same call, but a declared failure is returned, with its type. */
-  result(input: InputOf<Op['input']>, options?: CallOptions): Promise<Result<Op>>;
-}
-
-export type Client<A extends Api> = {
-  readonly [Name in keyof A['operations']]: Call<A['operations'][Name]>;
-};
+export type Client<A extends Api> = ClientOf<A, CallOptions>;
 
 export type Clients<Uses extends Readonly<Record<string, Api>>> = {
   readonly [Name in keyof Uses]: Client<Uses[Name]>;
 };
 
-/** Creates a typed client. Internal operations, and calls on behalf of a user, need `clusterKey`. */
-export function createClient<A extends Api>(api: A, send: Send, clusterKey?: string): Client<A> {
-  const keyHeaders = clusterKey === undefined ? undefined : { [keyHeader]: clusterKey };
-  const methods = api.bindings.map((binding) => {
-    const { name, method, isRetryable: idempotent } = binding;
-    // Outside the cluster, the gateway would drop the header and a browser would need a preflight for it.
-    const named =
-      keyHeaders && binding.params.length > 0 ? { [operationHeader]: `${api.name}.${name}` } : undefined;
-    const ownHeaders = binding.isPublic ? named : keyHeaders;
-    const anonymous = { route: `${method} ${binding.path}` };
-    const write = requestWriter(binding, api.bindings);
-    const call = async (input: unknown, options?: CallOptions): Promise<unknown> => {
-      const { path, json } = await write(input);
-      const user = options?.user && encodeUser(options.user);
-      const given = user === undefined ? ownHeaders : { ...keyHeaders, ...named, [userHeader]: user };
-      const headers = options?.headers === undefined ? given : { ...options.headers, ...given };
-      const needsHttp = options?.headers !== undefined || options?.responseBytesMax !== undefined;
-      const link = needsHttp ? undefined : user === undefined ? anonymous : { ...anonymous, user };
-      const response = await send(api.name, { idempotent, ...options, method, path, json, headers, link });
-      if (response.status === 200) return decodeOutput(binding.operation.output, response.json());
-      if (response.status !== 204) throw await errorOf(response, api, binding);
-      return undefined;
-    };
-    const result = (input: unknown, options?: CallOptions): Promise<unknown> =>
-      call(input, options).then(
-        (value) => ({ ok: true, value }),
-        (error: unknown) => {
-          const isDeclared = error instanceof ApiError && binding.operation.errors?.[error.reason];
-          return isDeclared ? { ok: false, error } : Promise.reject(error);
-        },
-      );
-    return [name, Object.assign(call, { result })];
-  });
-  return Object.fromEntries(methods) as Client<A>;
+/**
+ * Creates a typed client. Internal operations, and calls on behalf of a user, need `clusterKey`. Streams and
+ * files need `fetch`, a function like `calls.fetch`.
+ */
+export function createClient<A extends Api>(
+  api: A,
+  send: Send,
+  clusterKey?: string,
+  fetch?: Calls['fetch'],
+): Client<A> {
+  const transport = (request: Outgoing, options: CallOptions = {}): Promise<Received> => {
+    const { binding, path, json, idempotencyKey } = request;
+    const { name, method, isRetryable: idempotent, operation } = binding;
+    const { timeoutMs } = operation;
+    const user = options.user && encodeUser(api, options.user);
+    const headers = { ...request.headers };
+    if (options.cookies !== undefined) headers.cookie = encodeCookies(options.cookies);
+    if (user !== undefined) headers[userHeader] = user;
+    if (clusterKey !== undefined) {
+      if (user !== undefined || !binding.isPublic) headers[keyHeader] = clusterKey;
+      // Outside the cluster, the gateway would drop the header and a browser would need a preflight for it.
+      if (binding.params.length > 0) headers[operationHeader] = `${api.name}.${name}`;
+    }
+    const terms = { idempotent, ...(timeoutMs && { timeoutMs, attemptTimeoutMs: timeoutMs }), ...options };
+    if (hasOwnBody(operation)) return sendWithFetch(api, fetch, { ...request, headers }, terms);
+    const needsHttp = (options.headers ?? options.cookies ?? options.responseBytesMax) !== undefined;
+    const link = needsHttp ? undefined : { route: `${method} ${binding.path}`, user, idempotencyKey };
+    return send(api.name, { ...terms, method, path, json, headers, link });
+  };
+  const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
+  return methodsOf(api, { send: transport, pause, acceptsLossy, urlCheck }) as Client<A>;
 }
 
-const encodeUser = ({ id, claims = {} }: NonNullable<CallOptions['user']>): string =>
-  Buffer.from(JSON.stringify({ id, claims })).toString('base64url');
-
-async function errorOf(response: Received, api: Api, { name, operation }: Binding): Promise<HoldfastError> {
-  const { code = '', message, fields, reason, data } = envelopeOf(response);
-  const text = message ?? `${api.name}.${name} responded with status ${response.status}.`;
-  if (reason !== undefined) {
-    const schema = operation.errors?.[reason];
-    const error = new ApiError(reason, await decodeOutput(schema, data), text);
-    schemasOfReceived.set(error, schema);
-    return error;
+async function sendWithFetch(
+  api: Api,
+  fetch: Calls['fetch'] | undefined,
+  { binding: { name, method, operation }, path, json, headers }: Outgoing,
+  { file, signal = null as never, timeoutMs, ...holdfast }: CallOptions,
+): Promise<Received> {
+  if (fetch === undefined) {
+    const text = `${api.name}.${name} has a stream or a file: give createClient a fetch function.`;
+    throw new HoldfastError('failed_precondition', text);
   }
-  if (fields !== undefined) return new InvalidInput(text, fields);
-  const retryAfterS = Number(response.headers?.['retry-after']);
-  return new HoldfastError(Object.hasOwn(errorCodes, code) ? (code as ErrorCode) : 'unknown', text, {
-    answered: true,
-    ...(retryAfterS >= 0 && { retryAfterMs: retryAfterS * 1_000 }),
+  const isJson = json !== undefined;
+  const lasts = operation.stream !== undefined || operation.download !== undefined;
+  const response = await fetch(`http://${api.name}${path}`, {
+    method,
+    headers: isJson ? { 'content-type': 'application/json', ...headers } : headers,
+    body: isJson ? JSON.stringify(json) : (file ?? null),
+    redirect: 'manual',
+    signal,
+    holdfast: { ...holdfast, timeoutMs, mayLast: lasts },
   });
+  return receivedOf(response);
 }
 
-function envelopeOf(response: Received): Partial<ErrorEnvelope['error']> {
-  try {
-    return (response.json() as ErrorEnvelope).error ?? {};
-  } catch {
-    return {};
-  }
+/** The schema may not read the fields that JSON cannot represent. */
+async function acceptsLossy(schema: Schema, input: unknown, json: unknown): Promise<boolean> {
+  const [meant, read] = await Promise.all([validateJson(schema, input), validateJson(schema, json)]);
+  return !(meant.problems || read.problems || differenceOf(meant.value, read.value, false));
 }
+
+/** Reads the URL back as the service will, so that an older service sees no new parameter without need. */
+const urlCheck: Judge['urlCheck'] = (schema, isPartial) => {
+  const read = urlReader(schema, isPartial);
+  return (fields, texts) => read(texts).every((each) => differenceOf(fields, each, false) === undefined);
+};
+
+/** A service with its own credentials has its own kind of user, whose fields must all arrive. */
+function encodeUser(api: Api, user: NonNullable<CallOptions['user']>): string {
+  const { json } = toJson(user);
+  const path = differenceOf(user, json, true);
+  if (path !== undefined && api.credentials !== undefined) {
+    throw new HoldfastError('internal', `${['user', ...path].join('.')} is not JSON data: convert it.`);
+  }
+  const sent = path === undefined ? json : { id: user.id, claims: user.claims };
+  return Buffer.from(JSON.stringify(sent)).toString('base64url');
+}
+
+const encodeCookies = (cookies: Readonly<Record<string, string>>): string =>
+  Object.entries(cookies)
+    .map((pair) => pair.map(encodeURIComponent).join('='))
+    .join('; ');

@@ -1,7 +1,19 @@
-import { isSchema, type OutputOf, type Schema } from '../../foundation/schema/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Json, OutputOf, Schema } from '../../foundation/schema/index.ts';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+
+/** An expected failure with a status of its own, from 400 to 499. */
+export interface Failure {
+  readonly status: number;
+  readonly data?: Schema | undefined;
+}
+
+/** The bounds of an upload or a download. */
+export interface FileTerms {
+  readonly bytesMax: number;
+  /** The allowed media types, such as `application/pdf` or `image/*`. The default is any. */
+  readonly types?: readonly string[] | undefined;
+}
 
 export interface Operation {
   /** The public route. Without one the operation is `POST /rpc/<name>` behind the cluster key. */
@@ -10,17 +22,60 @@ export interface Operation {
   readonly auth?: 'none' | 'optional' | 'required' | undefined;
   readonly input?: Schema | undefined;
   readonly output?: Schema | undefined;
-  /** The expected failures by name, each with the schema of its data. */
-  readonly errors?: Readonly<Record<string, Schema>> | undefined;
-  /** Makes the operation take effect once for each key. Its handler runs in a transaction. */
-  readonly idempotencyKey?: ((input: never) => string | number) | undefined;
+  /** The status of a success or a redirect. Of several, the handler chooses; the first is the default. */
+  readonly status?: number | readonly number[] | undefined;
+  /** The expected failures by name, each with the schema of its data, and optionally a status. */
+  readonly errors?: Readonly<Record<string, Schema | Failure>> | undefined;
+  /** The status for input that does not match its schema. The default is the API's, or 400. */
+  readonly invalidStatus?: number | undefined;
+  /** An object schema of the request's headers. */
+  readonly headers?: Schema | undefined;
+  /** An object schema of the request's cookies. */
+  readonly cookies?: Schema | undefined;
+  /** An object schema of the headers of a successful response, with lower-case names. */
+  readonly responseHeaders?: Schema | undefined;
+  /** In place of `output`, the schema of each item. The handler is an async generator. */
+  readonly stream?: Schema | undefined;
+  /** The position of a stream's item. A client that reconnects gives it to the handler as `after`. */
+  readonly cursor?: ((item: never) => string | number) | undefined;
+  /** The request's body is a file, and the input is in the URL. */
+  readonly upload?: FileTerms | undefined;
+  /** In place of `output`, the response's body is a file. */
+  readonly download?: FileTerms | undefined;
+  /** Gives the handler the body's bytes as `request.rawBody`, to check a signature. */
+  readonly rawBody?: boolean | undefined;
+  /**
+   * Makes the operation take effect once for each key, which is a function of the input or the header
+   * `Idempotency-Key`. Its handler gets a transaction.
+   */
+  readonly idempotencyKey?: ((input: never) => string | number) | 'header' | undefined;
   /** Declares that the handler itself is safe to repeat. By default GET, PUT and DELETE are. */
   readonly idempotent?: boolean | undefined;
+  /** How long clients and the gateway wait for the response. They send no second request meanwhile. */
+  readonly timeoutMs?: number | undefined;
   /** One line for OpenAPI and the console. */
   readonly summary?: string | undefined;
 }
 
 export type Operations = Readonly<Record<string, Operation>>;
+
+/** Where a request carries the credential that the service's `authenticate` reads. */
+export type Credential =
+  | {
+      readonly header: string;
+      /** The word before the token in `Authorization`, such as `Bearer` or `Token`. */
+      readonly scheme?: string | undefined;
+    }
+  | { readonly cookie: string };
+
+export interface ApiOptions {
+  /** Declares that the service authenticates requests itself, so the gateway demands no token. */
+  readonly credentials?: Credential | readonly Credential[] | undefined;
+  /** The schema of what the service's `errorBody` returns, for OpenAPI. */
+  readonly errorBody?: Schema | undefined;
+  /** The status for input that does not match its schema. The default is 400. */
+  readonly invalidStatus?: number | undefined;
+}
 
 /** @internal How an operation looks on the wire. */
 export interface Binding {
@@ -33,84 +88,83 @@ export interface Binding {
   readonly hasBody: boolean;
   readonly isPublic: boolean;
   readonly auth: NonNullable<Operation['auth']>;
-  /** Whether clients and the gateway may repeat a request. */
+  /** Whether clients and the gateway may repeat a request, provided that it has its idempotency key. */
   readonly isRetryable: boolean;
   readonly operation: Operation;
 }
 
 /** The contract of a service. */
-export interface Api<Ops extends Operations = Operations> {
+export interface Api<Ops extends Operations = Operations> extends ApiOptions {
   /** The name of the service. */
   readonly name: string;
   readonly operations: Ops;
   readonly bindings: readonly Binding[];
 }
 
+/** The schema of the data of a declared failure. */
+export type DataOf<Declared> = Declared extends Schema
+  ? Declared
+  : Declared extends { readonly data: infer Data }
+    ? Data
+    : undefined;
+
 /** Types the parameter of `idempotencyKey` by the `input` beside it. */
 type Keyed<Inputs> = {
-  readonly [Name in keyof Inputs]: Omit<Operation, 'input' | 'idempotencyKey'> & {
+  readonly [Name in keyof Inputs]: Omit<Operation, 'input' | 'idempotencyKey' | 'cursor'> & {
     readonly input?: Inputs[Name];
-    readonly idempotencyKey?: (input: OutputOf<Inputs[Name]>) => string | number;
+    readonly idempotencyKey?: ((input: OutputOf<Inputs[Name]>) => string | number) | 'header';
   };
 };
 
-/** Declares the operations of the service `name`. Throws `invalid_argument` for a malformed contract. */
-export function defineApi<Inputs, const Ops>(
-  name: string,
-  operations: Ops & Keyed<Inputs>,
-): Api<Extract<Ops, Operations>> {
-  if (!/^[a-z][a-z0-9-]{0,62}$/.test(name)) {
-    const text = `An API's name must be lower-case letters, digits and dashes, not "${name}".`;
-    throw new HoldfastError('invalid_argument', text);
-  }
-  const routes = new Map<string, string>();
-  const bindings = Object.entries(operations as Operations).map(([operationName, operation]) => {
-    const binding = bind(operationName, operation);
-    const route = `${binding.method} ${binding.path.replaceAll(/:\w+/g, ':')}`;
-    const problem = routes.has(route) ? `has the same route as ${routes.get(route)}` : problemOf(binding);
-    if (problem) throw new HoldfastError('invalid_argument', `${name}.${operationName} ${problem}.`);
-    routes.set(route, operationName);
-    return binding;
-  });
-  return { name, operations: operations as Extract<Ops, Operations>, bindings };
-}
-
-function bind(name: string, operation: Operation): Binding {
-  const { http, auth = 'none', idempotent, idempotencyKey } = operation;
-  const [method = '', path = ''] = (http ?? `POST /rpc/${name}`).split(' ');
-  return {
-    name,
-    method,
-    path,
-    params: [...path.matchAll(/:(\w+)/g)].map(([, param = '']) => param),
-    hasBody: method !== 'GET' && method !== 'DELETE',
-    isPublic: http !== undefined,
-    auth,
-    isRetryable: idempotent ?? (idempotencyKey !== undefined || (method !== 'POST' && method !== 'PATCH')),
-    operation,
+/** Types the parameter of `cursor` by the `stream` beside it. */
+type Positioned<Items> = {
+  readonly [Name in keyof Items]: {
+    readonly stream?: Items[Name];
+    readonly cursor?: (item: Json<OutputOf<Items[Name]>>) => string | number;
   };
+};
+
+/** `defineApi` without its checks, which a browser leaves to the service. */
+export function bindApi<Inputs, const Ops, Items = unknown>(
+  name: string,
+  operations: Ops & Keyed<Inputs> & Positioned<Items>,
+  options?: ApiOptions,
+): Api<Extract<Ops, Operations>> {
+  const bindings = Object.entries(operations as Operations).map(([name, operation]): Binding => {
+    const { http, auth = 'none', idempotent, idempotencyKey, upload } = operation;
+    const [method = '', path = ''] = (http ?? `POST /rpc/${name}`).split(' ');
+    return {
+      name,
+      method,
+      path,
+      params: [...path.matchAll(/:(\w+)/g)].map(([, param = '']) => param),
+      hasBody: method !== 'GET' && method !== 'DELETE' && !upload,
+      isPublic: http !== undefined,
+      auth,
+      isRetryable:
+        idempotent ?? (idempotencyKey !== undefined || (method !== 'POST' && method !== 'PATCH')),
+      operation,
+    };
+  });
+  return { ...options, name, operations: operations as Extract<Ops, Operations>, bindings };
 }
 
 /** @internal The routes of the platform. */
 export const reservedPaths = /^\/(health$|ready$|metrics$|_holdfast\/)/;
 
-const options = ['http', 'auth', 'input', 'output', 'errors', 'idempotencyKey', 'idempotent', 'summary'];
-
-function problemOf({ name, path, params, auth, operation }: Binding): string | undefined {
-  const { http, input, output, errors } = operation;
-  // A client with a `then` method would be mistaken for a promise.
-  if (!/^[a-zA-Z]\w*$/.test(name) || name === 'then') return 'needs a name such as placeOrder';
-  const unknown = Object.keys(operation).find((option) => !options.includes(option));
-  if (unknown !== undefined) return `has the unknown option ${unknown}: use ${options.join(', ')}`;
-  if (http !== undefined && !/^(GET|POST|PUT|PATCH|DELETE) (\/|(\/(:\w+|[\w.~-]+))+)$/.test(http)) {
-    return `needs a route such as "GET /orders/:id", not "${http}"`;
-  }
-  if (reservedPaths.test(path)) return `uses ${path}, which is reserved`;
-  if (!['none', 'optional', 'required'].includes(auth)) {
-    return `needs auth to be none, optional or required, not "${auth}"`;
-  }
-  if (params.length > 0 && input === undefined) return `needs an input with the field ${params[0]}`;
-  const schemas = [...Object.entries({ input, output }), ...Object.entries(errors ?? {})];
-  const wrong = schemas.find(([, schema]) => schema !== undefined && !isSchema(schema));
-  return wrong && `needs a Standard Schema, such as one of zod or valibot, for ${wrong[0]}`;
+/** @internal The schema of a declared failure's data, if the operation declares it and it has data. */
+export function dataOf({ errors }: Operation, reason: string): Schema | undefined {
+  const declared = errors?.[reason];
+  return declared && ('~standard' in declared ? declared : declared.data);
 }
+
+/** @internal The statuses of a success. The first is the default. */
+export const statusesOf = ({ status, output, stream, download }: Operation): readonly number[] =>
+  [status ?? (output || stream || download ? 200 : 204)].flat();
+
+/** @internal */
+export const isRedirect = (status: number): boolean => status >= 300 && status < 400;
+
+/** @internal Whether a body is not one JSON value, which only HTTP can carry. */
+export const hasOwnBody = ({ stream, upload, download, rawBody }: Operation): boolean =>
+  Boolean(stream || upload || download || rawBody);

@@ -1,5 +1,8 @@
-import type { FieldProblem, Schema } from '../../foundation/schema/index.ts';
+import { decodeOutput, type FieldProblem, type Schema } from '../../foundation/schema/index.ts';
 import { type ErrorCode, errorCodes, HoldfastError } from '../../foundation/std/index.ts';
+import type { Received } from './call.ts';
+import { type Api, type Binding, dataOf, type Operation } from './contract.ts';
+import type { ErrorEnvelope } from './wire.ts';
 
 /** One of the failures that an operation declares in `errors`. The operation had no effect. */
 export class ApiError<Reason extends string = string, Data = unknown> extends HoldfastError {
@@ -7,10 +10,13 @@ export class ApiError<Reason extends string = string, Data = unknown> extends Ho
   readonly reason: Reason;
   readonly data: Data;
 
-  constructor(reason: Reason, data: Data, message = `The operation failed: ${reason}.`) {
-    super(statusOf(reason) === 422 ? 'failed_precondition' : (reason as ErrorCode), message, {
-      answered: true,
-    });
+  constructor(
+    reason: Reason,
+    data: Data,
+    message = `The operation failed: ${reason}.`,
+    code: ErrorCode = defaultCodeOf(reason),
+  ) {
+    super(code, message, { answered: true, retryable: false, mayHaveExecuted: false });
     this.reason = reason;
     this.data = data;
   }
@@ -29,9 +35,44 @@ export class InvalidInput extends HoldfastError {
   }
 }
 
-const reasonsWithStatus: readonly string[] = ['not_found', 'already_exists', 'permission_denied'];
+const defaultCodeOf = (reason: string): ErrorCode =>
+  /^(not_found|already_exists|permission_denied)$/.test(reason)
+    ? (reason as ErrorCode)
+    : 'failed_precondition';
 
-/** The HTTP status of a declared failure. */
-export function statusOf(reason: string): number {
-  return reasonsWithStatus.includes(reason) ? errorCodes[reason as ErrorCode].httpStatus : 422;
+const codeOfStatus = (status: number | undefined): ErrorCode | undefined =>
+  (Object.keys(errorCodes) as ErrorCode[]).find((code) => errorCodes[code].httpStatus === status);
+
+/** The HTTP status and the code of a declared failure. */
+export function meaningOf({ errors }: Operation, reason: string): { status: number; code: ErrorCode } {
+  const declared = errors?.[reason];
+  if (declared !== undefined && !('~standard' in declared)) {
+    return { status: declared.status, code: codeOfStatus(declared.status) ?? 'failed_precondition' };
+  }
+  const code = defaultCodeOf(reason);
+  return { status: code !== 'failed_precondition' ? errorCodes[code].httpStatus : 422, code };
+}
+
+/** Reads the body of an error response, or the event that ends a stream with an error. */
+export async function errorOf(
+  api: Api,
+  { name, operation }: Binding,
+  body: unknown,
+  { status, headers }: Partial<Received> = {},
+): Promise<HoldfastError> {
+  const { code = '', message, fields, reason, data } = (body as Partial<ErrorEnvelope> | null)?.error ?? {};
+  const text = message ?? `${api.name}.${name} responded with status ${status}.`;
+  const known = Object.hasOwn(errorCodes, code) ? (code as ErrorCode) : codeOfStatus(status);
+  if (reason !== undefined) {
+    const schema = dataOf(operation, reason);
+    const error = new ApiError(reason, await decodeOutput(schema, data), text, known);
+    schemasOfReceived.set(error, schema);
+    return error;
+  }
+  if (fields !== undefined) return new InvalidInput(text, fields);
+  const retryAfterS = Number(headers?.['retry-after']);
+  return new HoldfastError(known ?? (status === 502 ? 'unavailable' : 'unknown'), text, {
+    answered: true,
+    ...(retryAfterS >= 0 && { retryAfterMs: retryAfterS * 1_000 }),
+  });
 }

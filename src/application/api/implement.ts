@@ -1,16 +1,17 @@
 import type { FastifyInstance } from 'fastify';
-import type { InputOf, OutputOf } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import type { AnyTables, Transaction } from '../../storage/database/index.ts';
+import type { AnyTables } from '../../storage/database/index.ts';
 import { type EventOptions, planConsumers, usesEvents } from '../events/index.ts';
 import { type JobOptions, planQueues, usesJobs } from '../jobs/index.ts';
 import type { ServiceContext, ServiceDefinition, VariablesOf, VariablesSchema } from '../service/index.ts';
 import type { TransactionClients, TransactionDefinitions } from '../transactions/index.ts';
 import type { Clients } from './client.ts';
-import type { Api, Operation } from './contract.ts';
-import type { ApiError } from './errors.ts';
+import type { Handlers, MiddlewareChain, MiddlewareContext, Without } from './context.ts';
+import type { Api } from './contract.ts';
+import type { OperationRequest } from './exchange.ts';
+import type { Notifications } from './notifications.ts';
 import type { OpenOptions } from './open.ts';
-import { operationHeader, type User } from './wire.ts';
+import { type AnyUser, type ApiErrorResponse, operationHeader, type User } from './wire.ts';
 
 type None = Record<never, never>;
 type Apis = Readonly<Record<string, Api>>;
@@ -21,36 +22,14 @@ export type Scope<
   Tables = AnyTables,
   Env extends VariablesSchema = None,
   Sagas = None,
+  State = undefined,
 > = ServiceContext<Tables, VariablesOf<Env>> &
-  Clients<Uses> & { readonly sagas: TransactionClients<Sagas> };
+  Clients<Uses> & { readonly sagas: TransactionClients<Sagas> } & Without<
+    { readonly state: State; readonly notifications: Notifications },
+    keyof Uses
+  >;
 
-/** What a handler gets in addition to the service's context. */
-export type OperationContext<Op extends Operation, Tables = AnyTables> = {
-  readonly user: Op['auth'] extends 'required'
-    ? User
-    : Op['auth'] extends 'optional'
-      ? User | undefined
-      : undefined;
-  /** Creates one of the operation's declared errors, to be thrown. */
-  fail<Reason extends keyof Op['errors'] & string>(
-    reason: Reason,
-    data: InputOf<Op['errors'][Reason]>,
-    message?: string,
-  ): ApiError;
-} & (Op extends { readonly idempotencyKey: object } ? { readonly tx: Transaction<Tables> } : unknown);
-
-type Returned<Op extends Operation> = Op extends { readonly output: object }
-  ? InputOf<Op['output']> | Promise<InputOf<Op['output']>>
-  : unknown;
-
-export type Handlers<A extends Api, Context, Tables = AnyTables> = {
-  readonly [Name in keyof A['operations']]: (
-    input: OutputOf<A['operations'][Name]['input']>,
-    context: Context & OperationContext<A['operations'][Name], Tables>,
-  ) => Returned<A['operations'][Name]>;
-};
-
-/** The options of `defineService`, except the name and the format of errors, and those below. */
+/** The options of `defineService`, except the name, and those below. */
 export interface Implementation<
   A extends Api,
   Uses extends Apis,
@@ -59,12 +38,46 @@ export interface Implementation<
   Ons,
   Sagas = None,
   Jobs = unknown,
+  State = undefined,
+  Who = User,
+  A1 = unknown,
+  A2 = unknown,
+  A3 = unknown,
+  A4 = unknown,
 > extends Omit<ServiceDefinition<Tables, Env>, 'name' | 'errorBody' | 'http'>,
-    JobOptions<Jobs, NoInfer<Scope<Uses, Tables, Env, Sagas>>, NoInfer<Tables>>,
-    EventOptions<Ons, NoInfer<Scope<Uses, Tables, Env, Sagas>>, NoInfer<Tables>> {
+    JobOptions<Jobs, NoInfer<Scope<Uses, Tables, Env, Sagas, State>>, NoInfer<Tables>>,
+    EventOptions<Ons, NoInfer<Scope<Uses, Tables, Env, Sagas, State>>, NoInfer<Tables>> {
   /** The APIs that the service calls. Handlers get a typed client for each, under the same name. */
   readonly uses?: Uses | undefined;
-  readonly handlers: NoInfer<Handlers<A, Scope<Uses, Tables, Env, Sagas>, Tables>>;
+  /** Builds the `state` of every context, once, before any handler runs. */
+  start?(
+    context: NoInfer<ServiceContext<Tables, VariablesOf<Env>> & Clients<Uses>>,
+  ): State | Promise<State>;
+  /** Releases the state, after the last handler has ended. */
+  stop?(state: NoInfer<State>): unknown;
+  /** Turns a request's credentials into its `user`, or undefined, in place of the gateway's token. */
+  authenticate?(
+    request: OperationRequest,
+    context: NoInfer<Scope<Uses, Tables, Env, Sagas, State>>,
+  ): Who | undefined | null | Promise<Who | undefined | null>;
+  /** Wraps every handler, the first outermost. */
+  readonly middleware?: MiddlewareChain<
+    NoInfer<Scope<Uses, Tables, Env, Sagas, State> & Without<MiddlewareContext<Who>, keyof Uses>>,
+    A1,
+    A2,
+    A3,
+    A4
+  >;
+  /** Formats the body of every error response, except for typed clients. */
+  readonly errorBody?: ((error: ApiErrorResponse) => unknown) | undefined;
+  // NoInfer around the whole would hide what the options above have added to the context.
+  readonly handlers: Handlers<
+    NoInfer<A>,
+    NoInfer<Scope<Uses, Tables, Env, Sagas, State> & A1 & A2 & A3 & A4>,
+    NoInfer<Tables>,
+    NoInfer<Who>,
+    NoInfer<keyof Uses>
+  >;
   /** The sagas and two-phase commits that the service coordinates. Handlers get them as `sagas`. */
   readonly sagas?: Sagas | undefined;
   /** How long a finished saga is kept. The default is 7 days. */
@@ -77,7 +90,10 @@ export interface Implementation<
    */
   readonly link?: boolean | undefined;
   /** Adds routes that are not in the contract. */
-  http?(app: FastifyInstance, context: NoInfer<Scope<Uses, Tables, Env, Sagas>>): void | Promise<void>;
+  http?(
+    app: FastifyInstance,
+    context: NoInfer<Scope<Uses, Tables, Env, Sagas, State>>,
+  ): void | Promise<void>;
 }
 
 export interface TypedService<A extends Api = Api> extends ServiceDefinition {
@@ -93,7 +109,16 @@ export function implement<
   Ons = unknown,
   Sagas extends TransactionDefinitions = None,
   Jobs = unknown,
->(api: A, implementation: Implementation<A, Uses, Tables, Env, Ons, Sagas, Jobs>): TypedService<A> {
+  State = undefined,
+  Who extends AnyUser = User,
+  A1 = unknown,
+  A2 = unknown,
+  A3 = unknown,
+  A4 = unknown,
+>(
+  api: A,
+  implementation: Implementation<A, Uses, Tables, Env, Ons, Sagas, Jobs, State, Who, A1, A2, A3, A4>,
+): TypedService<A> {
   const options = implementation as unknown as OpenOptions & Omit<ServiceDefinition, 'name'>;
   check(api, options);
   planConsumers(api.name, options);
@@ -137,7 +162,8 @@ function refuseOtherRoutes(app: FastifyInstance, { name, bindings }: Api): void 
   });
 }
 
-function check(api: Api, { handlers, idempotencyRetentionMs = 1 }: OpenOptions): void {
+function check(api: Api, options: OpenOptions): void {
+  const { handlers, middleware = [], idempotencyRetentionMs = 1 } = options;
   const refuse = (text: string): never => {
     throw new HoldfastError('invalid_argument', text);
   };
@@ -146,6 +172,15 @@ function check(api: Api, { handlers, idempotencyRetentionMs = 1 }: OpenOptions):
   }
   for (const name of Object.keys(handlers ?? {})) {
     if (!Object.hasOwn(api.operations, name)) refuse(`${api.name} has no operation ${name}: declare it.`);
+  }
+  if (api.credentials !== undefined && typeof options.authenticate !== 'function') {
+    refuse(`${api.name} declares credentials, so it needs a function authenticate.`);
+  }
+  if (api.errorBody !== undefined && typeof options.errorBody !== 'function') {
+    refuse(`${api.name} declares an errorBody, so it needs a function errorBody.`);
+  }
+  if (!Array.isArray(middleware) || middleware.some((each) => typeof each !== 'function')) {
+    refuse(`The middleware of ${api.name} must be a list of functions.`);
   }
   if (!(idempotencyRetentionMs > 0 && Number.isFinite(idempotencyRetentionMs))) {
     refuse(`idempotencyRetentionMs must be a positive number, not ${idempotencyRetentionMs}.`);

@@ -9,22 +9,15 @@
  * ```
  */
 export { type WithDates, withDates } from '../../foundation/schema/index.ts';
-export {
-  type CallOptions,
-  type Client,
-  type Clients,
-  createClient,
-  type ErrorOf,
-  type Send,
-} from './client.ts';
-export { type Api, type Binding, defineApi, type Operation } from './contract.ts';
+export type { ErrorOf } from './call-types.ts';
+export { type CallOptions, type Client, type Clients, createClient, type Send } from './client.ts';
+export type { Handlers, Middleware, MiddlewareContext, Next, OperationContext } from './context.ts';
+export type { Api, ApiOptions, Binding, Operation } from './contract.ts';
+export { defineApi } from './define.ts';
 export { ApiError, InvalidInput } from './errors.ts';
-export {
-  type Handlers,
-  implement,
-  type OperationContext,
-  type Scope,
-  type TypedService,
-} from './implement.ts';
+export type { OperationRequest } from './exchange.ts';
+export { implement, type Scope, type TypedService } from './implement.ts';
+export type { Notifications } from './notifications.ts';
 export { type OpenApiOptions, openApi } from './openapi.ts';
-export { type OperationSummary, operationsPath, type User } from './wire.ts';
+export type { Download, Upload } from './transfers.ts';
+export { type ApiErrorResponse, type OperationSummary, operationsPath, type User } from './wire.ts';

@@ -1,9 +1,33 @@
 /** Bounds of typed APIs. */
 export const limits = {
   idempotencyKeyLengthMax: 255,
+  /** An anonymous caller's key is all that protects its stored response. */
+  anonymousKeyLengthMin: 20,
   /** How long the result for an idempotency key is kept, by default. */
   idempotencyRetentionMs: 7 * 24 * 3_600_000,
   /** Expired results are deleted at this interval, this many a statement. */
   sweepMs: 60_000,
   sweepRowsMax: 1_000,
+  /** The longest timeout that the gateway accepts for a route. */
+  timeoutMsMax: 3_600_000,
+  topicLengthMax: 200,
+  /** Topics that wait to be sent to one instance. */
+  topicsMax: 1_000,
+  notificationTimeoutMs: 2_000,
+  /** A watcher wakes after this long without a notification, in case one was lost. */
+  notificationLostMs: 30_000,
 } as const;
+
+/** Bounds of streams, apart from the others because a browser loads them. */
+export const streamLimits = {
+  /** A failure within this time is an HTTP status. Then the response begins, before a caller gives up. */
+  firstItemMs: 50,
+  /** A comment is sent after this long without an item. A client gives a connection up after three. */
+  heartbeatMs: 15_000,
+  /** Reconnections in a row without an item, after pauses that double: 25 s in all. */
+  reconnectsMax: 8,
+  backoffMs: 100,
+} as const;
+
+/** A browser repeats a request that got no response, after pauses that grow by `backoffMs`. */
+export const browserLimits = { attemptsMax: 3, backoffMs: 200 } as const;

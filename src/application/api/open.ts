@@ -4,14 +4,22 @@ import { type AnyJobOptions, openJobs, usesJobs } from '../jobs/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import type { TransactionDefinitions } from '../transactions/index.ts';
 import { createClient, type Send } from './client.ts';
-import type { Api } from './contract.ts';
+import { type Api, hasOwnBody } from './contract.ts';
+import type { OperationRequest } from './exchange.ts';
 import { limits } from './limits.ts';
-import { type AnyHandler, endpointOf } from './operation.ts';
+import { Notifier } from './notifications.ts';
+import { type AnyHandler, endpointOf, type OperationParts } from './operation.ts';
 import { openUsers } from './users.ts';
 import { type OperationSummary, operationsPath } from './wire.ts';
 
 /** The options of `implement` without their types. */
-export interface OpenOptions extends AnyEventOptions, AnyJobOptions {
+export interface OpenOptions
+  extends AnyEventOptions,
+    AnyJobOptions,
+    Pick<OperationParts, 'middleware' | 'errorBody'> {
+  start?(scope: object): unknown;
+  stop?(state: unknown): unknown;
+  authenticate?(request: OperationRequest, scope: object): unknown;
   readonly handlers: Readonly<Record<string, AnyHandler>>;
   readonly uses?: Readonly<Record<string, Api>> | undefined;
   readonly idempotencyRetentionMs?: number | undefined;
@@ -33,25 +41,23 @@ export async function openService(
   context: ServiceContext,
 ): Promise<OpenedService> {
   const { name, bindings } = api;
-  const { handlers, uses = {}, idempotencyRetentionMs = limits.idempotencyRetentionMs } = options;
-  const scope = Object.assign(Object.create(context), context);
-  const call: Send = (service, request) => context.calls.request(service, request);
-  for (const [alias, used] of Object.entries(uses)) {
-    if (alias in context || ['user', 'fail', 'tx', 'sagas'].includes(alias)) {
-      const text = `uses.${alias} of ${name} would hide the context's own ${alias}: choose another name.`;
-      throw new HoldfastError('invalid_argument', text);
-    }
-    scope[alias] = createClient(used, call, context.env.clusterKey);
-  }
+  const { handlers, idempotencyRetentionMs = limits.idempotencyRetentionMs } = options;
+  const clients = clientsOf(name, options, context);
+  const scope = Object.assign(Object.create(context), context, clients);
+  const state = await options.start?.(scope);
+  const notifier = new Notifier(context);
+  Object.assign(scope, { state, notifications: notifier.notifications }, clients);
   const closers: (() => unknown)[] = [];
   const close = async (): Promise<void> => {
-    await Promise.all(closers.splice(0).map((closer) => closer()));
+    // Consumers and sagas use the state until they have ended.
+    await Promise.all(closers.splice(0).map((closer) => closer())).finally(() => options.stop?.(state));
   };
   const owned = <Part extends { close(): unknown }>(part: Part): Part => {
     closers.push(() => part.close());
     return part;
   };
   try {
+    owned(notifier);
     const transactions = options.sagas && (await import('../transactions/index.ts'));
     const retentionMs = options.sagaRetentionMs;
     const sagas =
@@ -61,22 +67,38 @@ export async function openService(
     const jobs = usesJobs(options) ? owned(await openJobs(options, scope)) : undefined;
     const events = usesEvents(options) ? owned(await openEvents(name, options, scope)) : undefined;
     const hasAuth = bindings.some(({ auth }) => auth !== 'none');
-    const users = hasAuth ? owned(await openUsers(name, context)) : undefined;
+    const own =
+      options.authenticate && ((request: OperationRequest) => options.authenticate?.(request, scope));
+    const users = hasAuth ? owned(await openUsers(name, context, own)) : undefined;
     const keys = hasIdempotencyKeys(api) ? await import('./idempotency.ts') : undefined;
     const store = keys && owned(await keys.IdempotencyStore.open(name, context, idempotencyRetentionMs));
-    const endpoints = bindings.map((binding) =>
-      endpointOf(binding, handlers[binding.name] as AnyHandler, { context, scope, users, store }),
-    );
+    const needsTransfers = bindings.some(({ operation }) => hasOwnBody(operation));
+    const transfers = needsTransfers ? new (await import('./transfers.ts')).Transfers(context) : undefined;
+    const parts = { ...options, api, context, scope, clients, users, store, notifier, transfers };
+    const endpoints = bindings.map((each) => endpointOf(each, handlers[each.name] as AnyHandler, parts));
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));
     // Steps may publish, so they resume only now that the outbox is open.
     sagas?.resume();
     jobs?.start();
     const internal = [...[events, sagas, jobs].flatMap((part) => part?.endpoints ?? []), listing(api)];
-    return { endpoints: [...endpoints, ...internal], scope, close };
+    return { endpoints: [...endpoints, ...internal, notifier.endpoint], scope, close };
   } catch (error) {
     await close();
     throw error;
   }
+}
+
+function clientsOf(name: string, { uses = {} }: OpenOptions, context: ServiceContext): object {
+  const call: Send = (service, request) => context.calls.request(service, request);
+  const fetch: ServiceContext['calls']['fetch'] = (input, init) => context.calls.fetch(input, init);
+  const clients = Object.entries(uses).map(([alias, used]) => {
+    if (alias in context || ['user', 'fail', 'tx', 'sagas'].includes(alias)) {
+      const text = `uses.${alias} of ${name} would hide the context's own ${alias}: choose another name.`;
+      throw new HoldfastError('invalid_argument', text);
+    }
+    return [alias, createClient(used, call, context.env.clusterKey, fetch)];
+  });
+  return Object.fromEntries(clients);
 }
 
 const operationCount = {

@@ -1,8 +1,17 @@
 import type { Schema } from '../../foundation/schema/index.ts';
 import { describeError, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
-import type { Api, Binding } from './contract.ts';
-import { statusOf } from './errors.ts';
+import {
+  type Api,
+  type Binding,
+  dataOf,
+  type FileTerms,
+  isRedirect,
+  type Operation,
+  statusesOf,
+} from './contract.ts';
+import { meaningOf } from './errors.ts';
 import { choicesOf, type JsonSchema, jsonSchemaOf, listOf, resolve, typesOf } from './json-schema.ts';
+import { limits } from './limits.ts';
 import { hasEmptyForm } from './url.ts';
 
 export interface OpenApiOptions {
@@ -27,7 +36,33 @@ const securitySchemes = {
   bearer: { type: 'http', scheme: 'bearer', bearerFormat: 'JWT' },
   clusterKey: { type: 'apiKey', in: 'header', name: keyHeader },
 };
-const securityOf = { none: [], optional: [{}, { bearer: [] }], required: [{ bearer: [] }] };
+
+/** The security schemes of the credentials that a contract declares, by name. */
+function ownSchemesOf({ name, credentials = [] }: Api): [string, object][] {
+  return [credentials].flat().map((each) => {
+    if ('cookie' in each)
+      return [`${name}.cookie.${each.cookie}`, { type: 'apiKey', in: 'cookie', name: each.cookie }];
+    const { header, scheme } = each;
+    const isBearer = header.toLowerCase() === 'authorization' && /^(bearer|basic)$/i.test(scheme ?? '');
+    const apiKey = {
+      type: 'apiKey',
+      in: 'header',
+      name: header,
+      ...(scheme && { description: `${scheme} <token>` }),
+    };
+    return [
+      `${name}.${scheme ?? header}`,
+      isBearer ? { type: 'http', scheme: scheme?.toLowerCase() } : apiKey,
+    ];
+  });
+}
+
+function securityOf(api: Api, { isPublic, auth }: Binding): object[] {
+  if (!isPublic) return [{ clusterKey: [] }];
+  if (auth === 'none') return [];
+  const names = api.credentials === undefined ? ['bearer'] : ownSchemesOf(api).map(([name]) => name);
+  return [...(auth === 'optional' ? [{}] : []), ...names.map((name) => ({ [name]: [] }))];
+}
 
 /** Describes APIs as OpenAPI 3.1. Throws `invalid_argument` if a JSON Schema is missing or routes clash. */
 export function openApi(apis: readonly Api[], options: OpenApiOptions = {}): Record<string, unknown> {
@@ -35,6 +70,8 @@ export function openApi(apis: readonly Api[], options: OpenApiOptions = {}): Rec
   const schemas: Record<string, JsonSchema> = { Error: errorSchema };
   const paths: Record<string, Record<string, object>> = {};
   for (const api of apis) {
+    const ownError =
+      api.errorBody && component(schemas, `${api.name}.Error`, api.errorBody, 'output').reference;
     for (const binding of api.bindings.filter(({ isPublic }) => isPublic || internal)) {
       const id = `${api.name}.${binding.name}`;
       const [path, method] = [binding.path.replaceAll(/:(\w+)/g, '{$1}'), binding.method.toLowerCase()];
@@ -45,11 +82,28 @@ export function openApi(apis: readonly Api[], options: OpenApiOptions = {}): Rec
         );
       }
       const describe: Describe = (schema, side, part) => component(schemas, `${id}.${part}`, schema, side);
-      const operation = { operationId: id, tags: [api.name], ...operationOf(binding, describe) };
+      const { summary } = binding.operation;
+      const operation = {
+        operationId: id,
+        tags: [api.name],
+        ...(summary !== undefined && { summary }),
+        security: securityOf(api, binding),
+        ...requestOf(binding, describe),
+        responses: {
+          ...successesOf(binding.operation, describe),
+          ...errorsOf(api, binding, describe, ownError),
+        },
+      };
       paths[path] = { ...paths[path], [method]: operation };
     }
   }
-  return { openapi: '3.1.0', info: { title, version }, paths, components: { schemas, securitySchemes } };
+  const schemes = { ...securitySchemes, ...Object.fromEntries(apis.flatMap(ownSchemesOf)) };
+  return {
+    openapi: '3.1.0',
+    info: { title, version },
+    paths,
+    components: { schemas, securitySchemes: schemes },
+  };
 }
 
 type Describe = (schema: Schema, side: 'input' | 'output', part: string) => Component;
@@ -95,34 +149,128 @@ function convert(name: string, schema: Schema, side: 'input' | 'output'): JsonSc
   throw new HoldfastError('invalid_argument', `The schema of ${name} cannot be described: ${why}`);
 }
 
-function operationOf(binding: Binding, describe: Describe): object {
-  const { summary, input, output, errors = {} } = binding.operation;
-  const failures = Object.entries(errors).map(([reason, schema]) => {
-    const data = describe(schema, 'output', `error.${reason.replaceAll(/[^\w.-]/g, '_')}`).reference;
-    const error = object({ code: text, message: text, reason: { ...text, const: reason }, data });
-    return { reason, schema: object({ error }) };
-  });
-  const declared = [...Map.groupBy(failures, ({ reason }) => statusOf(reason))].map(([status, group]) => {
-    // Other statuses can also come from a HoldfastError or from the gateway.
-    const anyOf = [...group.map(({ schema }) => schema), ...(status === 422 ? [] : [anyError])];
-    return [status, { description: group.map(({ reason }) => reason).join(', '), ...json({ anyOf }) }];
-  });
-  return {
-    ...(summary !== undefined && { summary }),
-    security: binding.isPublic ? securityOf[binding.auth] : [{ clusterKey: [] }],
-    ...(input && requestOf(binding, describe(input, 'input', 'input'))),
-    responses: {
-      [output ? 200 : 204]: {
-        description: 'Success',
-        ...(output && json(describe(output, 'output', 'output').reference)),
-      },
-      ...Object.fromEntries(declared),
-      default: { description: 'Any other error', ...json(anyError) },
+const binary = ({ types = ['*/*'], bytesMax }: FileTerms): object => ({
+  description: `A file of at most ${bytesMax} bytes`,
+  content: Object.fromEntries(
+    types.map((type) => [type, { schema: { type: 'string', format: 'binary' } }]),
+  ),
+});
+
+/** The fields of an object schema, as OpenAPI describes a header or a parameter. */
+function fieldsOf({ schema: { properties = {}, required = [] } }: Component): [string, object][] {
+  return Object.entries(properties).map(([name, schema]) => [
+    name,
+    { required: required.includes(name), schema },
+  ]);
+}
+
+function successesOf(operation: Operation, describe: Describe): object {
+  const { output, stream, cursor, download, responseHeaders } = operation;
+  const declared = responseHeaders ? fieldsOf(describe(responseHeaders, 'input', 'responseHeaders')) : [];
+  const events = stream && {
+    description:
+      `Server-sent events. An unnamed event is an item as JSON${cursor ? ', with its cursor as id' : ''}. ` +
+      'The last event is "end", or "failure" with an error.',
+    content: {
+      'text/event-stream': { schema: text, 'x-itemSchema': describe(stream, 'output', 'item').reference },
     },
+  };
+  const body = output
+    ? json(describe(output, 'output', 'output').reference)
+    : (events ?? (download && binary(download)));
+  const responseOf = (status: number, content?: object): [number, object] => {
+    const headers = [...(isRedirect(status) ? [['location', { schema: text }]] : []), ...declared];
+    const description = isRedirect(status) ? 'Redirect' : 'Success';
+    return [
+      status,
+      { description, ...(headers.length > 0 && { headers: Object.fromEntries(headers) }), ...content },
+    ];
+  };
+  const empty = output && mayBeUndefined(output) ? [responseOf(204)] : [];
+  return Object.fromEntries([...statusesOf(operation).map((status) => responseOf(status, body)), ...empty]);
+}
+
+function mayBeUndefined(schema: Schema): boolean {
+  try {
+    const result = schema['~standard'].validate(undefined);
+    if (result instanceof Promise) result.catch(() => {});
+    return !(result instanceof Promise) && result.issues === undefined && result.value === undefined;
+  } catch {
+    return false;
+  }
+}
+
+/** `own` is the service's own error body. The gateway's errors have the default one regardless. */
+function errorsOf(
+  api: Api,
+  { operation, auth }: Binding,
+  describe: Describe,
+  own: object | undefined,
+): object {
+  const { errors = {}, input, headers, cookies, invalidStatus = api.invalidStatus ?? 400 } = operation;
+  const other = own === undefined ? [anyError] : [own, anyError];
+  const failures = Object.keys(errors).map((reason) => {
+    const schema = dataOf(operation, reason);
+    const data =
+      schema && describe(schema, 'output', `error.${reason.replaceAll(/[^\w.-]/g, '_')}`).reference;
+    const members = {
+      code: text,
+      message: text,
+      reason: { ...text, const: reason },
+      ...(data && { data }),
+    };
+    const required = Object.keys(members).filter(
+      (name) => name !== 'data' || !mayBeUndefined(schema as Schema),
+    );
+    const { status } = meaningOf(operation, reason);
+    // Other statuses can also come from a HoldfastError or from the gateway.
+    const bodies = [own ?? object({ error: object(members, required) }), ...(status === 422 ? [] : other)];
+    return { status, reason, bodies };
+  });
+  if (input || headers || cookies)
+    failures.push({ status: invalidStatus, reason: 'Invalid input', bodies: other });
+  if (auth === 'required') failures.push({ status: 401, reason: 'No valid credentials', bodies: other });
+  const bodyOf = (all: readonly object[]): object =>
+    json(all.length === 1 ? (all[0] as object) : { anyOf: all });
+  const declared = [...Map.groupBy(failures, ({ status }) => status)].map(([status, group]) => {
+    const description = group.map(({ reason }) => reason).join(', ');
+    return [status, { description, ...bodyOf([...new Set(group.flatMap(({ bodies }) => bodies))]) }];
+  });
+  return { ...Object.fromEntries(declared), default: { description: 'Any other error', ...bodyOf(other) } };
+}
+
+function requestOf(binding: Binding, describe: Describe): object {
+  const { input, headers, cookies, upload, rawBody, idempotencyKey, cursor } = binding.operation;
+  const { parameters = [], ...rest } = input ? inputOf(binding, describe(input, 'input', 'input')) : {};
+  const named = (place: string, schema: Schema | undefined): object[] =>
+    schema
+      ? fieldsOf(describe(schema, 'input', place)).map(([name, field]) => ({ name, in: place, ...field }))
+      : [];
+  const key = {
+    name: 'Idempotency-Key',
+    in: 'header',
+    description: `Makes it safe to repeat. Without a user: ${limits.anonymousKeyLengthMin}+ characters.`,
+    schema: { ...text, minLength: 1, maxLength: limits.idempotencyKeyLengthMax },
+  };
+  const all = [
+    ...parameters,
+    ...named('header', headers),
+    ...named('cookie', cookies),
+    ...(idempotencyKey === 'header' ? [key] : []),
+    ...(cursor ? [{ name: 'Last-Event-ID', in: 'header', schema: text }] : []),
+  ];
+  return {
+    ...(all.length > 0 && { parameters: all }),
+    ...(rawBody && { requestBody: { content: { '*/*': {} } } }),
+    ...rest,
+    ...(upload && { requestBody: { required: true, ...binary(upload) } }),
   };
 }
 
-function requestOf({ params, hasBody }: Binding, { reference, schema, root }: Component): object {
+function inputOf(
+  { params, hasBody }: Binding,
+  { reference, schema, root }: Component,
+): { parameters?: object[]; requestBody?: object } {
   if (hasBody && params.length === 0) return { requestBody: { required: true, ...json(reference) } };
   const branches = choicesOf(schema, root).filter(({ type }) => type !== 'null');
   const anyOf = (schemas: readonly JsonSchema[]): JsonSchema => {

@@ -1,99 +1,187 @@
-import { describeProblems, encodeOutput, type Schema } from '../../foundation/schema/index.ts';
-import { HoldfastError, must } from '../../foundation/std/index.ts';
-import type { Endpoint, EndpointResponse, ServiceContext } from '../service/index.ts';
-import type { Binding } from './contract.ts';
-import { ApiError, InvalidInput, schemasOfReceived, statusOf } from './errors.ts';
+import { describeProblems } from '../../foundation/schema/index.ts';
+import { must } from '../../foundation/std/index.ts';
+import {
+  type Endpoint,
+  type EndpointRequest,
+  type EndpointResponse,
+  type ServiceContext,
+  wantsEnvelope,
+} from '../service/index.ts';
+import { type Api, type Binding, hasOwnBody, statusesOf } from './contract.ts';
+import { ApiError, meaningOf } from './errors.ts';
+import { mergeHeaders, type OperationRequest, ResponseBuilder, requestOf } from './exchange.ts';
+import { checked, declaredFailure, failure } from './failures.ts';
 import type { IdempotencyStore } from './idempotency.ts';
-import { acceptedInput, inputReader } from './input.ts';
-import type { Users } from './users.ts';
-import type { ErrorEnvelope } from './wire.ts';
+import { requestReader, type ValidRequest } from './input.ts';
+import type { Notifier } from './notifications.ts';
+import type { Transfers } from './transfers.ts';
+import { challengeOf, refuseForgery, type Users } from './users.ts';
+import type { AnyUser, ApiErrorResponse, ErrorEnvelope } from './wire.ts';
 
 export type AnyHandler = (input: unknown, context: object) => unknown;
+export type AnyMiddleware = (context: object, next: (added?: object) => Promise<unknown>) => unknown;
 
 export interface OperationParts {
+  readonly api: Api;
   readonly context: ServiceContext;
-  /** The service's context with its clients, which handlers get. */
+  /** The service's context with its state and its clients, which handlers get. */
   readonly scope: object;
+  /** The clients of `uses`, which hide other members of the same name. */
+  readonly clients: object;
   readonly users: Users | undefined;
   readonly store: IdempotencyStore | undefined;
+  readonly notifier: Notifier;
+  readonly transfers: Transfers | undefined;
+  readonly middleware?: readonly AnyMiddleware[] | undefined;
+  readonly errorBody?: ((error: ApiErrorResponse) => unknown) | undefined;
 }
 
-/** Wraps a handler with authentication, validation and deduplication. */
+/** A request that has been authenticated and validated. */
+interface Admitted extends ValidRequest {
+  readonly raw: EndpointRequest;
+  readonly user: AnyUser | undefined;
+}
+
+/** Wraps a handler with authentication, validation, middleware and deduplication, in that order. */
 export function endpointOf(binding: Binding, handler: AnyHandler, parts: OperationParts): Endpoint {
-  const { name, method, path, isPublic, auth, operation } = binding;
-  const { context, scope, users, store } = parts;
-  const read = inputReader(binding);
-  const run = async (input: unknown, own: object): Promise<EndpointResponse> => {
-    // The prototype supplies `database`, which throws a clear error if the service has none.
-    const output = await handler(input, Object.assign(Object.create(context), scope, own));
-    const body = operation.output && (await checked(operation.output, output, `The output of ${name}`));
-    return body === undefined ? { status: 204 } : { status: 200, body };
+  const { method, path, isPublic, hasBody, operation } = binding;
+  const { upload, rawBody, input } = operation;
+  const served = new ServedOperation(binding, handler, parts);
+  return {
+    method,
+    path,
+    isInternal: !isPublic,
+    needsHttp: hasOwnBody(operation),
+    readsBody: upload !== undefined || (rawBody === true && !(input && hasBody)),
+    handle: (request) => served.handle(request),
   };
-  const handle: Endpoint['handle'] = async (request) => {
-    const user = auth === 'none' ? undefined : await must(users, 'users').identify(request.headers);
-    if (user === undefined && auth === 'required') {
-      throw new HoldfastError('unauthenticated', 'Sign in, and send the token through the gateway.');
-    }
-    const { sent, input } = await acceptedInput(operation.input, read(request));
-    if (input.problems !== undefined) {
-      const message = `Invalid input: ${describeProblems(input.problems)}`;
-      return failure(400, { code: 'invalid_argument', message, fields: input.problems });
-    }
-    if (operation.idempotencyKey === undefined) {
-      return run(input.value, { user, fail }).catch((error: unknown) => declaredFailure(binding, error));
-    }
-    const key = operation.idempotencyKey(input.value as never);
-    const keyed = { operation: name, user: user?.id, key, input: sent };
-    const keys = must(store, 'a store of idempotency keys');
-    try {
-      return await keys.once(keyed, (tx) => run(input.value, { user, fail, tx }));
-    } catch (error) {
-      // The failure is stored too. Otherwise a delayed duplicate could succeed after the caller has seen it.
-      const response = await declaredFailure(binding, error);
-      return keys.once(keyed, async () => response);
-    }
-  };
-  return { method, path, isInternal: !isPublic, handle };
 }
 
-function fail(reason: string, data: unknown, message?: string): ApiError {
-  return new ApiError(reason, data, message);
-}
+class ServedOperation {
+  readonly #binding: Binding;
+  readonly #handler: AnyHandler;
+  readonly #parts: OperationParts;
+  readonly #statuses: readonly number[];
+  readonly #read: ReturnType<typeof requestReader>;
 
-/** An `ApiError`, or the error of a saga that was aborted by one. */
-const hasReason = (error: unknown): error is HoldfastError & Pick<ApiError, 'reason' | 'data'> =>
-  error instanceof HoldfastError && typeof (error as ApiError).reason === 'string';
-
-/** Returns the response for a failure that the operation declares, and throws any other. */
-async function declaredFailure({ name, operation }: Binding, error: unknown): Promise<EndpointResponse> {
-  const { errors = {} } = operation;
-  if (hasReason(error) && Object.hasOwn(errors, error.reason)) {
-    const { code, message, reason } = error;
-    // A failure that is passed on has been through its schema, whose transforms must not run again.
-    const data = await checked(
-      schemasOfReceived.get(error) === errors[reason] ? undefined : errors[reason],
-      error.data,
-      `The data of ${name}'s error ${reason}`,
-    );
-    return failure(statusOf(reason), { code, message, reason, data });
+  constructor(binding: Binding, handler: AnyHandler, parts: OperationParts) {
+    this.#binding = binding;
+    this.#handler = handler;
+    this.#parts = parts;
+    this.#statuses = statusesOf(binding.operation);
+    this.#read = requestReader(binding);
   }
-  const isUpstream401 =
-    error instanceof HoldfastError && error.answered && error.code === 'unauthenticated';
-  if (!(error instanceof InvalidInput || isUpstream401)) throw error;
-  // The caller of this operation is not at fault, so it must not get the 400 or the 401.
-  throw new Error(`A call made by ${name} was rejected`, { cause: error });
-}
 
-/** A handler that breaks its contract is a server error. The details go to the log, not to the caller. */
-async function checked(schema: Schema | undefined, value: unknown, what: string): Promise<unknown> {
-  const result = await encodeOutput(schema, value);
-  if (result.problems === undefined) return result.value;
-  throw new Error(
-    `${what} does not match its schema, or cannot be sent: ${describeProblems(result.problems)}`,
-  );
-}
+  async handle(raw: EndpointRequest): Promise<EndpointResponse> {
+    const response = await this.#respond(raw);
+    const { errorBody } = this.#parts;
+    const { status, headers, body } = response;
+    if (status < 400 || errorBody === undefined || wantsEnvelope(raw.headers)) return response;
+    const error = { status, ...(body as ErrorEnvelope).error } as ApiErrorResponse;
+    return { status, headers: { vary: 'accept', ...headers }, body: errorBody(error) };
+  }
 
-const failure = (status: number, error: ErrorEnvelope['error']): EndpointResponse => ({
-  status,
-  body: { error },
-});
+  async #respond(raw: EndpointRequest): Promise<EndpointResponse> {
+    const { method, auth, operation } = this.#binding;
+    const { api, users, transfers } = this.#parts;
+    let request = requestOf(method, raw);
+    refuseForgery(api, operation, request, users);
+    if (operation.rawBody)
+      request = { ...request, rawBody: await must(transfers, 'transfers').rawBody(raw) };
+    const user = auth === 'none' ? undefined : await must(users, 'users').identify(request);
+    if (user === undefined && auth === 'required') return challengeOf(api, must(users, 'users'));
+    const valid = await this.#read(raw, request);
+    if (valid.problems !== undefined) {
+      const message = `Invalid input: ${describeProblems(valid.problems)}`;
+      const status = operation.invalidStatus ?? api.invalidStatus ?? 400;
+      return failure(status, { code: 'invalid_argument', message, fields: valid.problems });
+    }
+    const admitted = { ...valid, raw, user };
+    return this.#parts.middleware?.length ? this.#wrapped(admitted) : this.#execute(admitted, undefined);
+  }
+
+  async #wrapped(admitted: Admitted): Promise<EndpointResponse> {
+    const { middleware = [] } = this.#parts;
+    const { name, operation } = this.#binding;
+    const response = new ResponseBuilder([], admitted.request);
+    const own = { response, input: admitted.input, operation: { ...operation, name } };
+    const enter = async (index: number, added: object): Promise<EndpointResponse> => {
+      const wrap = middleware[index];
+      if (wrap === undefined) return this.#execute(admitted, added);
+      let outcome: EndpointResponse | undefined;
+      let isEntered = false;
+      const next = async (more?: object): Promise<EndpointResponse> => {
+        if (isEntered) throw new TypeError('Middleware must call next() only once.');
+        isEntered = true;
+        outcome = await enter(index + 1, { ...added, ...more });
+        return outcome;
+      };
+      const returned = await wrap(this.#contextOf(admitted, added, own), next);
+      if (outcome !== undefined && returned === outcome) return outcome;
+      throw new TypeError('Middleware must return what next() returns, or throw.');
+    };
+    const outcome = await enter(0, {}).catch((error: unknown) => declaredFailure(this.#binding, error));
+    return { ...outcome, headers: mergeHeaders(response.headers, outcome.headers) };
+  }
+
+  async #execute(admitted: Admitted, added: object | undefined): Promise<EndpointResponse> {
+    const { name, operation } = this.#binding;
+    let response: ResponseBuilder | undefined;
+    const run = (own?: object): Promise<EndpointResponse> => {
+      // A transaction that runs again starts from an empty response.
+      response = new ResponseBuilder(this.#statuses, admitted.request);
+      return this.#run(admitted, this.#contextOf(admitted, added, { ...own, response }), response);
+    };
+    const failed = async (error: unknown): Promise<EndpointResponse> => {
+      return { ...(await declaredFailure(this.#binding, error)), headers: response?.headers };
+    };
+    if (operation.idempotencyKey === undefined) return run().catch(failed);
+    const { store, notifier } = this.#parts;
+    const { input, sent, user, request } = admitted;
+    const held = notifier.held();
+    const work = (own: object) => run({ ...own, notifications: held.notifications });
+    const keyed = { operation: name, user: user && String(user.id), input: sent };
+    const keys = must(store, 'a store of idempotency keys');
+    return (
+      operation.idempotencyKey === 'header'
+        ? keys.byHeader({ ...keyed, key: request.headers['idempotency-key'] }, work, failed)
+        : keys.byInput({ ...keyed, key: operation.idempotencyKey(input as never) }, work, failed)
+    ).finally(held.release);
+  }
+
+  async #run(admitted: Admitted, context: object, response: ResponseBuilder): Promise<EndpointResponse> {
+    const { name, operation } = this.#binding;
+    const { output, responseHeaders } = operation;
+    const invoke = (own?: object) =>
+      this.#handler(admitted.input, own ? Object.assign(context, own, this.#parts.clients) : context);
+    const { value, content, headers } = hasOwnBody(operation)
+      ? await must(this.#parts.transfers, 'transfers').run(this.#binding, admitted.raw, invoke)
+      : { value: await invoke(), content: undefined, headers: undefined };
+    const body = output && (await checked(output, value, `The output of ${name}`));
+    if (responseHeaders) await checked(responseHeaders, response.given ?? {}, `The headers of ${name}`);
+    const status = output && body === undefined ? 204 : (response.chosenStatus ?? this.#statuses[0]);
+    const all = headers ? mergeHeaders(headers, response.headers) : response.headers;
+    return { status: status as number, body, headers: all, content };
+  }
+
+  #contextOf(
+    admitted: { user: unknown; request: OperationRequest },
+    added: object | undefined,
+    own: object,
+  ) {
+    const { context, scope, clients } = this.#parts;
+    const { user, request } = admitted;
+    // The prototype supplies `database`, which throws a clear error if the service has none.
+    return Object.assign(
+      Object.create(context),
+      scope,
+      { user, request, fail: this.#fail },
+      added,
+      own,
+      clients,
+    );
+  }
+
+  readonly #fail = (reason: string, data: unknown, message?: string): ApiError =>
+    new ApiError(reason, data, message, meaningOf(this.#binding.operation, reason).code);
+}

@@ -1,13 +1,7 @@
-import {
-  describeProblems,
-  differenceOf,
-  type FieldProblem,
-  toJson,
-  validateJson,
-} from '../../foundation/schema/index.ts';
+import { describeProblems, type FieldProblem, type Schema, toJson } from '../../foundation/schema/index.ts';
 import { type Binding, reservedPaths } from './contract.ts';
 import { InvalidInput } from './errors.ts';
-import { exactParameter, textOf, type UrlReader, urlReader } from './url.ts';
+import { exactParameter, textOf } from './url.ts';
 
 interface Encoded {
   /** The path with its query. */
@@ -17,6 +11,14 @@ interface Encoded {
 
 type Fields = Readonly<Record<string, unknown>>;
 
+/** How a client judges values. That of a browser is smaller, and errs on the safe side. */
+export interface Judge {
+  /** Whether `json` may stand for an input that JSON cannot represent in full. */
+  acceptsLossy?(schema: Schema, input: unknown, json: unknown): Promise<boolean>;
+  /** Returns a test of whether the service reads the `texts` of a URL as the `fields` that they stand for. */
+  urlCheck(schema: Schema, isPartial: boolean): (fields: Fields, texts: Query) => boolean;
+}
+
 /**
  * Returns a function that writes the input of an operation as a request. It rejects with `InvalidInput` if
  * the handler would get another value.
@@ -24,39 +26,31 @@ type Fields = Readonly<Record<string, unknown>>;
 export function requestWriter(
   binding: Binding,
   bindings: readonly Binding[],
+  judge: Judge,
 ): (input: unknown) => Encoded | Promise<Encoded> {
   const { path, params, hasBody, operation } = binding;
   const schema = operation.input;
   if (schema === undefined) return () => ({ path });
   const rivals = bindings.filter((other) => other !== binding && other.method === binding.method);
-  let read: UrlReader | undefined;
+  let isClear: ReturnType<Judge['urlCheck']> | undefined;
   const toUrl = (json: unknown): Encoded => {
-    read ??= urlReader(binding);
+    isClear ??= judge.urlCheck(schema, hasBody);
     const pick = (isWanted: (name: string) => boolean): Fields =>
       Object.fromEntries(Object.entries(json ?? {}).filter(([name]) => isWanted(name)));
     const rest = pick((name) => !params.includes(name));
     const inUrl = pick((name) => !hasBody || params.includes(name));
     const texts = Object.fromEntries(params.map((name) => [name, textOf(inUrl[name] ?? '')]));
     const query: Query = hasBody ? {} : queryOf(rest);
-    if (
-      exactParameter in query ||
-      read({ ...query, ...texts }).some((each) => differenceOf(inUrl, each, false))
-    ) {
+    if (exactParameter in query || !isClear(inUrl, { ...query, ...texts })) {
       query[exactParameter] = JSON.stringify(inUrl);
     }
     return { path: fill(binding, texts, rivals) + searchOf(query), json: hasBody ? rest : undefined };
   };
   const write = hasBody && params.length === 0 ? (json: unknown) => ({ path, json }) : toUrl;
-  return (input) => {
+  return async (input) => {
     const { json, problems } = toJson(input, true);
-    if (problems.length === 0) return write(json);
-    // The schema may not read the fields in question.
-    return Promise.all([validateJson(schema, input), validateJson(schema, json)]).then(([meant, read]) => {
-      if (meant.problems || read.problems || differenceOf(meant.value, read.value, false)) {
-        throw invalid(problems);
-      }
-      return write(json);
-    });
+    if (problems.length > 0 && !(await judge.acceptsLossy?.(schema, input, json))) throw invalid(problems);
+    return write(json);
   };
 }
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { createFetchClient } from './browser/index.ts';
 import { createClient, defineApi, InvalidInput, implement, openApi, withDates } from './index.ts';
 import { startServices, type TestServices } from './testing/index.ts';
 
@@ -122,11 +123,13 @@ afterAll(() => app.stop());
 describe.each([
   ['HTTP', { timeoutMs: 20_000, headers: {} }],
   ['a link', { timeoutMs: 20_000 }],
-])('a value sent over %s', (_, options) => {
+  ['fetch', {}],
+])('a value sent over %s', (transport, options) => {
   it(`arrives and returns as it was, or is refused by field (SEED=${seed})`, {
     timeout: 120_000,
   }, async () => {
-    const client = app.client(Echo);
+    const client =
+      transport === 'fetch' ? createFetchClient(Echo, { baseUrl: app.address('echo') }) : app.client(Echo);
     const arrived = { body: 0, query: 0, path: 0 };
     for (const { name, place, values } of cases) {
       for (const value of fc.sample(values, { seed, numRuns: 8 })) {

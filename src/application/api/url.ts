@@ -1,4 +1,4 @@
-import type { Binding } from './contract.ts';
+import type { Schema } from '../../foundation/schema/index.ts';
 import { choicesOf, type JsonSchema, jsonSchemaOf, listOf, typesOf } from './json-schema.ts';
 
 /**
@@ -14,8 +14,9 @@ export const textOf = (value: unknown): string =>
 /** Reads the fields of a URL as the types that the schema names: once for each branch of a union. */
 export type UrlReader = (texts: Readonly<Record<string, Text>>) => Record<string, unknown>[];
 
-export function urlReader({ hasBody, operation }: Binding): UrlReader {
-  const root = (operation.input && jsonSchemaOf(operation.input, 'input')) ?? {};
+/** `isPartial`: the other fields are in the body. */
+export function urlReader(schema: Schema, isPartial: boolean): UrlReader {
+  const root = jsonSchemaOf(schema, 'input') ?? {};
   const branches = choicesOf(root, root).map(({ properties = {}, required = [], additionalProperties }) => {
     const converters = new Map(
       Object.entries(properties).map(([name, each]) => [name, converter(each, root)]),
@@ -25,7 +26,7 @@ export function urlReader({ hasBody, operation }: Binding): UrlReader {
       root,
     );
     // An empty list has no parameters.
-    const lists = hasBody ? [] : required.filter((name) => listOf(properties[name] ?? {}, root));
+    const lists = isPartial ? [] : required.filter((name) => listOf(properties[name] ?? {}, root));
     return (texts: Parameters<UrlReader>[0]) => [
       ...lists.map((name) => [name, []]),
       ...Object.entries(texts).map(([name, text]) => [name, (converters.get(name) ?? other)(text)]),

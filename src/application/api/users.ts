@@ -1,42 +1,119 @@
-import type { IncomingHttpHeaders } from 'node:http';
-import { HoldfastError } from '../../foundation/std/index.ts';
-import { keyCheck, type ServiceContext } from '../service/index.ts';
-import { type User, userHeader } from './wire.ts';
+import { cookiesAllowedHeader, HoldfastError } from '../../foundation/std/index.ts';
+import {
+  type EndpointResponse,
+  isCrossSiteWrite,
+  keyCheck,
+  type ServiceContext,
+} from '../service/index.ts';
+import type { Api, Operation } from './contract.ts';
+import type { OperationRequest } from './exchange.ts';
+import { failure } from './failures.ts';
+import { type AnyUser, type User, userHeader } from './wire.ts';
 
 export interface Users {
+  /** Whether the service has its own `authenticate`. */
+  readonly isOwn: boolean;
   /** Returns undefined for an anonymous request, and rejects with `unauthenticated` for a forged one. */
-  identify(headers: IncomingHttpHeaders): Promise<User | undefined>;
+  identify(request: OperationRequest): Promise<AnyUser | undefined>;
   close(): void;
 }
 
-/** Identifies callers by a gateway's signature, or by the word of a service that has the cluster key. */
-export async function openUsers(service: string, context: ServiceContext): Promise<Users> {
-  const { Credentials, Gateways } = await import('../../network/identity/index.ts');
+export type Authenticate = (request: OperationRequest) => unknown;
+
+/**
+ * Identifies callers by the word of a service that has the cluster key; otherwise by `authenticate`, or
+ * without that by a gateway's signature.
+ */
+export async function openUsers(
+  service: string,
+  context: ServiceContext,
+  authenticate: Authenticate | undefined,
+): Promise<Users> {
   const { clusterKey } = context.env;
-  const gateways = new Gateways(context);
-  const credentials = new Credentials({ service, gateways, clock: context.host.clock });
   const hasKey = keyCheck(clusterKey);
+  const users = authenticate ? ownUsers(authenticate) : await gatewayUsers(service, context);
   return {
-    async identify(headers) {
-      const named = headers[userHeader];
-      if (named === undefined) {
-        const identity = await credentials.identify(headers);
-        return identity && { id: identity.user, claims: identity.claims };
-      }
-      if (clusterKey !== undefined && hasKey(headers)) return decodeUser(String(named));
+    ...users,
+    async identify(request) {
+      const named = request.headers[userHeader];
+      if (named === undefined) return users.identify(request);
+      if (clusterKey !== undefined && hasKey(request.headers))
+        return decodeUser(String(named), users.isOwn);
       const text = 'A call on behalf of a user needs the cluster key: set CLUSTER_KEY for both services.';
       throw new HoldfastError('unauthenticated', text);
+    },
+  };
+}
+
+const isUser = (value: unknown): value is AnyUser => {
+  const { id } = Object(value) as Partial<AnyUser>;
+  return typeof id === 'string' || Number.isFinite(id);
+};
+
+function ownUsers(authenticate: Authenticate): Users {
+  return {
+    isOwn: true,
+    async identify(request) {
+      const user = (await authenticate(request)) ?? undefined;
+      if (user === undefined || isUser(user)) return user;
+      throw new TypeError('authenticate must return an object with an id, or undefined.');
+    },
+    close() {},
+  };
+}
+
+async function gatewayUsers(service: string, context: ServiceContext): Promise<Users> {
+  const { Credentials, Gateways } = await import('../../network/identity/index.ts');
+  const gateways = new Gateways(context);
+  const credentials = new Credentials({ service, gateways, clock: context.host.clock });
+  return {
+    isOwn: false,
+    async identify({ headers }) {
+      const identity = await credentials.identify(headers);
+      return identity && { id: identity.user, claims: identity.claims };
     },
     close: gateways.close,
   };
 }
 
-function decodeUser(text: string): User {
+function decodeUser(text: string, isOwn: boolean): AnyUser | User {
   try {
-    const { id, claims = {} } = JSON.parse(Buffer.from(text, 'base64url').toString()) as Partial<User>;
-    if (typeof id === 'string') return { id, claims };
+    const user: unknown = JSON.parse(Buffer.from(text, 'base64url').toString());
+    if (isUser(user)) return isOwn ? user : { id: String(user.id), claims: (user as User).claims ?? {} };
   } catch {
     // Reported below.
   }
   throw new HoldfastError('invalid_argument', `${userHeader} must be {"id":"..."} in base64url.`);
+}
+
+/** The response to an anonymous request for an operation that needs a user. */
+export function challengeOf({ credentials = [] }: Api, { isOwn }: Users): EndpointResponse {
+  const message = isOwn
+    ? 'The credentials are missing or not valid: sign in.'
+    : 'Sign in, and send the token through the gateway.';
+  const schemes = [credentials].flat().flatMap((each) => ('scheme' in each && each.scheme) || []);
+  const headers = schemes.length === 0 ? undefined : { 'www-authenticate': schemes.join(', ') };
+  return { ...failure(401, { code: 'unauthenticated', message }), headers };
+}
+
+/**
+ * Throws `permission_denied` if a page of another origin makes a browser change state, where cookies count.
+ * With a session cookie in the contract that includes requests without it, which could sign the user in.
+ */
+export function refuseForgery(
+  { credentials }: Api,
+  operation: Operation,
+  { method, headers }: OperationRequest,
+  users: Users | undefined,
+): void {
+  if (headers.origin === undefined && headers['sec-fetch-site'] === undefined) return;
+  const hasSession = [credentials ?? []].flat().some((each) => 'cookie' in each);
+  // Where the contract names only headers as credentials, a cookie is no proof of anything.
+  const mayRead = hasSession || operation.cookies !== undefined || (users?.isOwn && !credentials);
+  const usesCookie = headers.cookie !== undefined && mayRead;
+  if (!(hasSession || usesCookie)) return;
+  if (!isCrossSiteWrite({ method, headers }, usesCookie ? cookiesAllowedHeader : undefined)) return;
+  const text =
+    "Requests from a page of another origin are refused: list it in the route's cors, with credentials.";
+  throw new HoldfastError('permission_denied', text);
 }

@@ -1,4 +1,5 @@
 import type { FieldProblem } from '../../foundation/schema/index.ts';
+import type { ErrorResponse } from '../service/index.ts';
 
 /** The body of every error response. */
 export interface ErrorEnvelope {
@@ -11,6 +12,14 @@ export interface ErrorEnvelope {
     readonly reason?: string | undefined;
     readonly data?: unknown;
   };
+}
+
+/** What `errorBody` formats: any error of the service, with the details of invalid input or a failure. */
+export type ApiErrorResponse = ErrorResponse & Pick<ErrorEnvelope['error'], 'fields' | 'reason' | 'data'>;
+
+/** What every user has, including one that `authenticate` returns. */
+export interface AnyUser {
+  readonly id: string | number;
 }
 
 /** A verified caller. */

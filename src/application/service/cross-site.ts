@@ -19,11 +19,15 @@ export const refuseCrossSite: onRequestHookHandler = ({ raw }, _reply, done) => 
   done(new HoldfastError('permission_denied', text));
 };
 
-function isCrossSiteWrite({ method, headers }: IncomingMessage): boolean {
+/** @internal `grant` is the header in which the gateway names an origin that is allowed. */
+export function isCrossSiteWrite(
+  { method, headers }: Pick<IncomingMessage, 'method' | 'headers'>,
+  grant = allowedOriginHeader,
+): boolean {
   if (method === 'GET' || method === 'HEAD' || method === 'OPTIONS') return false;
   const { origin, 'sec-fetch-site': site } = headers;
   // A page cannot forge this header: a custom header needs a preflight, which only an allowed origin passes.
-  if (origin !== undefined && headers[allowedOriginHeader] === origin) return false;
+  if (origin !== undefined && headers[grant] === origin) return false;
   if (site !== undefined) return site !== 'same-origin' && site !== 'none';
   // Browsers send Sec-Fetch-Site only to HTTPS and loopback addresses.
   if (origin === undefined) return false;

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import type { FastifyInstance, onRequestHookHandler } from 'fastify';
+import { Readable } from 'node:stream';
+import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify';
 
 /** @internal */
 export interface EndpointRequest {
@@ -7,13 +8,28 @@ export interface EndpointRequest {
   readonly query: Readonly<Record<string, string | readonly string[]>>;
   readonly headers: IncomingHttpHeaders;
   readonly body: unknown;
+  readonly socket?: { readonly remoteAddress?: string | undefined } | undefined;
+  /** Set for an endpoint with `needsHttp`. */
+  readonly http?: {
+    /** The body as it was sent, and the service's limit for it, which is not enforced here. */
+    readonly body: AsyncIterable<Uint8Array>;
+    readonly bodyBytesMax: number;
+    /** Calls back when the response has ended or the client has left. */
+    onClose(listener: () => void): void;
+  };
 }
+
+/** @internal Names are in lower case. */
+export type EndpointHeaders = Readonly<Record<string, string | readonly string[]>>;
 
 /** @internal */
 export interface EndpointResponse {
   readonly status: number;
   /** Sent as JSON, unless it is undefined. */
   readonly body?: unknown;
+  readonly headers?: EndpointHeaders | undefined;
+  /** Sent with backpressure in place of `body`, by an endpoint with `needsHttp`. */
+  readonly content?: AsyncIterable<Uint8Array | string> | undefined;
 }
 
 /** @internal A JSON route that does not depend on the HTTP server, so that a simulation can serve it too. */
@@ -23,6 +39,10 @@ export interface Endpoint {
   readonly path: string;
   /** Whether it requires the cluster key. */
   readonly isInternal: boolean;
+  /** Whether it uses `http` of the request or `content` of the response, which a link cannot carry. */
+  readonly needsHttp?: boolean;
+  /** Whether the body is left unread, instead of being parsed as JSON. */
+  readonly readsBody?: boolean;
   /** May reject with a HoldfastError, like any route. */
   handle(request: EndpointRequest): Promise<EndpointResponse>;
 }
@@ -33,18 +53,44 @@ export function addEndpoints(
   endpoints: readonly Endpoint[],
   { requireKey }: { readonly requireKey: onRequestHookHandler },
 ): void {
-  for (const { method, path, isInternal, handle } of endpoints) {
-    app.route({
+  for (const { method, path, isInternal, needsHttp, readsBody, handle } of endpoints) {
+    const route = {
       method,
       url: path,
       onRequest: isInternal ? [requireKey] : [],
-      async handler(request, reply) {
-        const { status, body } = await handle(request as EndpointRequest);
+      async handler(request: FastifyRequest, reply: FastifyReply) {
+        const given = needsHttp ? withHttp(request, reply) : (request as EndpointRequest);
+        const { status, headers, body, content } = await handle(given);
         reply.code(status);
+        for (const [name, value] of Object.entries(headers ?? {})) reply.header(name, value);
+        if (content !== undefined) return Readable.from(content, { objectMode: false });
         if (body === undefined) return '';
         reply.type('application/json; charset=utf-8');
         return JSON.stringify(body);
       },
+    };
+    if (!readsBody) {
+      app.route(route);
+      continue;
+    }
+    app.register(async (scope) => {
+      scope.removeAllContentTypeParsers();
+      scope.addContentTypeParser('*', (_request, _payload, done) => done(null));
+      scope.route(route);
     });
   }
+}
+
+function withHttp(request: FastifyRequest, { raw: response }: FastifyReply): EndpointRequest {
+  const { params, query, headers, body, socket } = request as EndpointRequest;
+  const onClose = (listener: () => void): void => {
+    if (response.closed) listener();
+    else response.once('close', listener);
+  };
+  // What the handler has not read is discarded, so that the connection can carry another request.
+  onClose(() => request.raw.resume());
+  // Destroying the request would keep the client from reading an error response.
+  const chunks = { [Symbol.asyncIterator]: () => request.raw.iterator({ destroyOnReturn: false }) };
+  const http = { body: chunks, bodyBytesMax: request.routeOptions.bodyLimit, onClose };
+  return { params, query, headers, body, socket, http };
 }

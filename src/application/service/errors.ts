@@ -1,4 +1,5 @@
-import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
+import type { IncomingHttpHeaders } from 'node:http';
+import { type ErrorCode, envelopeType, HoldfastError } from '../../foundation/std/index.ts';
 
 /** An error as the caller sees it. */
 export interface ErrorResponse {
@@ -16,6 +17,10 @@ export interface ErrorResponse {
 export type ErrorBody = (error: ErrorResponse) => unknown;
 
 export const defaultErrorBody: ErrorBody = ({ code, message }) => ({ error: { code, message } });
+
+/** @internal Whether a request comes from a typed client, which reads only the default format. */
+export const wantsEnvelope = ({ accept }: IncomingHttpHeaders): boolean =>
+  accept?.includes(envelopeType) === true;
 
 /** The statuses HTTP has and the sixteen codes have not. */
 const codesByStatus: Readonly<Record<number, ErrorCode>> = {

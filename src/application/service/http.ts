@@ -11,7 +11,14 @@ import { noteHandler } from './abandoned.ts';
 import { AllowedMethods } from './allow.ts';
 import { readBodiesAsJson } from './body.ts';
 import type { ClientErrors } from './client-errors.ts';
-import { type ErrorResponse, errorHeaders, refusal, toErrorResponse } from './errors.ts';
+import {
+  defaultErrorBody,
+  type ErrorResponse,
+  errorHeaders,
+  refusal,
+  toErrorResponse,
+  wantsEnvelope,
+} from './errors.ts';
 import type { PortListener } from './listener.ts';
 import { lazyCompilers, markCompilersAsDefault } from './schema-compilers.ts';
 import type { Serving } from './serving.ts';
@@ -97,7 +104,8 @@ class ErrorResponder {
   }
 
   send(reply: FastifyReply, answer: ErrorResponse): void {
-    const body = JSON.stringify(this.#options.errorBody(answer));
+    const errorBody = wantsEnvelope(reply.request.headers) ? defaultErrorBody : this.#options.errorBody;
+    const body = JSON.stringify(errorBody(answer));
     reply.code(answer.status).headers(errorHeaders(answer));
     reply.type('application/json; charset=utf-8').send(body);
   }

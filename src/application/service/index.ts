@@ -2,10 +2,16 @@ export { currentTraceparent } from '../../network/calls/serving/index.ts';
 export { writeBatched } from './batching.ts';
 export { acceptBodies } from './body.ts';
 export { compressResponses, decompressBody } from './compression.ts';
-export { refuseCrossSite } from './cross-site.ts';
+export { isCrossSiteWrite, refuseCrossSite } from './cross-site.ts';
 export type { DatabaseReport } from './database-command.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';
-export { addEndpoints, type Endpoint, type EndpointRequest, type EndpointResponse } from './endpoints.ts';
+export {
+  addEndpoints,
+  type Endpoint,
+  type EndpointHeaders,
+  type EndpointRequest,
+  type EndpointResponse,
+} from './endpoints.ts';
 export { isLoopback, parseEnvironment, type ServiceEnvironment, type Variables } from './environment.ts';
 export type {
   /** @deprecated Use `ErrorResponse`. */
@@ -19,6 +25,7 @@ export {
   toErrorResponse,
   /** @deprecated Use `toErrorResponse`. */
   toErrorResponse as answerTo,
+  wantsEnvelope,
 } from './errors.ts';
 export { EventStreams, formatEvent, startEventStream } from './event-stream.ts';
 export type {

@@ -3,6 +3,7 @@ import type { Address, Connection, ConnectionHandlers } from '../../foundation/h
 import {
   AssertionFailure,
   authorityOf,
+  envelopeType,
   ignore,
   keyHeader,
   must,
@@ -23,7 +24,7 @@ import {
   tooLargeStatus,
 } from '../../network/calls/serving/index.ts';
 import { Links, linkMagic, type Reply } from '../../network/link/index.ts';
-import type { Endpoint, EndpointRequest } from './endpoints.ts';
+import type { Endpoint, EndpointHeaders, EndpointRequest } from './endpoints.ts';
 import { defaultErrorBody, toErrorResponse } from './errors.ts';
 import type { Serving } from './serving.ts';
 
@@ -34,6 +35,7 @@ export interface LinkEndpointsOptions extends Serving {
 /** The HTTP parser rejects keys that could reach a prototype. A body that may have one is left to it. */
 const suspiciousBody = /__proto__|constructor|\\u00[4-7]/;
 const empty = {};
+const typedHeaders = { accept: envelopeType };
 
 /**
  * Serves endpoints over links, with the admission, deadlines, traces and metrics of HTTP. The handshake has
@@ -51,7 +53,8 @@ export class LinkEndpoints {
 
   constructor(endpoints: readonly Endpoint[], options: LinkEndpointsOptions) {
     this.#options = options;
-    this.#routes = new Map(endpoints.map((endpoint) => [`${endpoint.method} ${endpoint.path}`, endpoint]));
+    const served = endpoints.filter(({ needsHttp }) => !needsHttp);
+    this.#routes = new Map(served.map((endpoint) => [`${endpoint.method} ${endpoint.path}`, endpoint]));
   }
 
   /** `registered` is the address that callers dial. */
@@ -88,7 +91,8 @@ export class LinkEndpoints {
     const lines = Buffer.from(buffer, byteOffset, byteLength).toString().split('\n') as LinkRequestLines;
     const [route, target, timeoutMs, attempt, traceparent, tracestate] = lines;
     const endpoint = this.#routes.get(route);
-    const request = endpoint && lines.length === 8 ? this.#parse(endpoint, lines) : undefined;
+    const request =
+      endpoint && (lines.length === 8 || lines.length === 9) ? this.#parse(endpoint, lines) : undefined;
     if (endpoint === undefined || request === undefined || !intake.tryEnter()) return false;
     const startedAtMs = host.clock.nowMs();
     const leftMs = Math.min(Number(timeoutMs) || 0, callLimits.callTimeoutMsMax);
@@ -103,11 +107,11 @@ export class LinkEndpoints {
     const state = { headersSent: false };
     context.endsWith(state);
     requests?.begins(context);
-    const respond = (status: number, body: string, retryAfterS?: number): void => {
+    const respond = (status: number, body: string, head?: number | EndpointHeaders): void => {
       if (state.headersSent) return;
       state.headersSent = true;
       abandon.cancel();
-      const response = encodeResponse(status, body, retryAfterS);
+      const response = encodeResponse(status, body, head);
       const fits = response.length <= callLinkLimits.payloadBytesMax;
       reply.answer(fits ? response : encodeResponse(tooLargeStatus, ''));
       requests?.ended({
@@ -129,11 +133,11 @@ export class LinkEndpoints {
   readonly #handle = async (
     endpoint: Endpoint,
     request: EndpointRequest,
-    respond: (status: number, body: string, retryAfterS?: number) => void,
+    respond: (status: number, body: string, head?: number | EndpointHeaders) => void,
   ): Promise<void> => {
     try {
-      const { status, body } = await endpoint.handle(request);
-      respond(status, JSON.stringify(body) ?? '');
+      const { status, headers, body } = await endpoint.handle(request);
+      respond(status, JSON.stringify(body) ?? '', headers);
     } catch (error) {
       const { log, onBug } = this.#options;
       const failure = toErrorResponse(error);
@@ -145,9 +149,13 @@ export class LinkEndpoints {
   };
 
   #parse({ path: template }: Endpoint, lines: LinkRequestLines): EndpointRequest | undefined {
-    const [, target, , , , , user, json] = lines;
+    const [, target, , , , , user, json, key] = lines;
     if (suspiciousBody.test(json)) return undefined;
-    const headers = user === '' ? empty : { [userHeader]: user, [keyHeader]: this.#options.clusterKey };
+    const headers = {
+      ...typedHeaders,
+      ...(user !== '' && { [userHeader]: user, [keyHeader]: this.#options.clusterKey }),
+      ...(key !== undefined && { 'idempotency-key': key }),
+    };
     try {
       const body: unknown = json === '' ? undefined : JSON.parse(json);
       if (target === template && !template.includes(':'))

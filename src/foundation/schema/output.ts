@@ -3,14 +3,20 @@ import { differenceOf } from './difference.ts';
 import { type Json, toJson } from './json.ts';
 import { type OutputOf, problemAt, type Schema, type Validated } from './schema.ts';
 
-export type WithDates<S extends Schema> = Pick<S, '~standard'> & { readonly keepsDates: true };
+export type WithDates<S extends Schema> = Pick<S, '~standard'> & {
+  readonly keepsDates: true;
+  /** @internal */
+  restore(json: unknown): Promise<unknown>;
+};
 
 /**
  * Makes the dates in a schema arrive as `Date` objects where they would arrive as strings. Wrap the whole
  * schema. What is sent and stored stays the same, so senders and receivers can adopt it independently.
  */
 export function withDates<S extends Schema>(schema: S): WithDates<S> {
-  return { '~standard': schema['~standard'], keepsDates: true };
+  // The schema carries the function, so that a page without such a schema does not load it.
+  const restore = (json: unknown): Promise<unknown> => restoreDates(schema, json);
+  return { '~standard': schema['~standard'], keepsDates: true, restore };
 }
 
 /** The type that `decodeOutput` returns for a schema; `void` if there is no schema. */
@@ -43,5 +49,5 @@ export async function encodeOutput(
 
 /** Reads what `encodeOutput` has returned. It changes nothing unless the schema is `withDates`. */
 export async function decodeOutput(schema: Schema | undefined, json: unknown): Promise<unknown> {
-  return keepsDates(schema) ? restoreDates(schema, json) : json;
+  return keepsDates(schema) ? schema.restore(json) : json;
 }

@@ -6,7 +6,9 @@ export class MalformedBytes extends Error {
 /** A writer's results are allocated in slabs of this size, unless they would fill a large part of one. */
 const slabBytes = 64 * 1024;
 const ownSlabBytesMin = slabBytes / 8;
-const emptyBuffer = Buffer.alloc(0);
+/** A browser loads this folder too, and has no Buffer. */
+const emptyBuffer = /* @__PURE__ */ (() =>
+  typeof Buffer === 'undefined' ? undefined : Buffer.alloc(0))() as Buffer;
 
 /**
  * Appends numbers and texts to a buffer that grows. Numbers are variable-length (LEB128) up to 2^53 - 1;
@@ -236,5 +238,5 @@ function isAt(id: Uint8Array, bytes: Buffer, start: number): boolean {
   return true;
 }
 
-const idsWritten = new KnownIds();
-const idsRead = new KnownIds();
+const idsWritten = /* @__PURE__ */ new KnownIds();
+const idsRead = /* @__PURE__ */ new KnownIds();

@@ -62,13 +62,11 @@ export const errorCodes: Readonly<Record<ErrorCode, CodeMeaning>> = {
   unauthenticated: meaning(16, 401, false, false),
 };
 
-const byNumber = new Map<number, ErrorCode>(
-  (Object.keys(errorCodes) as ErrorCode[]).map((code) => [errorCodes[code].grpc, code]),
-);
-
 /** @internal The code a `grpc-status` number stands for; a number outside the sixteen is `unknown`. */
 export function codeOfGrpcStatus(status: number): ErrorCode {
-  return byNumber.get(status) ?? 'unknown';
+  return (
+    (Object.keys(errorCodes) as ErrorCode[]).find((code) => errorCodes[code].grpc === status) ?? 'unknown'
+  );
 }
 
 export interface ErrorOptions {

@@ -12,3 +12,9 @@ export const allowedOriginHeader = 'x-holdfast-allowed-origin';
  * @internal
  */
 export const userHeader = 'x-holdfast-user';
+
+/** @internal Like `allowedOriginHeader`, if the route's `cors` also allows cookies. */
+export const cookiesAllowedHeader = 'x-holdfast-allowed-cookies';
+
+/** @internal A typed client accepts this type, and gets errors in the default format. */
+export const envelopeType = 'application/vnd.holdfast+json';

@@ -16,7 +16,13 @@ export {
 } from './errors.ts';
 export { hash32 } from './hash.ts';
 export { HashRing } from './hash-ring.ts';
-export { allowedOriginHeader, keyHeader, userHeader } from './headers.ts';
+export {
+  allowedOriginHeader,
+  cookiesAllowedHeader,
+  envelopeType,
+  keyHeader,
+  userHeader,
+} from './headers.ts';
 export { Heap } from './heap.ts';
 export { didYouMean, nearest } from './nearest.ts';
 export { ignore, type Observe, toAll } from './observe.ts';

@@ -16,7 +16,12 @@ import type { UpstreamPolicy } from './policy.ts';
 
 /** The options of `fetch`, plus those of a call. */
 export interface FetchInit extends RequestInit {
-  readonly holdfast?: ResponsePreferences | undefined;
+  readonly holdfast?: (ResponsePreferences & LastingResponse) | undefined;
+}
+
+interface LastingResponse {
+  /** Whether `timeoutMs` ends when a streamed body begins, instead of covering it. */
+  readonly mayLast?: boolean | undefined;
 }
 
 /** Per-call options. */

@@ -47,7 +47,7 @@ export async function fetchShaped(
     const totalMs = caller.timeoutMs(holdfast.timeoutMs, currentContext());
     const deadlineMs = caller.clock.nowMs() + totalMs;
     const streaming = {
-      mayLast: holdfast.timeoutMs === undefined,
+      mayLast: holdfast.mayLast === true || holdfast.timeoutMs === undefined,
       silenceMs: Math.max(totalMs, limits.callTimeoutMs),
     };
     for (let redirects = 0; ; redirects++) {

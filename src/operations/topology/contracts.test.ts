@@ -33,3 +33,14 @@ it('reports a mistake at the contract', () => {
   const wrong = { orders: { module: './orders.ts', api: {} as never } };
   expect(() => resolveTopology({ services: wrong })).toThrow('defineApi');
 });
+
+it('takes the terms of routes from a contract with its own credentials', () => {
+  const place = { http: 'POST /a', auth: 'required', idempotencyKey: 'header', timeoutMs: 9_000 } as const;
+  const put = { http: 'PUT /b', upload: { bytesMax: 5 } } as const;
+  const api = defineApi('orders', { place, put }, { credentials: { cookie: 'session' } });
+  const { routes } = resolveTopology({ services: { orders: { module: './orders.ts', api } } }).gateway;
+  expect(routes.slice(1)).toMatchObject([
+    { auth: 'none', idempotent: 'with-key', timeoutMs: 9_000 },
+    { bodyBytesMax: 5 },
+  ]);
+});

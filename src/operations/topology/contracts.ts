@@ -16,13 +16,16 @@ export function withContractRoutes(system: System): System {
   for (const [service, { api }] of Object.entries(system.services)) {
     for (const { method, path, isPublic, isRetryable, operation } of api?.bindings ?? []) {
       if (!isPublic) continue;
-      const { auth } = operation;
+      const { auth, idempotencyKey, idempotent, timeoutMs, upload } = operation;
       const route: Route = {
         path,
         methods: [method],
         service,
-        idempotent: isRetryable,
-        ...(auth && { auth }),
+        idempotent: idempotencyKey === 'header' ? (idempotent ?? 'with-key') : isRetryable,
+        // A service with its own credentials authenticates requests itself.
+        ...(auth && { auth: api?.credentials === undefined ? auth : 'none' }),
+        ...(timeoutMs && { timeoutMs }),
+        ...(upload && { bodyBytesMax: upload.bytesMax }),
       };
       const index = routes.findIndex(
         (each) =>

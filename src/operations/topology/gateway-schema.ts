@@ -102,6 +102,12 @@ const terms = {
   ),
 };
 
+const idempotence = leaf<boolean | 'with-key'>(
+  'true, false or "with-key"',
+  (value) => typeof value === 'boolean' || value === 'with-key',
+  { enum: [true, false, 'with-key'] },
+);
+
 export const route = object('a route { prefix, service }', {
   prefix: may('itself and all below it; taken off once before a request is passed on', prefix),
   keepPrefix: may('leaves the prefix on', yesOrNo),
@@ -117,7 +123,7 @@ export const route = object('a route { prefix, service }', {
       error: 'is empty: leave it out for all methods',
     }),
   ),
-  idempotent: may('whether its requests may be sent twice; by default as their method says', yesOrNo),
+  idempotent: may('whether its requests may be sent twice; by default as their method says', idempotence),
   hashBy: may(
     'requests with the same one go to the same instance',
     wordOr(['address', 'user'], ['param', 'header']),

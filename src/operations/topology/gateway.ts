@@ -11,8 +11,11 @@ export type Route<Name extends string = string> = RoutePlace &
      * same path.
      */
     readonly methods?: readonly string[] | undefined;
-    /** Whether its requests may be sent twice. By default so for the methods RFC 9110 9.2.2 names. */
-    readonly idempotent?: boolean | undefined;
+    /**
+     * Whether its requests may be sent twice; `with-key`: only those with an `Idempotency-Key`. By default so
+     * for the methods RFC 9110 9.2.2 names.
+     */
+    readonly idempotent?: boolean | 'with-key' | undefined;
     /** Requests with the same one go to the same instance; the service is then balanced by ring-hash. */
     readonly hashBy?: HashBy | undefined;
   };

@@ -183,3 +183,18 @@ describe('what older clients rely on', { timeout: 30_000 }, () => {
     });
   });
 });
+
+it('retries a POST of a with-key route only with a key, and passes on a grant for cookies', async () => {
+  const granted: unknown[] = [];
+  const failing: RequestListener = ({ headers }, response) => {
+    granted.push(headers['x-holdfast-allowed-cookies']);
+    response.writeHead(503).end();
+  };
+  const origin = 'https://shop.example';
+  const route = { idempotent: 'with-key', cors: { origins: [origin], credentials: true } };
+  const { service } = await serve([failing, failing], { route });
+  for (const headers of [{}, { 'idempotency-key': 'k', origin }]) {
+    await fetch(`${service.address}/authen/x`, { method: 'POST', headers });
+  }
+  expect(granted).toEqual([undefined, origin, origin]);
+});

@@ -3,6 +3,7 @@ import {
   addressKey,
   allowedOriginHeader,
   authorityOf,
+  cookiesAllowedHeader,
   type HoldfastError,
   must,
 } from '../../foundation/std/index.ts';
@@ -155,7 +156,9 @@ export class ProxiedRequest implements ForwardingObserver {
     const claimed = this.#activeConfig.options.isLab ? claimedUser(head.valueOf('x-user')) : '';
     const corsLines = this.#corsLines();
     const hasCors = corsLines.includes('access-control-allow-origin');
-    const allowed = hasCors ? `${allowedOriginHeader}: ${head.valueOf('origin')}\r\n` : '';
+    const grant = (name: string): string => `${name}: ${head.valueOf('origin')}\r\n`;
+    const withCookies = hasCors && route.cors?.credentials === true ? grant(cookiesAllowedHeader) : '';
+    const allowed = hasCors ? grant(allowedOriginHeader) + withCookies : '';
     const request = {
       method,
       path: this.#found.path,
@@ -167,7 +170,10 @@ export class ProxiedRequest implements ForwardingObserver {
       bodyLength: reader.bodyLength,
       upgrade,
       // This includes WebSocket upgrades, because nothing has begun before the response.
-      isIdempotent: route.idempotent ?? idempotentMethods.has(method),
+      isIdempotent:
+        route.idempotent === 'with-key'
+          ? head.valueOf('idempotency-key') !== undefined
+          : (route.idempotent ?? idempotentMethods.has(method)),
       trace: this.#context.trace,
       answerLines: answerLines + corsLines,
       hasCors,

@@ -4,6 +4,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Migrations } from '../../../storage/database/index.ts';
 import type { TestPlace } from '../../../storage/database/testing/index.ts';
 import { defineApi, implement } from '../index.ts';
+import { headerKeyAcceptance } from './header-keys.ts';
 import { startServices, type TestServices } from './services.ts';
 
 const Charge = z.object({ id: z.string(), cents: z.number(), fault: z.boolean().optional() });
@@ -79,6 +80,8 @@ export function idempotencyAcceptance(database: () => Promise<TestPlace>): void 
     await charge({ id: 'e', cents: 1, fault: true });
     expect([await rows('d'), await rows('e')]).toEqual([0, 1]);
   });
+
+  headerKeyAcceptance(database);
 
   it('forgets a key after the retention period', async () => {
     await using brief = await startServices([payments(20)], { database });

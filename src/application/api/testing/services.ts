@@ -93,6 +93,11 @@ export class TestServices {
       api,
       (service, request) => this.#calls.request(service, { timeoutMs: 10_000, ...request }),
       this.clusterKey,
+      (input, init) =>
+        this.#calls.fetch(input, {
+          ...init,
+          holdfast: { ...init?.holdfast, timeoutMs: init?.holdfast?.timeoutMs ?? 10_000 },
+        }),
     );
   }
 

@@ -18,6 +18,7 @@ export interface LinkTerms {
   readonly route: string;
   /** The user on whose behalf the call is made, encoded as in its header. */
   readonly user?: string | undefined;
+  readonly idempotencyKey?: string | undefined;
 }
 
 /** A typed call. Each attempt uses the instance's link if that is up, and HTTP otherwise. */
@@ -68,7 +69,12 @@ class LinkAttempt implements Sending {
     const { connections, http, terms } = exchange;
     const body = (http.request.body ?? '') as string;
     const isSmall = body.length + http.path.length + (terms.user?.length ?? 0) <= linkRequestBytesMax;
-    const connection = isSmall ? connections.acquire(target.instance) : undefined;
+    // HTTP reports a key that a header cannot hold.
+    const key = terms.idempotencyKey;
+    const connection =
+      isSmall && (key === undefined || /^[!-~]+$/.test(key))
+        ? connections.acquire(target.instance)
+        : undefined;
     if (connection === undefined) {
       this.overHttp = http.send(target);
       return;
@@ -78,7 +84,8 @@ class LinkAttempt implements Sending {
     const attempt = target.attempt + inheritedAttempt - 1;
     const text =
       `${terms.route}\n${http.path}\n${timeoutMs}\n${attempt > 1 ? attempt : ''}\n` +
-      `${formatTraceparent(trace, target.spanId)}\n${trace.state ?? ''}\n${terms.user ?? ''}\n${body}`;
+      `${formatTraceparent(trace, target.spanId)}\n${trace.state ?? ''}\n${terms.user ?? ''}\n${body}` +
+      (key === undefined ? '' : `\n${key}`);
     // The call has its own deadline. The link's slot is freed by the response, or when the link goes down.
     connection.link.request(linkKinds.call, Buffer.from(text), Number.POSITIVE_INFINITY, (outcome) => {
       connections.release(connection);

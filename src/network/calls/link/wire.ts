@@ -2,9 +2,10 @@
  * Typed calls over a link, version 1. An instance offers them with the registry metadata `link: '1'`.
  *
  * A request is lines of UTF-8: the route (`POST /orders/:id`), the path with its query, the timeout in
- * milliseconds, the attempt number, `traceparent`, `tracestate`, the user, and the JSON body. An absent value
- * is an empty line. A response is the three digits of its HTTP status, the seconds of Retry-After if any, a
- * line feed, and the JSON body. A refused request was not executed, and may be sent over HTTP instead.
+ * milliseconds, the attempt number, `traceparent`, `tracestate`, the user, the JSON body, and the idempotency
+ * key if there is one. Any other absent value is an empty line. A response is the three digits of its HTTP
+ * status; then the seconds of Retry-After, or its headers as a JSON object, or nothing; a line feed; and the
+ * JSON body. A refused request was not executed, and may be sent over HTTP instead.
  */
 export const linkMetadata = { link: '1' } as const;
 
@@ -23,6 +24,7 @@ export type LinkRequestLines = [
   tracestate: string,
   user: string,
   body: string,
+  idempotencyKey?: string,
 ];
 
 /** A larger request uses HTTP, so that it does not delay the calls behind it. */
@@ -42,12 +44,12 @@ export const callLinkLimits = {
 /** Stands for a response body that exceeds the payload limit. */
 export const tooLargeStatus = 999;
 
-export const encodeResponse = (status: number, body: string, retryAfterS?: number): Buffer =>
-  Buffer.from(`${status}${retryAfterS ?? ''}\n${body}`);
+export const encodeResponse = (status: number, body: string, head?: number | object): Buffer =>
+  Buffer.from(`${status}${JSON.stringify(head) ?? ''}\n${body}`);
 
 export interface LinkResponse {
   readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: Readonly<Record<string, string | readonly string[]>>;
   readonly body: Uint8Array;
 }
 
@@ -56,9 +58,10 @@ const noHeaders = {};
 export function decodeResponse(bytes: Uint8Array): LinkResponse {
   const digit = (index: number): number => (bytes[index] ?? 0) - 48;
   const end = bytes[3] === 10 ? 3 : bytes.indexOf(10);
+  const head = end > 3 ? JSON.parse(Buffer.from(bytes.subarray(3, end)).toString()) : noHeaders;
   return {
     status: digit(0) * 100 + digit(1) * 10 + digit(2),
-    headers: end > 3 ? { 'retry-after': Buffer.from(bytes.subarray(3, end)).toString() } : noHeaders,
+    headers: typeof head === 'object' ? (head ?? noHeaders) : { 'retry-after': String(head) },
     body: bytes.subarray(end + 1),
   };
 }

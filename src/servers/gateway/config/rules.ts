@@ -56,7 +56,7 @@ export interface RouteRules extends Routed {
   readonly ownTimeoutMs: number | undefined;
   readonly attemptsMax: number;
   /** Undefined: as the method says. */
-  readonly idempotent: boolean | undefined;
+  readonly idempotent: boolean | 'with-key' | undefined;
   /** Undefined: any number of requests. */
   readonly rateLimit: RateRules | undefined;
   readonly bodyBytesMax: number;

@@ -1,0 +1,6 @@
+// What a bundler gets for `holdfast/api`: all that a contracts file needs, and nothing that needs Node.
+export { withDates } from '../../../foundation/schema/index.ts';
+export { createFetchClient, type FetchClient, type FetchClientOptions } from '../browser-client.ts';
+export type { ErrorOf } from '../call-types.ts';
+export { bindApi as defineApi } from '../contract.ts';
+export { ApiError, InvalidInput } from '../errors.ts';

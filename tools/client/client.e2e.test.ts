@@ -1,0 +1,49 @@
+import { gzipSync } from 'node:zlib';
+import { defineApi } from 'holdfast/api';
+import { createClient } from 'holdfast/client';
+import { expect, it } from 'vitest';
+import { bundle } from './testing/bundle.ts';
+
+it('adds at most 5 KB after gzip to a page with the contracts that init writes', async () => {
+  const contracts = "import * as contracts from '../../../templates/app/contracts.ts';";
+  const client = "import { createClient } from 'holdfast/client';";
+  const external = ['zod'];
+  const code = await bundle(`${contracts} ${client} window.used = [contracts, createClient];`, {
+    external,
+  });
+  external.push('holdfast/api', 'holdfast/events');
+  const own = await bundle(`${contracts} window.used = contracts;`, { external });
+  expect(gzipSync(code).length - gzipSync(own).length).toBeLessThanOrEqual(5_000);
+}, 60_000);
+
+const Shop = defineApi('shop', {
+  pay: { http: 'POST /pay', idempotencyKey: 'header' },
+  log: { http: 'POST /log' },
+});
+
+it('repeats a request without a response under the same key, and one without a key never', async () => {
+  const sent: unknown[][] = [];
+  const fetch = async (url, { headers }) => {
+    sent.push([url, headers.get('authorization'), headers.get('idempotency-key')]);
+    if (sent.length === 2) return new Response(null, { status: 204 });
+    throw new TypeError('Failed to fetch');
+  };
+  const shop = createClient(Shop, {
+    baseUrl: '/api/',
+    headers: async () => ({ authorization: 'a' }),
+    fetch,
+  });
+  await shop.pay();
+  await expect(shop.log()).rejects.toMatchObject({ code: 'unavailable', mayHaveExecuted: true });
+  expect(sent).toEqual([
+    ['/api/pay', 'a', expect.stringMatching(/.{20}/)],
+    sent[0],
+    ['/api/log', 'a', null],
+  ]);
+});
+
+it('gives a call up after its timeout', async () => {
+  const fetch = (_, { signal }) => new Promise((_, reject) => signal.addEventListener('abort', reject));
+  const call = createClient(Shop, { fetch }).pay(undefined, { timeoutMs: 50 });
+  await expect(call).rejects.toMatchObject({ code: 'deadline_exceeded' });
+});
