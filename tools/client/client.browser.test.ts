@@ -11,6 +11,8 @@ import { Album } from './testing/contracts.ts';
 
 const script = `
 import { createClient } from 'holdfast/client';
+import 'holdfast/events';
+import 'holdfast/jobs';
 import { Album } from './contracts.ts';
 window.album = createClient(Album);
 window.photos = [];

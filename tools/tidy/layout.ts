@@ -29,6 +29,7 @@ export const subEntries: readonly string[] = [
   'src/application/api/browser',
   'src/application/api/testing',
   'src/application/events/browser',
+  'src/application/jobs/browser',
   'src/application/api/schemas',
   'src/foundation/host/node',
   'src/foundation/tls/issue',

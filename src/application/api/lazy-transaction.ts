@@ -49,7 +49,10 @@ export async function inLazyTransaction<T>(
 }
 
 /** The methods that Holdfast adds to a transaction. They count even if they are not awaited. */
-const addedMethods = ['publish', 'enqueue'];
+const addedMethods = Object.keys({ publish: 1, enqueue: 1, enqueueAll: 1, cancelJob: 1 } satisfies Record<
+  Exclude<keyof Tx, keyof KyselyTransaction<AnyTables>>,
+  1
+>);
 
 function standIn(database: Database<AnyTables>, begin: () => Promise<Tx>, pending: Promise<unknown>[]): Tx {
   const executor = database.getExecutor().withConnectionProvider({

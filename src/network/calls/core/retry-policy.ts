@@ -47,10 +47,10 @@ export class RetryPolicy {
     return mayMove(call, this.#attemptsOf(call));
   }
 
-  /** Whether the call gives this attempt up for one elsewhere. */
+  /** Whether the call tries another instance because this attempt is late. */
   affordsMove(attempt: Attempt<unknown>, nowMs: number): boolean {
     if (!this.mayMove(attempt.call) || this.#prospectWithout(attempt, nowMs) !== 'good') return false;
-    return attempt.isProbe || this.#budget.spend(nowMs);
+    return (attempt.isProbe && !attempt.isOverdue) || this.#budget.spend(nowMs);
   }
 
   /** Whether the call has a second attempt beside this one. */

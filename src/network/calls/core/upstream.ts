@@ -171,11 +171,12 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     attempt.by = this.fleet.chosenBy;
     attempt.passedOver = this.fleet.passedOver(call, endpoint, nowMs);
     this.choices.add(attempt, nowMs);
-    attempt.patienceMs = this.attemptTimeout.attemptMs(remainingMs, nowMs);
+    const { attemptTimeoutMs, patienceMs, hedge } = call.terms;
+    attempt.patienceMs = patienceMs ?? this.attemptTimeout.attemptMs(remainingMs, nowMs);
     call.attemptBegan(attempt);
-    const { attemptTimeoutMs, hedge } = call.terms;
     if (attemptTimeoutMs !== undefined) attempt.dueMs = nowMs + attemptTimeoutMs;
-    else if (this.#retryPolicy.mayMove(call)) attempt.dueMs = nowMs + attempt.patienceMs;
+    else if (patienceMs !== undefined || this.#retryPolicy.mayMove(call))
+      attempt.dueMs = nowMs + attempt.patienceMs;
     // The first attempt only: one that is sent later has waited enough already.
     const isHedged = hedge === true && call.attempts === 1 && this.#retryPolicy.mayMove(call);
     call.hedgeAtMs = isHedged
@@ -210,6 +211,8 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     }
     if (call.first !== undefined) {
       call.noteTried(attempt.endpoint);
+      // The overdue attempt is alone again, so it looks for another instance.
+      if (call.first.isOverdue && !call.isCommitted) call.first.dueMs = nowMs;
       return this.#wait(call);
     }
     if (!call.isCommitted && this.#retryPolicy.mayTryAgain(attempt, outcome, nowMs)) {
@@ -276,10 +279,17 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     const { call } = attempt;
     const isHard = call.terms.attemptTimeoutMs !== undefined;
     const hasRival = call.second !== undefined;
+    const isBehindOverdue = attempt === call.second && call.first?.isOverdue === true;
     // The hedged attempt may still fail, and then a third instance is needed.
-    attempt.dueMs = hasRival ? nowMs + attempt.patienceMs : Number.POSITIVE_INFINITY;
-    const moves = !hasRival && this.#retryPolicy.affordsMove(attempt, nowMs);
-    if (!isHard && !moves) return [];
+    attempt.dueMs = hasRival && !isBehindOverdue ? nowMs + attempt.patienceMs : Number.POSITIVE_INFINITY;
+    const moves = (!hasRival || isBehindOverdue) && this.#retryPolicy.affordsMove(attempt, nowMs);
+    if (!isHard) {
+      if (!attempt.isOverdue && (moves || call.terms.patienceMs !== undefined)) {
+        this.#learning.timedOut(attempt, nowMs);
+        attempt.isOverdue = true;
+      }
+      return moves ? this.#sendBeside(attempt, nowMs) : [];
+    }
     const error = attemptTimedOut(attempt, nowMs);
     this.#release(attempt, nowMs);
     this.#learning.timedOut(attempt, nowMs);
@@ -290,6 +300,24 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     if (moves) call.state = 'backing-off';
     const next = moves ? this.#attempt(call, nowMs) : this.#fail(call, error);
     return [abort, ...next];
+  }
+
+  /**
+   * Tries another instance while the first attempt keeps running: if the request is slow everywhere, that one
+   * responds first. A second attempt that is overdue too makes way for the third.
+   */
+  #sendBeside(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
+    const { call } = attempt;
+    const effects: UpstreamEffect<Token>[] = [];
+    if (attempt === call.second) {
+      this.#release(attempt, nowMs);
+      call.mayHaveExecuted = true;
+      effects.push({ type: 'abort', attempt, why: 'timed-out' });
+    }
+    const chosen = this.fleet.choose(call, nowMs);
+    return chosen === undefined || chosen === 'busy'
+      ? effects
+      : [...effects, this.#send(call, chosen, nowMs)];
   }
 
   /** Hedging as in "The tail at scale" (Dean and Barroso 2013): the first of two responses wins. */
