@@ -25,7 +25,8 @@ import {
   tooBusy,
   tooManyLookups,
 } from './failures.ts';
-import { Fleet, type FleetSettings } from './fleet.ts';
+import { Fleet } from './fleet.ts';
+import { fleetSettings } from './fleet-settings.ts';
 import { type GivenUp, OutcomeRecorder } from './outcome-recorder.ts';
 import { RecentChoices } from './recent-choices.ts';
 import { provablyUnsent } from './retry.ts';
@@ -167,21 +168,11 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
 
   #send(call: Call<Token>, endpoint: Endpoint, nowMs: number): UpstreamEffect<Token> {
     const attempt = new Attempt(call, endpoint, nowMs);
-    const remainingMs = call.deadlineMs - nowMs;
     attempt.by = this.fleet.chosenBy;
     attempt.passedOver = this.fleet.passedOver(call, endpoint, nowMs);
     this.choices.add(attempt, nowMs);
-    const { attemptTimeoutMs, patienceMs, hedge } = call.terms;
-    attempt.patienceMs = patienceMs ?? this.attemptTimeout.attemptMs(remainingMs, nowMs);
     call.attemptBegan(attempt);
-    if (attemptTimeoutMs !== undefined) attempt.dueMs = nowMs + attemptTimeoutMs;
-    else if (patienceMs !== undefined || this.#retryPolicy.mayMove(call))
-      attempt.dueMs = nowMs + attempt.patienceMs;
-    // The first attempt only: one that is sent later has waited enough already.
-    const isHedged = hedge === true && call.attempts === 1 && this.#retryPolicy.mayMove(call);
-    call.hedgeAtMs = isHedged
-      ? nowMs + this.attemptTimeout.hedgeAfterMs(remainingMs, nowMs)
-      : Number.POSITIVE_INFINITY;
+    this.#retryPolicy.schedule(attempt, this.attemptTimeout, nowMs);
     endpoint.sent(call.terms, nowMs);
     call.plan();
     return { type: 'send', attempt };
@@ -272,17 +263,11 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return call.state === 'ended' ? effects : [...effects, ...this.#wait(call)];
   }
 
-  /**
-   * Moves the call to another instance if possible. An explicit attempt timeout ends the attempt either way.
-   */
+  /** Tries another instance if possible. Only an explicit attempt timeout ends the attempt. */
   #timedOut(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
     const { call } = attempt;
     const isHard = call.terms.attemptTimeoutMs !== undefined;
-    const hasRival = call.second !== undefined;
-    const isBehindOverdue = attempt === call.second && call.first?.isOverdue === true;
-    // The hedged attempt may still fail, and then a third instance is needed.
-    attempt.dueMs = hasRival && !isBehindOverdue ? nowMs + attempt.patienceMs : Number.POSITIVE_INFINITY;
-    const moves = (!hasRival || isBehindOverdue) && this.#retryPolicy.affordsMove(attempt, nowMs);
+    const moves = this.#retryPolicy.decideWhenDue(attempt, nowMs);
     if (!isHard) {
       if (!attempt.isOverdue && (moves || call.terms.patienceMs !== undefined)) {
         this.#learning.timedOut(attempt, nowMs);
@@ -411,12 +396,4 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     call.state = 'ended';
     this.#calls.remove(call);
   }
-}
-
-function fleetSettings({ balance, inFlightMax, eject }: UpstreamPolicy): FleetSettings {
-  return {
-    balance: balance ?? 'p2c',
-    inFlightMax: inFlightMax ?? limits.inFlightMax,
-    ejects: eject ?? true,
-  };
 }
