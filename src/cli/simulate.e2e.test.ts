@@ -47,16 +47,13 @@ it('finds a missing compensation, and prints a command that replays it', async (
   expect(code).toBe(1);
 }, 120_000);
 
-it('generates calls that the shop passes', async () => {
-  const { code, out } = await shop().folder.run(
-    'simulate',
-    '--generated',
-    '--seeds',
-    '5',
-    '--workers',
-    '1',
+it('generates calls that the shop passes, with the settings of its scenario', async () => {
+  const { folder, edit } = shop();
+  edit('app/scenario.ts', /settleMs:/, "faults: ['delay'], $&");
+  const { code, out } = await folder.run('simulate', '--generated', '--seeds', '5', '--workers', '1');
+  expect(out).toMatch(
+    /mail\.inbox.*orders\.place.*payments\.charge.*payments\.refund.*Faults: delay \d+\.\n5 seeds passed/s,
   );
-  expect(out).toMatch(/mail\.inbox.*orders\.place.*payments\.charge.*payments\.refund.*5 seeds passed/s);
   expect(code).toBe(0);
 }, 120_000);
 

@@ -70,6 +70,7 @@ function tasksOf({ args: [given], options, folder, environment }: Invocation, pr
     return {
       ...own,
       configFile,
+      isGenerated: options.generated === true || (own.file ?? own.system) === undefined,
       postgres,
       command,
       bug: options.break,
@@ -82,7 +83,7 @@ function tasksOf({ args: [given], options, folder, environment }: Invocation, pr
   const ofSystem = (system: ResolvedSystem): Task =>
     taskOf(topology.systems.length > 1 ? system.name : undefined, {
       systems: isApp(system) ? undefined : [system.name],
-      system: system.scenario && !options.generated ? system.name : undefined,
+      system: system.scenario && system.name,
     });
   if (given === undefined) {
     const able = topology.systems.filter(({ scenario, apis }) => (scenario && !options.generated) || apis);
@@ -108,11 +109,11 @@ async function simulate(
 ): Promise<boolean> {
   const { options, out, err } = invocation;
   const [tally, progress, startMs] = [new Tally(), new Progress(err), performance.now()];
-  const what = task.file
-    ? invocation.args[0]
-    : task.system
-      ? `the scenario of ${task.system}`
-      : 'calls generated from the contracts';
+  const what = task.isGenerated
+    ? 'calls generated from the contracts'
+    : task.file
+      ? invocation.args[0]
+      : `the scenario of ${task.system}`;
   if (!options.json) out.line(`Simulating ${what} on ${task.postgres ? 'PostgreSQL' : 'SQLite'}.`);
   const failure = await playSeeds(task, range, stopped, (result) => {
     tally.add(result);

@@ -4,12 +4,12 @@ import { once } from 'node:events';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { loadScenario, scenarioAt, withSimulation } from '../../operations/scenario/index.ts';
 import { loadTopology } from '../../operations/topology/index.ts';
-import { SimulationFailure } from '../../verification/simulate/index.ts';
+import { ServerUnusable, SimulationFailure } from '../../verification/simulate/index.ts';
 import type { Report, Task } from './wire.ts';
 
-// Ctrl-C reaches the workers too. The command then gives them no further seed, and they remove their
-// databases.
-process.on('SIGINT', () => {});
+// A signal to the process group reaches the workers too. The command then gives them no further seed,
+// and they remove their databases.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
 
 /** Resolves to null if the command is gone. */
 function exchange<T>(report: Report): Promise<T | null> {
@@ -31,9 +31,12 @@ try {
     ? loaded.topology.systems.find(({ name }) => name === task.system)?.scenario
     : undefined;
   const source = file === undefined ? own : scenarioAt(file);
-  const scenario = source && (await loadScenario(source));
+  const scenario = {
+    ...(source && (await loadScenario(source))),
+    ...(task.isGenerated && { workload: undefined as never, invariant: undefined as never }),
+  };
   const env = {
-    ...scenario?.env,
+    ...scenario.env,
     ...(task.bug !== undefined && { HOLDFAST_BREAK: task.bug, HOLDFAST_FAULTS: 'on' }),
   };
   const replay = (seed: number): string => `Replay it with: ${task.command} --seed ${seed}`;
@@ -49,6 +52,6 @@ try {
 } catch (error) {
   const isExplained = error instanceof SimulationFailure || error instanceof HoldfastError;
   const text = isExplained ? error.message : ((error as Error).stack ?? describeError(error));
-  await exchange({ type: 'failed', text });
+  await exchange({ type: 'failed', text, isServerFull: error instanceof ServerUnusable && error.isFull });
 }
 process.exit(0);

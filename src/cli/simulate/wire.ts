@@ -7,6 +7,8 @@ export interface Task {
   /** The scenario: a file, that of a system, or with neither the generated one. */
   readonly file?: string | undefined;
   readonly system?: string | undefined;
+  /** Generated calls take the place of the scenario's workload and invariant. */
+  readonly isGenerated: boolean;
   readonly postgres: string | undefined;
   /** The deliberate bug to enable in the services. */
   readonly bug: string | undefined;
@@ -19,4 +21,4 @@ export interface Task {
 export type Report =
   | { readonly type: 'ready' }
   | { readonly type: 'passed'; readonly result: SeedResult }
-  | { readonly type: 'failed'; readonly text: string };
+  | { readonly type: 'failed'; readonly text: string; readonly isServerFull: boolean };

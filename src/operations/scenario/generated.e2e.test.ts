@@ -23,6 +23,7 @@ it.each([
   ['500', /blog\.read\(.*\) responded with 500/],
   ['repeat', /blog\.tag\(.*\) may be delivered twice, but each delivery changes the table tags of blog/],
   ['saga', /The transaction review of blog is still \w+ \(notify: The mailer is broken/],
+  ['lock', /A transaction has left a lock at blog/],
   ['event', /The consumer index of blog keeps failing/],
 ])(
   'finds the bug "%s" without a scenario',

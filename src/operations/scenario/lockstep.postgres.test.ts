@@ -1,6 +1,9 @@
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import pg from 'pg';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { defineService } from '../../application/service/index.ts';
 import { askPostgres, postgresUrl } from '../../storage/database/testing/postgres/index.ts';
 import { simulate } from './index.ts';
@@ -104,6 +107,30 @@ it('removes its databases, also after a failure', async () => {
   expect(name).toMatch(/^holdfast_sim_/);
   expect(await askPostgres(`SELECT 1 FROM pg_database WHERE datname = '${name}'`)).toEqual([]);
 });
+
+it('removes the databases of a simulation that was killed', async () => {
+  const name = `holdfast_sim_0_${randomBytes(6).toString('hex')}_0`;
+  await askPostgres(`CREATE DATABASE ${name}`);
+  await withConnections(() => {});
+  expect(await askPostgres(`SELECT 1 FROM pg_database WHERE datname = '${name}'`)).toEqual([]);
+});
+
+it('finds that a repeated call adds to a NUMERIC column', async () => {
+  const reportFolder = mkdtempSync(`${tmpdir()}/holdfast-pages-`);
+  onTestFinished(() => rmSync(reportFolder, { recursive: true }));
+  const config = new URL('./testing/fixtures/blog.config.ts', import.meta.url);
+  await expect(
+    simulate({
+      config,
+      env: { BUG: 'sum' },
+      instances: 1,
+      faults: [],
+      seeds: 10,
+      postgres: postgresUrl,
+      reportFolder,
+    }),
+  ).rejects.toThrow('each delivery changes the table totals of blog');
+}, 120_000);
 
 it('names a server that cannot be used', async () => {
   const options = { services: [bank], workload() {}, invariant() {} };

@@ -72,6 +72,15 @@ it('runs every kind of timer on virtual time', async () => {
   });
 });
 
+it('shows virtual time in Intl and Temporal, and compiles WebAssembly', async () => {
+  const seen = await observe(async () => {
+    await WebAssembly.compile(Buffer.from('0061736d01000000', 'hex'));
+    const year = new Intl.DateTimeFormat('en', { year: 'numeric', timeZone: 'UTC' });
+    return [year.format(), year.formatToParts()[0].value, String(Temporal.Now.plainDateISO('UTC'))];
+  });
+  expect(seen).toEqual([['2030', '2030', '2030-01-01']]);
+});
+
 it('ends loops that wait for the clock', async () => {
   const seen = await observe(async () => {
     for (const endMs = Date.now() + 50; Date.now() < endMs; );

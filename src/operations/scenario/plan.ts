@@ -1,6 +1,7 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { parseEnv } from 'node:util';
 import type { ServiceDefinition } from '../../application/service/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
@@ -67,7 +68,9 @@ export async function planOf(options: PlanOptions, dataFolder: string): Promise<
   if (command !== undefined) {
     refuse(`${command.service} is a command, which cannot be simulated: list it in \`without\`.`);
   }
-  const inherited = Object.entries(process.env).filter(([name]) => !notInherited.test(name));
+  const inherited = Object.entries({ ...(file && envFileBeside(file)), ...process.env }).filter(
+    ([name]) => !notInherited.test(name),
+  );
   const workingFolder = dirname(file ?? resolve('config'));
   const settings = {
     ...{
@@ -96,13 +99,15 @@ export async function planOf(options: PlanOptions, dataFolder: string): Promise<
     const env = {
       ...environmentOf(spec, settings),
       ...options.env,
-      ...(postgres !== undefined && { DATABASE_URL: urlOf(service) }),
+      // The config may name the real database.
+      DATABASE_URL: postgres === undefined ? undefined : urlOf(service),
+      DATABASE_FILE: undefined,
       ...(program?.module !== undefined && { HOLDFAST_MODULE: resolve(workingFolder, program.module) }),
       ...(spec.role === 'registry' && { HOLDFAST_DATA: undefined, DATA_DIR: undefined }),
       HOLDFAST_SERVICE: service,
     };
     const main: Program['main'] = async (directory) =>
-      define ? directory.start(await define()) : new Modules().load(spec.main.href);
+      define ? directory.start(await define()) : new Modules().load(spec.main.href, { isMain: true });
     return { service, instance, port, args, env, main };
   });
   const apis = topology.systems
@@ -115,6 +120,11 @@ export async function planOf(options: PlanOptions, dataFolder: string): Promise<
     apis,
     routed: routedServices({ ...topology, processes: specs }),
   };
+}
+
+function envFileBeside(configFile: string): object {
+  const file = resolve(configFile, '../.env');
+  return statSync(file, { throwIfNoEntry: false })?.isFile() ? parseEnv(readFileSync(file, 'utf8')) : {};
 }
 
 /** The services whose public operations the gateway has routes for. */

@@ -3,9 +3,11 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
+import http2 from 'node:http2';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, expect, it } from 'vitest';
 import * as z from 'zod';
 import { defineApi, implement } from '../../application/api/index.ts';
@@ -68,6 +70,7 @@ it('finds a repeated effect with duplicates as the only kind of fault', async ()
 
 it.each([
   ['connected to api.example.com:443', () => fetch('https://api.example.com/').catch(() => {})],
+  ['used HTTP/2 over TLS', () => http2.connect('https://api.example.com')],
   ['used the real file system', () => writeFile(join(reportFolder, 'written'), '')],
   ['used the real network', () => createSocket('udp4').send('x', 9, '127.0.0.1')],
   ['started a process', () => spawn('true')],
@@ -88,6 +91,20 @@ it('never connects to a real server on loopback', async () => {
   );
   await new Promise((resolve) => server.close(resolve));
   expect(connections).toBe(0);
+});
+
+it('never writes to a real connection that was opened before', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const socket = connect(server.address().port, '127.0.0.1');
+  const [[accepted]] = await Promise.all([once(server, 'connection'), once(socket, 'connect')]);
+  const received = text(accepted);
+  await expect(simulate(serving(() => socket.write('x')))).rejects.toThrow(
+    /test.ts:\d+:\d+: it wrote to a real connection/,
+  );
+  socket.destroy();
+  expect(await received).toBe('');
+  server.close();
 });
 
 it.each([

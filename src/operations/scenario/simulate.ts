@@ -57,7 +57,7 @@ export async function withSimulation<Result>(
   const virtualized = virtualize();
   let simulation: Simulation<Result> | undefined;
   try {
-    const plan = await planOf(options, folder);
+    const plan = await planOf(options, join(folder, 'run'));
     const generated = options.workload ? {} : generatedScenario(plan.apis, options.externals !== undefined);
     const scenario = { ...options, ...generated } as Scenario<Result>;
     const opened = new Simulation(plan, scenario, { postgres, reportFolder, replay });

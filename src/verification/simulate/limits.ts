@@ -31,6 +31,8 @@ export const limits = {
   /** Events on the page of a failure, and characters of one body there. */
   pageEventsMax: 5_000,
   bodyLengthMax: 256 * 1024,
+  /** Real time that a statement may take. */
+  statementRealMsMax: 60_000,
   /** PostgreSQL's default `deadlock_timeout`. */
   deadlockMs: 1_000,
 } as const;

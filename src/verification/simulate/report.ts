@@ -79,7 +79,7 @@ function linesOf(story: readonly StoryEvent[]): string[] {
     const time = (event.atMs / 1_000).toFixed(3).padStart(7);
     const mark = event.type === 'fault' ? '!' : ' ';
     const line = `${mark} ${time} s  ${who(event).padEnd(width)}  ${event.text}`;
-    lines.push(line.replaceAll(/[\r\n]+/g, ' ').slice(0, limits.storyWidth));
+    lines.push(line.replaceAll(/\p{Cc}+/gu, ' ').slice(0, limits.storyWidth));
   }
   return lines;
 }

@@ -2,6 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { LeftSimulation, virtualizeNode } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 import type { OutcomeCounts } from './outcomes.ts';
+import { ServerUnusable } from './postgres/errors.ts';
 import type { Lockstep } from './postgres/lockstep.ts';
 import type { Plan } from './programs.ts';
 import { reportFailure, type SimulationFailure } from './report.ts';
@@ -94,7 +95,7 @@ export class Simulation<Result> {
       await run.play(this.#scenario);
       return { run };
     } catch (error) {
-      if (error instanceof LeftSimulation) throw error;
+      if (error instanceof LeftSimulation || error instanceof ServerUnusable) throw error;
       return { run, failure: { error } };
     }
   }

@@ -1,4 +1,4 @@
-import type { Patches } from './patch.ts';
+import type { AnyFunction, Patches } from './patch.ts';
 import { currentProcess } from './process.ts';
 
 /** Makes every clock show virtual time. */
@@ -15,6 +15,7 @@ export function patchClocks(patches: Patches): void {
   });
   patches.define(globalThis, 'Date', { value: VirtualDate, writable: true });
   patches.define(RealDate.prototype, 'constructor', { value: VirtualDate, writable: true });
+  patchCalendars(patches);
 
   patches.replace(performance, 'now', (process) => () => process.uptimeMs());
   const { timeOrigin } = performance;
@@ -34,4 +35,35 @@ export function patchClocks(patches: Patches): void {
     const elapsedNs = Math.round(process.uptimeMs() * 1e6) - sinceS * 1e9 - sinceNs;
     return [Math.floor(elapsedNs / 1e9), elapsedNs % 1e9];
   });
+}
+
+/** `Intl` and `Temporal` read the clock without `Date`. */
+function patchCalendars(patches: Patches): void {
+  const { prototype } = Intl.DateTimeFormat;
+  const boundFormat = Object.getOwnPropertyDescriptor(prototype, 'format')?.get as AnyFunction;
+  patches.define(prototype, 'format', {
+    get() {
+      const format = boundFormat.call(this);
+      return (date: unknown = Date.now()) => format(date);
+    },
+  });
+  patches.replace(
+    prototype,
+    'formatToParts',
+    (process, format) =>
+      function (date = process.wallMs()) {
+        return format.call(this, date);
+      },
+  );
+  const { Now, Instant } = Reflect.get(globalThis, 'Temporal') ?? { Now: {} };
+  patches.replace(Now, 'instant', (process) => () => Instant.fromEpochMilliseconds(process.wallMs()));
+  patches.replace(
+    Now,
+    'zonedDateTimeISO',
+    () =>
+      (zone = Now.timeZoneId()) =>
+        Now.instant().toZonedDateTimeISO(zone),
+  );
+  for (const kind of ['DateTime', 'Date', 'Time'])
+    patches.replace(Now, `plain${kind}ISO`, () => (zone) => Now.zonedDateTimeISO(zone)[`toPlain${kind}`]());
 }

@@ -2,18 +2,41 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import http from 'node:http';
 import { createRequire } from 'node:module';
 import { Agent, type Dispatcher, getGlobalDispatcher, setGlobalDispatcher } from 'undici';
+import { must } from '../../foundation/std/index.ts';
 import type { Patches } from './patch.ts';
 import { currentProcess, type VirtualProcess } from './process.ts';
 import { requireKnown } from './sockets.ts';
 
+interface Own {
+  readonly id: number;
+  agent: Dispatcher;
+}
+
+const owns = new WeakMap<VirtualProcess, Own>();
+let count = 0;
+
+function ownOf(process: VirtualProcess): Own {
+  if (!owns.has(process)) owns.set(process, { id: ++count, agent: new Agent() });
+  return owns.get(process) as Own;
+}
+
+/** If the module is a copy of undici, returns one whose global dispatcher is that of the calling process. */
+export function withOwnDispatcher(
+  module: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
+  if (typeof module.setGlobalDispatcher !== 'function') return module;
+  const own = (): Own => ownOf(must(currentProcess(), 'a simulated process'));
+  const functions = {
+    getGlobalDispatcher: (): Dispatcher => own().agent,
+    setGlobalDispatcher(agent: Dispatcher): void {
+      own().agent = agent;
+    },
+  };
+  return { ...module, ...functions, default: { ...(module.default as object), ...functions } };
+}
+
 /** Keeps the connection pools and timers that HTTP clients share program-wide apart for each process. */
 export function patchHttpClients(patches: Patches): void {
-  const agents = new WeakMap<VirtualProcess, { readonly id: number; readonly agent: Agent }>();
-  let count = 0;
-  const ownOf = (process: VirtualProcess): { readonly id: number; readonly agent: Agent } => {
-    if (!agents.has(process)) agents.set(process, { id: ++count, agent: new Agent() });
-    return agents.get(process) as never;
-  };
   patches.replace(
     http.Agent.prototype,
     'getName',

@@ -11,7 +11,7 @@ import { currentProcess, currentThread, runIn } from './process.ts';
 import { patchProcess } from './process-object.ts';
 import { patchRandom } from './random.ts';
 import { patchSockets } from './sockets.ts';
-import { adoptCryptoJob, adoptZlib, patchFiles } from './thread-pool.ts';
+import { adoptCryptoJob, adoptZlib, patchFiles, patchWebAssembly } from './thread-pool.ts';
 import { patchWorkers } from './threads.ts';
 import { adoptImmediate, adoptTimeout, patchTimers } from './timers.ts';
 
@@ -25,7 +25,14 @@ let users = 0;
 export function virtualizeNode(extend?: (patches: Patches) => void): Disposable {
   if (users++ === 0) {
     const all = [patchClocks, patchTimers, patchRandom, patchKeys, patchFiles, patchProcess, patchSockets];
-    for (const patch of [...all, patchHttpClients, patchWorkers, watchResources, watchImports])
+    for (const patch of [
+      ...all,
+      patchHttpClients,
+      patchWorkers,
+      patchWebAssembly,
+      watchResources,
+      watchImports,
+    ])
       patch(patches);
     extend?.(patches);
     syncBuiltinESMExports();

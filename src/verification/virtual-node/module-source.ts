@@ -2,7 +2,7 @@ import { stripTypeScriptTypes } from 'node:module';
 import { type AnyNode, type Identifier, type Literal, parse, type Token, tokTypes } from 'acorn';
 
 /** A module's imports and exports, and its code as the body of a function, at the same lines and columns. */
-export interface ModuleSource {
+interface ModuleSource {
   readonly body: string;
   readonly requests: ModuleRequest[];
   /** The local name behind each exported one. */
@@ -56,7 +56,7 @@ export function readModuleSource(file: string, text: string): ModuleSource {
     if (next?.type === tokTypes.dot && last !== undefined) edits.push([start, last.end, names.meta]);
   });
   let body = code.replace(/^#!/, '//');
-  for (const [start, end, text] of edits.sort((a, b) => b[0] - a[0])) {
+  for (const [start, end, text] of edits.sort((a, b) => b[0] - a[0] || b[1] - a[1])) {
     const blank = body.slice(start, end).replace(/[^\n]/g, ' ');
     body =
       body.slice(0, start) + text + blank.replace(new RegExp(`^ {0,${text.length}}`), '') + body.slice(end);

@@ -4,7 +4,8 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { platformUrl } from './escapes.ts';
-import { type ModuleRequest, type ModuleSource, names, readModuleSource } from './module-source.ts';
+import { withOwnDispatcher } from './http-clients.ts';
+import { type ModuleRequest, names, readModuleSource } from './module-source.ts';
 import type { AnyFunction } from './patch.ts';
 import { currentProcess, runIn } from './process.ts';
 
@@ -13,8 +14,8 @@ import { currentProcess, runIn } from './process.ts';
 
 type Namespace = Readonly<Record<string, unknown>>;
 
-interface Compiled extends ModuleSource {
-  readonly urls: readonly string[];
+interface Compiled {
+  readonly requests: readonly (ModuleRequest & { readonly url: string })[];
   readonly evaluate: AnyFunction;
 }
 
@@ -54,14 +55,16 @@ class ModuleCache {
     return this.#isOwn.get(url) === true;
   }
 
-  async shared(url: string, attributes: Record<string, string> = {}): Promise<Namespace> {
-    if (!this.#shared.has(url)) {
-      // What it starts at its top level does not belong to the process that happens to import it first.
-      const loading = runIn(undefined, () => import(url, { with: attributes }));
-      currentProcess()?.universe.scheduler.hold(loading.catch(() => {}));
-      this.#shared.set(url, await loading);
-    }
-    return this.#shared.get(url) as Namespace;
+  async loadShared(url: string, attributes: Record<string, string> = {}): Promise<void> {
+    if (this.#shared.has(url)) return;
+    // What it starts at its top level does not belong to the process that happens to import it first.
+    const loading = runIn(undefined, () => import(url, { with: attributes }));
+    currentProcess()?.universe.scheduler.hold(loading.catch(() => {}));
+    this.#shared.set(url, withOwnDispatcher(await loading));
+  }
+
+  loaded(url: string): Namespace | undefined {
+    return this.#shared.get(url);
   }
 
   compile(url: string): Compiled {
@@ -69,22 +72,22 @@ class ModuleCache {
     if (compiled === undefined) {
       const filename = fileURLToPath(url);
       const source = readModuleSource(filename, readFileSync(filename, 'utf8'));
-      const urls = source.requests.map(({ specifier }) => this.resolve(specifier, url));
-      const constants = source.requests.flatMap(({ imports }, index) =>
-        this.isOwn(urls[index] ?? '') ? [] : imports.map(([local]) => local),
+      const requests = source.requests.map((each) => ({ ...each, url: this.resolve(each.specifier, url) }));
+      const copied = requests.flatMap(({ url, imports }) =>
+        this.isOwn(url) ? [] : imports.map(([local]) => local),
       );
       const getters = source.exports.map(([name, local]) => `${JSON.stringify(name)}: () => ${local}`);
       // Imports from the project are looked up at each use, because they can change or be part of a cycle.
-      // The first `yield` lets a cycle see the module's functions before its body runs.
+      // The `yield` lets a cycle see the module's functions before its body runs.
       const head =
-        `with ($imports) return async function* () { 'use strict'; ` +
-        `yield { ${getters} }; const { ${constants} } = $imports;`;
+        `with ($imports) return async function* ($declare) { 'use strict'; let { ${copied} } = {}; ` +
+        `$declare({ ${getters} }, () => ({ ${copied} } = $imports)); yield;`;
       const parameters = ['$imports', names.meta, names.import];
       const evaluate = compileFunction(`${head}\n${source.body}\n}`, parameters, {
         filename,
         lineOffset: -1,
       });
-      compiled = { ...source, urls, evaluate: evaluate as AnyFunction };
+      compiled = { requests, evaluate: evaluate as AnyFunction };
       this.#compiled.set(url, compiled);
     }
     return compiled;
@@ -93,12 +96,19 @@ class ModuleCache {
 
 const cache = new ModuleCache();
 
+/** One thread's copy of a module. */
 interface Instance {
+  readonly compiled: Compiled;
   readonly namespace: Record<string, unknown>;
+  /** Copies the imports from shared modules, as far as those are loaded. */
+  bind(): void;
+  runBody(): Promise<unknown>;
   evaluated?: Promise<void>;
+  /** The import that it is waiting for. */
+  waitsFor?: Instance | undefined;
 }
 
-/** The modules of one simulated thread. */
+/** The modules of one simulated thread. As in Node, all are linked before the first is evaluated. */
 export class Modules {
   readonly #replacements: Readonly<Record<string, Namespace>>;
   readonly #instances = new Map<string, Instance>();
@@ -109,46 +119,81 @@ export class Modules {
   }
 
   /** Evaluates this thread's copy of a module, and of the project's modules that it imports. */
-  async load(url: string, importers: readonly string[] = []): Promise<Namespace> {
-    const instance: Instance = this.#instances.get(url) ?? { namespace: Object.create(null) };
-    this.#instances.set(url, instance);
-    if (importers.includes(url)) return instance.namespace;
-    instance.evaluated ??= this.#evaluate(url, instance.namespace, [...importers, url]);
-    await instance.evaluated;
+  async load(url: string, { isMain = false } = {}): Promise<Namespace> {
+    const instance = this.#link(url, isMain);
+    await this.#evaluate(instance);
     return instance.namespace;
   }
 
-  async #import(
-    url: string,
-    attributes: ModuleRequest['attributes'] | undefined,
-    importers: readonly string[],
-  ): Promise<Namespace> {
-    if (cache.isOwn(url)) return this.load(url, importers);
-    return this.#replacements[url] ?? cache.shared(url, attributes);
+  #namespace(url: string): Namespace {
+    return this.#instances.get(url)?.namespace ?? this.#replacements[url] ?? cache.loaded(url) ?? {};
   }
 
-  async #evaluate(url: string, namespace: object, importers: readonly string[]): Promise<void> {
-    const { requests, urls, evaluate } = cache.compile(url);
+  #link(url: string, isMain = false): Instance {
+    const known = this.#instances.get(url);
+    if (known !== undefined) return known;
+    const compiled = cache.compile(url);
     const filename = fileURLToPath(url);
     const resolve = (specifier: string): string => cache.resolve(String(specifier), url);
-    const meta = { url, filename, dirname: dirname(filename), main: importers.length === 1, resolve };
-    const load = async (specifier: string, options?: ImportCallOptions): Promise<Namespace> =>
-      this.#import(resolve(specifier), options?.with, []);
-    const imports = Object.create(null);
-    const body: AsyncGenerator<Record<string, () => unknown>> = evaluate(imports, meta, load)();
-    for (const [name, get] of Object.entries((await body.next()).value))
-      define(namespace, name, get as never);
-    for (const [index, request] of requests.entries()) {
-      const from = await this.#import(urls[index] as string, request.attributes, importers);
-      const read = (name: string) => (): unknown => (name === '*' ? from : from[name]);
+    const meta = { url, filename, dirname: dirname(filename), main: isMain, resolve };
+    const load = async (specifier: string, options?: ImportCallOptions): Promise<Namespace> => {
+      const target = resolve(specifier);
+      if (cache.isOwn(target)) return this.load(target);
+      await cache.loadShared(target, options?.with);
+      return this.#namespace(target);
+    };
+    const [imports, namespace] = [Object.create(null), Object.create(null)];
+    const instance: Instance = { compiled, namespace, bind() {}, runBody: () => body.next() };
+    const declare = (getters: Record<string, () => unknown>, bind: () => void): void => {
+      for (const [name, get] of Object.entries(getters)) define(namespace, name, get);
+      instance.bind = bind;
+    };
+    const body: AsyncGenerator = compiled.evaluate(imports, meta, load)(declare);
+    void body.next();
+    this.#instances.set(url, instance);
+    for (const { url: from, ...request } of compiled.requests) {
+      const read = (name: string) => (): unknown =>
+        name === '*' ? this.#namespace(from) : this.#namespace(from)[name];
       for (const [local, name] of request.imports) define(imports, local, read(name));
       for (const [exported, name] of request.reexports) define(namespace, exported, read(name));
-      for (const name of request.exportsAll ? Object.keys(from) : []) {
-        if (name !== 'default' && !(name in namespace)) define(namespace, name, read(name));
+    }
+    for (const request of compiled.requests) if (cache.isOwn(request.url)) this.#link(request.url);
+    this.#update(instance);
+    return instance;
+  }
+
+  /** Takes in the names that are only known once a module is loaded. */
+  #update({ compiled, namespace, bind }: Instance): void {
+    bind();
+    for (const { url } of compiled.requests.filter(({ exportsAll }) => exportsAll)) {
+      const from = this.#namespace(url);
+      for (const name of Object.keys(from)) {
+        if (name !== 'default' && !(name in namespace)) define(namespace, name, () => from[name]);
       }
     }
-    await body.next();
   }
+
+  #evaluate(instance: Instance): Promise<void> {
+    instance.evaluated ??= Promise.resolve().then(async () => {
+      for (const { url, attributes } of instance.compiled.requests) {
+        if (!cache.isOwn(url)) await cache.loadShared(url, attributes);
+        else if (!leadsTo(this.#link(url), instance)) {
+          this.#update(instance);
+          instance.waitsFor = this.#link(url);
+          await this.#evaluate(instance.waitsFor);
+          instance.waitsFor = undefined;
+        }
+      }
+      this.#update(instance);
+      await instance.runBody();
+    });
+    return instance.evaluated;
+  }
+}
+
+/** Whether waiting for `from` would close a cycle. */
+function leadsTo(from: Instance | undefined, to: Instance): boolean {
+  return from !== undefined && (from === to || leadsTo(from.waitsFor, to));
 }
 
 function define(target: object, name: string, get: () => unknown): void {

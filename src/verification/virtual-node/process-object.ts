@@ -1,8 +1,10 @@
 import childProcess from 'node:child_process';
 import dgram from 'node:dgram';
 import dns from 'node:dns';
+import { readFileSync } from 'node:fs';
 import os from 'node:os';
 import perfHooks from 'node:perf_hooks';
+import { parseEnv } from 'node:util';
 import { escapes, leave } from './escapes.ts';
 import type { AnyFunction, Patches } from './patch.ts';
 import { currentThread, runIn, type Thread } from './process.ts';
@@ -31,6 +33,10 @@ export function patchProcess(patches: Patches): void {
   own('pid', () => 1);
   own('connected', (thread) => thread.process.options.onMessage && true);
   own('send', (thread) => thread.process.options.onMessage);
+  patches.replace(process, 'loadEnvFile', () => (path = '.env') => {
+    for (const [name, value] of Object.entries(parseEnv(readFileSync(path, 'utf8'))))
+      process.env[name] ??= value;
+  });
   patches.replace(os, 'hostname', (simulated) => () => simulated.name);
   patches.replace(process, 'exit', () => (code) => {
     currentThread()?.exit(Number(code ?? 0));

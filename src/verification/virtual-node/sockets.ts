@@ -42,10 +42,22 @@ export function patchSockets(patches: Patches): void {
         return connect(process, this, options);
       },
   );
+  // A virtual socket has its own version of this method.
+  patches.replace(
+    net.Socket.prototype,
+    '_writeGeneric',
+    (process, write) =>
+      function (...args) {
+        if (Object.hasOwn(this, '_writeGeneric')) return write.apply(this, args);
+        return leave(process, 'wrote to a real connection', 'connect when the service starts');
+      },
+  );
   // Nothing is encrypted: the other side is a stand-in, which speaks plain HTTP/1.1.
   patches.replace(tls, 'connect', (process) => (...args) => {
     const [given, onConnect] = normalize(args);
     const options = { ...given, ...args.findLast((arg) => typeof arg === 'object') };
+    if (options.ALPNProtocols?.includes?.('h2') && !options.ALPNProtocols.includes('http/1.1'))
+      leave(process, 'used HTTP/2 over TLS', 'use HTTP/1.1, which the stand-ins in `externals` speak');
     const socket = options.socket ?? connect(process, new net.Socket() as never, options);
     const secure = {
       encrypted: true,

@@ -56,6 +56,18 @@ function ownerOf(handle: object): { readonly destroyed: boolean; readonly errore
   return Reflect.get(handle, owner ?? '');
 }
 
+export function patchWebAssembly(patches: Patches): void {
+  for (const name of ['compile', 'instantiate']) {
+    patches.replace(
+      Reflect.get(globalThis, 'WebAssembly') ?? {},
+      name,
+      (process, original) =>
+        (...args) =>
+          process.deliver(original(...args)),
+    );
+  }
+}
+
 /** Files can be read. Other asynchronous access ends the run, and the standard streams are captured. */
 export function patchFiles(patches: Patches): void {
   const read = (process: VirtualProcess, path: string, options?: undefined): Promise<unknown> =>

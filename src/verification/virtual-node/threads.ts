@@ -66,7 +66,7 @@ class VirtualWorker extends EventEmitter {
       workerData: structuredClone(options.workerData),
     };
     const modules = new Modules({ 'node:worker_threads': { ...own, default: own } });
-    process.after(0, () => void modules.load(url), thread);
+    process.after(0, () => void modules.load(url, { isMain: true }), thread);
     post(parent, this, 'online', undefined);
   }
 

@@ -1,6 +1,6 @@
 import type { Api, Binding } from '../../../application/api/index.ts';
 import type { EventsStatus } from '../../../application/events/index.ts';
-import type { TransactionDetails } from '../../../application/transactions/index.ts';
+import type { HeldLocks, TransactionDetails } from '../../../application/transactions/index.ts';
 import {
   eventsPath,
   HoldfastError,
@@ -128,14 +128,20 @@ async function checkIdempotence(simulated: Simulated, call: Call): Promise<void>
 
 async function checkSettled({ request }: Simulated, service: string): Promise<void> {
   const headers = { [keyHeader]: currentRun().clusterKey };
-  const get = async <T>(path: string): Promise<T | undefined> => {
+  // Where a service lacks the feature, a hook or a catch-all route of its own may respond with anything.
+  const get = async (path: string): Promise<unknown> => {
     const response = await request(service, { path, headers });
-    if (response.status === 200 || response.status === 404)
-      return response.status === 200 ? (response.json() as T) : undefined;
-    throw new Error(`${service} responds with ${response.status} at ${path}.`);
+    if (response.status > 500) throw new Error(`${service} responds with ${response.status} at ${path}.`);
+    try {
+      return response.json();
+    } catch {
+      return undefined;
+    }
   };
+  const list = async <T>(path: string, field: keyof T): Promise<T[]> =>
+    [await get(path)].flat().filter((item): item is T => field in Object(item));
   // One that waits for a timer or a signal is not expected to end.
-  const transactions = (await get<TransactionDetails[]>(`${transactionsPath}?limit=1000`)) ?? [];
+  const transactions = await list<TransactionDetails>(`${transactionsPath}?limit=1000`, 'steps');
   const open = transactions.find(
     ({ state }) => !['committed', 'aborted', 'abandoned', 'waiting'].includes(state),
   );
@@ -144,13 +150,13 @@ async function checkSettled({ request }: Simulated, service: string): Promise<vo
     const why = step ? ` (${step.name}: ${step.error})` : '';
     throw new Error(`The transaction ${open.name} of ${service} is still ${open.state}${why}.`);
   }
-  const events = await get<EventsStatus>(eventsPath);
+  const [events] = await list<EventsStatus>(eventsPath, 'consumers');
   const failing = events?.consumers.find(({ retrying, waiting, dead }) => retrying + waiting + dead > 0);
   if (failing !== undefined)
     throw new Error(`The consumer ${failing.name} of ${service} keeps failing on an event.`);
   const behind = events?.log?.subscribers.find(({ lag }) => lag > 0);
   if (behind !== undefined)
     throw new Error(`The consumer ${behind.consumer} has not handled ${behind.lag} events of ${service}.`);
-  if ((await get<unknown[]>(locksPath))?.length)
+  if ((await list<HeldLocks>(locksPath, 'keyCount')).length > 0)
     throw new Error(`A transaction has left a lock at ${service}.`);
 }

@@ -5,12 +5,13 @@ interface Column {
   readonly tbl: string;
   readonly name: string;
   readonly generated: unknown;
+  readonly type: string;
 }
 
 const columnsSql = {
-  sqlite: `SELECT t.name AS tbl, c.name, CASE lower(c.type) WHEN 'integer' THEN c.pk END AS generated
+  sqlite: `SELECT t.name AS tbl, c.name, c.type, CASE lower(c.type) WHEN 'integer' THEN c.pk END AS generated
     FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.type = 'table' ORDER BY t.name, c.cid`,
-  postgresql: `SELECT table_name AS tbl, column_name AS name,
+  postgresql: `SELECT table_name AS tbl, column_name AS name, data_type AS type,
     is_identity = 'YES' OR coalesce(column_default, '') LIKE 'nextval%' AS generated
     FROM information_schema.columns WHERE table_schema = current_schema()
     ORDER BY table_name, ordinal_position`,
@@ -26,17 +27,12 @@ export async function tableShapes(given: Database<AnyTables>): Promise<Map<strin
   const own = rows.filter(({ tbl }) => !/^(holdfast_|sqlite_|schema_versions$)/.test(tbl));
   const shapes = new Map<string, string>();
   for (const [table, columns] of Map.groupBy(own, ({ tbl }) => tbl)) {
-    const names = columns
-      .filter(({ name, generated }) => !generated && !/(^id|Id|_id)$/.test(name))
-      .map(({ name }) => name);
+    const compared = columns.filter(({ name, generated }) => !generated && !/(^id|Id|_id)$/.test(name));
+    // PostgreSQL returns a NUMERIC as text.
+    const shapeOfRow = (row: Record<string, unknown>): string =>
+      compared.map(({ name, type }) => shapeOf(type === 'numeric' ? Number(row[name]) : row[name])).join();
     const all = await database.selectFrom(table).selectAll().execute();
-    shapes.set(
-      table,
-      all
-        .map((row) => names.map((name) => shapeOf(row[name])).join())
-        .sort()
-        .join('\n') + all.length,
-    );
+    shapes.set(table, all.map(shapeOfRow).sort().join('\n') + all.length);
   }
   return shapes;
 }

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type pg from 'pg';
 import { LeftSimulation } from '../../virtual-node/index.ts';
+import { limits } from '../limits.ts';
 import { errorField, type Message, MessageReader, query, typeOf } from './wire.ts';
 
 /** A statement never waits for a lock inside the server, where the order would not be the seed's. */
@@ -27,8 +28,17 @@ export class Backend {
     this.#socket = client.connection.stream as Socket;
     client.on('error', () => {});
     this.#socket.removeAllListeners('data').on('data', (bytes: Buffer) => this.#read(bytes));
-    this.#socket.on('close', () => {
+    // `lock_timeout` does not end every wait, and a statement may have reset it.
+    this.#socket.setTimeout(limits.statementRealMsMax).on('timeout', () => {
+      if (this.#waiting.length === 0) return;
       this.#failure = new LeftSimulation(
+        'ran a statement that keeps waiting inside PostgreSQL',
+        'avoid DEFERRABLE transactions, and do not reset lock_timeout',
+      );
+      this.close();
+    });
+    this.#socket.on('close', () => {
+      this.#failure ??= new LeftSimulation(
         'lost its connection to PostgreSQL',
         'check the server and run it again',
       );

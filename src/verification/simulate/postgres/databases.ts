@@ -1,13 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import pg from 'pg';
-import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { Backend } from './backend.ts';
+import { ServerUnusable } from './errors.ts';
 
 const tables = `SELECT c.oid, c.oid::regclass::text AS name, pg_relation_size(c.oid) > 0 AS is_used,
   (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute
     WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '') AS columns
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
   WHERE relkind = 'r' AND nspname !~ '^(pg_|information_schema$|holdfast_snapshot$)'`;
+
+/** The databases of a simulation that was killed. Each is named after the session that created it. */
+const abandoned = `SELECT datname FROM pg_database d
+  WHERE datname ~ '^holdfast_sim_[0-9]+_[0-9a-f]{12}_[0-9]+$' AND NOT EXISTS (SELECT FROM pg_stat_activity a
+    WHERE a.datid = d.oid OR a.pid::text = split_part(d.datname, '_', 3))`;
 
 interface Table {
   readonly oid: number;
@@ -30,8 +35,9 @@ export class RealDatabases {
   /** What the server tells a new connection about itself. */
   readonly parameters = new Map<string, string>();
   readonly #url: string;
-  readonly #prefix = `holdfast_sim_${randomBytes(6).toString('hex')}_`;
+  #prefix = '';
   readonly #places = new Map<string, Place>();
+  readonly #created: string[] = [];
   readonly #backends: Backend[] = [];
   #admin!: pg.Client;
 
@@ -41,6 +47,11 @@ export class RealDatabases {
 
   async open(): Promise<void> {
     this.#admin = await this.#connect(undefined);
+    const [{ pid }] = (await this.#admin.query('SELECT pg_backend_pid() AS pid')).rows;
+    this.#prefix = `holdfast_sim_${pid}_${randomBytes(6).toString('hex')}_`;
+    // Another worker may be removing them too.
+    for (const { datname } of (await this.#admin.query(abandoned)).rows)
+      await this.#admin.query(`DROP DATABASE IF EXISTS ${datname}`).catch(() => {});
   }
 
   async acquire(database: string): Promise<Backend> {
@@ -108,15 +119,15 @@ export class RealDatabases {
 
   async close(): Promise<void> {
     for (const backend of this.#backends) backend.close();
-    for (const { name, admin } of this.#places.values()) {
-      await admin.end();
+    for (const { admin } of this.#places.values()) await admin.end();
+    for (const name of this.#created)
       await this.#admin.query(`DROP DATABASE IF EXISTS ${name} WITH (FORCE)`);
-    }
     await this.#admin.end();
   }
 
   async #create(database: string): Promise<Place> {
-    const name = `${this.#prefix}${this.#places.size}`;
+    const name = `${this.#prefix}${this.#created.length}`;
+    this.#created.push(name);
     await this.#admin.query(`CREATE DATABASE ${name} TEMPLATE template0`).catch(refuse);
     const admin = await this.#connect(name);
     const place = { name, admin, idle: [], refill: '', isUsed: false };
@@ -143,6 +154,5 @@ export class RealDatabases {
 }
 
 function refuse(cause: unknown): never {
-  const text = `The PostgreSQL server of the simulation cannot be used: ${describeError(cause)}`;
-  throw new HoldfastError('failed_precondition', text, { cause });
+  throw new ServerUnusable(cause);
 }

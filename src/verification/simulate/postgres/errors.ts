@@ -1,0 +1,13 @@
+import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+
+/** The real server has refused the simulation. That is no finding about the services. */
+export class ServerUnusable extends HoldfastError {
+  /** It has no free connection. */
+  readonly isFull: boolean;
+
+  constructor(cause: unknown) {
+    const text = `The PostgreSQL server of the simulation cannot be used: ${describeError(cause)}`;
+    super('failed_precondition', text, { cause });
+    this.isFull = Object(cause).code === '53300';
+  }
+}
