@@ -3,8 +3,8 @@ import { defineScenario } from 'holdfast/simulate';
 import { Orders } from './contracts.ts';
 
 // `npx holdfast simulate` runs this under crashes, stalls and lost messages, and `npx holdfast drill kill`
-// against the running shop. To see it fail, remove the compensation in checkout.ts, or the idempotency key of
-// charge in contracts.ts.
+// against the running shop. To see it fail, remove the compensation in checkout.ts, or make the idempotency
+// key of charge in contracts.ts random.
 export default defineScenario({
   settleMs: 30_000,
 

@@ -51,7 +51,7 @@ export async function startScenario(
     context.record({
       client: operation,
       startMs,
-      error: isRefusal || error === undefined ? undefined : `${operation}: ${error}`,
+      error: isRefusal ? undefined : error,
     }),
   );
   const databases = await openDatabases(topology, context);
