@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, expect, it } from 'vitest';
+import { WebSocket } from 'ws';
 import * as z from 'zod';
 import { defineApi, implement } from '../../application/api/index.ts';
 import { defineService, startService } from '../../application/service/index.ts';
@@ -48,6 +49,12 @@ it('passes correct services, the same way for the same seeds', async () => {
   const summary = await simulate(options);
   expect(Object.keys(summary.faults).length).toBeGreaterThan(3);
   expect(await simulate(options)).toEqual(summary);
+});
+
+it('gives the same trace for the handshakes of a WebSocket client that was loaded before', async () => {
+  const workload = ({ address }) => once(new WebSocket(address('a')), 'error');
+  const options = { ...serving(() => ({})), workload };
+  expect(await simulate(options)).toEqual(await simulate(options));
 });
 
 it('reduces a failure to one fault, writes its page, and replays it from its seed', async () => {

@@ -27,9 +27,10 @@ export class Conversation {
   /** The labels of requests without a response: by id on a link, and the last one otherwise. */
   readonly #open = new Map<number, string>();
 
-  /** HTTP/2 has dates in it, and WebSockets have masks from a pool that outlives a run. */
-  get isRepeatable(): boolean {
-    return this.#protocol === 'http' || this.#protocol === 'link';
+  /** HTTP/2 has dates in it. A WebSocket's key and masks may come from a copy of a real `randomBytes`. */
+  isRepeatable(bytes: Buffer): boolean {
+    if (this.#protocol !== 'http') return this.#protocol === 'link';
+    return !/\r\nsec-websocket-key:/i.test(bytes.toString('latin1'));
   }
 
   read(bytes: Buffer, isClient: boolean): Message[] {

@@ -43,7 +43,7 @@ export class Traffic {
     const conversation = this.#conversations.get(client) ?? new Conversation();
     this.#conversations.set(client, conversation);
     const messages = conversation.read(bytes, from.isClient).filter(({ isBackground }) => !isBackground);
-    this.#world.trace(conversation.isRepeatable ? bytes : from.process.name);
+    this.#world.trace(conversation.isRepeatable(bytes) ? bytes : from.process.name);
     for (const { type, text, detail, isContinued } of messages) {
       const last = isContinued ? this.#lastTold.get(from) : undefined;
       if (last !== undefined) last.detail = `${last.detail}${detail}`.slice(0, limits.bodyLengthMax);
