@@ -10,10 +10,9 @@ export interface EtlParts {
   readonly warehouse: Warehouse;
   readonly checkpoints: ReadonlyMap<string, Checkpoint>;
   readonly gate: UpgradeGate;
-  readonly intervalMs: number;
 }
 
-/** Runs the extractors at an interval and on request, one run at a time. */
+/** Runs the extractors at the start and on request, one run at a time. */
 export class Etl {
   readonly #parts: EtlParts;
   readonly #context: ExtractorContext;
@@ -65,7 +64,7 @@ export class Etl {
 
   /** Runs start here and never in a request, whose deadline their calls would inherit. */
   async #repeat(): Promise<void> {
-    const { host, log } = this.#context;
+    const { log } = this.#context;
     while (!this.#closing.signal.aborted) {
       const requested = this.#next;
       this.#next = undefined;
@@ -85,10 +84,8 @@ export class Etl {
       }
       if (this.#next !== undefined || this.#closing.signal.aborted) continue;
       const { promise, resolve } = Promise.withResolvers<void>();
-      const timer = host.clock.setTimer(this.#parts.intervalMs, resolve);
       this.#wake = resolve;
       await promise;
-      timer.cancel();
     }
     this.#next?.reject(unavailable('Analytics is stopping.'));
   }

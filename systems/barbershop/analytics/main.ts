@@ -1,9 +1,13 @@
 import { faultsAllowedBy, nodeHost } from 'holdfast/host/node';
-import { runService } from 'holdfast/service';
+import { exitOnBadUsage, readVariables, runService, variable } from 'holdfast/service';
 import { limits } from './limits.ts';
 import { analyticsService } from './service.ts';
 
-await runService(analyticsService, {
+const schema = {
+  ETL_INTERVAL_S: variable.number(0.1, limits.intervalSMax, 'seconds').default(limits.intervalS),
+};
+const env = exitOnBadUsage(() => readVariables(schema, process.env));
+await runService(analyticsService({ intervalMs: Math.round(env.ETL_INTERVAL_S * 1_000) }), {
   host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
   port: limits.port,
 });

@@ -18,6 +18,7 @@ import {
 import { type DeletionParts, isDeactivated, isErased } from './deletion.ts';
 import { type Hours, type Slot, slotAt, slotsOn } from './hours.ts';
 import { limits } from './limits.ts';
+import { cancelReminder, planReminder } from './reminders.ts';
 import { noticeOf } from './sagas.ts';
 import type { Tables } from './schema.ts';
 import type { Transition } from './states.ts';
@@ -107,7 +108,7 @@ export class Bookings {
   }
 
   change(userId: number, id: number, { from, to, isForCustomer }: Transition): Promise<Appointment> {
-    const { guard, sagas } = this.#parts;
+    const { guard, sagas, clock } = this.#parts;
     return guard.write([], async (tx) => {
       const appointment = await findAppointment(tx, id);
       if (appointment?.customerId !== userId && appointment?.employeeId !== userId)
@@ -119,6 +120,8 @@ export class Bookings {
         throw new HoldfastError('aborted', `The appointment is ${state}, and cannot become ${to}.`);
       if (state === 'requested') await sagas.booking.signal(transactionId, 'reply', to, { tx });
       else if (to === 'cancelled') await sagas.notice.start(noticeOf(appointment, to), { tx });
+      if (to === 'confirmed') await planReminder(tx, appointment, clock);
+      else if (state === 'confirmed') await cancelReminder(tx, appointment);
       return setState(tx, appointment, to);
     });
   }

@@ -7,5 +7,9 @@ export const limits = {
   confirmSMax: 365 * 86_400,
   /** How long the response to a booking waits for its notice in the chat. */
   noticeWaitMs: 500,
+  /** How long before an appointment its customer is reminded. */
+  reminderMs: 86_400_000,
+  /** How often a reminder checks whether a deletion in its grace period was called off. */
+  reminderPauseMs: 600_000,
   appointmentsListedMax: 1_000,
 } as const;

@@ -59,7 +59,7 @@ export function noticeOf(
     startsAtMs,
     timeZone,
   }: Pick<Appointment, 'customerId' | 'employeeId' | 'startsAtMs' | 'timeZone'>,
-  state: State,
+  state: State | 'reminder',
 ): Notice {
   return {
     customerId,

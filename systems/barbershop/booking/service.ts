@@ -1,5 +1,6 @@
 import { withEvents } from 'holdfast/events';
 import { Gateways } from 'holdfast/identity';
+import { withJobs } from 'holdfast/jobs';
 import { defineService, isLabMode } from 'holdfast/service';
 import { openCoordinator, openParticipant } from 'holdfast/transactions';
 import { checkAt } from '../chat/people.ts';
@@ -12,6 +13,7 @@ import { type DeletionParts, deletionActions, eraseUser } from './deletion.ts';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import { exportRoutes } from './export.ts';
 import { limits } from './limits.ts';
+import { Remind, remind } from './reminders.ts';
 import { bookingRoutes } from './routes.ts';
 import { sagas } from './sagas.ts';
 import { migrations, type Tables } from './schema.ts';
@@ -44,7 +46,15 @@ export function bookingService({ confirmMs }: { readonly confirmMs: number }) {
       exportRoutes(app, context);
     },
   });
-  return withEvents<{ 'erase-user': typeof UserDeleted }, Tables>(service, {
+  const reminding = withJobs<{ remind: typeof Remind }, Tables>(service, {
+    jobs: {
+      remind: {
+        on: Remind,
+        handle: async ({ payload }, { tx }) => remind(tx, payload.id, await opened.promise),
+      },
+    },
+  });
+  return withEvents<{ 'erase-user': typeof UserDeleted }, Tables>(reminding, {
     publishes: [AppointmentChanged, AppointmentErased],
     consumers: {
       // For `DELETE /authen/users/delete/<id>`, which is no transaction across services.
