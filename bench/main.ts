@@ -27,6 +27,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   chat: async () => (await import('./chat/bench.ts')).benchChat(),
   database: async () => (await import('./database/bench.ts')).benchDatabase(),
   api: async () => (await import('./api/bench.ts')).benchApi(),
+  jobs: async () => (await import('./jobs/bench.ts')).benchJobs(),
   events: async () => (await import('./events/bench.ts')).benchEvents(),
   transactions: async () => (await import('./transactions/bench.ts')).benchTransactions(),
   analytics: async () => (await import('./analytics/bench.ts')).benchAnalytics(),

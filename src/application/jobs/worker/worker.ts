@@ -121,6 +121,8 @@ export class Worker {
 
   async #serve(queue: Queue): Promise<void> {
     const allowsSuspect = queue.hasSuspect && ![...this.#queues.values()].some((each) => each.runsSuspect);
+    // A queue that waits for a limit keeps the lease too, or each poll would write a new one.
+    if (queue.hasReady) this.#busyAtMs = this.#parts.scope.host.clock.nowMs();
     const attempts = await queue.round(this.#roomIn(queue), allowsSuspect);
     if (attempts.length > 0) this.#busyAtMs = this.#parts.scope.host.clock.nowMs();
     if (this.#onIdle !== undefined)

@@ -1,0 +1,106 @@
+import { randomUUID } from 'node:crypto';
+import { startServices } from 'holdfast/api/testing';
+import { newPostgres } from 'holdfast/database/testing/postgres';
+import { defineJob, withJobs } from 'holdfast/jobs';
+import { defineService } from 'holdfast/service';
+import { z } from 'zod';
+import { peer } from '../calls/peers.ts';
+
+const Payload = z.object({ n: z.int(), item: z.string() });
+export type Payload = z.infer<typeof Payload>;
+
+export interface Candidate {
+  /** Resolves when the jobs are stored. */
+  enqueue(payloads: readonly Payload[], delayMs?: number): Promise<unknown>;
+  stop(): Promise<void>;
+}
+
+const batchSize = 500;
+
+/** Each gets an empty database, and calls `run` for every job that it starts. */
+export const candidates: Readonly<Record<string, (run: (payload: Payload) => void) => Promise<Candidate>>> =
+  {
+    async holdfast(run) {
+      const Work = defineJob('work', Payload);
+      const service = withJobs(defineService({ name: 'shop' }), {
+        jobs: { work: { on: Work, effect: ({ payload }) => run(payload), instanceConcurrency: batchSize } },
+      });
+      const shop = await startServices([service], { database: newPostgres });
+      return {
+        enqueue: (payloads, delayMs) => shop.database('shop').enqueueAll(Work, payloads, { delayMs }),
+        stop: () => shop.stop(),
+      };
+    },
+
+    async 'graphile-worker'(run) {
+      const { place, remove } = await newPostgres();
+      const { run: start, makeWorkerUtils, Logger } = peer('graphile-worker');
+      const shared = { connectionString: place.url, logger: new Logger(() => () => {}) };
+      const batching = { localQueue: { size: batchSize }, completeJobBatchDelay: 0, failJobBatchDelay: 0 };
+      const runner = await start({
+        ...{
+          ...shared,
+          noHandleSignals: true,
+          taskList: { work: async (payload: Payload) => run(payload) },
+        },
+        preset: { worker: { ...batching, concurrentJobs: 24, maxPoolSize: 25 } },
+      });
+      const utils = await makeWorkerUtils(shared);
+      return {
+        enqueue: (payloads) =>
+          payloads.length === 1
+            ? utils.addJob('work', payloads[0])
+            : utils.addJobs(payloads.map((payload) => ({ identifier: 'work', payload }))),
+        async stop() {
+          await Promise.all([runner.stop(), utils.release()]);
+          await remove();
+        },
+      };
+    },
+
+    async 'pg-boss'(run) {
+      const { place, remove } = await newPostgres();
+      const boss = new (peer('pg-boss').PgBoss)({ connectionString: place.url, useListenNotify: true });
+      boss.on('error', (error: unknown) => console.error(error));
+      await boss.start();
+      await boss.createQueue('work', { notify: true });
+      const options = { batchSize, pollingIntervalSeconds: 0.5, burstWhenBatchFull: true };
+      await boss.work('work', options, async (jobs: readonly { data: Payload }[]) => {
+        for (const { data } of jobs) run(data);
+      });
+      return {
+        enqueue: (payloads) =>
+          payloads.length === 1
+            ? boss.send('work', payloads[0])
+            : boss.insert(
+                'work',
+                payloads.map((data) => ({ data })),
+              ),
+        stop: () => boss.stop().then(remove),
+      };
+    },
+
+    async bullmq(run) {
+      const { Queue, Worker } = peer('bullmq');
+      const shared = {
+        connection: { host: '127.0.0.1', port: 6379 },
+        prefix: `holdfast-bench-${randomUUID()}`,
+      };
+      const queue = new Queue('work', { ...shared, defaultJobOptions: { removeOnComplete: true } });
+      const worker = new Worker('work', async ({ data }: { data: Payload }) => run(data), {
+        ...shared,
+        concurrency: 100,
+      });
+      return {
+        enqueue: (payloads) =>
+          payloads.length === 1
+            ? queue.add('work', payloads[0])
+            : queue.addBulk(payloads.map((data) => ({ name: 'work', data }))),
+        async stop() {
+          await worker.close();
+          await queue.obliterate({ force: true });
+          await queue.close();
+        },
+      };
+    },
+  };

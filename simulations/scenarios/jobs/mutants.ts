@@ -1,0 +1,69 @@
+import { loadMutant, type SourceChange, type SourceMutant } from '../../load-mutant.ts';
+import type { Library } from './scenario.ts';
+
+export interface Mutant extends SourceMutant {
+  /** The pattern that the failure must match. */
+  readonly foundBy: RegExp;
+}
+
+export const mutants: readonly Mutant[] = [
+  {
+    name: 'no-fencing',
+    bug: 'a handle commits although its job is gone',
+    file: 'worker/transactions.ts',
+    from: 'if ((await complete(store, query, owner, ids)) < ids.length) throw new LeaseLost();',
+    to: 'await complete(store, query, owner, ids);',
+    foundBy: /Exactly once|Each due time once/,
+  },
+  {
+    name: 'local-limit',
+    bug: 'a limit ignores the jobs that are running',
+    file: 'worker/claim.ts',
+    from: '(concurrency ?? Infinity) - total',
+    to: '(concurrency ?? Infinity)',
+    foundBy: /Limits/,
+  },
+  {
+    name: 'no-takeover',
+    bug: 'the jobs of a dead instance stay where they are',
+    file: 'worker/lease.ts',
+    from: 'nowMs - sinceMs >= limits.takeoverMs',
+    to: 'false',
+    foundBy: /Not finished/,
+  },
+  {
+    name: 'early-start',
+    bug: 'a delayed job is stored as ready',
+    file: 'enqueue.ts',
+    from: "state: 'delayed'",
+    to: "state: 'ready'",
+    foundBy: /Not early/,
+  },
+  {
+    name: 'own-due-time',
+    bug: 'each instance fires the due time that it remembers',
+    file: 'schedules.ts',
+    from: 'next !== null ? next :',
+    to: 'next !== null ? Math.min(next, entry.checkAtMs) :',
+    foundBy: /Each due time once/,
+  },
+];
+
+/** The copy is removed once it is loaded, so it must import everything at once. */
+const eager = (file: string, path: string, name: string): SourceChange[] => [
+  { file, from: `await import('${path}')`, to: name },
+  {
+    file,
+    from: "from './options.ts';",
+    to: `from './options.ts';\nimport * as ${name} from '${path}';`,
+  },
+];
+
+const besides = [
+  ...eager('service.ts', './open.ts', 'opening'),
+  ...eager('service.ts', '../service/index.ts', 'serving'),
+  ...eager('open.ts', './schedules.ts', 'scheduling'),
+];
+
+export const libraryWith = (mutant: Mutant): Library =>
+  loadMutant({ folder: 'application/jobs', entry: 'index.ts' }, { ...mutant, besides }) as Library;
