@@ -5,6 +5,7 @@ export { authorityOf, isAuthority } from './authority.ts';
 export { ByteReader, ByteWriter, MalformedBytes } from './bytes.ts';
 export { type Core, drive } from './core.ts';
 export { describeError, stackOf } from './describe-error.ts';
+export { parseEnvFile } from './env-file.ts';
 export {
   type CodeMeaning,
   codeOfGrpcStatus,

@@ -1,9 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { parseEnv } from 'node:util';
 import type { ServiceDefinition } from '../../application/service/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { HoldfastError, parseEnvFile } from '../../foundation/std/index.ts';
 import {
   type Plan,
   type Program,
@@ -124,7 +123,7 @@ export async function planOf(options: PlanOptions, dataFolder: string): Promise<
 
 function envFileBeside(configFile: string): object {
   const file = resolve(configFile, '../.env');
-  return statSync(file, { throwIfNoEntry: false })?.isFile() ? parseEnv(readFileSync(file, 'utf8')) : {};
+  return statSync(file, { throwIfNoEntry: false })?.isFile() ? parseEnvFile(readFileSync(file)) : {};
 }
 
 /** The services whose public operations the gateway has routes for. */
