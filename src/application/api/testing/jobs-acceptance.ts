@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
 import { sql } from '../../../storage/database/index.ts';
-import { defineJob } from '../../jobs/index.ts';
+import { defineJob, enableEnqueuing } from '../../jobs/index.ts';
 import { Grouped, insert, poll, range, shopWith, untilAborted, Work } from './jobs-stage.ts';
 
 const hourMs = 3_600_000;
@@ -287,6 +288,17 @@ function leases(start): void {
       status: 'dead letter',
       error: expect.stringContaining('died'),
     });
+  });
+
+  it('finds the job of a script, and aborts it when an operator cancels it', async () => {
+    const seen = [];
+    const effect = async (_, { signal }) => seen.push('begun') && seen.push(await untilAborted(signal));
+    const shop = await start({ effect });
+    await enableEnqueuing(shop.db(), { service: 'shop', jobs: [Work] }, nodeHost({ faultsAllowed: false }));
+    const id = await shop.db().enqueue(Work, 1);
+    await poll(() => seen).toHaveLength(1);
+    await shop.operate('cancel', { id });
+    await poll(() => seen).toEqual(['begun', 'The job was cancelled or taken over.']);
   });
 
   it('lets an attempt finish when its instance stops', async () => {
