@@ -140,7 +140,9 @@ class ServedOperation {
     const { input, sent, user, request } = admitted;
     const held = notifier.held();
     const work = (own: object) => run({ ...own, notifications: held.notifications });
-    const keyed = { operation: name, user: user && String(user.id), input: sent };
+    // Without an input, only the raw body tells two requests apart.
+    const bytes = operation.input === undefined ? request.rawBody?.toString('base64') : undefined;
+    const keyed = { operation: name, user: user && String(user.id), input: bytes ? [sent, bytes] : sent };
     const keys = must(store, 'a store of idempotency keys');
     return (
       operation.idempotencyKey === 'header'

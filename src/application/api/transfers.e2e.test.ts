@@ -23,7 +23,7 @@ const Media = defineApi('media', {
   put: { http: 'POST /files', input: Mode, upload: terms, output: z.int() },
   get: { http: 'GET /files', input: Mode, download: terms },
   hook: { http: 'POST /hook', auth: 'required', rawBody: true, input: Mode, output: z.string() },
-  form: { http: 'POST /form', rawBody: true, output: z.string() },
+  form: { http: 'POST /form', rawBody: true, output: z.string(), idempotencyKey: 'header' },
 });
 
 const sign = (body) => createHmac('sha256', 'test').update(body).digest('hex');
@@ -193,4 +193,13 @@ it('gives a webhook the bytes of its body', async () => {
   expect((await request('/form', { method: 'POST', body: Buffer.alloc(1024 * 1024 + 1) })).status).toBe(
     413,
   );
+});
+
+it('refuses an idempotency key that was used with another raw body', async () => {
+  const headers = { 'idempotency-key': crypto.randomUUID() };
+  const statuses = [];
+  for (const body of ['a=1', 'a=1', 'a=2']) {
+    statuses.push((await request('/form', { method: 'POST', headers, body })).status);
+  }
+  expect(statuses).toEqual([200, 200, 409]);
 });
