@@ -216,3 +216,11 @@ it('by default lets a slow attempt win, and sends no second one within a stated 
   expect(await Promise.all(responses)).toEqual(['first', 'first', 'first']);
   expect(bodies.filter((body) => body !== 'put').sort()).toEqual(['post', 'stated']);
 }, 30_000);
+
+it('does not grant cookies to an origin that only the wildcard allows', async () => {
+  const echo: RequestListener = ({ headers }, response) =>
+    response.end(headers['x-holdfast-allowed-cookies'] ?? 'none');
+  const { service } = await serve([echo], { route: { cors: { origins: ['*'], credentials: true } } });
+  const init = { method: 'POST', headers: { origin: 'https://other.example' } };
+  expect(await (await fetch(`${service.address}/authen/x`, init)).text()).toBe('none');
+});

@@ -157,7 +157,9 @@ export class ProxiedRequest implements ForwardingObserver {
     const corsLines = this.#corsLines();
     const hasCors = corsLines.includes('access-control-allow-origin');
     const grant = (name: string): string => `${name}: ${head.valueOf('origin')}\r\n`;
-    const withCookies = hasCors && route.cors?.credentials === true ? grant(cookiesAllowedHeader) : '';
+    // The config's defaults may combine `*` with credentials. A browser grants nothing for that either.
+    const allowsCookies = route.cors?.credentials === true && !route.cors.origins.includes('*');
+    const withCookies = hasCors && allowsCookies ? grant(cookiesAllowedHeader) : '';
     const allowed = hasCors ? grant(allowedOriginHeader) + withCookies : '';
     const request = {
       method,
