@@ -32,9 +32,6 @@ const forUsers = {
 const userRoutes = (service: 'authen' | 'chat') =>
   forUsers[service].map((path) => ({ prefix: `/${service}`, path, service, auth: 'required' as const }));
 
-/** Clients rely on a 504 after this long. Without it, a slow attempt would keep running. */
-const attemptTimeoutMs = 2_000;
-
 export default defineSystem({
   name: 'barbershop',
   summary: 'a barbershop: accounts of customers and barbers, appointments, and live chat',
@@ -119,10 +116,10 @@ export default defineSystem({
   gateway: {
     defaults: { errors: 'detail', rateLimit: { perS: 200, burst: 400 } },
     services: {
-      authen: { label: 'authenService', attemptTimeoutMs, inFlightMax: 10, loadAlertPerS: 5 },
-      chat: { label: 'chatService', attemptTimeoutMs, inFlightMax: 10, loadAlertPerS: 5 },
-      booking: { label: 'bookingService', attemptTimeoutMs },
-      analytics: { label: 'analyticsService', attemptTimeoutMs },
+      authen: { label: 'authenService', inFlightMax: 10, loadAlertPerS: 5 },
+      chat: { label: 'chatService', inFlightMax: 10, loadAlertPerS: 5 },
+      booking: { label: 'bookingService' },
+      analytics: { label: 'analyticsService' },
     },
     auth: { service: 'authen' },
   },

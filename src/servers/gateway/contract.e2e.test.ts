@@ -1,5 +1,4 @@
 import type { RequestListener } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
 import { type RunningService, startService } from '../../application/service/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
@@ -199,23 +198,6 @@ it('retries a POST of a with-key route only with a key, and passes on a grant fo
   }
   expect(granted).toEqual([undefined, origin, origin]);
 });
-
-it('by default lets a slow attempt win, and sends no second one within a stated timeout', async () => {
-  const bodies: string[] = [];
-  const slow: RequestListener = async (request, response) => {
-    const nth = bodies.push(await text(request));
-    if (bodies.indexOf(bodies.at(-1)) === nth - 1) setTimeout(() => response.end('first'), 2_300);
-  };
-  const [plain, stated] = [
-    await serve([slow, slow]),
-    await serve([slow, slow], { route: { timeoutMs: 20_000 } }),
-  ];
-  const send = async ({ service }, method, body) =>
-    (await fetch(`${service.address}/authen/x`, { method, body })).text();
-  const responses = [send(plain, 'PUT', 'put'), send(plain, 'POST', 'post'), send(stated, 'PUT', 'stated')];
-  expect(await Promise.all(responses)).toEqual(['first', 'first', 'first']);
-  expect(bodies.filter((body) => body !== 'put').sort()).toEqual(['post', 'stated']);
-}, 30_000);
 
 it('does not grant cookies to an origin that only the wildcard allows', async () => {
   const echo: RequestListener = ({ headers }, response) =>

@@ -52,8 +52,6 @@ export interface RouteRules extends Routed {
   /** For the whole request. */
   readonly timeoutMs: number;
   readonly attemptTimeoutMs: number;
-  /** No config sets it, so it only starts another attempt, and the first may still win. */
-  readonly isAttemptTimeoutSoft: boolean;
   /** The same, where the route itself says it: for gRPC, whose streams may say nothing for long. */
   readonly ownTimeoutMs: number | undefined;
   readonly attemptsMax: number;
@@ -238,10 +236,7 @@ function timesOf(
   policy: ServicePolicy,
   general: RouteTerms,
   given: GatewayDefaults,
-): Pick<
-  RouteRules,
-  'timeoutMs' | 'attemptTimeoutMs' | 'isAttemptTimeoutSoft' | 'ownTimeoutMs' | 'attemptsMax'
-> {
+): Pick<RouteRules, 'timeoutMs' | 'attemptTimeoutMs' | 'ownTimeoutMs' | 'attemptsMax'> {
   const ownMs = route.attemptTimeoutMs ?? given.attemptTimeoutMs ?? policy.attemptTimeoutMs;
   const generalMs = general.attemptTimeoutMs ?? general.timeoutMs ?? defaults.attemptTimeoutMs;
   const ownTimeoutMs = route.attemptTimeoutMs ?? route.timeoutMs;
@@ -253,8 +248,6 @@ function timesOf(
   return {
     timeoutMs,
     attemptTimeoutMs: Math.min(attemptTimeoutMs, timeoutMs),
-    isAttemptTimeoutSoft:
-      (ownTimeoutMs ?? ownMs ?? general.attemptTimeoutMs ?? general.timeoutMs) === undefined,
     ownTimeoutMs,
     attemptsMax:
       route.attemptsMax ??
