@@ -16,7 +16,13 @@ type End = (...args: unknown[]) => http.ServerResponse;
  */
 export function countedResponses(
   connections: Connections,
-  { clientErrors, clock }: ConnectionsOptions,
+  {
+    clientErrors,
+    clock,
+    isMisdirected,
+  }: ConnectionsOptions & {
+    readonly isMisdirected?: ((headers: http.IncomingHttpHeaders) => boolean) | undefined;
+  },
   isDraining: () => boolean,
 ): typeof http.ServerResponse {
   const writeHead = ServerResponse.prototype.writeHead as WriteHead;
@@ -47,7 +53,9 @@ export function countedResponses(
         socket.destroySoon = () => clientErrors.closeGently(socket);
       }
     }
-    const addressee = needsAddressee(status) ? this.req.headers[addresseeHeader] : undefined;
+    const repeats =
+      needsAddressee(status) || (status === 421 && isMisdirected?.(this.req.headers) === true);
+    const addressee = repeats ? this.req.headers[addresseeHeader] : undefined;
     if (addressee !== undefined) this.setHeader(addresseeHeader, addressee);
     const answer = writeHead.call(this, status, reason, headers);
     // An event stream lasts as long as the client listens, so its latency ends at the headers.

@@ -21,6 +21,7 @@ async function start(name: string) {
       grpc: () => [],
       async http(app, { serveOverLink }) {
         app.post('/run', async (request) => JSON.stringify((await handle(request)).body));
+        app.get('/follower', (_request, reply) => reply.code(421).send({ leader: 2 }));
         await serveOverLink([
           { method: 'POST', path: '/run', isInternal: false, handle },
           { method: 'POST', path: '/link-only', isInternal: false, handle },
@@ -40,7 +41,7 @@ async function start(name: string) {
 }
 
 function callsTo(...places: { port: number; incarnation: string }[]) {
-  const metadata = { link: '1', named: '1' };
+  const metadata = { link: '1', named: 'payments' };
   const payments = places.map(({ port, incarnation }, index) => {
     return {
       id: `payments-${index}`,
@@ -55,7 +56,7 @@ function callsTo(...places: { port: number; incarnation: string }[]) {
   const ejected: string[] = [];
   const calls = createCalls({
     host,
-    discovery: fixedDiscovery({ payments }),
+    discovery: fixedDiscovery({ payments, alias: payments }),
     policies: { payments: { balance: 'round-robin' } },
     links: { clusterKey: undefined },
     observe: (event) => event.type === 'ejected' && ejected.push(event.instance),
@@ -122,6 +123,12 @@ it('refuses a gRPC call unexecuted, and moves a stream with its first message', 
     expect((await statuses.next()).value).toMatchObject({ status: 1 });
   }
   expect(ejected[0]).toBe('payments-0');
+});
+
+it("passes the application's own 421 on, also from an instance that is called by an alias", async () => {
+  const { calls, ejected } = callsTo(await start('payments'), await start('payments'));
+  const response = await calls.request('alias', { path: '/follower', timeoutMs });
+  expect([response.status, response.json(), ejected]).toEqual([421, { leader: 2 }, []]);
 });
 
 it('serves a request whose addressee a proxy has copied from a request to itself', async () => {

@@ -169,7 +169,7 @@ class Service implements RunningService {
     // A front writes its own responses, which do not repeat the addressee.
     this.#registry.metadata = this.#listener?.hasFront
       ? this.metadata
-      : { ...this.metadata, ...addresseeMetadata };
+      : { ...this.metadata, ...addresseeMetadata(this.name) };
     if (this.#definition.announce !== false) {
       this.#registry.announce(this.name, this.instance, this.#port, 'ready');
     }

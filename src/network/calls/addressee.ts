@@ -1,7 +1,8 @@
 /**
  * A registration can outlive its instance, and another service can start on the address. So a request to a
  * registered instance names its addressee, `payments@10.0.0.7:8080`, and any other service refuses it
- * unexecuted with status 421 (RFC 9110, 15.5.20), also over gRPC.
+ * unexecuted with status 421 (RFC 9110, 15.5.20), also over gRPC. The refusal repeats the header, which
+ * tells it from a 421 of the application, such as a replica's that is not the leader.
  *
  * A program that does not know the header mostly responds 404 or 405. An instance that is registered with
  * `addresseeMetadata` repeats the header in those responses, so one without it comes from another program.
@@ -14,11 +15,16 @@ import { type Instance, isRegistered } from './discovery.ts';
 export const addresseeHeader = 'x-holdfast-service';
 
 /** @internal */
-export const addresseeMetadata = { named: '1' } as const;
+export const addresseeMetadata = (service: string): { readonly named: string } => ({ named: service });
 
-/** @internal Undefined for a fixed address, whose server need not have the name that its caller uses. */
+/**
+ * @internal Undefined for a fixed address. A caller may know an instance by a name of its own, so the
+ * registered one comes first.
+ */
 export const addresseeOf = (service: string, instance: Instance): string | undefined =>
-  isRegistered(instance) ? `${encodeURIComponent(service)}@${authorityOf(instance)}` : undefined;
+  isRegistered(instance)
+    ? `${encodeURIComponent(instance.metadata?.named ?? service)}@${authorityOf(instance)}`
+    : undefined;
 
 /** @internal Whether a request is meant for a service other than `name`. */
 export function isForAnother(name: string, addressee: unknown, authority: string | undefined): boolean {
@@ -38,8 +44,7 @@ export function misdirection(
   status: number,
   hasAddressee: boolean,
 ): Extract<Outcome, { type: 'failed' }> | undefined {
-  const isStranger =
-    needsAddressee(status) && !hasAddressee && instance.metadata?.named === addresseeMetadata.named;
-  if (!(status === 421 || isStranger) || !isRegistered(instance)) return undefined;
+  const isStranger = needsAddressee(status) && !hasAddressee && instance.metadata?.named !== undefined;
+  if (!((status === 421 && hasAddressee) || isStranger) || !isRegistered(instance)) return undefined;
   return { type: 'failed', error: new Misdirected(`${instance.id} at ${authorityOf(instance)}`) };
 }

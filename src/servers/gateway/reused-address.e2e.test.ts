@@ -17,12 +17,12 @@ it.each([421, 404])(
     const stranger = await instance(async (request, response) => {
       named.push(request.headers['x-holdfast-service']);
       await text(request);
-      response.writeHead(status).end();
+      response.writeHead(status, status === 421 ? { 'x-holdfast-service': named.at(-1) } : {}).end();
     });
     const real = await instance(async (request, response) => response.end(await text(request)));
     const up = [stranger, real].map(({ port }) => {
       const place = { id: `up-${port}`, host: '127.0.0.1', port };
-      return { ...place, incarnation: '1', state: 'ready', weight: 1, metadata: { named: '1' } };
+      return { ...place, incarnation: '1', state: 'ready', weight: 1, metadata: { named: 'up' } };
     });
     const config = {
       routes: [{ prefix: '/up', service: 'up' }],

@@ -17,8 +17,10 @@ interface Column {
 }
 
 const columnsSql = `SELECT t.name AS "table", c.name, lower(c.type) AS type,
-    NOT c."notnull" AND NOT c.pk AS "isNullable", c.hidden > 1 AS "isComputed",
-    c.dflt_value IS NOT NULL OR c.pk AND m.sql LIKE '%AUTOINCREMENT%' AS "hasDefault"
+    CASE WHEN c."notnull" OR c.pk THEN 0 ELSE 1 END AS "isNullable",
+    CASE WHEN c.hidden > 1 THEN 1 ELSE 0 END AS "isComputed",
+    CASE WHEN c.dflt_value IS NOT NULL OR c.pk AND instr(upper(m.sql), 'AUTOINCREMENT') THEN 1 ELSE 0 END
+      AS "hasDefault"
   FROM pragma_table_list t JOIN sqlite_master m ON m.name = t.name AND m.type != 'trigger',
     pragma_table_xinfo(t.name) c
   WHERE t.schema = 'main' AND t.type != 'shadow' AND c.hidden != 1 AND t.name != 'schema_versions'

@@ -66,8 +66,9 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
   answered(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean {
     const { writer } = this.#forwarding.client;
     const { status, head } = connection.reader;
-    // The refusal of an upgrade does not repeat the addressee.
-    const hasAddressee = status < 400 || this.mayUpgrade || head.valueOf(addresseeHeader) !== undefined;
+    // An application's refusal of an upgrade does not repeat the addressee.
+    const hasAddressee =
+      status < 400 || (this.mayUpgrade && status !== 421) || head.valueOf(addresseeHeader) !== undefined;
     const misdirected = misdirection(this.target.instance, status, hasAddressee);
     if (misdirected !== undefined) {
       this.#letGo();
