@@ -45,29 +45,30 @@ class Locked extends HoldfastError {
 /**
  * A commit is decided only after every participant has stored its locks, and they are removed only after the
  * change is applied. So a read that first finds no lock sees every change that any client has already seen.
- * Locks are read from the primary: a replica can show a release before the primary shows the change, while
- * the commit waits for a synchronous replica.
  */
 export class Locks implements Guard {
   readonly #database: Database<AnyTables>;
   readonly #plain: Kysely<AnyTables>;
+  /** A replica read sees every lock that was committed before it began, and spares the primary. */
+  readonly #reader: Kysely<AnyTables>;
   readonly #clock: Clock;
   readonly #table: string;
 
   constructor(database: Database<AnyTables>, clock: Clock, table: string) {
     this.#database = database;
     this.#plain = database.withoutPlugins();
+    this.#reader = (database.replica() as unknown as Kysely<AnyTables>).withoutPlugins();
     this.#clock = clock;
     this.#table = table;
   }
 
   async wait(keys: readonly string[]): Promise<void> {
-    await this.#outlast(await this.#find(this.#plain, keys), this.#endMs());
+    await this.#outlast(await this.#find(this.#reader, keys), this.#endMs());
   }
 
   async read<T>(read: () => Promise<T>, keysOf: (result: T) => readonly string[]): Promise<T> {
     // The locks are read first: one that is released during the read would otherwise be missed.
-    let held = (await this.#plain.selectFrom(this.#table).select(['key', 'id']).execute()) as Lock[];
+    let held = (await this.#reader.selectFrom(this.#table).select(['key', 'id']).execute()) as Lock[];
     for (const endMs = this.#endMs(); ; ) {
       const result = await read();
       const keys = new Set(held.length === 0 ? [] : keysOf(result));

@@ -78,7 +78,7 @@ export class Participant {
           .get(record.action)
           ?.after?.({ input, result, transactionId, phase: isKept ? 'run' : phase });
       }
-      if (phase === 'commit' && this.#actions.get(record.action)?.after) await this.#unlock(request);
+      if (phase === 'commit' && this.#unlocksLater(record.action)) await this.#unlock(request);
       return { type: isKept ? 'kept' : 'done', result, lost };
     } catch (error) {
       // The coordinator gets only the message. Waiting for a lock or the database is no fault of the action.
@@ -94,6 +94,17 @@ export class Participant {
       const mayHaveEffect = isApplied || isOutcomeUnknown(error);
       return { type: 'failed', error: errorText(error), ...(mayHaveEffect && { reach: 'cut off' }) };
     }
+  }
+
+  /**
+   * Whether a commit's locks are released in a transaction of their own. While a commit waits for a
+   * synchronous replica, another replica may show it before the primary does. The guard reads locks from
+   * replicas, so it must not find them released by then.
+   */
+  #unlocksLater(action: string): boolean {
+    return (
+      this.#actions.get(action)?.after !== undefined || this.#context.database.status().servers.length > 1
+    );
   }
 
   /** A failover may have lost the commit, and the keys must then stay locked until it is repeated. */
@@ -240,7 +251,8 @@ export class Participant {
     const isUndo = phase === 'compensate' || phase === 'abort';
     const { result, lost } =
       isUndo || returned === undefined ? (known ?? {}) : await storableResult(undefined, returned);
-    if (phase === 'abort' || (phase === 'commit' && !action.after)) await this.#locks.release(request, tx);
+    if (phase === 'abort' || (phase === 'commit' && !this.#unlocksLater(base.action)))
+      await this.#locks.release(request, tx);
     return this.#store(tx, { ...base, state: reaction.state, wasApplied: true, input, result, lost });
   }
 
