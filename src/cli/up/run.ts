@@ -95,7 +95,7 @@ export class Run {
     this.#telemetry = telemetryVariables(settings);
     this.#fleet = new Fleet(specs, {
       launch: (spec) => development.launch(spec, { ...settings, host: hostOf(spec, topology.network) }),
-      heard: ({ spec }, lines) => this.#log.lines(spec.instance, lines, this.#toShow(spec, lines)),
+      heard: ({ spec }, lines) => this.#log.lines(spec.instance, lines, this.#toShow(lines)),
       report: ({ spec }, report, reason) => {
         // Only the first exit of a crash loop is recorded.
         if (report.kind === 'ended' && !report.exit.asked && report.againInMs === limits.backoffFirstMs)
@@ -172,10 +172,10 @@ export class Run {
   }
 
   /** Before the table, only the lines that need attention are shown. The log files get all. */
-  #toShow({ role }: ProcessSpec, lines: readonly string[]): readonly string[] {
+  #toShow(lines: readonly string[]): readonly string[] {
     const { verbose, out } = this.#options;
     if (this.#shown || this.#draining || verbose) return lines;
-    const options = { collector: this.#collector, keepsPort: role === 'service' && !out.terminal };
+    const options = { collector: this.#collector, keepsPort: !out.terminal };
     return lines.filter((line) => !isStartNoise(line, options));
   }
 
