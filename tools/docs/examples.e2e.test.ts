@@ -17,7 +17,7 @@ it.each([
   ['guides/calling', ''],
   ['guides/journal', ''],
   ['guides/link', ''],
-  ['guides/simulation', ''],
+  ['guides/simulation', 'A scenario'],
   ['guides/test-tools', 'Processes'],
   ['reference/errors', ''],
   ['reference/telemetry', ''],
