@@ -72,7 +72,9 @@ it('of the examples, it finds the services with a database', async () => {
   onTestFinished(() => folder.close());
   const { code, out, err } = await folder.run('db', 'migrate');
   expect([code, err]).toEqual([0, '']);
-  expect(out.replace(/ was migrated from version 0 .*/g, '')).toBe('authen\nchat\nbooking\nanalytics\n');
+  expect(out.replace(/ was migrated from version 0 .*/g, '')).toBe(
+    'authen\nchat\nbooking\nanalytics is up to date, at version 0.\n',
+  );
 }, 60_000);
 
 it('types writes the tables, and --check fails until they match the migrations', async () => {
