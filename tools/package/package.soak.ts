@@ -78,7 +78,7 @@ async function up({ cwd, env, run }, config = 'holdfast.config.ts') {
       ),
     async stop() {
       const address = new URL(/See it all: (\S+)/.exec(output)[1]);
-      const logs = new URL(`/api/telemetry/logs${address.search}`, address);
+      const logs = new URL(`/api/telemetry/logs${address.search}&text=listening`, address);
       const collected = () => fetch(logs).then((response) => response.text());
       await expect.poll(collected, { timeout: 30_000 }).toContain('listening');
       await holdfast('down');
