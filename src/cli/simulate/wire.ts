@@ -17,7 +17,7 @@ export interface Task {
   readonly command: string;
 }
 
-/** A worker gets its next seed, or null, in response to each report that is no failure. */
+/** The parent answers every report except a failure with the next seed, or with null if none is left. */
 export type Report =
   | { readonly type: 'ready' }
   | { readonly type: 'passed'; readonly result: SeedResult }
