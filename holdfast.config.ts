@@ -1,4 +1,4 @@
-import { defineConfig } from 'holdfast/topology';
+import { defineConfig } from 'holdfast';
 import barbershop from './systems/barbershop/system.ts';
 import echo from './systems/echo/system.ts';
 import kvs from './systems/kvs/system.ts';

@@ -1,4 +1,4 @@
-import { defineConfig } from 'holdfast/topology';
+import { defineConfig } from 'holdfast';
 import { Mail, Orders, Payments } from './app/contracts.ts';
 
 const env = { DATABASE_URL: '{postgres}' }; // In a deployment. Plain `holdfast up` uses SQLite.

@@ -67,7 +67,7 @@ it('docs/reference/config.md shows a config and a system that are right', async 
   try {
     for (const [, file = '', source = ''] of examples) {
       mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
-      writeFileSync(path.join(folder, file), source.replace("'holdfast/topology'", `'${topology}'`));
+      writeFileSync(path.join(folder, file), source.replace(/'holdfast(\/topology)?'/, `'${topology}'`));
     }
     for (const service of ['orders', 'prices']) {
       mkdirSync(path.join(folder, 'systems/shop', service));

@@ -1,8 +1,7 @@
 // A mail is sent inside a transaction, which may run again or be rolled back.
 import assert from 'node:assert/strict';
-import { defineApi, implement } from 'holdfast/api';
-import { defineEvent } from 'holdfast/events';
-import { defineScenario } from 'holdfast/simulate';
+import { defineApi, defineEvent, implement } from 'holdfast';
+import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
 import { effectsOf, externals, provider } from './provider.ts';
 

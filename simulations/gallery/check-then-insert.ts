@@ -1,7 +1,7 @@
 // Two sign-ups both find that a name is free, and both take it.
 import assert from 'node:assert/strict';
-import { defineApi, implement } from 'holdfast/api';
-import { defineScenario } from 'holdfast/simulate';
+import { defineApi, implement } from 'holdfast';
+import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
 
 const isFixed = process.env.FIXED === 'true';

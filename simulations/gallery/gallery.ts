@@ -1,4 +1,4 @@
-import { simulate } from 'holdfast/simulate';
+import { simulate } from 'holdfast/testing';
 
 /** Each application has one bug, which `FIXED=true` corrects, and the failure that shows it. */
 export const gallery = [

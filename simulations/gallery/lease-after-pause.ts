@@ -1,7 +1,7 @@
 // An instance takes a lease, stalls for longer than it lasts, and goes on as if it still had it.
 import assert from 'node:assert/strict';
-import { defineApi, implement } from 'holdfast/api';
-import { defineScenario } from 'holdfast/simulate';
+import { defineApi, implement } from 'holdfast';
+import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
 
 const isFixed = process.env.FIXED === 'true';

@@ -1,9 +1,7 @@
 // A seat is held, the payment fails, and nothing gives the seat back.
 import assert from 'node:assert/strict';
-import { defineApi, implement } from 'holdfast/api';
-import { defineScenario } from 'holdfast/simulate';
-import { HoldfastError } from 'holdfast/std';
-import { defineSaga } from 'holdfast/transactions';
+import { defineApi, defineSaga, HoldfastError, implement } from 'holdfast';
+import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
 import { externals, provider } from './provider.ts';
 

@@ -1,4 +1,4 @@
-import type { ReceivedRequest, Simulated } from 'holdfast/simulate';
+import type { ReceivedRequest, Simulated } from 'holdfast/testing';
 
 export const provider = 'https://provider.example.com';
 

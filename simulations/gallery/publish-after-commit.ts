@@ -1,8 +1,7 @@
 // An order is stored, and its event is published afterwards. A crash in between loses the event.
 import assert from 'node:assert/strict';
-import { defineApi, implement } from 'holdfast/api';
-import { defineEvent } from 'holdfast/events';
-import { defineScenario } from 'holdfast/simulate';
+import { defineApi, defineEvent, implement } from 'holdfast';
+import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
 
 const isFixed = process.env.FIXED === 'true';

@@ -1,7 +1,7 @@
 // A handler responds at once and saves in the background, so a crash loses what it has acknowledged.
 import assert from 'node:assert/strict';
-import { defineApi, implement } from 'holdfast/api';
-import { defineScenario } from 'holdfast/simulate';
+import { defineApi, implement } from 'holdfast';
+import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
 
 const isFixed = process.env.FIXED === 'true';

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
-import { defineApi, implement } from 'holdfast/api';
-import { defineScenario } from 'holdfast/simulate';
+import { defineApi, implement } from 'holdfast';
+import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
 import { effectsOf, externals, provider } from './provider.ts';
 

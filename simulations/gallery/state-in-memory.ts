@@ -1,7 +1,7 @@
 // A webhook remembers the deliveries that it has seen in a variable, which each instance has for itself.
 import assert from 'node:assert/strict';
-import { defineApi, implement } from 'holdfast/api';
-import { defineScenario } from 'holdfast/simulate';
+import { defineApi, implement } from 'holdfast';
+import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
 
 const isFixed = process.env.FIXED === 'true';

@@ -1,7 +1,7 @@
 // A transfer that times out is reported as failed, although the bank may have made it.
 import assert from 'node:assert/strict';
-import { defineApi, implement } from 'holdfast/api';
-import { defineScenario } from 'holdfast/simulate';
+import { defineApi, implement } from 'holdfast';
+import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
 import { effectsOf, externals, provider } from './provider.ts';
 

@@ -1,7 +1,7 @@
 // The write with the latest timestamp wins, and the clocks of two instances differ.
 import assert from 'node:assert/strict';
-import { defineApi, implement } from 'holdfast/api';
-import { defineScenario } from 'holdfast/simulate';
+import { defineApi, implement } from 'holdfast';
+import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
 
 const isFixed = process.env.FIXED === 'true';

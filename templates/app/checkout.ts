@@ -1,6 +1,4 @@
-import type { Scope } from 'holdfast/api';
-import { HoldfastError } from 'holdfast/std';
-import { defineSaga } from 'holdfast/transactions';
+import { defineSaga, HoldfastError, type Scope } from 'holdfast';
 import { Order, OrderPaid, type Payments } from './contracts.ts';
 import type { Tables } from './orders.tables.ts';
 

@@ -1,5 +1,4 @@
-import { defineApi } from 'holdfast/api';
-import { defineEvent } from 'holdfast/events';
+import { defineApi, defineEvent } from 'holdfast';
 import { z } from 'zod';
 
 const Charge = z.object({ id: z.string().min(1).max(64), email: z.email(), cents: z.int().positive() });

@@ -1,5 +1,4 @@
-import { implement } from 'holdfast/api';
-import type { Migrations } from 'holdfast/database';
+import { implement, type Migrations } from 'holdfast';
 import { Mail, OrderPaid } from './contracts.ts';
 import type { Tables } from './mail.tables.ts';
 

@@ -1,5 +1,4 @@
-import { implement } from 'holdfast/api';
-import type { Migrations } from 'holdfast/database';
+import { implement, type Migrations } from 'holdfast';
 import { checkout } from './checkout.ts';
 import { OrderPaid, Orders, Payments } from './contracts.ts';
 import type { Tables } from './orders.tables.ts';

@@ -1,5 +1,5 @@
 // Written by `holdfast db types` from the migrations. Do not edit it.
-import type { Generated } from 'holdfast/database';
+import type { Generated } from 'holdfast';
 
 export interface Tables {
   charges: {

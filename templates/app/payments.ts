@@ -1,5 +1,4 @@
-import { implement } from 'holdfast/api';
-import type { Migrations } from 'holdfast/database';
+import { implement, type Migrations } from 'holdfast';
 import { Payments } from './contracts.ts';
 import type { Tables } from './payments.tables.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { defineScenario } from 'holdfast/simulate';
+import { defineScenario } from 'holdfast/testing';
 import { Orders } from './contracts.ts';
 
 // `npx holdfast simulate` runs this under crashes, stalls and lost messages, and `npx holdfast drill kill`

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { startServices } from 'holdfast/api/testing';
+import { startServices } from 'holdfast/testing';
 import { Mail, Orders } from './contracts.ts';
 import mail from './mail.ts';
 import orders from './orders.ts';

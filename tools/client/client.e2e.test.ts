@@ -11,7 +11,7 @@ it('adds at most 5 KB after gzip to a page with the contracts that init writes',
   const code = await bundle(`${contracts} ${client} window.used = [contracts, createClient];`, {
     external,
   });
-  external.push('holdfast/api', 'holdfast/events');
+  external.push('holdfast');
   const own = await bundle(`${contracts} window.used = contracts;`, { external });
   expect(gzipSync(code).length - gzipSync(own).length).toBeLessThanOrEqual(5_000);
 }, 60_000);

@@ -21,11 +21,12 @@ export const ranks: readonly (readonly string[])[] = [
   ['operations/topology'],
   ['operations/control', 'operations/engines', 'operations/deploy', 'operations/scenario'],
   ['servers'],
-  ['cli', 'entries/client', 'entries/telemetry', 'entries/simulate'],
+  ['cli', 'entries/main', 'entries/testing', 'entries/client', 'entries/telemetry', 'entries/simulate'],
 ];
 
 /** Places inside a folder of src, besides its own index, where others may enter. */
 export const subEntries: readonly string[] = [
+  'src/entries/main/browser',
   'src/application/api/browser',
   'src/application/api/testing',
   'src/application/events/browser',

@@ -50,7 +50,7 @@ function read(folder: string): [string, Buffer][] {
 }
 
 function exampleConfig(name: string): string {
-  return `import { defineConfig } from 'holdfast/topology';
+  return `import { defineConfig } from 'holdfast';
 import ${name} from './systems/${name}/system.ts';
 
 export default defineConfig({ systems: [${name}] });

@@ -11,7 +11,7 @@ test('types portable, nullable, generated and computed columns after the last mi
     ['ALTER TABLE notes DROP COLUMN old', 'CREATE VIEW days AS SELECT day, count(*) AS n FROM notes'],
   ];
   expect(await tableTypes('notes', { migrations }, host)).toContain(`
-import type { Generated, GeneratedAlways } from 'holdfast/database';
+import type { Generated, GeneratedAlways } from 'holdfast';
 
 export interface Tables {
   days: {

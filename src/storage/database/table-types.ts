@@ -76,7 +76,7 @@ export async function tableTypes(
   );
   return [
     '// Written by `holdfast db types` from the migrations. Do not edit it.',
-    ...(imports.length > 0 ? [`import type { ${imports.join(', ')} } from 'holdfast/database';`] : []),
+    ...(imports.length > 0 ? [`import type { ${imports.join(', ')} } from 'holdfast';`] : []),
     '',
     'export interface Tables {',
     ...lines,

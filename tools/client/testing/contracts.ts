@@ -1,4 +1,4 @@
-import { defineApi } from 'holdfast/api';
+import { defineApi } from 'holdfast';
 import { z } from 'zod';
 
 export const Album = defineApi(

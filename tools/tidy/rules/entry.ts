@@ -10,6 +10,8 @@ export const entry = importRule('entry', ({ from, to, specifier }, tree) => {
   const isRelative = specifier.startsWith('.');
   if (own === undefined && isRelative) return `From out here the platform is imported ${byName(tree, to)}.`;
   if (own !== undefined && !isRelative) return `Inside src the path of ${to} is used, not "${specifier}".`;
+  // The main imports name single files, so that they load little.
+  if (own === 'entries/main' || own === 'entries/testing') return undefined;
   const index = entryTo(to);
   return to === index ? undefined : `src/${other} is entered only through ${index}.`;
 });

@@ -1,0 +1,43 @@
+/**
+ * What an application needs: contracts, services, tables, events, jobs, sagas and the config. Importing it
+ * loads only definitions. A server, a database driver or a worker is loaded when a service uses it.
+ *
+ * ```ts
+ * const Greeter = defineApi('greeter', {
+ *   greet: { http: 'GET /hello/:name', input: z.object({ name: z.string() }), output: z.string() },
+ * });
+ * export default implement(Greeter, { handlers: { greet: ({ name }) => `Hello, ${name}` } });
+ * ```
+ */
+export {
+  ApiError,
+  type Download,
+  defineApi,
+  type ErrorOf,
+  InvalidInput,
+  implement,
+  type Middleware,
+  type Scope,
+  type Upload,
+  type User,
+  withDates,
+} from '../../application/api/index.ts';
+export { defineEvent } from '../../application/events/index.ts';
+export { defineJob } from '../../application/jobs/index.ts';
+export { defineService } from '../../application/service/define.ts';
+export { variable } from '../../application/service/variable.ts';
+export { defineSaga, defineTwoPhaseCommit } from '../../application/transactions/define.ts';
+export { TransactionError } from '../../application/transactions/errors.ts';
+export { HoldfastError } from '../../foundation/std/index.ts';
+export { defineConfig } from '../../operations/topology/app.ts';
+export { isOutcomeUnknown } from '../../storage/database/errors.ts';
+export type {
+  Database,
+  Generated,
+  GeneratedAlways,
+  Insertable,
+  Migrations,
+  Selectable,
+  Transaction,
+} from '../../storage/database/index.ts';
+export { sql } from './sql.ts';

@@ -1,0 +1,38 @@
+// Each of these loads servers or drivers, which a scenario file does not need.
+
+import type * as services from '../../application/api/testing/index.ts';
+import type * as scenario from '../../operations/scenario/index.ts';
+import type * as postgres from '../../storage/database/testing/postgres/index.ts';
+
+/**
+ * Starts services on free ports in this process, each with an empty database. A definition that is listed
+ * twice gets two instances with one database.
+ *
+ * ```ts
+ * await using shop = await startServices([orders, payments]);
+ * await shop.client(Orders).place({ id: 'o1', cents: 250 });
+ * ```
+ */
+export const startServices: typeof services.startServices = async (definitions, options) =>
+  (await import('../../application/api/testing/index.ts')).startServices(definitions, options);
+
+/**
+ * Runs services on virtual time, once for each seed, with the faults that the seed chooses. Rejects with a
+ * `SimulationFailure` at the first seed that fails.
+ *
+ * ```ts
+ * await simulate({ ...scenario, services: [orders, payments], seeds: 500 });
+ * ```
+ */
+export const simulate: typeof scenario.simulate = async (options) =>
+  (await import('../../operations/scenario/index.ts')).simulate(options);
+
+/**
+ * Creates an empty database on the PostgreSQL server at 127.0.0.1:5432.
+ *
+ * ```ts
+ * await using shop = await startServices([orders], { database: newPostgres });
+ * ```
+ */
+export const newPostgres: typeof postgres.newPostgres = async () =>
+  (await import('../../storage/database/testing/postgres/index.ts')).newPostgres();
