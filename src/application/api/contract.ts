@@ -44,6 +44,8 @@ export interface Operation {
   readonly download?: FileTerms | undefined;
   /** Gives the handler the body's bytes as `request.rawBody`, to check a signature. */
   readonly rawBody?: boolean | undefined;
+  /** The input is in the URL, and a body is ignored even if it is not JSON. */
+  readonly ignoresBody?: boolean | undefined;
   /**
    * Makes the operation take effect once for each key, which is a function of the input or the header
    * `Idempotency-Key`. Its handler gets a transaction.
@@ -138,7 +140,7 @@ export function bindApi<Inputs, const Ops, Items = unknown>(
       method,
       path,
       params: [...path.matchAll(/:(\w+)/g)].map(([, param = '']) => param),
-      hasBody: method !== 'GET' && method !== 'DELETE' && !upload,
+      hasBody: method !== 'GET' && method !== 'DELETE' && !upload && !operation.ignoresBody,
       isPublic: http !== undefined,
       auth,
       isRetryable:

@@ -69,7 +69,7 @@ function optionsProblem(options: ApiOptions): string | undefined {
 const operationOptions = [
   ...['http', 'auth', 'input', 'output', 'status', 'errors', 'invalidStatus', 'headers', 'cookies'],
   ...['responseHeaders', 'stream', 'cursor', 'upload', 'download', 'rawBody', 'idempotencyKey'],
-  ...['idempotent', 'timeoutMs', 'summary'],
+  ...['ignoresBody', 'idempotent', 'timeoutMs', 'summary'],
 ];
 
 function routeProblem({ name, path, params, auth, operation }: Binding): string | undefined {
@@ -136,6 +136,7 @@ function bodyProblem({ method, operation }: Binding): string | undefined {
   if ((upload || rawBody) && (method === 'GET' || method === 'DELETE' || (upload && rawBody))) {
     return 'needs POST, PUT or PATCH, and only one of upload and rawBody';
   }
+  if (operation.ignoresBody && (upload || rawBody)) return 'cannot both ignore and read its body';
   if (idempotencyKey !== undefined && hasOwnBody({ ...operation, rawBody: false })) {
     return 'cannot have an idempotencyKey, because a stream or a file is not stored';
   }

@@ -53,6 +53,7 @@ export function endpointOf(binding: Binding, handler: AnyHandler, parts: Operati
     isInternal: !isPublic,
     needsHttp: hasOwnBody(operation),
     readsBody: upload !== undefined || (rawBody === true && !(input && hasBody)),
+    ignoresBody: operation.ignoresBody === true,
     handle: (request) => served.handle(request),
   };
 }

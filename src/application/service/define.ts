@@ -99,6 +99,8 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
   addresses?(variables: Variables): Addresses;
   /** Formats error responses. The default is `{"error":{"code":"not_found","message":"..."}}`. */
   readonly errorBody?: ErrorBody | undefined;
+  /** Maps the path and query of a request before it is routed, to give routes aliases. It must not throw. */
+  readonly rewriteUrl?: ((url: string, method: string) => string) | undefined;
   /** False for a service that does not register, such as the registry itself. */
   readonly announce?: boolean | undefined;
   /**

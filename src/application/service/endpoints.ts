@@ -43,6 +43,8 @@ export interface Endpoint {
   readonly needsHttp?: boolean;
   /** Whether the body is left unread, instead of being parsed as JSON. */
   readonly readsBody?: boolean;
+  /** Whether the body is discarded, within the service's limit, instead of being parsed as JSON. */
+  readonly ignoresBody?: boolean;
   /** May reject with a HoldfastError, like any route. */
   handle(request: EndpointRequest): Promise<EndpointResponse>;
 }
@@ -53,7 +55,7 @@ export function addEndpoints(
   endpoints: readonly Endpoint[],
   { requireKey }: { readonly requireKey: onRequestHookHandler },
 ): void {
-  for (const { method, path, isInternal, needsHttp, readsBody, handle } of endpoints) {
+  for (const { method, path, isInternal, needsHttp, readsBody, ignoresBody, handle } of endpoints) {
     const route = {
       method,
       url: path,
@@ -69,13 +71,14 @@ export function addEndpoints(
         return JSON.stringify(body);
       },
     };
-    if (!readsBody) {
+    if (!readsBody && !ignoresBody) {
       app.route(route);
       continue;
     }
     app.register(async (scope) => {
       scope.removeAllContentTypeParsers();
-      scope.addContentTypeParser('*', (_request, _payload, done) => done(null));
+      if (readsBody) scope.addContentTypeParser('*', (_request, _payload, done) => done(null));
+      else scope.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, _bytes, done) => done(null));
       scope.route(route);
     });
   }

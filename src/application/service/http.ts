@@ -1,3 +1,4 @@
+import type { IncomingMessage } from 'node:http';
 import {
   type FastifyError,
   type FastifyInstance,
@@ -27,11 +28,12 @@ import { servedBy } from './telemetry/served.ts';
 export interface HttpOptions extends Serving {
   readonly listener: PortListener;
   readonly clientErrors: ClientErrors;
+  readonly rewriteUrl?: ((url: string, method: string) => string) | undefined;
 }
 
 /** Creates a service's Fastify app, with limits, JSON bodies and error responses, but no routes. */
 export function createApp(options: HttpOptions): FastifyInstance {
-  const { listener, intake, clientErrors, limits } = options;
+  const { listener, intake, clientErrors, limits, rewriteUrl } = options;
   const errors = new ErrorResponder(options);
   const app = fastify({
     serverFactory: (handle) => {
@@ -39,6 +41,9 @@ export function createApp(options: HttpOptions): FastifyInstance {
       return listener.server;
     },
     logger: false,
+    ...(rewriteUrl && {
+      rewriteUrl: (raw: IncomingMessage) => rewriteUrl(raw.url ?? '', raw.method ?? ''),
+    }),
     schemaController: { compilersFactory: lazyCompilers() },
     bodyLimit: limits.bodyBytesMax,
     // Start-up work, such as reading a journal, has no time limit.

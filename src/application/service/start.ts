@@ -228,7 +228,8 @@ class Service implements RunningService {
     };
     const context = await this.#database.open(this.#definition, provided, this.#telemetry);
     const listener = await this.#createListener(context);
-    const app = createApp({ ...this.#serving, listener, clientErrors: this.#clientErrors });
+    const { rewriteUrl } = this.#definition;
+    const app = createApp({ ...this.#serving, listener, clientErrors: this.#clientErrors, rewriteUrl });
     this.#app = app;
     addHealthRoutes(app, () => this.#state, this.#database);
     this.#database.addTo(app, context);

@@ -1,6 +1,7 @@
 import { type CallResponse, type Calls, currentContext } from 'holdfast/calls';
 import { after, type Clock } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
+import type { Product } from './contract.ts';
 import { limits } from './limits.ts';
 import { catalogService } from './places.ts';
 
@@ -10,8 +11,8 @@ export interface CatalogOptions {
 }
 
 /**
- * The client of the catalog service. Responses are passed on as text, since the front end uses the same
- * format. The catalog has one instance, so reads wait up to a few seconds while it restarts.
+ * The client of the catalog service. The catalog has one instance, so reads wait up to a few seconds while it
+ * restarts.
  */
 export class Catalog {
   readonly #options: CatalogOptions;
@@ -20,15 +21,14 @@ export class Catalog {
     this.#options = options;
   }
 
-  /** `{"data":{"name":"Tux","price":15.99,"quantity":100}}`; undefined when there is no such product. */
-  async product(name: string): Promise<string | undefined> {
+  /** Undefined when there is no such product. */
+  async product(name: string): Promise<Product | undefined> {
     const answer = await this.#get(`/products/${encodeURIComponent(name)}`);
-    return answer.status === 404 ? undefined : textOf(answer);
+    return answer.status === 404 ? undefined : dataOf(answer);
   }
 
-  /** `{"data":[...]}` */
-  async products(): Promise<string> {
-    return textOf(await this.#get('/products'));
+  async products(): Promise<Product[]> {
+    return dataOf(await this.#get('/products'));
   }
 
   async #get(path: string): Promise<CallResponse> {
@@ -48,8 +48,8 @@ export class Catalog {
   }
 }
 
-function textOf(answer: CallResponse): string {
-  if (answer.status === 200) return answer.text();
+function dataOf<Data>(answer: CallResponse): Data {
+  if (answer.status === 200) return (answer.json() as { data: Data }).data;
   throw new HoldfastError('internal', `The catalog responded with status ${answer.status}.`);
 }
 

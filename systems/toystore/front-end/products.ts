@@ -3,6 +3,7 @@ import type { Host } from 'holdfast/host';
 import { toAll } from 'holdfast/std';
 import { countEvents, type Logger, type Meter, watchCache } from 'holdfast/telemetry';
 import type { Catalog } from './catalog.ts';
+import type { Product } from './contract.ts';
 import { feedLog } from './feed-log.ts';
 
 export interface ProductsOptions {
@@ -32,13 +33,13 @@ export interface Held extends Pick<CacheStatistics, 'hits' | 'misses'> {
 const whole = '';
 
 /**
- * Serves products and the whole catalog as JSON text, from the cache where that is safe. The cache cannot
+ * Serves products and the whole catalog, from the cache where that is safe. The cache cannot
  * hold all products, so the full list is a separate entry, invalidated when any product changes.
  */
 export class Products {
   readonly #options: ProductsOptions;
-  readonly #each: Cache<string> | undefined;
-  readonly #whole: Cache<string> | undefined;
+  readonly #each: Cache<Product> | undefined;
+  readonly #whole: Cache<Product[]> | undefined;
   #feed: InvalidationFeed | undefined;
 
   constructor(options: ProductsOptions) {
@@ -54,12 +55,12 @@ export class Products {
   }
 
   /** Undefined when there is no such product. */
-  read(name: string): Promise<string | undefined> {
+  read(name: string): Promise<Product | undefined> {
     const { catalog } = this.#options;
     return this.#each?.read(name, () => catalog.product(name)) ?? catalog.product(name);
   }
 
-  async readAll(): Promise<string> {
+  async readAll(): Promise<Product[]> {
     const { catalog } = this.#options;
     return (await this.#whole?.read(whole, () => catalog.products())) ?? catalog.products();
   }

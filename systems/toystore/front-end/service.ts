@@ -1,79 +1,82 @@
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
 import type { FastifyInstance } from 'fastify';
+import { implement } from 'holdfast';
+import type { Handlers } from 'holdfast/api';
 import type { Address } from 'holdfast/host';
 import { newIncarnation } from 'holdfast/registry';
-import { LeaderClient } from 'holdfast/replicas';
-import {
-  defineService,
-  refuseCrossSite,
-  type ServiceContext,
-  type ServiceDefinition,
-} from 'holdfast/service';
-import { Catalog } from './catalog.ts';
+import { refuseCrossSite, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
+import { canonicalUrl } from './aliases.ts';
+import { Toystore } from './contract.ts';
 import type { FrontEndEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
-import { LiveCatalog } from './live-catalog.ts';
-import { addOrderRoutes, addPurchaseRoute } from './order-routes.ts';
 import { addPage } from './page.ts';
-import { catalogService, orderService, type Places, placesOf } from './places.ts';
-import { addCacheRoutes, addProductRoutes } from './product-routes.ts';
-import { Products } from './products.ts';
-import { sendError } from './responses.ts';
+import { catalogService } from './places.ts';
+import { openStore, type Store } from './store.ts';
 
 // An import would also load Node's own WebSocket and fetch client.
 const { METHODS } = process.getBuiltinModule('node:http');
 
-/** The toy store's public API. It looks products up, and forwards purchases to the order leader. */
+/** Serves the toy store's public API. It looks products up, and forwards purchases to the order leader. */
 export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
-  const { catalog, cacheEntries, leaderCheckMs } = environment;
-  return defineService({
-    name: 'toystore',
-    errorBody: ({ status, message }) => ({ error: { code: status, message } }),
+  const { catalog } = environment;
+  return implement(Toystore, {
+    rewriteUrl: canonicalUrl,
+    errorBody: ({ status, message, fields }) => errorBody(status, fields?.[0]?.message ?? message),
     limits: { bodyBytesMax: limits.bodyBytesMax },
     // The catalog has one instance, so ejecting it gains nothing.
     upstreams: { [catalogService]: { eject: false } },
     addresses: () => ({ [catalogService]: catalog === undefined ? undefined : `http://${catalog}` }),
+    start: (context: ServiceContext) => openStore(environment, context),
+    stop: (store) => store.close(),
+    handlers: {
+      products: async (_, { state }) => ({ data: await state.products.readAll() }),
+      async product({ name }, { state, fail }) {
+        // The empty name is what remains of /products// and of /product alone.
+        const data = name === '' ? undefined : await state.products.read(name);
+        if (data === undefined) throw fail('not_found', undefined, 'product not found');
+        return { data };
+      },
+      buy,
+      buyToy: ({ toy, quantity }, context) => buy({ name: toy, quantity }, context),
+      buyNamed: buy,
+      buyByPath: buy,
+      order({ number }, { state, fail }) {
+        if (Number.isNaN(number)) throw fail('not_found', undefined, 'order not found');
+        return state.orders.find(number);
+      },
+    },
     http(app, context) {
-      const { host, calls, log, meter } = context;
-      const { clock, random } = host;
-      const places = placesOf(environment, context);
-      const products = new Products({
-        host,
-        catalog: new Catalog({ calls, clock }),
-        cacheEntries,
-        onChanged: () => liveCatalog.changed(),
-        log,
-        meter,
-      });
-      const liveCatalog = new LiveCatalog({ clock, read: () => products.readAll() });
-      const orders = new LeaderClient(context, {
-        label: 'The order service',
-        checkPath: '/orders/0',
-        checkMs: leaderCheckMs,
-      });
-      places.watch(orderService, (instances) => orders.setReplicas(instances));
-      followCatalog(app, context, { places, products });
-      context.onDrain(() => liveCatalog.close());
-      // Run last: until then there may be requests that need them.
-      app.addHook('onClose', async () => {
-        await Promise.all([
-          orders.close(),
-          places.close(),
-          new Promise<void>((resolve) => products.close(resolve)),
-        ]);
-      });
+      followCatalog(app, context, context.state);
       app.addHook('onRequest', refuseCrossSite);
-      addPurchaseRoute(app, orders, random);
       app.register(async (scope) => {
         ignoreBodies(scope);
-        addProductRoutes(scope, products);
-        addCacheRoutes(scope, products, liveCatalog, context);
-        addOrderRoutes(scope, orders, random);
-        addPage(scope, liveCatalog);
+        addCacheRoutes(scope, context, context.state);
+        addPage(scope, context.state.liveCatalog);
         answerAnythingElse(scope);
       });
     },
+  });
+}
+
+const errorBody = (code: number, message: string): object => ({ error: { code, message } });
+
+const buy: Handlers<typeof Toystore, { readonly state: Store }>['buy'] = (purchase, context) => {
+  if (purchase.name === '') throw context.fail('not_found', undefined, 'product not found');
+  return context.state.orders.buy(purchase, context.request.headers['Idempotency-Key']);
+};
+
+/** Registers the cache routes, for the catalog and for operators. */
+function addCacheRoutes(
+  app: FastifyInstance,
+  { requireKey: onRequest }: ServiceContext,
+  { products, liveCatalog }: Store,
+): void {
+  app.get('/cache', { onRequest }, () => ({ data: products.held }));
+  app.post<{ Params: { name: string } }>('/invalidation/:name', { onRequest }, ({ params }) => {
+    products.invalidate(params.name);
+    liveCatalog.changed();
+    return {};
   });
 }
 
@@ -81,7 +84,7 @@ export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
 function followCatalog(
   app: FastifyInstance,
   { host, env }: ServiceContext,
-  { places, products }: { readonly places: Places; readonly products: Products },
+  { places, products }: Store,
 ): void {
   const session = newIncarnation(host);
   app.server.once('listening', () => {
@@ -120,8 +123,8 @@ function answerAnythingElse(app: FastifyInstance): void {
       app.addHttpMethod(method, { hasBody: true });
     }
   }
-  app.all('/*', ({ method, raw }, reply) => {
-    const path = (raw.url as string).split('?', 1)[0] as string;
-    return sendError(reply, 404, `There is nothing at ${method} ${path.slice(0, 200)}.`);
+  app.all('/*', ({ method, originalUrl }, reply) => {
+    const path = originalUrl.split('?', 1)[0] as string;
+    return reply.code(404).send(errorBody(404, `There is nothing at ${method} ${path.slice(0, 200)}.`));
   });
 }

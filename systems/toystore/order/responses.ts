@@ -1,6 +1,5 @@
 import type { FastifyReply } from 'fastify';
 import { unreachable } from 'holdfast/std';
-import { sendError, sendJson } from '../front-end/responses.ts';
 import type { Refusal } from './core/commands.ts';
 import type { OrderResult } from './core/events.ts';
 import { limits } from './limits.ts';
@@ -16,6 +15,14 @@ const failures = {
   busy: 'too much is in flight: nothing was bought; try again in a moment',
   full: 'the disk is full: nothing was bought; free disk space, or try again later',
 } as const;
+
+function sendJson(reply: FastifyReply, status: number, json: string): void {
+  reply.code(status).header('content-type', 'application/json; charset=utf-8').send(json);
+}
+
+function sendError(reply: FastifyReply, status: number, message: string): void {
+  sendJson(reply, status, JSON.stringify({ error: { code: status, message } }));
+}
 
 export function sendAnswer(reply: FastifyReply, answer: OrderResult, log: OrderLog): void {
   switch (answer.kind) {

@@ -4,7 +4,8 @@ import { currentContext, currentTraceparent } from 'holdfast/calls';
 import type { Clock, Random } from 'holdfast/host';
 import type { ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { orderNumberIn, purchaseIn } from '../front-end/requests.ts';
+import type { ZodType } from 'zod';
+import { OrderNumber, Purchase } from '../front-end/contract.ts';
 import type { Book } from './core/book.ts';
 import { limits } from './limits.ts';
 import { csvOf, jsonOf } from './listing.ts';
@@ -55,7 +56,7 @@ export function addOrderRoutes(
   for (const end of ends) {
     // Handlers return nothing: what they wait for calls back.
     app.post(`/orders${end}`, guard, ({ body, headers }, reply) => {
-      const purchase = purchaseIn(body);
+      const purchase = parse(Purchase, body);
       if (purchase.name.length > limits.nameCharactersMax) {
         sendAnswer(reply, { kind: 'refused', why: 'unknown-product' }, log);
         return;
@@ -72,10 +73,17 @@ export function addOrderRoutes(
     });
     app.get<Numbered>(`/orders/:number${end}`, guard, ({ params }, reply) => {
       // Only the leader may report an order as missing, even for an impossible number.
-      const number = orderNumberIn(params.number) ?? Number.NaN;
+      const number = parse(OrderNumber, params.number);
       replica.find(number, (answer) => sendFound(reply, answer, log));
     });
   }
+}
+
+/** Validates a request as the front end does. */
+function parse<T>(schema: ZodType<T>, value: unknown): T {
+  const { data, error } = schema.safeParse(value);
+  if (error !== undefined) throw new HoldfastError('invalid_argument', String(error.issues[0]?.message));
+  return data;
 }
 
 /** Until the caller's deadline, if it has said one. */

@@ -1,0 +1,109 @@
+import { defineApi } from 'holdfast';
+import { z } from 'zod';
+
+const wrongQuantity = 'quantity must be a whole number, 1 or more';
+
+/** A quantity that cannot be counted exactly is more than is in stock anyway. */
+const countable = (quantity: number | string): number =>
+  Math.min(Number(quantity), Number.MAX_SAFE_INTEGER);
+
+const Quantity = z
+  .number(wrongQuantity)
+  .min(1, wrongQuantity)
+  .refine(Number.isInteger, wrongQuantity)
+  .meta({ type: 'integer' })
+  .transform(countable);
+const QuantityInPath = z
+  .string()
+  .regex(/^0*[1-9]\d*$/, wrongQuantity)
+  .transform(countable);
+
+const body = <Shape extends z.ZodRawShape>(example: string, shape: Shape) =>
+  z.object(shape, `the body must be a JSON object such as ${example}`);
+
+export const Purchase = body('{"name":"Tux","quantity":1}', {
+  name: z.string('name must be a text'),
+  quantity: Quantity,
+});
+
+/** Yields NaN for a number that no order can have, such as -1 or 1.5: that order is not found. */
+export const OrderNumber = z
+  .string()
+  .regex(/^([+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?)?$/, 'the order number must be a number')
+  .transform((text) =>
+    /^\d+$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : Number.NaN,
+  );
+
+const Product = z.object({ name: z.string(), price: z.number(), quantity: z.int() });
+export type Product = z.infer<typeof Product>;
+
+const Order = z.object({ number: z.int(), name: z.string(), quantity: z.int() });
+export type Order = z.infer<typeof Order>;
+
+const notFound = { not_found: { status: 404 } };
+
+const purchase = {
+  headers: z.object({ 'Idempotency-Key': z.string().optional() }),
+  output: z.object({ data: z.object({ order_number: z.int() }) }),
+  errors: { ...notFound, out_of_stock: { status: 400 }, key_too_large: { status: 431 } },
+  // A purchase may wait for the order service to elect a leader.
+  timeoutMs: 12_000,
+};
+
+/** The toy store's public API. `aliases.ts` has further URLs for its lookups. */
+export const Toystore = defineApi(
+  'toystore',
+  {
+    products: {
+      http: 'GET /products',
+      summary: 'Lists the whole catalog',
+      ignoresBody: true,
+      output: z.object({ data: z.array(Product) }),
+    },
+    product: {
+      http: 'GET /products/:name',
+      summary: 'Looks a product up',
+      ignoresBody: true,
+      input: z.object({ name: z.string() }),
+      output: z.object({ data: Product }),
+      errors: notFound,
+    },
+    buy: {
+      http: 'POST /orders',
+      summary: 'Buys a product, once for each Idempotency-Key',
+      input: Purchase,
+      ...purchase,
+    },
+    buyToy: {
+      http: 'POST /order',
+      summary: 'Buys a product, which the body calls toy',
+      input: body('{"toy":"Tux","quantity":1}', {
+        toy: z.string('toy must be a text'),
+        quantity: Quantity,
+      }),
+      ...purchase,
+    },
+    buyNamed: {
+      http: 'POST /orders/:name',
+      summary: 'Buys the product in the path',
+      input: body('{"quantity":1}', { name: z.string(), quantity: Quantity }),
+      ...purchase,
+    },
+    buyByPath: {
+      http: 'POST /orders/:name/:quantity',
+      summary: 'Buys the product and the quantity in the path',
+      ignoresBody: true,
+      input: z.object({ name: z.string(), quantity: QuantityInPath }),
+      ...purchase,
+    },
+    order: {
+      http: 'GET /orders/:number',
+      summary: 'Looks an order up',
+      ignoresBody: true,
+      input: z.object({ number: OrderNumber }),
+      output: z.object({ data: Order }),
+      errors: notFound,
+    },
+  },
+  { errorBody: z.object({ error: z.object({ code: z.int(), message: z.string() }) }) },
+);
