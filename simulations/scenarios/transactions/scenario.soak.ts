@@ -3,8 +3,9 @@ import * as library from 'holdfast/transactions';
 import { expect, it } from 'vitest';
 import { transactionsScenario } from './scenario.ts';
 
-it('transactions are atomic under the faults of 2,000 seeds', async () => {
-  const summary = await simulate({ ...transactionsScenario(library), seeds: 2_000 });
-  console.log(summary);
+const firstSeeds = Array.from({ length: 10 }, (_, index) => 1 + 1_000 * index);
+
+it.each(firstSeeds)('transactions are atomic under the faults of 1,000 seeds from %i', async (seed) => {
+  const summary = await simulate({ ...transactionsScenario(library), seed, seeds: 1_000 });
   expect(Object.keys(summary.faults)).toHaveLength(8);
 });

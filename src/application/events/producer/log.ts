@@ -1,4 +1,5 @@
-import { type Kysely, sql } from 'kysely';
+import { type CompiledQuery, type Kysely, sql } from 'kysely';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import { inTransaction, ownTables, type Tables } from '../schema.ts';
@@ -22,11 +23,17 @@ export class EventLog {
   readonly #service: string;
   readonly #context: ServiceContext;
   readonly #tables: Kysely<Tables>;
+  /** It is polled, so it is compiled once. */
+  readonly #selectBounds: CompiledQuery<Bounds>;
 
   constructor(service: string, context: ServiceContext) {
     this.#service = service;
     this.#context = context;
     this.#tables = ownTables(context.database);
+    this.#selectBounds = sql<Bounds>`SELECT stream, head, trimmed, stamped, stamp,
+      (SELECT id FROM holdfast_events WHERE service = ${service} AND position = 0
+        ORDER BY service, position, id LIMIT 1) AS pending
+      FROM holdfast_event_logs WHERE service = ${service}`.compile(this.#tables);
   }
 
   async open(): Promise<void> {
@@ -41,16 +48,8 @@ export class EventLog {
 
   /** Reads the log's bounds, and returns whether any event lacks a position. */
   async refresh(): Promise<boolean> {
-    const service = this.#service;
-    const { stream, head, trimmed, pending, ...newest } = await this.#tables
-      .selectFrom('holdfast_event_logs')
-      .select(['stream', 'head', 'trimmed', 'stamped', 'stamp'])
-      .select(
-        sql<number | null>`(SELECT id FROM holdfast_events WHERE service = ${service} AND position = 0
-          ORDER BY service, position, id LIMIT 1)`.as('pending'),
-      )
-      .where('service', '=', service)
-      .executeTakeFirstOrThrow();
+    const { rows } = await this.#tables.executeQuery(this.#selectBounds);
+    const { stream, head, trimmed, pending, ...newest } = rows[0] ?? noLog(this.#service);
     // A position must be durable before a consumer stores it.
     if (head !== this.head || markOf(newest) !== this.mark) await this.#context.database.settled();
     this.stream = stream;
@@ -196,6 +195,20 @@ export class EventLog {
 interface Stamped {
   readonly stamped: number;
   readonly stamp: number;
+}
+
+interface Bounds extends Stamped {
+  readonly stream: string;
+  readonly head: number;
+  readonly trimmed: number;
+  readonly pending: number | null;
+}
+
+function noLog(service: string): never {
+  throw new HoldfastError(
+    'unavailable',
+    `The database has no event log of ${service}. Restart the service.`,
+  );
 }
 
 const markOf = ({ stamped, stamp }: Stamped): string => (stamped === 0 ? '' : `${stamped}:${stamp}`);
