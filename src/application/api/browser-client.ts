@@ -9,7 +9,7 @@ import type { Judge } from './request.ts';
 type Headers = Readonly<Record<string, string | undefined>>;
 
 export interface FetchClientOptions {
-  /** The address of the gateway or the service, such as `/api`. The default is the page's origin. */
+  /** The address of the gateway, or of a service without a `prefix`. The default is the page's origin. */
   readonly baseUrl?: string | undefined;
   /** Headers for every request. One that is undefined is left out. */
   readonly headers?: Headers | (() => Headers | Promise<Headers>) | undefined;
@@ -46,7 +46,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
       for (let attempt = 1; ; await pause(browserLimits.backoffMs * attempt++)) {
         const isLast = !isRetryable || attempt === browserLimits.attemptsMax;
         try {
-          const response = await request(baseUrl.replace(/\/$/, '') + path, init);
+          const response = await request(baseUrl.replace(/\/$/, '') + (api.prefix ?? '') + path, init);
           // A page sees neither the status nor the location of a redirect.
           if (isLast || response.status !== 502)
             return { ...receivedOf(response), status: response.status || (redirect as number) };

@@ -22,7 +22,7 @@ export type ErrorOf<Op extends Operation> = {
 }[keyof Op['errors'] & string];
 
 type ValueOf<Op extends Operation> = Op extends { readonly download: object }
-  ? Response
+  ? Response | (Op extends { readonly output: object } ? Arrived<Op['output']> : never)
   : Arrived<Op['output']>;
 
 export type Result<Op extends Operation> =

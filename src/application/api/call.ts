@@ -77,7 +77,8 @@ export function methodsOf<Options extends FetchCallOptions>(
       return [name, items];
     }
     const read = async (received: Received): Promise<unknown> => {
-      if (operation.download) return received.fetched;
+      const isJson = operation.output && /^application\/json/.test(`${received.headers?.['content-type']}`);
+      if (operation.download && !isJson) return received.fetched;
       if (!operation.output || received.status === 204) return undefined;
       return decodeOutput(operation.output, await received.json());
     };

@@ -50,6 +50,7 @@ export type OperationContext<Op extends Operation, Tables = AnyTables, Who = Use
 > &
   With<Op, 'upload', Lasting & { readonly file: Upload }> &
   With<Op, 'download', Lasting> &
+  With<Op, 'abortable', Lasting> &
   With<
     Op,
     'stream',
@@ -66,11 +67,21 @@ interface Lasting {
 
 type Returned<Op extends Operation> = Op extends { readonly stream: object }
   ? AsyncIterable<InputOf<Op['stream']>>
-  : Op extends { readonly download: object }
-    ? Download | Blob | Promise<Download | Blob>
-    : Op extends { readonly output: object }
-      ? InputOf<Op['output']> | Promise<InputOf<Op['output']>>
+  : Op extends { readonly output: object }
+    ? Awaitable<InputOf<Op['output']> | (Op extends { readonly download: object } ? Blob : never)>
+    : Op extends { readonly download: object }
+      ? Awaitable<Download | Blob>
       : unknown;
+
+type Awaitable<Value> = Value | Promise<Value>;
+
+/** For some operations, whether a user may call them. `params` are the segments of the path, as text. */
+export type Authorizers<A extends Api, Who> = {
+  readonly [Name in keyof A['operations']]?: (
+    user: OperationContext<A['operations'][Name], unknown, Who>['user'],
+    params: Readonly<Record<string, string | undefined>>,
+  ) => Awaitable<boolean>;
+};
 
 /** `Hidden` are the names in `uses`, which win over those of an operation's context. */
 export type Handlers<A extends Api, Context, Tables = AnyTables, Who = User, Hidden = never> = {

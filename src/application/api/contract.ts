@@ -21,6 +21,8 @@ export interface Operation {
   /** Whether the handler gets a verified `user`. The default is `none`. */
   readonly auth?: 'none' | 'optional' | 'required' | undefined;
   readonly input?: Schema | undefined;
+  /** Reads the input of a POST, PUT or PATCH from the query. A body must be JSON, and is not used. */
+  readonly inputIn?: 'query' | undefined;
   readonly output?: Schema | undefined;
   /** The status of a success or a redirect. Of several, the handler chooses; the first is the default. */
   readonly status?: number | readonly number[] | undefined;
@@ -40,8 +42,10 @@ export interface Operation {
   readonly cursor?: ((item: never) => string | number) | undefined;
   /** The request's body is a file, and the input is in the URL. */
   readonly upload?: FileTerms | undefined;
-  /** In place of `output`, the response's body is a file. */
+  /** The response's body is a file. Beside `output`, it is one if the handler returns a `Blob`. */
   readonly download?: FileTerms | undefined;
+  /** Gives the handler a `signal` that is aborted when the client leaves. */
+  readonly abortable?: boolean | undefined;
   /** Gives the handler the body's bytes as `request.rawBody`, to check a signature. */
   readonly rawBody?: boolean | undefined;
   /** The input is in the URL, and a body is ignored even if it is not JSON. */
@@ -71,6 +75,8 @@ export type Credential =
   | { readonly cookie: string };
 
 export interface ApiOptions {
+  /** The path below which the gateway serves the public operations. The service does not see it. */
+  readonly prefix?: string | undefined;
   /** Declares that the service authenticates requests itself, so the gateway demands no token. */
   readonly credentials?: Credential | readonly Credential[] | undefined;
   /** The schema of what the service's `errorBody` returns, for OpenAPI. */
@@ -133,14 +139,14 @@ export function bindApi<Inputs, const Ops, Items = unknown>(
   options?: ApiOptions,
 ): Api<Extract<Ops, Operations>> {
   const bindings = Object.entries(operations as Operations).map(([name, operation]): Binding => {
-    const { http, auth = 'none', idempotent, idempotencyKey, upload } = operation;
+    const { http, auth = 'none', idempotent, idempotencyKey, upload, inputIn } = operation;
     const [method = '', path = ''] = (http ?? `POST /rpc/${name}`).split(' ');
     return {
       name,
       method,
       path,
       params: [...path.matchAll(/:(\w+)/g)].map(([, param = '']) => param),
-      hasBody: method !== 'GET' && method !== 'DELETE' && !upload && !operation.ignoresBody,
+      hasBody: method !== 'GET' && method !== 'DELETE' && !upload && !inputIn && !operation.ignoresBody,
       isPublic: http !== undefined,
       auth,
       isRetryable:
@@ -167,6 +173,6 @@ export const statusesOf = ({ status, output, stream, download }: Operation): rea
 /** @internal */
 export const isRedirect = (status: number): boolean => status >= 300 && status < 400;
 
-/** @internal Whether a body is not one JSON value, which only HTTP can carry. */
-export const hasOwnBody = ({ stream, upload, download, rawBody }: Operation): boolean =>
-  Boolean(stream || upload || download || rawBody);
+/** @internal Whether a body is not one JSON value or can be abandoned, which only HTTP can carry. */
+export const hasOwnBody = ({ stream, upload, download, rawBody, abortable }: Operation): boolean =>
+  Boolean(stream || upload || download || rawBody || abortable);

@@ -52,7 +52,8 @@ function clientStatusProblem(what: string, status: unknown): string | undefined 
 }
 
 function optionsProblem(options: ApiOptions): string | undefined {
-  const { credentials = [], errorBody, invalidStatus = 400 } = options;
+  const { credentials = [], errorBody, invalidStatus = 400, prefix = '/api' } = options;
+  if (!/^(\/[\w~-][\w.~-]*)+$/.test(prefix)) return `needs a prefix such as "/api", not "${prefix}"`;
   for (const each of [credentials].flat()) {
     const name = 'cookie' in Object(each) ? Object(each).cookie : Object(each).header;
     if (typeof name !== 'string' || !/^[\w.-]+$/.test(name) || /^x-holdfast-/i.test(name)) {
@@ -61,7 +62,7 @@ function optionsProblem(options: ApiOptions): string | undefined {
   }
   if (errorBody !== undefined && !isSchema(errorBody)) return 'needs a Standard Schema for errorBody';
   return (
-    unknownOption(options, ['credentials', 'errorBody', 'invalidStatus']) ??
+    unknownOption(options, ['credentials', 'errorBody', 'invalidStatus', 'prefix']) ??
     clientStatusProblem('invalidStatus', invalidStatus)
   );
 }
@@ -69,11 +70,11 @@ function optionsProblem(options: ApiOptions): string | undefined {
 const operationOptions = [
   ...['http', 'auth', 'input', 'output', 'status', 'errors', 'invalidStatus', 'headers', 'cookies'],
   ...['responseHeaders', 'stream', 'cursor', 'upload', 'download', 'rawBody', 'idempotencyKey'],
-  ...['ignoresBody', 'idempotent', 'timeoutMs', 'summary'],
+  ...['ignoresBody', 'inputIn', 'abortable', 'idempotent', 'timeoutMs', 'summary'],
 ];
 
 function routeProblem({ name, path, params, auth, operation }: Binding): string | undefined {
-  const { http, input, idempotencyKey: key, timeoutMs = 1 } = operation;
+  const { http, input, idempotencyKey: key, timeoutMs = 1, inputIn = 'query' } = operation;
   // A client with a `then` method would be mistaken for a promise.
   if (!/^[a-zA-Z]\w*$/.test(name) || name === 'then') return 'needs a name such as placeOrder';
   if (http !== undefined && !/^(GET|POST|PUT|PATCH|DELETE) (\/|(\/(:\w+|[\w.~-]+))+)$/.test(http)) {
@@ -83,6 +84,7 @@ function routeProblem({ name, path, params, auth, operation }: Binding): string 
   if (!['none', 'optional', 'required'].includes(auth)) {
     return `needs auth to be none, optional or required, not "${auth}"`;
   }
+  if (inputIn !== 'query') return `needs inputIn to be 'query', not "${inputIn}"`;
   if (params.length > 0 && input === undefined) return `needs an input with the field ${params[0]}`;
   if (key !== undefined && key !== 'header' && typeof key !== 'function') {
     return "needs idempotencyKey to be 'header' or a function of the input";
@@ -127,8 +129,10 @@ function statusProblem(operation: Operation): string | undefined {
 
 function bodyProblem({ method, operation }: Binding): string | undefined {
   const { output, stream, cursor, upload, download, rawBody, idempotencyKey } = operation;
-  if ([output, stream, download].filter(Boolean).length > 1) {
-    return 'can have only one of output, stream and download';
+  if (stream && (output || download)) return 'can have only one of output, stream and download';
+  // A client tells the two apart by the media type.
+  if (output && download && (download.types ?? ['*/*']).some((type) => /\/(\*|json)$/.test(type))) {
+    return 'can have only one of output and download, unless the download lists its types, without JSON';
   }
   if (cursor !== undefined && (typeof cursor !== 'function' || !stream)) {
     return "needs a stream, and a function of the stream's item as its cursor";
@@ -138,7 +142,7 @@ function bodyProblem({ method, operation }: Binding): string | undefined {
   }
   if (operation.ignoresBody && (upload || rawBody)) return 'cannot both ignore and read its body';
   if (idempotencyKey !== undefined && hasOwnBody({ ...operation, rawBody: false })) {
-    return 'cannot have an idempotencyKey, because a stream or a file is not stored';
+    return 'cannot have an idempotencyKey, because a stream, a file or an aborted response is not stored';
   }
   for (const terms of [upload, download].filter((each) => each !== undefined)) {
     const { bytesMax, types = ['*/*'] } = terms;

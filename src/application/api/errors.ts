@@ -61,7 +61,11 @@ export async function errorOf(
   { status, headers }: Partial<Received> = {},
 ): Promise<HoldfastError> {
   const { code = '', message, fields, reason, data } = (body as Partial<ErrorEnvelope> | null)?.error ?? {};
-  const text = message ?? `${api.name}.${name} responded with status ${status}.`;
+  // A gateway's route may have `errors: 'detail'`.
+  const text =
+    message ??
+    (body as { detail?: string } | null)?.detail ??
+    `${api.name}.${name} responded with status ${status}.`;
   const known = Object.hasOwn(errorCodes, code) ? (code as ErrorCode) : codeOfStatus(status);
   if (reason !== undefined) {
     const schema = dataOf(operation, reason);

@@ -9,8 +9,12 @@ export interface OperationRequest {
   /** Names are in lower case. */
   readonly headers: IncomingHttpHeaders;
   readonly cookies: Readonly<Record<string, string | undefined>>;
-  /** The peer, for `gateways.clientOf(request)`. A call over a link has no address. */
-  readonly socket: { readonly remoteAddress: string | undefined };
+  /** The two ends, as for `gateways.clientOf(request)`. A call over a link has no addresses. */
+  readonly socket: {
+    readonly remoteAddress: string | undefined;
+    readonly localAddress?: string | undefined;
+    readonly localPort?: number | undefined;
+  };
   /** The body's bytes, if the operation has `rawBody`. */
   readonly rawBody?: Buffer | undefined;
 }
@@ -38,7 +42,8 @@ const noCookies = {};
 
 export function requestOf(method: string, { headers, socket }: EndpointRequest): OperationRequest {
   const cookies = headers.cookie === undefined ? noCookies : parseCookie(headers.cookie);
-  return { method, headers, cookies, socket: { remoteAddress: socket?.remoteAddress } };
+  const { remoteAddress, localAddress, localPort } = socket ?? {};
+  return { method, headers, cookies, socket: { remoteAddress, localAddress, localPort } };
 }
 
 /** The server writes these itself. */

@@ -4,10 +4,10 @@ import type { AnyTables } from '../../storage/database/index.ts';
 import { type EventOptions, planConsumers, usesEvents } from '../events/index.ts';
 import { type JobOptions, planQueues, usesJobs } from '../jobs/index.ts';
 import type { ServiceContext, ServiceDefinition, VariablesOf, VariablesSchema } from '../service/index.ts';
-import type { TransactionClients, TransactionDefinitions } from '../transactions/index.ts';
+import type { Action, Guard, TransactionClients, TransactionDefinitions } from '../transactions/index.ts';
 import type { Clients } from './client.ts';
-import type { Handlers, MiddlewareChain, MiddlewareContext, Without } from './context.ts';
-import type { Api } from './contract.ts';
+import type { Authorizers, Handlers, MiddlewareChain, MiddlewareContext, Without } from './context.ts';
+import type { Api, Operation } from './contract.ts';
 import type { OperationRequest } from './exchange.ts';
 import type { Notifications } from './notifications.ts';
 import type { OpenOptions } from './open.ts';
@@ -15,6 +15,11 @@ import { type AnyUser, type ApiErrorResponse, operationHeader, type User } from 
 
 type None = Record<never, never>;
 type Apis = Readonly<Record<string, Api>>;
+
+interface Guarded<Tables> {
+  /** Respects the locks of prepared transactions. Only a service with `actions` has it. */
+  readonly guard: Guard<Tables>;
+}
 
 /** The context of a service, with a typed client for each API that it uses. */
 export type Scope<
@@ -25,7 +30,7 @@ export type Scope<
   State = undefined,
 > = ServiceContext<Tables, VariablesOf<Env>> &
   Clients<Uses> & { readonly sagas: TransactionClients<Sagas> } & Without<
-    { readonly state: State; readonly notifications: Notifications },
+    { readonly state: State; readonly notifications: Notifications } & Guarded<Tables>,
     keyof Uses
   >;
 
@@ -51,15 +56,21 @@ export interface Implementation<
   readonly uses?: Uses | undefined;
   /** Builds the `state` of every context, once, before any handler runs. */
   start?(
-    context: NoInfer<ServiceContext<Tables, VariablesOf<Env>> & Clients<Uses>>,
+    context: NoInfer<
+      ServiceContext<Tables, VariablesOf<Env>> & Clients<Uses> & Without<Guarded<Tables>, keyof Uses>
+    >,
   ): State | Promise<State>;
   /** Releases the state, after the last handler has ended. */
   stop?(state: NoInfer<State>): unknown;
   /** Turns a request's credentials into its `user`, or undefined, in place of the gateway's token. */
   authenticate?(
-    request: OperationRequest,
+    request: OperationRequest & {
+      readonly operation: Operation & { readonly name: NoInfer<keyof A['operations']> };
+    },
     context: NoInfer<Scope<Uses, Tables, Env, Sagas, State>>,
   ): Who | undefined | null | Promise<Who | undefined | null>;
+  /** Decides before the input is validated. Anything but true is a 403. */
+  readonly authorize?: Authorizers<NoInfer<A>, NoInfer<Who>>;
   /** Wraps every handler, the first outermost. */
   readonly middleware?: MiddlewareChain<
     NoInfer<Scope<Uses, Tables, Env, Sagas, State> & Without<MiddlewareContext<Who>, keyof Uses>>,
@@ -80,6 +91,11 @@ export interface Implementation<
   >;
   /** The sagas and two-phase commits that the service coordinates. Handlers get them as `sagas`. */
   readonly sagas?: Sagas | undefined;
+  /** The service's part in the sagas and two-phase commits of others, as for `openParticipant`. */
+  actions?(
+    context: NoInfer<Scope<Uses, Tables, Env, Sagas, State>>,
+    // biome-ignore lint/suspicious/noExplicitAny: each action has an input of its own
+  ): Readonly<Record<string, Action<any, NoInfer<Tables>>>>;
   /** How long a finished saga is kept. The default is 7 days. */
   readonly sagaRetentionMs?: number | undefined;
   /** How long the result for an idempotency key is kept. The default is 7 days. */
@@ -127,6 +143,7 @@ export function implement<
     usesEvents(options) ||
     usesJobs(options) ||
     options.sagas !== undefined ||
+    options.actions !== undefined ||
     api.bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
   return {
     ...options,
@@ -170,7 +187,7 @@ function check(api: Api, options: OpenOptions): void {
   for (const { name } of api.bindings) {
     if (typeof handlers?.[name] !== 'function') refuse(`${api.name}.${name} has no handler: add one.`);
   }
-  for (const name of Object.keys(handlers ?? {})) {
+  for (const name of Object.keys({ ...handlers, ...options.authorize })) {
     if (!Object.hasOwn(api.operations, name)) refuse(`${api.name} has no operation ${name}: declare it.`);
   }
   if (api.credentials !== undefined && typeof options.authenticate !== 'function') {

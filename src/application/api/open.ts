@@ -2,9 +2,9 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import { type AnyEventOptions, openEvents, usesEvents } from '../events/index.ts';
 import { type AnyJobOptions, openJobs, usesJobs } from '../jobs/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
-import type { TransactionDefinitions } from '../transactions/index.ts';
+import type { Action, TransactionDefinitions } from '../transactions/index.ts';
 import { createClient, type Send } from './client.ts';
-import { type Api, hasOwnBody } from './contract.ts';
+import { type Api, type Binding, hasOwnBody } from './contract.ts';
 import type { OperationRequest } from './exchange.ts';
 import { limits } from './limits.ts';
 import { Notifier } from './notifications.ts';
@@ -16,10 +16,11 @@ import { type OperationSummary, operationsPath } from './wire.ts';
 export interface OpenOptions
   extends AnyEventOptions,
     AnyJobOptions,
-    Pick<OperationParts, 'middleware' | 'errorBody'> {
+    Pick<OperationParts, 'authorize' | 'middleware' | 'errorBody'> {
   start?(scope: object): unknown;
   stop?(state: unknown): unknown;
   authenticate?(request: OperationRequest, scope: object): unknown;
+  actions?(scope: object): Record<string, Action>;
   readonly handlers: Readonly<Record<string, AnyHandler>>;
   readonly uses?: Readonly<Record<string, Api>> | undefined;
   readonly idempotencyRetentionMs?: number | undefined;
@@ -44,6 +45,9 @@ export async function openService(
   const { handlers, idempotencyRetentionMs = limits.idempotencyRetentionMs } = options;
   const clients = clientsOf(name, options, context);
   const scope = Object.assign(Object.create(context), context, clients);
+  const transactions = (options.sagas || options.actions) && (await import('../transactions/index.ts'));
+  const participant = options.actions && (await transactions?.prepareParticipant(context));
+  if (participant) Object.assign(scope, { guard: participant.guard }, clients);
   const state = await options.start?.(scope);
   const notifier = new Notifier(context);
   Object.assign(scope, { state, notifications: notifier.notifications }, clients);
@@ -58,17 +62,16 @@ export async function openService(
   };
   try {
     owned(notifier);
-    const transactions = options.sagas && (await import('../transactions/index.ts'));
     const retentionMs = options.sagaRetentionMs;
     const sagas =
+      options.sagas &&
       transactions &&
-      owned(await transactions.prepareCoordinator(scope, options.sagas ?? {}, { retentionMs }));
+      owned(await transactions.prepareCoordinator(scope, options.sagas, { retentionMs }));
     scope.sagas = sagas?.clients;
     const jobs = usesJobs(options) ? owned(await openJobs(options, scope)) : undefined;
     const events = usesEvents(options) ? owned(await openEvents(name, options, scope)) : undefined;
     const hasAuth = bindings.some(({ auth }) => auth !== 'none');
-    const own =
-      options.authenticate && ((request: OperationRequest) => options.authenticate?.(request, scope));
+    const own = options.authenticate && authenticator(options, scope);
     const users = hasAuth ? owned(await openUsers(name, context, own)) : undefined;
     const keys = hasIdempotencyKeys(api) ? await import('./idempotency.ts') : undefined;
     const store = keys && owned(await keys.IdempotencyStore.open(name, context, idempotencyRetentionMs));
@@ -78,15 +81,24 @@ export async function openService(
     const endpoints = bindings.map((each) => endpointOf(each, handlers[each.name] as AnyHandler, parts));
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));
     // Steps may publish, so they resume only now that the outbox is open.
+    const actions = participant && owned(participant.serve(options.actions?.(scope) ?? {}));
     sagas?.resume();
     jobs?.start();
-    const internal = [...[events, sagas, jobs].flatMap((part) => part?.endpoints ?? []), listing(api)];
+    const internal = [
+      ...[events, sagas, actions, jobs].flatMap((part) => part?.endpoints ?? []),
+      listing(api),
+    ];
     return { endpoints: [...endpoints, ...internal, notifier.endpoint], scope, close };
   } catch (error) {
     await close();
     throw error;
   }
 }
+
+const authenticator =
+  (options: OpenOptions, scope: object) =>
+  (request: OperationRequest, { name, operation }: Binding): unknown =>
+    options.authenticate?.({ ...request, operation: { ...operation, name } } as OperationRequest, scope);
 
 function clientsOf(name: string, { uses = {} }: OpenOptions, context: ServiceContext): object {
   const call: Send = (service, request) => context.calls.request(service, request);

@@ -30,7 +30,7 @@ const object = (properties: Record<string, object>, required = Object.keys(prope
 const fields = { type: 'array', items: object({ field: text, message: text }) };
 const errorSchema = object({ error: object({ code: text, message: text, fields }, ['code', 'message']) });
 const anyError = { $ref: '#/components/schemas/Error' };
-const json = (schema: object): object => ({ content: { 'application/json': { schema } } });
+const json = (schema: object): { content: object } => ({ content: { 'application/json': { schema } } });
 
 const securitySchemes = {
   bearer: { type: 'http', scheme: 'bearer', bearerFormat: 'JWT' },
@@ -74,7 +74,8 @@ export function openApi(apis: readonly Api[], options: OpenApiOptions = {}): Rec
       api.errorBody && component(schemas, `${api.name}.Error`, api.errorBody, 'output').reference;
     for (const binding of api.bindings.filter(({ isPublic }) => isPublic || internal)) {
       const id = `${api.name}.${binding.name}`;
-      const [path, method] = [binding.path.replaceAll(/:(\w+)/g, '{$1}'), binding.method.toLowerCase()];
+      const path = publicPathOf(api, binding).replaceAll(/:(\w+)/g, '{$1}');
+      const method = binding.method.toLowerCase();
       if (paths[path]?.[method] !== undefined) {
         throw new HoldfastError(
           'invalid_argument',
@@ -105,6 +106,9 @@ export function openApi(apis: readonly Api[], options: OpenApiOptions = {}): Rec
     components: { schemas, securitySchemes: schemes },
   };
 }
+
+const publicPathOf = ({ prefix = '' }: Api, { isPublic, path }: Binding): string =>
+  isPublic ? prefix + path : path;
 
 type Describe = (schema: Schema, side: 'input' | 'output', part: string) => Component;
 
@@ -149,7 +153,7 @@ function convert(name: string, schema: Schema, side: 'input' | 'output'): JsonSc
   throw new HoldfastError('invalid_argument', `The schema of ${name} cannot be described: ${why}`);
 }
 
-const binary = ({ types = ['*/*'], bytesMax }: FileTerms): object => ({
+const binary = ({ types = ['*/*'], bytesMax }: FileTerms): { description: string; content: object } => ({
   description: `A file of at most ${bytesMax} bytes`,
   content: Object.fromEntries(
     types.map((type) => [type, { schema: { type: 'string', format: 'binary' } }]),
@@ -175,9 +179,10 @@ function successesOf(operation: Operation, describe: Describe): object {
       'text/event-stream': { schema: text, 'x-itemSchema': describe(stream, 'output', 'item').reference },
     },
   };
+  const file = download && binary(download);
   const body = output
-    ? json(describe(output, 'output', 'output').reference)
-    : (events ?? (download && binary(download)));
+    ? { content: { ...json(describe(output, 'output', 'output').reference).content, ...file?.content } }
+    : (events ?? file);
   const responseOf = (status: number, content?: object): [number, object] => {
     const headers = [...(isRedirect(status) ? [['location', { schema: text }]] : []), ...declared];
     const description = isRedirect(status) ? 'Redirect' : 'Success';

@@ -1,5 +1,5 @@
 import { describeProblems } from '../../foundation/schema/index.ts';
-import { must } from '../../foundation/std/index.ts';
+import { HoldfastError, must } from '../../foundation/std/index.ts';
 import {
   type Endpoint,
   type EndpointRequest,
@@ -21,6 +21,8 @@ import type { AnyUser, ApiErrorResponse, ErrorEnvelope } from './wire.ts';
 export type AnyHandler = (input: unknown, context: object) => unknown;
 export type AnyMiddleware = (context: object, next: (added?: object) => Promise<unknown>) => unknown;
 
+type AnyAuthorizer = (user: unknown, params: object) => unknown;
+
 export interface OperationParts {
   readonly api: Api;
   readonly context: ServiceContext;
@@ -32,6 +34,7 @@ export interface OperationParts {
   readonly store: IdempotencyStore | undefined;
   readonly notifier: Notifier;
   readonly transfers: Transfers | undefined;
+  readonly authorize?: Readonly<Record<string, AnyAuthorizer | undefined>> | undefined;
   readonly middleware?: readonly AnyMiddleware[] | undefined;
   readonly errorBody?: ((error: ApiErrorResponse) => unknown) | undefined;
 }
@@ -42,7 +45,7 @@ interface Admitted extends ValidRequest {
   readonly user: AnyUser | undefined;
 }
 
-/** Wraps a handler with authentication, validation, middleware and deduplication, in that order. */
+/** Wraps a handler with authentication, authorization, validation, middleware and deduplication, in order. */
 export function endpointOf(binding: Binding, handler: AnyHandler, parts: OperationParts): Endpoint {
   const { method, path, isPublic, hasBody, operation } = binding;
   const { upload, rawBody, input } = operation;
@@ -78,19 +81,25 @@ class ServedOperation {
     const { errorBody } = this.#parts;
     const { status, headers, body } = response;
     if (status < 400 || errorBody === undefined || wantsEnvelope(raw.headers)) return response;
-    const error = { status, ...(body as ErrorEnvelope).error } as ApiErrorResponse;
+    const error = {
+      status,
+      operation: this.#binding.name,
+      ...(body as ErrorEnvelope).error,
+    } as ApiErrorResponse;
     return { status, headers: { vary: 'accept', ...headers }, body: errorBody(error) };
   }
 
   async #respond(raw: EndpointRequest): Promise<EndpointResponse> {
-    const { method, auth, operation } = this.#binding;
-    const { api, users, transfers } = this.#parts;
+    const { name, method, auth, operation } = this.#binding;
+    const { api, users, transfers, authorize = {} } = this.#parts;
     let request = requestOf(method, raw);
     refuseForgery(api, operation, request, users);
     if (operation.rawBody)
       request = { ...request, rawBody: await must(transfers, 'transfers').rawBody(raw) };
-    const user = auth === 'none' ? undefined : await must(users, 'users').identify(request);
+    const user = auth === 'none' ? undefined : await must(users, 'users').identify(request, this.#binding);
     if (user === undefined && auth === 'required') return challengeOf(api, must(users, 'users'));
+    if (Object.hasOwn(authorize, name) && (await authorize[name]?.(user, raw.params)) !== true)
+      throw new HoldfastError('permission_denied', 'You are not allowed to do that.');
     const valid = await this.#read(raw, request);
     if (valid.problems !== undefined) {
       const message = `Invalid input: ${describeProblems(valid.problems)}`;
@@ -160,9 +169,10 @@ class ServedOperation {
     const { value, content, headers } = hasOwnBody(operation)
       ? await must(this.#parts.transfers, 'transfers').run(this.#binding, admitted.raw, invoke)
       : { value: await invoke(), content: undefined, headers: undefined };
-    const body = output && (await checked(output, value, `The output of ${name}`));
+    const hasOutput = output && content === undefined;
+    const body = hasOutput ? await checked(output, value, `The output of ${name}`) : undefined;
     if (responseHeaders) await checked(responseHeaders, response.given ?? {}, `The headers of ${name}`);
-    const status = output && body === undefined ? 204 : (response.chosenStatus ?? this.#statuses[0]);
+    const status = hasOutput && body === undefined ? 204 : (response.chosenStatus ?? this.#statuses[0]);
     const all = headers ? mergeHeaders(headers, response.headers) : response.headers;
     return { status: status as number, body, headers: all, content };
   }

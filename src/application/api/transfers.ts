@@ -54,7 +54,7 @@ export class Transfers {
     raw: EndpointRequest,
     invoke: (own: object) => unknown,
   ): Promise<Transferred> {
-    const { stream, upload, download } = binding.operation;
+    const { stream, upload, download, output } = binding.operation;
     const http = must(raw.http, 'HTTP for a stream or a file');
     const ending = new AbortController();
     const { signal } = ending;
@@ -66,7 +66,7 @@ export class Transfers {
     });
     const file = upload && uploadOf(raw, http.body, upload);
     const value = await invoke({ signal, ...(file && { file }), ...(stream && { after: afterOf(raw) }) });
-    if (download)
+    if (download && (!output || value instanceof Blob))
       return downloadOf(binding.name, value as Download | Blob, download, http.onClose, this.#context.log);
     if (!stream) return { value };
     const content = await writeStream(binding, value as AsyncIterable<unknown>, signal, this.#context);

@@ -5,7 +5,7 @@ import {
   keyCheck,
   type ServiceContext,
 } from '../service/index.ts';
-import type { Api, Operation } from './contract.ts';
+import type { Api, Binding, Operation } from './contract.ts';
 import type { OperationRequest } from './exchange.ts';
 import { failure } from './failures.ts';
 import { type AnyUser, type User, userHeader } from './wire.ts';
@@ -14,11 +14,11 @@ export interface Users {
   /** Whether the service has its own `authenticate`. */
   readonly isOwn: boolean;
   /** Returns undefined for an anonymous request, and rejects with `unauthenticated` for a forged one. */
-  identify(request: OperationRequest): Promise<AnyUser | undefined>;
+  identify(request: OperationRequest, binding: Binding): Promise<AnyUser | undefined>;
   close(): void;
 }
 
-export type Authenticate = (request: OperationRequest) => unknown;
+export type Authenticate = (request: OperationRequest, binding: Binding) => unknown;
 
 /**
  * Identifies callers by the word of a service that has the cluster key; otherwise by `authenticate`, or
@@ -34,9 +34,9 @@ export async function openUsers(
   const users = authenticate ? ownUsers(authenticate) : await gatewayUsers(service, context);
   return {
     ...users,
-    async identify(request) {
+    async identify(request, binding) {
       const named = request.headers[userHeader];
-      if (named === undefined) return users.identify(request);
+      if (named === undefined) return users.identify(request, binding);
       if (clusterKey !== undefined && hasKey(request.headers))
         return decodeUser(String(named), users.isOwn);
       const text = 'A call on behalf of a user needs the cluster key: set CLUSTER_KEY for both services.';
@@ -53,8 +53,8 @@ const isUser = (value: unknown): value is AnyUser => {
 function ownUsers(authenticate: Authenticate): Users {
   return {
     isOwn: true,
-    async identify(request) {
-      const user = (await authenticate(request)) ?? undefined;
+    async identify(request, binding) {
+      const user = (await authenticate(request, binding)) ?? undefined;
       if (user === undefined || isUser(user)) return user;
       throw new TypeError('authenticate must return an object with an id, or undefined.');
     },

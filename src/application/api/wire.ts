@@ -15,7 +15,11 @@ export interface ErrorEnvelope {
 }
 
 /** What `errorBody` formats: any error of the service, with the details of invalid input or a failure. */
-export type ApiErrorResponse = ErrorResponse & Pick<ErrorEnvelope['error'], 'fields' | 'reason' | 'data'>;
+export type ApiErrorResponse = ErrorResponse &
+  Pick<ErrorEnvelope['error'], 'fields' | 'reason' | 'data'> & {
+    /** The name of the operation, with `fields` or `reason`. */
+    readonly operation?: string | undefined;
+  };
 
 /** What every user has, including one that `authenticate` returns. */
 export interface AnyUser {

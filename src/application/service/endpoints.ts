@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify';
 
@@ -8,7 +9,7 @@ export interface EndpointRequest {
   readonly query: Readonly<Record<string, string | readonly string[]>>;
   readonly headers: IncomingHttpHeaders;
   readonly body: unknown;
-  readonly socket?: { readonly remoteAddress?: string | undefined } | undefined;
+  readonly socket?: Partial<Pick<Socket, 'remoteAddress' | 'localAddress' | 'localPort'>> | undefined;
   /** Set for an endpoint with `needsHttp`. */
   readonly http?: {
     /** The body as it was sent, and the service's limit for it, which is not enforced here. */
@@ -96,4 +97,18 @@ function withHttp(request: FastifyRequest, { raw: response }: FastifyReply): End
   const chunks = { [Symbol.asyncIterator]: () => request.raw.iterator({ destroyOnReturn: false }) };
   const http = { body: chunks, bodyBytesMax: request.routeOptions.bodyLimit, onClose };
   return { params, query, headers, body, socket, http };
+}
+
+/** @internal An endpoint that needs the cluster key, and responds 200 with what `handle` returns. */
+export function internalEndpoint(
+  method: string,
+  path: string,
+  handle: (request: EndpointRequest) => Promise<unknown>,
+): Endpoint {
+  return {
+    method,
+    path,
+    isInternal: true,
+    handle: async (request) => ({ status: 200, body: await handle(request) }),
+  };
 }

@@ -11,6 +11,7 @@ export {
   type EndpointHeaders,
   type EndpointRequest,
   type EndpointResponse,
+  internalEndpoint,
 } from './endpoints.ts';
 export { isLoopback, parseEnvironment, type ServiceEnvironment, type Variables } from './environment.ts';
 export type {

@@ -38,7 +38,7 @@ export {
 export { TransactionError } from './errors.ts';
 export type { Action, ActionContext } from './participant/action.ts';
 export type { Guard } from './participant/locks.ts';
-export { openParticipant } from './participant/open.ts';
+export { openParticipant, prepareParticipant } from './participant/open.ts';
 export {
   defineTransactionRoute,
   type RouteCaller,

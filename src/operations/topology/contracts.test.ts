@@ -44,3 +44,10 @@ it('takes the terms of routes from a contract with its own credentials', () => {
     { bodyBytesMax: 5 },
   ]);
 });
+
+it("routes operations below the contract's prefix, where a written route can add terms", () => {
+  const api = defineApi('orders', { list: { http: 'GET /orders' } }, { prefix: '/shop' });
+  const routes = [{ prefix: '/shop', path: '/orders', methods: ['GET'], service: 'orders', timeoutMs: 9 }];
+  const { gateway } = resolveTopology({ services: { orders: { module: './orders.ts', api } }, routes });
+  expect(gateway.routes).toEqual([{ ...list, prefix: '/shop', timeoutMs: 9 }, health]);
+});

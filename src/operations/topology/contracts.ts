@@ -18,6 +18,7 @@ export function withContractRoutes(system: System): System {
       if (!isPublic) continue;
       const { auth, idempotencyKey, idempotent, timeoutMs, upload } = operation;
       const route: Route = {
+        ...(api?.prefix && { prefix: api.prefix }),
         path,
         methods: [method],
         service,
@@ -29,7 +30,10 @@ export function withContractRoutes(system: System): System {
       };
       const index = routes.findIndex(
         (each) =>
-          each.service === service && !each.prefix && each.path === path && each.methods?.join() === method,
+          each.service === service &&
+          each.prefix === api?.prefix &&
+          each.path === path &&
+          each.methods?.join() === method,
       );
       if (index < 0) routes.push(route);
       else routes[index] = { ...route, ...routes[index] } as Route;

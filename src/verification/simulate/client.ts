@@ -1,4 +1,4 @@
-import { createClient } from '../../application/api/index.ts';
+import { type Api, createClient } from '../../application/api/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { keyHeader } from '../../foundation/std/index.ts';
 import { type Calls, createCalls, type Discovery } from '../../network/calls/index.ts';
@@ -28,15 +28,16 @@ export function connectClient(
   const send: Calls['request'] = (service, options) =>
     calls.request(service, { timeoutMs: limits.clientTimeoutMs, ...options });
   // An internal operation, and a call that names its user, have the key.
-  const sendTyped: Calls['request'] = (service, options) =>
-    send(
-      routed.includes(service) && options.headers?.[keyHeader] === undefined ? 'gateway' : service,
-      options,
-    );
+  const sendTyped =
+    ({ prefix = '' }: Api): Calls['request'] =>
+    (service, options) =>
+      routed.includes(service) && options.headers?.[keyHeader] === undefined
+        ? send('gateway', { ...options, path: prefix + options.path })
+        : send(service, options);
   return {
     request: (service, options) =>
       outcomes.ofRequest(options.method ?? 'GET', service + options.path, send(service, options)),
-    client: (api) => outcomes.ofClient(api, createClient(api, sendTyped, clusterKey)),
+    client: (api) => outcomes.ofClient(api, createClient(api, sendTyped(api), clusterKey)),
     close: () => Promise.all([calls.close(), registry.close()]),
   };
 }

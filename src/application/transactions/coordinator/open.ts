@@ -1,12 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import {
-  addEndpoints,
-  type Endpoint,
-  type EndpointRequest,
-  type ServiceContext,
-} from '../../service/index.ts';
+import { addEndpoints, type Endpoint, internalEndpoint, type ServiceContext } from '../../service/index.ts';
 import { transactionStates } from '../core/record.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
@@ -100,12 +95,12 @@ const ListQuery = z.object({
 function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
   const { log } = coordinator;
   const control = (action: 'retry' | 'cancel', problem: string): Endpoint =>
-    internal('POST', `${paths.transactions}/:id/${action}`, async ({ params: { id = '' } }) => {
+    internalEndpoint('POST', `${paths.transactions}/:id/${action}`, async ({ params: { id = '' } }) => {
       if (await coordinator[action](id)) return detailsOf(await log.get(id));
       throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
     });
   return [
-    internal('POST', paths.inquiry, async ({ body }): Promise<InquiryResponse> => {
+    internalEndpoint('POST', paths.inquiry, async ({ body }): Promise<InquiryResponse> => {
       const inquiry = parse(Inquiry, body);
       if (inquiry.log !== log.id) {
         const text = `This instance of ${service} has another log: all must share one database.`;
@@ -114,33 +109,24 @@ function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
       const records = await log.find(inquiry.ids);
       return Object.fromEntries(records.map(({ id, decision }) => [id, decision ?? 'undecided']));
     }),
-    internal('GET', paths.transactions, async ({ query }) => {
+    internalEndpoint('GET', paths.transactions, async ({ query }) => {
       const { state, limit } = parse(ListQuery, query);
       return (await log.list(state, limit)).map(detailsOf);
     }),
-    internal('GET', `${paths.transactions}/:id`, async ({ params: { id = '' } }) =>
+    internalEndpoint('GET', `${paths.transactions}/:id`, async ({ params: { id = '' } }) =>
       detailsOf(await log.get(id)),
     ),
     ...(['skip', 'abort'] as const).map((action) =>
-      internal('POST', `${paths.transactions}/:id/${action}`, async ({ params: { id = '' }, body }) => {
-        await coordinator.resolve(id, { action, ...parse(StepResolution, body) });
-        return detailsOf(await log.get(id));
-      }),
+      internalEndpoint(
+        'POST',
+        `${paths.transactions}/:id/${action}`,
+        async ({ params: { id = '' }, body }) => {
+          await coordinator.resolve(id, { action, ...parse(StepResolution, body) });
+          return detailsOf(await log.get(id));
+        },
+      ),
     ),
     control('retry', 'has no failing step'),
     control('cancel', 'can no longer be cancelled'),
   ];
-}
-
-function internal(
-  method: string,
-  path: string,
-  handle: (request: EndpointRequest) => Promise<unknown>,
-): Endpoint {
-  return {
-    method,
-    path,
-    isInternal: true,
-    handle: async (request) => ({ status: 200, body: await handle(request) }),
-  };
 }

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { Poller } from '../../background/index.ts';
-import type { ServiceContext } from '../../service/index.ts';
+import { addEndpoints, type Endpoint, internalEndpoint, type ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import { participantMigrations, tablePrefix } from '../schema.ts';
 import { recoveryEvery } from '../timing.ts';
@@ -19,8 +19,32 @@ export async function openParticipant<Tables, Inputs>(
   context: ServiceContext<Tables>,
   actions: { readonly [Name in keyof Inputs]: Action<Inputs[Name], NoInfer<Tables>> },
 ): Promise<Guard<Tables>> {
-  const { name, database, host, meter, requireKey } = context as ServiceContext;
-  const byName = new Map(Object.entries(actions as Record<string, Action>));
+  const { guard, serve } = await prepareParticipant(context as ServiceContext);
+  const { endpoints, close } = serve(actions as Record<string, Action>);
+  app.addHook('onClose', close);
+  addEndpoints(app, endpoints, context);
+  return guard as unknown as Guard<Tables>;
+}
+
+interface ServedParticipant {
+  readonly endpoints: readonly Endpoint[];
+  close(): Promise<void>;
+}
+
+/** @internal The guard comes first, because what the actions use may need it. */
+export async function prepareParticipant(
+  context: ServiceContext,
+): Promise<{ readonly guard: Guard; serve(actions: Record<string, Action>): ServedParticipant }> {
+  const { name, database, host } = context;
+  const prefix = tablePrefix(name);
+  await database.migrate(`${name}/participant`, participantMigrations(prefix));
+  const locks = new Locks(database, host.clock, `${prefix}_locks`);
+  return { guard: locks, serve: (actions) => serve(context, locks, actions) };
+}
+
+function serve(context: ServiceContext, locks: Locks, actions: Record<string, Action>): ServedParticipant {
+  const { name, meter } = context;
+  const byName = new Map(Object.entries(actions));
   for (const [action, { run, commit, input }] of byName) {
     if ('keepsDates' in Object(input)) {
       const text = `The action ${action} gets dates as strings: remove withDates from its input.`;
@@ -29,10 +53,7 @@ export async function openParticipant<Tables, Inputs>(
     if (run !== undefined || commit !== undefined) continue;
     throw new HoldfastError('invalid_argument', `The action ${action} needs a run or a commit function.`);
   }
-  const prefix = tablePrefix(name);
-  await database.migrate(`${name}/participant`, participantMigrations(prefix));
-  const locks = new Locks(database, host.clock, `${prefix}_locks`);
-  const participant = new Participant(context, byName, locks, `${prefix}_steps`);
+  const participant = new Participant(context, byName, locks, `${tablePrefix(name)}_steps`);
   let lockAgeMs = 0;
   const poller = new Poller(context, recoveryEvery(limits.inquiryMs), async () => {
     lockAgeMs = await locks.oldestAgeMs();
@@ -48,17 +69,18 @@ export async function openParticipant<Tables, Inputs>(
     [],
     (tell) => tell(lockAgeMs / 1_000),
   );
-  app.addHook('onClose', async () => {
-    for (const each of [poller, cleanup]) each.close();
-  });
-  app.get(paths.locks, { onRequest: requireKey }, () => locks.list());
-  app.post<{ Params: { id: string } }>(
-    `${paths.locks}/:id/release`,
-    { onRequest: requireKey },
-    ({ params, body }) => participant.release(params.id, parse(LockRelease, body)),
-  );
-  app.post(paths.participant, { onRequest: requireKey }, ({ body }) =>
-    participant.handle(parse(StepRequest, body)),
-  );
-  return locks as unknown as Guard<Tables>;
+  return {
+    endpoints: [
+      internalEndpoint('GET', paths.locks, () => locks.list()),
+      internalEndpoint('POST', `${paths.locks}/:id/release`, ({ params: { id = '' }, body }) =>
+        participant.release(id, parse(LockRelease, body)),
+      ),
+      internalEndpoint('POST', paths.participant, ({ body }) =>
+        participant.handle(parse(StepRequest, body)),
+      ),
+    ],
+    async close() {
+      for (const each of [poller, cleanup]) each.close();
+    },
+  };
 }
