@@ -28,6 +28,7 @@ export const ranks: readonly (readonly string[])[] = [
 export const subEntries: readonly string[] = [
   'src/entries/main/browser',
   'src/application/api/browser',
+  'src/application/api/testing/openapi',
   'src/application/api/testing',
   'src/application/events/browser',
   'src/application/jobs/browser',

@@ -1,11 +1,11 @@
 import { Validator } from '@seriousme/openapi-schema-validator';
-import { Ajv2020 } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { defineApi, implement, openApi } from './index.ts';
 import { startServices, type TestServices } from './testing/index.ts';
+import { Documented } from './testing/openapi/index.ts';
 
 const Id = z.object({ id: z.int() });
 const operations = {
@@ -244,48 +244,20 @@ it.each([Plain, Own])(
   async (api) => {
     const document = openApi([api]);
     expect(await new Validator().validate(structuredClone(document))).toEqual({ valid: true });
-    const ajv = new Ajv2020({ strict: false, validateFormats: false });
-    const matches = (schema, value) => ajv.validate({ ...schema, components: document.components }, value);
-    for (const [path, methods] of Object.entries(document.paths)) {
-      for (const [method, operation] of Object.entries(methods)) {
-        const unseen = new Set(Object.keys(operation.responses));
-        const checks = new Map();
-        for (const { url, ...init } of fc.sample(requestsOf(path, operation), {
-          seed,
-          numRuns: method === 'put' ? 250 : 40,
-        })) {
-          const response = await fetch(app.address(api.name) + url, {
-            ...init,
-            method,
-            redirect: 'manual',
-          });
-          const text = await response.text();
-          const key = response.status in operation.responses ? String(response.status) : 'default';
-          const what = `${method} ${url} ${init.body}: ${response.status} ${text}`;
-          const { content, headers = {} } = operation.responses[key];
-          unseen.delete(key);
-          expect(key !== 'default' || response.status >= 400, what).toBe(true);
-          for (const [name, { required, schema }] of Object.entries(headers)) {
-            const value = response.headers.get(name);
-            expect(
-              value === null
-                ? !required
-                : matches(schema, schema.type === 'integer' ? Number(value) : value),
-              what,
-            ).toBe(true);
-          }
-          const schema = content?.[response.headers.get('content-type')?.split(';')[0]]?.schema;
-          if (schema && !checks.has(key))
-            checks.set(key, ajv.compile({ ...schema, components: document.components }));
-          expect(content ? checks.get(key)?.(JSON.parse(text)) : text === '', what).toBe(true);
-        }
-        // The generated requests reach every status that is documented.
-        if (seed === 1)
-          expect(
-            [...unseen].filter((key) => key !== 'default'),
-            path,
-          ).toEqual([]);
+    const documented = new Documented(document);
+    for (const operation of documented.operations) {
+      const { method, path } = operation;
+      const unseen = new Set(Object.keys(operation.responses).filter((key) => key !== 'default'));
+      const numRuns = method === 'PUT' ? 250 : 40;
+      for (const { url, ...init } of fc.sample(requestsOf(path, operation), { seed, numRuns })) {
+        const response = await fetch(app.address(api.name) + url, { ...init, method, redirect: 'manual' });
+        const text = await response.text();
+        const what = `${method} ${url} ${init.body}: ${response.status} ${text}`;
+        expect(documented.problemsOf(operation, response, text), what).toEqual([]);
+        unseen.delete(String(response.status));
       }
+      // The generated requests reach every status that is documented.
+      if (seed === 1) expect([...unseen], path).toEqual([]);
     }
   },
   60_000,

@@ -2,6 +2,7 @@
 
 export { connectClient } from './client.ts';
 export type { External, ReceivedRequest } from './externals.ts';
+export { Inputs } from './generated/inputs.ts';
 export { generatedScenario } from './generated/scenario.ts';
 export { limits as simulateLimits } from './limits.ts';
 export { Outcomes, recordFetch } from './outcomes.ts';

@@ -1,0 +1,99 @@
+import { expect } from 'vitest';
+import { type Api, openApi } from '../../application/api/index.ts';
+import { Documented } from '../../application/api/testing/openapi/index.ts';
+import { must, Prng } from '../../foundation/std/index.ts';
+import { Inputs } from '../../verification/simulate/index.ts';
+
+export const seed = Number(process.env.SEED ?? 1);
+
+const rounds = 40;
+
+type Operation = Documented['operations'][number];
+type Fields = Record<string, unknown>;
+
+export interface Subject {
+  /** What the document's paths are relative to. */
+  readonly url: string;
+  /** Each request has one of these, such as the credentials of a user. */
+  readonly headers?: readonly Readonly<Record<string, string>>[];
+  /** Fields that exist, such as the name of a product. Generated inputs reuse them by name. */
+  readonly known?: readonly object[];
+}
+
+/** Values that break a type, a bound or an encoding. */
+const strange = [
+  undefined,
+  null,
+  true,
+  -1,
+  0.5,
+  1e30,
+  '',
+  ' ',
+  'ü/?%',
+  '\0',
+  'x'.repeat(3_000),
+  [],
+  [1],
+  {},
+];
+const strangeBodies = ['', '{', '[]', 'null', '7', '{"__proto__":{}}'];
+
+/**
+ * Sends generated requests to each documented operation, half of them damaged, and expects each response to
+ * match the document and to be no server error. Returns the statuses that each operation has sent.
+ */
+export async function checkConformance(api: Api, subject: Subject): Promise<Record<string, number[]>> {
+  const documented = new Documented(openApi([api]));
+  const random = new Prng(seed);
+  const inputs = new Inputs(random);
+  const statuses: Record<string, number[]> = {};
+  for (let round = 0; round < rounds; round++) {
+    inputs.remember(subject.known);
+    for (const operation of documented.operations) {
+      const name = operation.operationId.slice(api.name.length + 1);
+      const valid = await inputs.of(must(api.operations[name], name).input);
+      const fields = { ...(valid?.value as Fields) };
+      const isDamaged = round % 2 === 1;
+      if (isDamaged) fields[inputs.pick([...Object.keys(fields), 'other'])] = inputs.pick(strange);
+      const { target, json } = requestOf(operation, fields);
+      const body = isDamaged && json && random.chance(0.3) ? inputs.pick(strangeBodies) : json;
+      const headers = { 'content-type': 'application/json', ...inputs.pick(subject.headers ?? [{}]) };
+      const { method } = operation;
+      const response = await fetch(subject.url + target, { method, headers, body, redirect: 'manual' });
+      const text = await textOf(response);
+      const what = `SEED=${seed} ${method} ${target} ${body}: ${response.status} ${text}`;
+      expect(documented.problemsOf(operation, response, text), what).toEqual([]);
+      expect(response.status, what).toBeLessThan(500);
+      if (response.ok && response.headers.get('content-type')?.startsWith('application/json'))
+        inputs.remember(JSON.parse(text));
+      statuses[name] = [...new Set(statuses[name]).add(response.status)].sort();
+    }
+  }
+  return statuses;
+}
+
+/** Puts each field where the document says. */
+function requestOf({ path, parameters = [], requestBody }: Operation, given: Fields) {
+  const fields = { ...given };
+  const query = new URLSearchParams();
+  const written = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+  let target = path;
+  for (const { name, in: place } of parameters.filter((each) => /path|query/.test(each.in))) {
+    const value = fields[name];
+    delete fields[name];
+    // An empty segment would select another route.
+    if (place === 'path') target = target.replace(`{${name}}`, encodeURIComponent(written(value) || '-'));
+    else if (value !== undefined) for (const item of [value].flat()) query.append(name, written(item));
+  }
+  return {
+    target: query.size > 0 ? `${target}?${query}` : target,
+    json: requestBody && JSON.stringify(fields),
+  };
+}
+
+async function textOf(response: Response): Promise<string> {
+  if (!response.headers.get('content-type')?.startsWith('text/event-stream')) return response.text();
+  await response.body?.cancel();
+  return '';
+}
