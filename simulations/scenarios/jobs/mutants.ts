@@ -33,18 +33,18 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'early-start',
-    bug: 'a delayed job is stored as ready',
+    bug: 'a delayed job is stored as due',
     file: 'enqueue.ts',
-    from: "state: 'delayed'",
-    to: "state: 'ready'",
+    from: 'due: Math.ceil(dueMs)',
+    to: 'due: created',
     foundBy: /Not early/,
   },
   {
     name: 'own-due-time',
     bug: 'each instance fires the due time that it remembers',
     file: 'schedules.ts',
-    from: 'next !== null ? next :',
-    to: 'next !== null ? Math.min(next, entry.checkAtMs) :',
+    from: 'next !== null) return next;',
+    to: 'next !== null) return Math.min(next, entry.checkAtMs || next);',
     foundBy: /Each due time once/,
   },
 ];

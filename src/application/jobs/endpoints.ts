@@ -5,9 +5,11 @@ import type { Enqueuer } from './enqueue.ts';
 import { refuse } from './errors.ts';
 import { limits } from './limits.ts';
 import type { QueuePlan } from './options.ts';
+import type { JobRow } from './schema.ts';
 import { findJob, listJobs, queueStatus } from './status.ts';
 import type { Store } from './store.ts';
 import { type JobsStatus, jobsPath } from './wire.ts';
+import { regainKeys } from './worker/outcomes.ts';
 
 interface Parts {
   readonly plans: readonly QueuePlan[];
@@ -91,10 +93,14 @@ async function change(
     name: body.name === undefined ? undefined : textIn(body, 'name'),
     nowMs: nowMsOf(parts),
   };
-  const dead = `SELECT id FROM holdfast_jobs WHERE service = :service AND state = 'dead'
+  const dead = `SELECT ${store.place} FROM holdfast_jobs WHERE service = :service AND state = 'dead'
     ${values.name === undefined ? '' : 'AND name = :name'} LIMIT ${10 * limits.batchMax} ${store.skipLocked}`;
-  const chosen = id === 'all' ? store.inRows(dead) : `= :id AND service = :service ${how.condition}`;
-  const { length } = await store.query(`${how.statement} WHERE id ${chosen} RETURNING 1`, values);
+  const chosen = id === 'all' ? store.atPlaces(dead) : `id = :id AND service = :service ${how.condition}`;
+  const { length } = await store.transaction(async (query) => {
+    const jobs = await query<JobRow>(`${how.statement} WHERE ${chosen} RETURNING id, key`, values);
+    await regainKeys(store, query, jobs);
+    return jobs;
+  });
   if (length > 0 || id === 'all') return { count: length };
   await show(parts, body);
   throw new HoldfastError('aborted', `The job ${id} is already due or running.`);

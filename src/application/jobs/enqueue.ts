@@ -4,26 +4,12 @@ import { currentTraceparent } from '../../network/calls/serving/index.ts';
 import type { EnqueueOptions, JobTable } from '../../storage/database/index.ts';
 import { Batcher } from '../background/index.ts';
 import { misuse } from './errors.ts';
+import { insert, insertedColumns, type NewJob, portionsOf, type Terms } from './insert.ts';
 import type { JobType } from './job.ts';
 import { limits } from './limits.ts';
 import type { JobRow } from './schema.ts';
 import type { Query, Store } from './store.ts';
 
-const columns = [
-  'id',
-  'name',
-  'state',
-  'grp',
-  'rank',
-  'due',
-  'key',
-  'payload',
-  'trace',
-  'created',
-] as const;
-const numbers: readonly string[] = ['rank', 'due', 'created'];
-
-type NewJob = Pick<JobRow, (typeof columns)[number]>;
 type Within = Parameters<JobTable['cancel']>[2];
 
 /** Stands behind `enqueue`, `enqueueAll` and `cancelJob`. */
@@ -33,7 +19,7 @@ export class Enqueuer implements JobTable {
   readonly #store: Store;
   readonly #types: ReadonlyMap<string, JobType>;
   readonly #host: Pick<Host, 'clock' | 'random'>;
-  readonly #batcher: Batcher<NewJob>;
+  readonly #batcher: Batcher<{ readonly id: string; readonly jobs: readonly NewJob[] }>;
   /** Ids sort in the order of their creation in this instance. */
   #lastStamp = 0;
 
@@ -41,8 +27,8 @@ export class Enqueuer implements JobTable {
     this.#store = store;
     this.#types = new Map(types.map((type) => [type.name, type]));
     this.#host = host;
-    this.#batcher = new Batcher(host.clock, (jobs) =>
-      this.#insert(store.query, jobs).then(() => new Set()),
+    this.#batcher = new Batcher(host.clock, (calls) =>
+      this.#insert(calls.flatMap(({ jobs }) => jobs)).then(() => new Set()),
     );
   }
 
@@ -58,15 +44,19 @@ export class Enqueuer implements JobTable {
     if (terms.key !== null && payloads.length !== 1)
       throw misuse(`A key names one job of ${name}: use enqueue.`);
     const jobs: NewJob[] = [];
-    for (const payload of payloads)
-      jobs.push({ ...terms, id: this.#newId(), ...(await encode(type, payload)) });
+    const suffix = this.#idSuffix();
+    for (const given of payloads) {
+      const { payload, grp } = encode(type, await encodeInput(type.payload, given));
+      jobs.push({ id: this.#idStamp(terms) + suffix, grp, payload, terms });
+    }
     const [first] = jobs;
     if (first === undefined) return [];
     const committed = (): void => this.onCommit(name, terms.due);
     let ids = jobs.map(({ id }) => id);
     if (terms.key !== null) ids = await this.#in(within, (query) => this.#upsert(query, first, options));
-    else if (within === undefined && jobs.length === 1) await this.#batcher.add(first);
-    else await this.#in(within, (query) => this.#insert(query, jobs));
+    else if (within !== undefined) await this.#insert(jobs, this.#store.within(within.tx));
+    else if (jobs.length <= limits.sharedCommitMax) await this.#batcher.add({ id: first.id, jobs });
+    else await this.#insert(jobs);
     if (within === undefined) committed();
     else within.onCommit.push(committed);
     return ids;
@@ -79,17 +69,25 @@ export class Enqueuer implements JobTable {
 
   /** Adds a run of a schedule for each due time. */
   async addRuns(query: Query, name: string, dueTimes: readonly number[]): Promise<string[]> {
-    const terms = { ...termsOf(name, {}, this.#host.clock.wallMs()), grp: '' };
-    const jobs = dueTimes.map((due) => ({ ...terms, id: this.#newId(), payload: JSON.stringify(due) }));
-    await this.#insert(query, jobs);
+    const [terms, suffix] = [termsOf(name, {}, this.#host.clock.wallMs()), this.#idSuffix()];
+    const jobs = dueTimes.map((due) => ({
+      id: this.#idStamp(terms) + suffix,
+      grp: '',
+      payload: `${due}`,
+      terms,
+    }));
+    await this.#insert(jobs, query);
     return jobs.map(({ id }) => id);
   }
 
-  #newId(): string {
-    const { clock, random } = this.#host;
-    this.#lastStamp = Math.max(this.#lastStamp + 1, Math.floor(clock.wallMs()) * 1_024);
-    const hex = (value: number, length: number): string => value.toString(16).padStart(length, '0');
-    return hex(this.#lastStamp, 14) + hex(random.u32(), 8) + hex(random.u32(), 8);
+  #idStamp({ created }: Terms): string {
+    this.#lastStamp = Math.max(this.#lastStamp + 1, created * 1_024);
+    // Small integers are much quicker to print.
+    return hex(Math.floor(this.#lastStamp / 2 ** 28), 7) + hex(this.#lastStamp % 2 ** 28, 7);
+  }
+
+  #idSuffix(): string {
+    return hex(this.#host.random.u32(), 8) + hex(this.#host.random.u32(), 8);
   }
 
   #typeOf(name: string): JobType {
@@ -102,22 +100,23 @@ export class Enqueuer implements JobTable {
     return within === undefined ? this.#store.transaction(work) : work(this.#store.within(within.tx));
   }
 
-  async #insert(query: Query, jobs: readonly NewJob[]): Promise<void> {
-    let [start, length] = [0, 0];
-    for (const [index, { payload }] of jobs.entries()) {
-      length += payload.length;
-      const end = index + 1;
-      if (end < jobs.length && end - start < limits.batchMax && length < limits.batchLengthMax) continue;
-      await this.#write(query, jobs.slice(start, end), '');
-      [start, length] = [end, 0];
-    }
+  /** Stores all or none. Without `query`, it commits them. */
+  async #insert(jobs: readonly NewJob[], query?: Query): Promise<void> {
+    const store = this.#store;
+    const portions = portionsOf(jobs);
+    if (query === undefined && portions.length > 1)
+      return store.transaction((own) => this.#insert(jobs, own));
+    for (const portion of portions) await insert(store, query ?? store.query, portion);
   }
 
   /** The update locks a job that is kept, so that it cannot start before the caller's other writes commit. */
   async #upsert(query: Query, job: NewJob, { replace = false }: EnqueueOptions): Promise<string[]> {
-    if (replace) await this.#cancel(query, job);
-    const changes = [...columns, 'attempts', 'error'].map((column) => `${column} = excluded.${column}`);
-    const rows = await this.#write(
+    if (replace) await this.#cancel(query, job.terms);
+    const changes = [...insertedColumns, 'attempts', 'error'].map(
+      (column) => `${column} = excluded.${column}`,
+    );
+    const rows = await insert(
+      this.#store,
       query,
       [job],
       `ON CONFLICT (service, name, key, slot) WHERE key IS NOT NULL
@@ -127,7 +126,7 @@ export class Enqueuer implements JobTable {
   }
 
   /** The update comes first, because its locks keep the jobs from changing their state. */
-  async #cancel(query: Query, job: Pick<NewJob, 'name' | 'key'>): Promise<boolean> {
+  async #cancel(query: Query, job: Pick<Terms, 'name' | 'key'>): Promise<boolean> {
     const found = await query<Pick<JobRow, 'id' | 'state'>>(
       `UPDATE holdfast_jobs SET cancelled = 1
         WHERE service = :service AND name = :name AND key = :key AND state <> 'dead' RETURNING id, state`,
@@ -138,25 +137,11 @@ export class Enqueuer implements JobTable {
       await query(`DELETE FROM holdfast_jobs WHERE id ${this.#store.inList('ids')}`, { ids });
     return ids.length > 0;
   }
-
-  /** A batch travels as one JSON array, which costs far less than parameters. */
-  #write(query: Query, jobs: readonly NewJob[], clauses: string): Promise<{ id: string }[]> {
-    const values = columns.map((column, index) =>
-      numbers.includes(column) ? `CAST(value ->> ${index} AS BIGINT)` : `value ->> ${index}`,
-    );
-    return query(
-      `INSERT INTO holdfast_jobs (service, ${columns.join()}) SELECT :service, ${values.join()}
-        FROM ${this.#store.isSqlite ? 'json_each' : 'jsonb_array_elements'}(:rows) WHERE true ${clauses}`,
-      { rows: JSON.stringify(jobs.map((job) => columns.map((column) => job[column]))) },
-    );
-  }
 }
 
-function termsOf(
-  name: string,
-  options: EnqueueOptions,
-  wallMs: number,
-): Omit<NewJob, 'id' | 'grp' | 'payload'> {
+const hex = (value: number, length: number): string => value.toString(16).padStart(length, '0');
+
+function termsOf(name: string, options: EnqueueOptions, wallMs: number): Terms {
   const { delayMs, dueAtMs, priority = 0, key, replace, ...others } = options;
   const [other] = Object.keys(others);
   if (other !== undefined)
@@ -182,9 +167,10 @@ function termsOf(
   };
 }
 
-async function encode(type: JobType, given: unknown): Promise<Pick<NewJob, 'grp' | 'payload'>> {
-  const { name, group } = type;
-  const encoded = await encodeInput(type.payload, given);
+function encode(
+  { name, group }: JobType,
+  encoded: Awaited<ReturnType<typeof encodeInput>>,
+): Pick<NewJob, 'grp' | 'payload'> {
   if (encoded.problems !== undefined)
     throw misuse(`The payload of ${name} does not match its schema: ${describeProblems(encoded.problems)}`);
   const payload = JSON.stringify(encoded.json);

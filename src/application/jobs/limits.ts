@@ -7,6 +7,10 @@ export const limits = {
   /** Rows in one statement, and the characters of payloads after which an insert ends. */
   batchMax: 1_000,
   batchLengthMax: 4 * 1024 * 1024,
+  /** Calls with up to this many jobs share a commit with others. */
+  sharedCommitMax: 200,
+  /** From this many outcomes on, a queue without a shared concurrency stores them beside its next claim. */
+  parallelOutcomesMin: 100,
   /** Groups that one claim takes jobs from. */
   claimedGroupsMax: 50,
 
@@ -22,6 +26,10 @@ export const limits = {
 
   /** How often an instance looks for work that no commit of its own has announced. */
   pollMs: 500,
+  /** The same while no instance holds a lease. */
+  idlePollMs: 1_000,
+  /** A poll that takes this long has met an outage of the database. */
+  outageMs: 2_000,
   heartbeatMs: 1_000,
   /** An instance aborts its attempts this long after it sent the last heartbeat that succeeded. */
   leaseMs: 5_000,

@@ -1,23 +1,36 @@
 /**
  * A schedule's row holds its next due time. An instance locks the row, moves that time on and adds the run as
  * a job in one transaction, so each due time fires once without a leader.
+ *
+ * The instance that started last sets the due times. One that has others contests the row whenever its own
+ * time comes, and takes it back unless an instance that has the stored times clears that mark.
  */
 import type { ServiceContext } from '../service/index.ts';
 import { type DueTimes, dueTimesOf, lastDueTime } from './due-times.ts';
 import type { Enqueuer } from './enqueue.ts';
 import { limits } from './limits.ts';
 import type { QueuePlan, Timing } from './options.ts';
-import { inState, type Query, type Store } from './store.ts';
+import { inState, type Query, type QueueRow, type Store } from './store.ts';
 
 interface Entry extends Timing {
   readonly name: string;
   readonly times: DueTimes;
   /** When this instance looks at the row again. */
   checkAtMs: number;
+  contest?: Contest | undefined;
+}
+
+interface Contest {
+  readonly mark: number;
+  /** The due time that this instance wants to fire. */
+  readonly dueMs: number;
+  /** Monotonic, so that a jump of the clock does not shorten the wait. */
+  readonly endMs: number;
 }
 
 interface Fired {
   readonly checkAtMs: number;
+  readonly contest?: Contest;
   readonly runCount?: number;
   readonly warning?: string | undefined;
 }
@@ -47,11 +60,17 @@ export class Schedules {
   async adopt(): Promise<void> {
     for (const entry of this.#entries) {
       entry.checkAtMs = await this.#store.transaction(async (query) => {
-        const { schedule, next } = await this.#store.lockQueue(query, entry.name);
-        if (schedule === entry.times.text && next !== null) return next;
-        return this.#save(query, entry, entry.times.after(Math.min(this.#nowMs(), (next ?? Infinity) - 1)));
+        const row = await this.#store.lockQueue(query, entry.name);
+        return this.#save(query, entry, this.#firstMs(entry, row, this.#nowMs() + 1));
       });
     }
+  }
+
+  /** Makes `fire` clear the marks on these rows. Each is the name and the text of a schedule. */
+  defend(contested: ReadonlySet<string>): void {
+    for (const entry of this.#entries)
+      if (contested.has(`${entry.name} ${entry.times.text}`))
+        entry.checkAtMs = Math.min(entry.checkAtMs, this.#nowMs());
   }
 
   async fire(onRun: (name: string) => void): Promise<void> {
@@ -59,10 +78,11 @@ export class Schedules {
       if (entry.checkAtMs > this.#nowMs()) continue;
       const {
         checkAtMs,
+        contest,
         runCount = 0,
         warning,
       } = await this.#store.transaction((query) => this.#fire(query, entry));
-      entry.checkAtMs = checkAtMs;
+      Object.assign(entry, { checkAtMs, contest });
       if (runCount > 0) onRun(entry.name);
       if (warning !== undefined)
         this.#context.log.warn({ status: 'runs skipped', schedule: entry.name, error: warning });
@@ -71,12 +91,12 @@ export class Schedules {
 
   async #fire(query: Query, entry: Entry): Promise<Fired> {
     const { name, times, catchUp, overlap } = entry;
-    const { schedule, next } = await this.#store.lockQueue(query, name);
+    const row = await this.#store.lockQueue(query, name);
     const nowMs = this.#nowMs();
-    // Another release has changed the schedule. If it has stopped firing, it was rolled back.
-    if (schedule !== times.text && next !== null && next + limits.missedAfterMs > nowMs)
-      return { checkAtMs: Math.min(next + limits.missedAfterMs, times.after(nowMs)) };
-    const firstMs = schedule === times.text && next !== null ? next : times.after((next ?? nowMs) - 1);
+    const isOthers = row.schedule !== times.text && row.next !== null;
+    const waiting = isOthers ? await this.#contest(query, entry, row) : undefined;
+    if (waiting !== undefined) return waiting;
+    const firstMs = this.#firstMs(entry, row, entry.contest?.dueMs ?? nowMs);
     if (firstMs > nowMs) return { checkAtMs: await this.#save(query, entry, firstMs) };
 
     let [dueMs, warning] = [firstMs, undefined as string | undefined];
@@ -95,8 +115,32 @@ export class Schedules {
       dueMs = times.after(nowMs);
     }
     await this.#enqueuer.addRuns(query, name, runs);
-    await this.#save(query, entry, dueMs);
+    await this.#save(query, entry, dueMs, runs.at(-1));
     return { checkAtMs: dueMs > nowMs ? dueMs : nowMs + limits.pollMs, runCount: runs.length, warning };
+  }
+
+  /** Returns nothing once no instance has defended the row for long enough. */
+  async #contest(query: Query, entry: Entry, { contested }: QueueRow): Promise<Fired | undefined> {
+    const { name, times, contest } = entry;
+    const [nowMs, steadyMs] = [this.#nowMs(), this.#context.host.clock.nowMs()];
+    const checkAtMs = nowMs + limits.pollMs;
+    if (contest === undefined) {
+      const mark = contested ?? nowMs;
+      const text =
+        'UPDATE holdfast_job_queues SET contested = :mark WHERE service = :service AND name = :name';
+      await query(text, { name, mark });
+      return { checkAtMs, contest: { mark, dueMs: entry.checkAtMs, endMs: steadyMs + limits.takeoverMs } };
+    }
+    if (contested !== contest.mark) return { checkAtMs: times.after(nowMs) };
+    return steadyMs < contest.endMs ? { checkAtMs, contest } : undefined;
+  }
+
+  /** The first due time that has not fired. Changed times apply from `fromMs` at the latest. */
+  #firstMs(entry: Entry, { schedule, next, fired }: QueueRow, fromMs: number): number {
+    if (schedule === entry.times.text && next !== null) return next;
+    // A time far ahead was fired by a wrong clock, and must not stop the schedule.
+    const firedMs = Math.min(fired ?? 0, this.#nowMs() + limits.missedAfterMs);
+    return entry.times.after(Math.max(firedMs, Math.min(fromMs, next ?? Infinity) - 1));
   }
 
   /** How many runs may be added. One that waits for a retry holds up no other. */
@@ -108,11 +152,11 @@ export class Schedules {
     return (overlap === 'skip' ? 1 : limits.backlogMax) - (row?.count ?? 0);
   }
 
-  async #save(query: Query, { name, times }: Entry, next: number): Promise<number> {
+  async #save(query: Query, { name, times }: Entry, next: number, fired?: number): Promise<number> {
     await query(
-      `UPDATE holdfast_job_queues SET schedule = :text, next = :next
-        WHERE service = :service AND name = :name`,
-      { name, text: times.text, next },
+      `UPDATE holdfast_job_queues SET schedule = :text, next = :next, contested = NULL,
+        fired = coalesce(:fired, fired) WHERE service = :service AND name = :name`,
+      { name, text: times.text, next, fired: fired ?? null },
     );
     return next;
   }

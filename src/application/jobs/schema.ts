@@ -60,5 +60,6 @@ export function migrationsFor(isSqlite: boolean): Migrations {
               SET (autovacuum_vacuum_scale_factor = 0.01, autovacuum_vacuum_threshold = 2000)`,
           ]),
     ],
+    ['fired', 'contested'].map((column) => `ALTER TABLE holdfast_job_queues ADD COLUMN ${column} BIGINT`),
   ];
 }

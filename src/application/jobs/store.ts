@@ -3,7 +3,10 @@ import type { AnyTables, Database } from '../../storage/database/index.ts';
 import { migrationsFor } from './schema.ts';
 
 /** Runs a statement. `:name` stands for `values.name`, and `:service` for the service. */
-export type Query = <Row>(text: string, values?: Readonly<Record<string, unknown>>) => Promise<Row[]>;
+export type Query = <Row>(
+  text: string,
+  values?: Readonly<Record<string, unknown>>,
+) => Promise<Row[] & { readonly changed: number }>;
 
 /** One service's access to the tables of jobs. Plain SQL, because building it costs more than running it. */
 export class Store {
@@ -13,6 +16,8 @@ export class Store {
   readonly query: Query;
   /** Ends a `SELECT` of rows that are about to be changed, and leaves out those that others are changing. */
   readonly skipLocked: string;
+  /** Where a row is stored, which finds it again in the same statement without an index. */
+  readonly place: string;
   readonly #service: string;
 
   static async open(database: Database<AnyTables>, service: string): Promise<Store> {
@@ -25,6 +30,7 @@ export class Store {
     this.isSqlite = database.status().system === 'sqlite';
     this.database = database;
     this.skipLocked = this.isSqlite ? '' : 'FOR UPDATE SKIP LOCKED';
+    this.place = this.isSqlite ? 'rowid' : 'ctid';
     this.#service = service;
     this.query = this.within(database);
   }
@@ -38,7 +44,10 @@ export class Store {
         parameters.push(this.isSqlite && Array.isArray(value) ? JSON.stringify(value) : value);
         return this.isSqlite ? '?' : `$${parameters.length}`;
       });
-      return (await plain.executeQuery<Row>(CompiledQuery.raw(numbered, parameters))).rows;
+      const { rows, numAffectedRows } = await plain.executeQuery<Row>(
+        CompiledQuery.raw(numbered, parameters),
+      );
+      return Object.assign(rows, { changed: Number(numAffectedRows ?? 0) });
     };
   }
 
@@ -65,8 +74,8 @@ export class Store {
   /** Locks a queue's row, which orders the claims against its limits and the runs of a schedule. */
   async lockQueue(query: Query, name: string): Promise<QueueRow> {
     const [row] = await query<QueueRow>(
-      `SELECT starts, schedule, next FROM holdfast_job_queues WHERE service = :service AND name = :name
-        ${this.isSqlite ? '' : 'FOR UPDATE'}`,
+      `SELECT starts, schedule, next, fired, contested FROM holdfast_job_queues
+        WHERE service = :service AND name = :name ${this.isSqlite ? '' : 'FOR UPDATE'}`,
       { name },
     );
     if (row !== undefined) return row;
@@ -85,9 +94,9 @@ export class Store {
     return this.isSqlite ? `IN (SELECT value FROM json_each(:${name}))` : `= ANY (:${name})`;
   }
 
-  /** Compares with the rows of `select`, which is evaluated once. */
-  inRows(select: string): string {
-    return this.isSqlite ? `IN (${select})` : `= ANY (ARRAY (${select}))`;
+  /** A condition for the rows whose `place` is in `select`. It may leave out one that has just changed. */
+  atPlaces(select: string): string {
+    return this.isSqlite ? `rowid IN (${select})` : `ctid = ANY (ARRAY (${select}))`;
   }
 }
 
@@ -95,6 +104,10 @@ export interface QueueRow {
   readonly starts: string;
   readonly schedule: string | null;
   readonly next: number | null;
+  /** The latest due time that has become a run. */
+  readonly fired: number | null;
+  /** Set by an instance that has other due times, and cleared by any that has these. */
+  readonly contested: number | null;
 }
 
 /** The jobs of the queue `:name` in one state. The state is a literal, so that its index applies. */

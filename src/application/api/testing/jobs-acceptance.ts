@@ -182,6 +182,7 @@ function failures(start): void {
     await shop.all.runJobs();
     await shop.runAfter(hourMs - 60_000);
     expect(seen).toEqual([]);
+    expect((await (await shop.operate('show', { id })).json()).error).toBe('busy: HTTP status 429');
     await shop.runAfter(61_000);
     expect(seen).toEqual(['The job did not finish within 200 ms.']);
     expect(await shop.queue()).toMatchObject({ dead: 1 });

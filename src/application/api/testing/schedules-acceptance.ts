@@ -35,6 +35,8 @@ function dueTimes(start): void {
     const shop = await start(hourly(), 3);
     await shop.runAt(0.9, 1, 2, 3, 3.5);
     expect(await shop.hours()).toEqual([1, 2, 3]);
+    const row = await shop.db().selectFrom('holdfast_job_queues').selectAll().executeTakeFirst();
+    expect(row.fired).toBe((await shop.seen()).at(-1));
     await shop.operate('run', { name: 'tick' });
     await poll(shop.hours).toEqual([1, 2, 3, expect.closeTo(3.5, 1)]);
   });
@@ -87,6 +89,32 @@ function releases(start): void {
     await shop.db().updateTable('holdfast_job_queues').set({ schedule: 'rolled back' }).execute();
     await shop.runAt(2.1);
     expect([await shop.hours(), (await shop.queue()).schedule]).toEqual([[1.25, 2], '0 * * * * (UTC)']);
+  });
+
+  it('goes back to its own times within seconds after a release with rarer ones has gone', async () => {
+    const shop = await start(hourly());
+    const yearMs = Date.now() + 365 * 24 * hourMs;
+    await shop.db().updateTable('holdfast_job_queues').set({ schedule: 'yearly', next: yearMs }).execute();
+    shop.moveTo(1);
+    await poll(shop.hours).toEqual([1]);
+  });
+
+  it('does not repeat a due time that a release with other times has fired', async () => {
+    const shop = await start(hourly());
+    await shop.all.stop('shop');
+    await shop.add({ jobs: {} });
+    shop.moveTo(0.999);
+    // An instance whose clock is 4 s ahead has fired.
+    const { next } = await shop.db().selectFrom('holdfast_job_queues').select('next').executeTakeFirst();
+    await shop
+      .db()
+      .updateTable('holdfast_job_queues')
+      .set({ fired: next, next: next + hourMs })
+      .execute();
+    await shop.all.stop('shop');
+    await shop.add(hourly({ cron: '0,30 * * * *' }));
+    await shop.runAt(1.001, 1.5);
+    expect(await shop.hours()).toEqual([1.5]);
   });
 
   it('stops a schedule that was removed, and refuses to start with a bad expression', async () => {

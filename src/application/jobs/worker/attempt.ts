@@ -2,7 +2,6 @@ import { describeProblems, validateJson } from '../../../foundation/schema/index
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { pauseMsAfter } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import type { Job, ScheduledRun } from '../job.ts';
 import { limits } from '../limits.ts';
 import type { QueuePlan } from '../options.ts';
 import type { ClaimedJob } from './claim.ts';
@@ -29,25 +28,32 @@ export class Attempt {
   run(more?: object): Promise<void> {
     const { host, handleMessage } = this.#scope;
     const { name, timeoutMs } = this.plan;
-    return handleMessage({ name, traceparent: this.job.trace }, async () => {
-      if (this.revocation !== undefined) throw this.revocation;
+    return handleMessage({ name, traceparent: this.job.trace }, () => {
+      if (this.revocation !== undefined) return Promise.reject(this.revocation);
       const controller = new AbortController();
-      const { promise, resolve, reject } = Promise.withResolvers<void>();
-      const abort = (reason: Error): void => {
-        reject(reason);
-        controller.abort(reason);
-      };
-      this.#abort = abort;
-      const timer = host.clock.setTimer(timeoutMs, () =>
-        abort(new HoldfastError('deadline_exceeded', `The job did not finish within ${timeoutMs} ms.`)),
-      );
-      this.#call({ ...this.#scope, ...more, signal: controller.signal }).then(resolve, reject);
-      try {
-        await promise;
-      } finally {
-        timer.cancel();
-        this.#abort = undefined;
-      }
+      return new Promise<void>((resolve, reject) => {
+        const abort = (reason: Error): void => {
+          timer.cancel();
+          reject(reason);
+          controller.abort(reason);
+        };
+        const timer = host.clock.setTimer(timeoutMs, () =>
+          abort(new HoldfastError('deadline_exceeded', `The job did not finish within ${timeoutMs} ms.`)),
+        );
+        this.#abort = abort;
+        const ended =
+          <T>(settle: (result: T) => void) =>
+          (result: T) => {
+            timer.cancel();
+            // A handle may have begun again since this call was aborted.
+            if (this.#abort === abort) this.#abort = undefined;
+            settle(result);
+          };
+        this.#call({ ...this.#scope, ...more, signal: controller.signal }).then(
+          ended(resolve),
+          ended(reject),
+        );
+      });
     });
   }
 
@@ -69,18 +75,15 @@ export class Attempt {
   }
 
   async #call(context: object): Promise<void> {
-    const given = await this.#given();
-    if (this.revocation === undefined) await this.plan.run(given, context);
-  }
-
-  async #given(): Promise<Job | ScheduledRun> {
-    const { name, type } = this.plan;
+    const { name, type, run } = this.plan;
     const { id, key, payload, created, attempts } = this.job;
     const attempt = attempts + 1;
-    if (type === undefined) return { id, name, attempt, dueAtMs: Number(payload) };
+    if (type === undefined)
+      return void (await run({ id, name, attempt, dueAtMs: Number(payload) }, context));
     const checked = await validateJson(type.payload, JSON.parse(payload));
     if (checked.problems !== undefined)
       throw new Error(`The payload does not match the schema: ${describeProblems(checked.problems)}`);
-    return { id, name, attempt, payload: checked.value, key: key ?? undefined, enqueuedAtMs: created };
+    const job = { id, name, attempt, payload: checked.value, key: key ?? undefined, enqueuedAtMs: created };
+    if (this.revocation === undefined) await run(job, context);
   }
 }

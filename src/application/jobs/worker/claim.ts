@@ -30,9 +30,9 @@ export interface Claim {
 
 /** Makes a batch of delayed jobs ready, and returns when the next one is due. */
 export async function promote(store: Store, query: Query, name: string, nowMs: number): Promise<number> {
-  const due = `SELECT id FROM ${inState('delayed')} AND due <= :nowMs ORDER BY due
+  const due = `SELECT ${store.place} FROM ${inState('delayed')} AND due <= :nowMs ORDER BY due
     LIMIT ${limits.batchMax} ${store.skipLocked}`;
-  const text = `UPDATE holdfast_jobs SET state = 'ready' WHERE id ${store.inRows(due)} RETURNING 1`;
+  const text = `UPDATE holdfast_jobs SET state = 'ready' WHERE ${store.atPlaces(due)} RETURNING 1`;
   const { length } = await query(text, { name, nowMs });
   if (length === limits.batchMax) return nowMs;
   // A due job that another transaction has locked is left to the next poll.
@@ -77,21 +77,23 @@ async function take(
   const start = async (select: string, values: object): Promise<ClaimedJob[]> => {
     const jobs = await query<ClaimedJob>(
       `UPDATE holdfast_jobs SET state = 'running', owner = :owner, slot = id
-        WHERE id ${store.inRows(select)} RETURNING ${claimed}`,
-      { name, owner, ...values },
+        WHERE ${store.atPlaces(select)} RETURNING ${claimed}`,
+      { name, owner, nowMs: request.wallMs(), ...values },
     );
     return jobs.sort((a, b) => a.rank - b.rank || a.due - b.due || (a.id < b.id ? -1 : 1));
   };
   const full = [...running].filter(([, busy]) => busy >= groupConcurrency).map(([group]) => group);
   if (request.takesSuspect) {
-    const select = `SELECT id FROM ${inState('suspect')} AND NOT (grp ${store.inList('full')})
+    const select = `SELECT ${store.place} FROM ${inState('suspect')} AND NOT (grp ${store.inList('full')})
       ORDER BY due LIMIT 1 ${store.skipLocked}`;
     const jobs = await start(select, { full });
     if (jobs.length > 0) return { jobs, hasMore: true };
   }
+  // An instance whose clock is ahead may have made a delayed job ready.
+  const isDue = '(due <= :nowMs OR due = created)';
   const first = (condition: string, limit: string): string =>
-    `SELECT id FROM ${inState('ready')} ${condition} ORDER BY grp, rank, due, id
-      LIMIT :${limit} ${store.skipLocked}`;
+    `SELECT ${store.place} AS place FROM ${inState('ready')} AND ${isDue} ${condition}
+      ORDER BY grp, rank, due, id LIMIT :${limit} ${store.skipLocked}`;
   if (plan.type?.group === undefined) {
     const jobs = await start(first('', 'count'), { count });
     return { jobs, hasMore: jobs.length === count };
@@ -105,7 +107,7 @@ async function take(
       Math.floor(count / groups.length),
       groupConcurrency - (running.get(group) ?? 0),
     );
-    return `SELECT id FROM (${first(`AND grp = :group${n}`, `count${n}`)}) AS part`;
+    return `SELECT place FROM (${first(`AND grp = :group${n}`, `count${n}`)}) AS part`;
   });
   const jobs = await start(selects.join(' UNION ALL '), values);
   return { jobs, hasMore: jobs.length > 0, lastGroup: groups.at(-1) };

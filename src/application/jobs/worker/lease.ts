@@ -84,10 +84,16 @@ export class Takeover {
   readonly #store: Store;
   readonly #context: ServiceContext;
   #seen = new Map<string, { readonly beat: number | undefined; readonly sinceMs: number }>();
+  #excusedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(store: Store, context: ServiceContext) {
     this.#store = store;
     this.#context = context;
+  }
+
+  /** The database is failing, so the jobs of a member that falls silent now are not to blame. */
+  excuse(): void {
+    this.#excusedUntilMs = this.#context.host.clock.nowMs() + limits.outageMs;
   }
 
   /** `beats` has every member, and `undefined` for an owner without a row. Returns whether it took over. */
@@ -102,11 +108,12 @@ export class Takeover {
     const silent = [...this.#seen].filter(
       ([, { beat, sinceMs }]) => beat === undefined || nowMs - sinceMs >= limits.takeoverMs,
     );
-    for (const [member, { beat = -1 }] of silent) await this.#takeFrom(member, beat);
+    for (const [member, { beat = -1, sinceMs }] of silent)
+      await this.#takeFrom(member, beat, sinceMs > this.#excusedUntilMs);
     return silent.length > 0;
   }
 
-  async #takeFrom(member: string, beat: number): Promise<void> {
+  async #takeFrom(member: string, beat: number, isInterrupted: boolean): Promise<void> {
     const store = this.#store;
     const jobs = await store.transaction(async (query) => {
       await query(`DELETE FROM holdfast_job_members WHERE ${ownRow} AND beat = :beat`, { member, beat });
@@ -115,7 +122,7 @@ export class Takeover {
           AND NOT EXISTS (SELECT 1 FROM holdfast_job_members WHERE ${ownRow}) ${store.skipLocked}`,
         { member },
       );
-      return release(store, query, { ids: rows.map(({ id }) => id), owner: member, isInterrupted: true });
+      return release(store, query, { ids: rows.map(({ id }) => id), owner: member, isInterrupted });
     });
     const { log } = this.#context;
     if (jobs.length > 0) log.warn({ status: 'jobs taken over from a silent instance', count: jobs.length });

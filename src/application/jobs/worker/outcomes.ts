@@ -22,11 +22,11 @@ export async function complete(
   ids: readonly string[],
 ): Promise<number> {
   if (ids.length === 0) return 0;
-  const text = `DELETE FROM holdfast_jobs WHERE id ${store.inList('ids')} AND owner = :owner RETURNING 1`;
-  return (await query(text, { ids, owner })).length;
+  const text = `DELETE FROM holdfast_jobs WHERE id ${store.inList('ids')} AND owner = :owner`;
+  return (await query(text, { ids, owner })).changed;
 }
 
-/** Returns false if the job was cancelled or taken over. One that waits again takes its key back, if free. */
+/** Returns false if the job was cancelled or taken over. */
 export async function fail(
   query: Query,
   job: {
@@ -36,9 +36,7 @@ export async function fail(
     readonly dueMs: number | undefined;
   },
 ): Promise<boolean> {
-  const waits = `state = 'delayed', due = :dueMs, slot = CASE WHEN key IS NOT NULL AND EXISTS (
-    SELECT 1 FROM holdfast_jobs AS other WHERE other.service = :service AND other.name = holdfast_jobs.name
-      AND other.key = holdfast_jobs.key AND other.slot = '') THEN slot ELSE '' END`;
+  const waits = "state = 'delayed', due = :dueMs";
   const { length } = await query(
     `UPDATE holdfast_jobs SET ${job.dueMs === undefined ? "state = 'dead'" : waits}, owner = NULL,
       error = :text, attempts = attempts + 1, interruptions = 0
@@ -63,10 +61,25 @@ export async function release(
       state = CASE WHEN ${count} >= ${limits.interruptionsMax} THEN 'dead'
         WHEN ${count} >= ${limits.suspectAfter} THEN 'suspect' ELSE 'ready' END,
       error = CASE WHEN ${count} >= ${limits.interruptionsMax} THEN :error ELSE error END
-      WHERE id ${store.inList('ids')} AND owner = :owner RETURNING id, name, state, error, cancelled`,
+      WHERE id ${store.inList('ids')} AND owner = :owner RETURNING id, name, key, state, error, cancelled`,
     { ...jobs, error },
   );
   const ids = rows.filter(({ cancelled }) => cancelled === 1).map(({ id }) => id);
   if (ids.length > 0) await query(`DELETE FROM holdfast_jobs WHERE id ${store.inList('ids')}`, { ids });
+  await regainKeys(store, query, rows);
   return rows.filter(({ cancelled }) => cancelled === 0);
+}
+
+/** Jobs that wait again take their keys back, unless other jobs have taken them meanwhile. */
+export async function regainKeys(
+  store: Store,
+  query: Query,
+  jobs: readonly Pick<JobRow, 'id' | 'key'>[],
+): Promise<void> {
+  const ids = jobs.filter(({ key }) => key !== null).map(({ id }) => id);
+  if (ids.length === 0) return;
+  const free = `SELECT max(id) FROM holdfast_jobs AS job WHERE id ${store.inList('ids')}
+    AND state NOT IN ('dead', 'running') AND NOT EXISTS (SELECT 1 FROM holdfast_jobs
+      WHERE service = job.service AND name = job.name AND key = job.key AND slot = '') GROUP BY name, key`;
+  await query(`UPDATE holdfast_jobs SET slot = '' WHERE id IN (${free})`, { ids });
 }

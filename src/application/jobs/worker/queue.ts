@@ -6,7 +6,7 @@ import type { Query, Store } from '../store.ts';
 import { Attempt } from './attempt.ts';
 import { type Claim, claim, promote } from './claim.ts';
 import type { Lease } from './lease.ts';
-import { complete, fail, type Outcome, release } from './outcomes.ts';
+import { complete, fail, type Outcome, regainKeys, release } from './outcomes.ts';
 
 export interface QueueParts {
   readonly store: Store;
@@ -15,6 +15,8 @@ export interface QueueParts {
   readonly lease: Lease;
   readonly metrics: JobMetrics;
 }
+
+type Outcomes = readonly (readonly [Attempt, Outcome])[];
 
 /** What one instance knows of a queue. A round records outcomes and claims jobs in one transaction. */
 export class Queue {
@@ -63,26 +65,42 @@ export class Queue {
     const takesSuspect = this.hasSuspect && allowsSuspect;
     const isDue = this.dueMs <= wallMs();
     const wants = count > 0 && (this.hasReady || isDue || takesSuspect || outcomes.length > 0);
-    if (!wants && outcomes.length === 0) return [];
+    if (!wants && !isDue && outcomes.length === 0) return [];
     const owner = wants ? await lease.acquire() : undefined;
     // These are reset first, so that a commit during the round is not missed.
     if (wants) this.hasReady = false;
-    if (wants && isDue) this.dueMs = Number.POSITIVE_INFINITY;
-    const { recorded, nextMs, taken } = await store.transaction(async (query) => {
-      const recorded = await this.#record(query, outcomes);
-      if (owner === undefined) return { recorded };
-      const nextMs = isDue ? await promote(store, query, plan.name, wallMs()) : undefined;
+    if (isDue) this.dueMs = Number.POSITIVE_INFINITY;
+    const [recorded, { nextMs, taken }] = await this.#recordAnd(outcomes, async (query) => {
+      // Also without room, so that priorities and groups count from the moment that there is some.
+      const nextMs = isDue ? await promote(store, query, plan.name, wallMs()) : Infinity;
+      if (owner === undefined) return { nextMs };
       const request = { plan, owner, count, takesSuspect, afterGroup: this.#lastGroup, wallMs };
-      return { recorded, nextMs, taken: await claim(store, query, request) };
+      return { nextMs, taken: await claim(store, query, request) };
     });
     for (const [attempt, outcome] of recorded) this.#report(attempt, outcome);
     const { hasReady } = this;
     for (const [attempt] of outcomes) this.forget(attempt);
+    this.hasReady = hasReady || (taken?.hasMore ?? true);
+    this.dueMs = Math.min(this.dueMs, nextMs, taken?.retryAtMs ?? Infinity);
     if (owner === undefined || taken === undefined) return [];
-    this.hasReady = hasReady || taken.hasMore;
-    this.dueMs = Math.min(this.dueMs, nextMs ?? Infinity, taken.retryAtMs ?? Infinity);
     if (takesSuspect) this.hasSuspect = taken.jobs.some((job) => job.interruptions >= limits.suspectAfter);
     return this.#hold(taken, owner);
+  }
+
+  /** Many successes get a transaction of their own, unless the claim has to see the room that they leave. */
+  async #recordAnd<T>(outcomes: Outcomes, work: (query: Query) => Promise<T>): Promise<[Outcomes, T]> {
+    const { store } = this.#parts;
+    const isParallel =
+      !store.isSqlite &&
+      (this.plan.concurrency ?? this.plan.groupConcurrency) === undefined &&
+      outcomes.length >= limits.parallelOutcomesMin &&
+      outcomes.every(([, { type }]) => type === 'done');
+    const record = (query: Query) => this.#record(query, outcomes);
+    if (!isParallel) return store.transaction(async (query) => [await record(query), await work(query)]);
+    const both = [store.transaction(record), store.transaction(work)] as const;
+    // The next poll must not overlap either, and hands back a claim that is dropped here.
+    await Promise.allSettled(both);
+    return Promise.all(both);
   }
 
   #hold({ jobs, lastGroup }: Claim, owner: string): Attempt[] {
@@ -101,19 +119,23 @@ export class Queue {
   }
 
   /** Returns the outcomes that are worth reporting. */
-  async #record(query: Query, outcomes: readonly [Attempt, Outcome][]): Promise<[Attempt, Outcome][]> {
+  async #record(query: Query, outcomes: Outcomes): Promise<Outcomes> {
     const { store } = this.#parts;
-    // All are of one owner, because a lost lease makes the queue forget its attempts.
+    // These are of one owner, because a lost lease makes the queue forget its attempts.
     const owner = outcomes[0]?.[0].owner ?? '';
     const of = (type: Outcome['type']) => outcomes.filter(([, outcome]) => outcome.type === type);
     const idsOf = (type: Outcome['type']): string[] => of(type).map(([{ job }]) => job.id);
     await complete(store, query, owner, idsOf('done'));
     await release(store, query, { ids: idsOf('handed back'), owner, isInterrupted: false });
     const recorded = of('done');
+    const failed: Attempt['job'][] = [];
     for (const [attempt, outcome] of outcomes) {
-      if (outcome.type === 'failed' && (await fail(query, { ...outcome, id: attempt.job.id, owner })))
-        recorded.push([attempt, outcome]);
+      if (outcome.type !== 'failed') continue;
+      if (!(await fail(query, { ...outcome, id: attempt.job.id, owner: attempt.owner }))) continue;
+      recorded.push([attempt, outcome]);
+      failed.push(attempt.job);
     }
+    await regainKeys(store, query, failed);
     return recorded;
   }
 

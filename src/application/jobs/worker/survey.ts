@@ -6,6 +6,8 @@ export interface Survey {
   readonly beats: ReadonlyMap<string, number | undefined>;
   /** The ids of the jobs that `member` owns. */
   readonly owned: ReadonlySet<string>;
+  /** The name and the text of each schedule that is contested. */
+  readonly contested: ReadonlySet<string>;
 }
 
 /** Reads all that an instance polls for. It is the only statement that an idle worker sends. */
@@ -20,6 +22,8 @@ export async function survey(store: Store, names: readonly string[], member = ''
       UNION ALL ${first('delayed', 'due')}
       UNION ALL SELECT DISTINCT 'owner', owner, 0 FROM ${running}
       UNION ALL SELECT 'owned', id, 0 FROM ${running} AND owner = :member
+      UNION ALL SELECT 'contested', name || ' ' || schedule, 0 FROM holdfast_job_queues
+        WHERE service = :service AND contested IS NOT NULL
       UNION ALL SELECT 'member', member, beat FROM holdfast_job_members WHERE service = :service`,
     { names, member },
   );
@@ -36,5 +40,6 @@ export async function survey(store: Store, names: readonly string[], member = ''
       ...of('member').map(({ name, number }) => [name, Number(number)] as const),
     ]),
     owned: new Set(of('owned').map(({ name }) => name)),
+    contested: new Set(of('contested').map(({ name }) => name)),
   };
 }

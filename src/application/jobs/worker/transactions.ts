@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
+import type { QueuePlan } from '../options.ts';
 import type { Store } from '../store.ts';
 import type { Attempt } from './attempt.ts';
 import { complete, type Outcome } from './outcomes.ts';
@@ -15,14 +16,15 @@ class LeaseLost extends Error {}
  * commits and conflicts. Slow ones get further transactions beside them.
  */
 export class Transactions {
-  /** How many attempts a queue should hold, judging by the latest transaction. */
-  window: number = limits.transactionsMax;
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #ended: Ended;
   readonly #pending: Attempt[] = [];
   /** What is left of transactions that have failed. These batches take no further jobs. */
   readonly #repeats: Attempt[][] = [];
+  readonly #windows = new Map<QueuePlan, number>();
+  /** On SQLite, the batch whose transaction is open. */
+  #writing: readonly Attempt[] = [];
   #openCount = 0;
   #newestAtMs = 0;
   #timer: Timer | undefined;
@@ -36,6 +38,15 @@ export class Transactions {
   add(attempts: readonly Attempt[]): void {
     this.#pending.push(...attempts);
     this.#begin();
+  }
+
+  /** How many attempts a queue should hold, judging by its latest transactions. */
+  windowOf(plan: QueuePlan): number {
+    return this.#windows.get(plan) ?? limits.transactionsMax;
+  }
+
+  holdsWriteLock(attempt: Attempt): boolean {
+    return this.#writing.includes(attempt);
   }
 
   /** Removes the attempts that have not begun. */
@@ -68,6 +79,7 @@ export class Transactions {
     let current: Attempt | undefined;
     try {
       await store.database.transaction().execute(async (tx) => {
+        if (store.isSqlite) this.#writing = batch;
         const endMs = this.#clock.nowMs() + limits.batchMs;
         for (current of batch) {
           await current.run({ tx });
@@ -83,8 +95,11 @@ export class Transactions {
       });
     } catch (error) {
       return this.#failed(batch, current, error);
+    } finally {
+      this.#writing = [];
     }
-    if (mayGrow) this.window = Math.max(limits.transactionsMax * batch.length, Math.floor(this.window / 2));
+    for (const [plan, { length }] of Map.groupBy(mayGrow ? batch : [], ({ plan }) => plan))
+      this.#windows.set(plan, Math.max(limits.transactionsMax * length, this.windowOf(plan) >> 1));
     for (const attempt of batch) this.#ended(attempt, 'committed');
   }
 

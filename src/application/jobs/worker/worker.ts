@@ -46,7 +46,7 @@ export class Worker {
     );
     this.#takeover = new Takeover(store, scope);
     this.#transactions = new Transactions(store, scope.host.clock, (...ended) => this.#ended(...ended));
-    this.#poller = new Poller(scope, { intervalMs: limits.pollMs, status: 'jobs delayed' }, () =>
+    this.#poller = new Poller(scope, { intervalMs: limits.idlePollMs, status: 'jobs delayed' }, () =>
       this.#tick(),
     );
   }
@@ -111,10 +111,11 @@ export class Worker {
     else if (clock.nowMs() - this.#busyAtMs > limits.idleMs) await this.#lease.giveUp();
     if (errors.length > 0) throw errors[0];
     if (this.#onIdle !== undefined) return;
-    const open = [...this.#queues.values()].filter((queue) => this.#roomIn(queue) > 0);
     const nextMs = Math.min(
       schedules?.nextMs ?? Infinity,
-      ...open.map(({ hasReady, dueMs }) => (hasReady ? 0 : dueMs)),
+      ...[...this.#queues.values()].map((queue) =>
+        queue.hasReady && this.#roomIn(queue) > 0 ? 0 : queue.dueMs,
+      ),
     );
     this.#poller.within(Math.max(0, Math.min(nextMs - clock.wallMs(), this.#surveyAtMs - clock.nowMs())));
   }
@@ -139,7 +140,7 @@ export class Worker {
   }
 
   #roomIn({ plan, busyCount }: Queue): number {
-    const window = plan.isTransactional ? this.#transactions.window : Number.POSITIVE_INFINITY;
+    const window = plan.isTransactional ? this.#transactions.windowOf(plan) : Number.POSITIVE_INFINITY;
     return this.#onIdle === undefined ? Math.min(plan.instanceConcurrency, window) - busyCount : 0;
   }
 
@@ -153,10 +154,22 @@ export class Worker {
   }
 
   async #survey(): Promise<void> {
-    const { store, scope } = this.#parts;
-    const { member } = this.#lease;
-    this.#surveyAtMs = scope.host.clock.nowMs() + limits.pollMs;
-    const { waiting, beats, owned } = await survey(store, [...this.#queues.keys()], member);
+    const { store, scope, schedules } = this.#parts;
+    const { clock } = scope.host;
+    const [{ member }, sentMs] = [this.#lease, clock.nowMs()];
+    this.#surveyAtMs = sentMs + limits.pollMs;
+    const { waiting, beats, owned, contested } = await survey(
+      store,
+      [...this.#queues.keys()],
+      member,
+    ).catch((error: unknown) => {
+      this.#takeover.excuse();
+      throw error;
+    });
+    if (clock.nowMs() - sentMs > limits.outageMs) this.#takeover.excuse();
+    // No instance is at work, so none can die. `poll` may have asked for another survey meanwhile.
+    if (beats.size === 0 && this.#surveyAtMs > 0) this.#surveyAtMs = sentMs + limits.idlePollMs;
+    schedules?.defend(contested);
     for (const { state, name, atMs } of waiting) {
       const queue = this.#queues.get(name) as Queue;
       if (state === 'ready') queue.hasReady = true;
@@ -171,10 +184,12 @@ export class Worker {
       const jobs = { ids: [...strays], owner: member, isInterrupted: false };
       await store.transaction((query) => release(store, query, jobs));
     }
-    if (await this.#takeover.observe(beats)) this.#surveyAtMs = scope.host.clock.nowMs() + limits.batchMs;
+    if (await this.#takeover.observe(beats)) this.#surveyAtMs = clock.nowMs() + limits.batchMs;
   }
 
   #drop(attempt: Attempt, why: string): void {
+    // Such a transaction has kept the heartbeats out itself, and keeps out a takeover as well.
+    if (this.#transactions.holdsWriteLock(attempt) && !this.#lease.isHeldBy(attempt.owner)) return;
     attempt.revoke(why);
     this.#queueOf(attempt).forget(attempt);
   }
