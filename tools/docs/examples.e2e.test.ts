@@ -1,7 +1,8 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { startServices } from 'holdfast/api/testing';
-import { defineService } from 'holdfast/service';
 import { ServiceProcess } from 'holdfast/service/testing';
+import { simulate, startServices } from 'holdfast/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import { expectOutput, sectionOf, writeExample } from './example.ts';
 
@@ -39,9 +40,24 @@ it('the first service greets', async () => {
   const { main, remove } = writeExample(sectionOf('guides/first-service'));
   onTestFinished(remove);
   const { default: greeter } = await import(pathToFileURL(main).href);
-  const mail = defineService({ name: 'mail', http: (app) => void app.get('/mail/:to', () => []) });
-  const app = await startServices([greeter, mail]);
+  const app = await startServices([greeter]);
   onTestFinished(() => app.stop());
   const response = await fetch(`${app.address('greeter')}/greet?name=Ada`);
-  expect(await response.json()).toEqual({ text: 'Hello, Ada', mails: [] });
+  expect(await response.json()).toEqual({ text: 'Hello, Ada' });
 });
+
+it("the tutorial's scenario finds its bug, and passes with its fix", async () => {
+  const [service, bug, fix] = ['Write a service', 'Find the bug', 'Fix it'].map((heading) =>
+    sectionOf('guides/tutorial', heading),
+  );
+  const { main, remove } = writeExample(service + bug);
+  onTestFinished(remove);
+  const { default: scenario } = await import(pathToFileURL(main).href);
+  const [broken, fixed] = ['cards.ts', 'fixed.ts'].map((name) => path.join(main, '..', name));
+  const run = (file) =>
+    simulate({ ...scenario, services: [file], seeds: 20, reportFolder: path.dirname(main) });
+  await expect(run(broken)).rejects.toThrow(/```text\n(.*)/.exec(bug)[1]);
+  const handler = /```js\n(.*?)```/s.exec(fix)[1];
+  writeFileSync(fixed, readFileSync(broken, 'utf8').replace(/async spend.*?\n {4}\},\n/s, handler));
+  expect(await run(fixed)).toMatchObject({ seeds: 20, warnings: [] });
+}, 120_000);

@@ -3,7 +3,7 @@ export function withoutCode(markdown: string): string {
   const blank = (code: string): string => code.replace(/[^\n]/g, ' ');
   return markdown
     .replace(/^( {0,3})(```+|~~~+)[^\n]*\n[\s\S]*?(?:^ {0,3}\2[`~]*[ \t]*$|(?![\s\S]))/gm, blank)
-    .replace(/(?<!`)(`+)(?!`)[^`](?:[\s\S]*?[^`])?\1(?!`)/g, blank)
+    .replace(/(?<!`)(`+)(?!`)[^`](?:[\s\S]*?[^`])??\1(?!`)/g, blank)
     .replace(/<!--[\s\S]*?-->/g, blank);
 }
 
@@ -42,7 +42,7 @@ function withoutFences(markdown: string): string {
   return markdown.replace(/^ {0,3}(```+|~~~+)[^\n]*\n[\s\S]*?^ {0,3}\1[`~]*[ \t]*$/gm, '');
 }
 
-function slugOf(heading: string): string {
+export function slugOf(heading: string): string {
   return heading
     .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
     .toLowerCase()

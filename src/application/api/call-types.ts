@@ -16,7 +16,12 @@ export interface FetchCallOptions {
   readonly file?: Blob | undefined;
 }
 
-/** The union of the failures that an operation declares. */
+/**
+ * The union of the failures that an operation declares.
+ *
+ * @example
+ * const explain = (error: ErrorOf<typeof Payments.operations.charge>) => `At most ${error.data.limit}`;
+ */
 export type ErrorOf<Op extends Operation> = {
   [Reason in keyof Op['errors'] & string]: ApiError<Reason, Arrived<DataOf<Op['errors'][Reason]>>>;
 }[keyof Op['errors'] & string];

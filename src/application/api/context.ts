@@ -116,6 +116,15 @@ export interface MiddlewareContext<Who = User> {
 /** Runs the remaining middleware and the handler, whose contexts get the members of `added`. */
 export type Next = <Added extends object = object>(added?: Added) => Promise<Outcome<Added>>;
 
+/**
+ * Wraps every handler of a service. What it passes to `next` is added to the handler's context.
+ *
+ * @example
+ * const timed: Middleware = async ({ log }, next) => {
+ *   const startMs = performance.now();
+ *   return next().finally(() => log.info('handled', { ms: performance.now() - startMs }));
+ * };
+ */
 export type Middleware<Context = MiddlewareContext, Added = unknown> = (
   context: Context,
   next: Next,

@@ -15,6 +15,12 @@ export interface FileTerms {
   readonly types?: readonly string[] | undefined;
 }
 
+/**
+ * One operation of a contract.
+ *
+ * @example
+ * const get = { http: 'GET /notes/:id', input: NoteId, output: Note } satisfies Operation;
+ */
 export interface Operation {
   /** The public route. Without one the operation is `POST /rpc/<name>` behind the cluster key. */
   readonly http?: `${Method} /${string}` | undefined;

@@ -13,7 +13,14 @@ import {
 } from './contract.ts';
 import { limits } from './limits.ts';
 
-/** Declares the operations of the service `name`. Throws `invalid_argument` for a malformed contract. */
+/**
+ * Declares the operations of the service `name`. Throws `invalid_argument` for a malformed contract.
+ *
+ * @example
+ * export const Notes = defineApi('notes', {
+ *   add: { http: 'POST /notes', input: z.object({ text: z.string() }), output: z.int() },
+ * });
+ */
 export const defineApi: typeof bindApi = (name, operations, options = {}) => {
   if (!/^[a-z][a-z0-9-]{0,62}$/.test(name)) {
     const text = `An API's name must be lower-case letters, digits and dashes, not "${name}".`;

@@ -4,7 +4,16 @@ import type { Received } from './call.ts';
 import { type Api, type Binding, dataOf, type Operation } from './contract.ts';
 import type { ErrorEnvelope } from './wire.ts';
 
-/** One of the failures that an operation declares in `errors`. The operation had no effect. */
+/**
+ * One of the failures that an operation declares in `errors`. The operation had no effect.
+ *
+ * @example
+ * try {
+ *   await payments.charge(order);
+ * } catch (error) {
+ *   if (!(error instanceof ApiError && error.reason === 'declined')) throw error;
+ * }
+ */
 export class ApiError<Reason extends string = string, Data = unknown> extends HoldfastError {
   /** The failure's name in the contract. */
   readonly reason: Reason;
@@ -25,7 +34,14 @@ export class ApiError<Reason extends string = string, Data = unknown> extends Ho
 /** The schema that has yielded the data of an error that a client received. */
 export const schemasOfReceived = new WeakMap<Error, Schema | undefined>();
 
-/** The service has rejected the input of a call, or the client could not send it. */
+/**
+ * The service has rejected the input of a call, or the client could not send it.
+ *
+ * @example
+ * await orders.place(form).catch((error) => {
+ *   if (error instanceof InvalidInput) showProblems(error.fields);
+ * });
+ */
 export class InvalidInput extends HoldfastError {
   readonly fields: readonly FieldProblem[];
 

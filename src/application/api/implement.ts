@@ -21,7 +21,14 @@ interface Guarded<Tables> {
   readonly guard: Guard<Tables>;
 }
 
-/** The context of a service, with a typed client for each API that it uses. */
+/**
+ * The context of a service, with a typed client for each API that it uses.
+ *
+ * @example
+ * const checkout = defineSaga('checkout', Order)
+ *   .using<Scope<{ payments: typeof Payments }, Tables>>()
+ *   .step('pay', { run: ({ payments, input }) => payments.charge(input) });
+ */
 export type Scope<
   Uses extends Apis,
   Tables = AnyTables,
@@ -34,7 +41,12 @@ export type Scope<
     keyof Uses
   >;
 
-/** The options of `defineService`, except the name, and those below. */
+/**
+ * What `implement` takes: the handlers, and the service's tables, events, jobs, sagas and settings.
+ *
+ * @example
+ * implement(Orders, { uses: { payments: Payments }, database: { migrations }, handlers });
+ */
 export interface Implementation<
   A extends Api,
   Uses extends Apis,
@@ -116,7 +128,20 @@ export interface TypedService<A extends Api = Api> extends ServiceDefinition {
   readonly api: A;
 }
 
-/** Defines a service that serves `api`. Throws `invalid_argument` if a handler is missing or unknown. */
+/**
+ * Defines a service that serves `api`. Throws `invalid_argument` if a handler is missing or unknown.
+ *
+ * @example
+ * export default implement(Notes, {
+ *   database: { migrations: ['CREATE TABLE notes (id {id}, text TEXT NOT NULL)'] },
+ *   handlers: {
+ *     async add(note, { database }) {
+ *       const insert = database.insertInto('notes').values(note).returning('id');
+ *       return (await insert.executeTakeFirstOrThrow()).id;
+ *     },
+ *   },
+ * });
+ */
 export function implement<
   A extends Api,
   Uses extends Apis = Record<never, never>,

@@ -16,7 +16,7 @@ export type { Api, ApiOptions, Binding, Operation } from './contract.ts';
 export { defineApi } from './define.ts';
 export { ApiError, InvalidInput } from './errors.ts';
 export type { OperationRequest } from './exchange.ts';
-export { implement, type Scope, type TypedService } from './implement.ts';
+export { type Implementation, implement, type Scope, type TypedService } from './implement.ts';
 export type { Notifications } from './notifications.ts';
 export { type OpenApiOptions, openApi } from './openapi.ts';
 export type { Download, Upload } from './transfers.ts';

@@ -4,7 +4,12 @@ import type { EndpointHeaders, EndpointRequest, ServiceContext } from '../servic
 import type { Binding, FileTerms } from './contract.ts';
 import { streamHeaders, writeStream } from './stream-writer.ts';
 
-/** The body of an upload. It can be read once, and reading rejects if it is too large or breaks off. */
+/**
+ * The body of an upload. It can be read once, and reading rejects if it is too large or breaks off.
+ *
+ * @example
+ * const save = (file: Upload, path: string) => writeFile(path, file.body);
+ */
 export interface Upload {
   /** The media type that the client claims, in lower case and without parameters. */
   readonly type: string;
@@ -15,7 +20,12 @@ export interface Upload {
   bytes(): Promise<Buffer>;
 }
 
-/** What the handler of a download returns. A `Blob` or a `File` may stand for it. */
+/**
+ * What the handler of a download returns. A `Blob` or a `File` may stand for it.
+ *
+ * @example
+ * const report = (csv: string): Download => ({ type: 'text/csv', body: csv, name: 'report.csv' });
+ */
 export interface Download {
   readonly type: string;
   readonly body: Uint8Array | string | AsyncIterable<Uint8Array | string>;

@@ -26,7 +26,12 @@ export interface AnyUser {
   readonly id: string | number;
 }
 
-/** A verified caller. */
+/**
+ * A verified caller.
+ *
+ * @example
+ * const isAdmin = (user: User) => user.claims.role === 'admin';
+ */
 export interface User {
   /** The `sub` claim of the user's token. */
   readonly id: string;

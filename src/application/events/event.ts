@@ -26,6 +26,10 @@ export type Received<Type> = Type extends readonly (infer Each)[]
 /**
  * Declares an event. Its name is `<service that publishes it>.<what happened>`. Events with the same key are
  * delivered in order; without `key` each event is independent. Throws `invalid_argument` for a bad argument.
+ *
+ * @example
+ * const OrderPaid = defineEvent('orders.paid', z.object({ id: z.string() }), (order) => order.id);
+ * await tx.publish(OrderPaid, { id: 'o1' });
  */
 export function defineEvent<const Name extends `${string}.${string}`, Payload extends Schema>(
   name: Name,

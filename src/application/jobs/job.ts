@@ -35,6 +35,10 @@ export function checkName(name: string): void {
 /**
  * Declares a job. `group` names the tenant of a payload: groups take turns, and each can be limited with
  * `groupConcurrency`. Throws `invalid_argument` for a bad argument.
+ *
+ * @example
+ * const Remind = defineJob('remind', z.object({ id: z.int() }));
+ * await tx.enqueue(Remind, { id: 7 }, { delayMs: 60_000 });
  */
 export function defineJob<const Name extends string, Payload extends Schema>(
   name: Name,

@@ -115,7 +115,17 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
   readonly limits?: Partial<ServiceLimits> | undefined;
 }
 
-/** A service, ready for `runService` in its own process and for `startService` in a test. */
+/**
+ * Defines a service of plain Fastify routes, without a contract. Most services use `implement`.
+ *
+ * @example
+ * export default defineService({
+ *   name: 'greeter',
+ *   http(app) {
+ *     app.get('/hello', () => ({ text: 'Hello' }));
+ *   },
+ * });
+ */
 export function defineService<Tables = AnyTables, Env extends VariablesSchema = Record<never, never>>(
   definition: ServiceDefinition<Tables, Env>,
 ): ServiceDefinition {

@@ -184,7 +184,14 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   }
 }
 
-/** Starts the definition of a saga. `schema` is any Standard Schema, and validates the input. */
+/**
+ * Starts the definition of a saga. `schema` is any Standard Schema, and validates the input.
+ *
+ * @example
+ * const trip = defineSaga('trip', z.object({ id: z.string() }))
+ *   .step('hotel', { run: ({ stepKey }) => book(stepKey), compensate: ({ stepKey }) => cancel(stepKey) })
+ *   .step('flight', { run: ({ stepKey }) => fly(stepKey) });
+ */
 export function defineSaga<Input = unknown, IsDated = unknown>(
   name: string,
   schema?: StandardSchemaV1<unknown, Input> & { readonly keepsDates?: IsDated },
@@ -192,7 +199,12 @@ export function defineSaga<Input = unknown, IsDated = unknown>(
   return new Saga(name, schema, []);
 }
 
-/** Defines a two-phase commit. The participants are prepared in order, and the first refusal aborts it. */
+/**
+ * Defines a two-phase commit. The participants are prepared in order, and the first refusal aborts it.
+ *
+ * @example
+ * const deletion = defineTwoPhaseCommit('delete-user', { participants: ['users', 'notes'] });
+ */
 export function defineTwoPhaseCommit<Input = unknown, IsDated = unknown>(
   name: string,
   options: {

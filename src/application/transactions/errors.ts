@@ -8,6 +8,11 @@ import { limits } from './limits.ts';
  * A transaction was aborted, and the code and message are those of the step that refused. With the code
  * `deadline_exceeded` its outcome is not known yet, and it continues. With `unknown` it was abandoned, and
  * an effect may remain.
+ *
+ * @example
+ * await sagas.checkout.run(order, { key: order.id }).catch((error) => {
+ *   if (!(error instanceof TransactionError && error.code === 'deadline_exceeded')) throw error;
+ * });
  */
 export class TransactionError extends HoldfastError {
   readonly transactionId: string;

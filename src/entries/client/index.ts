@@ -5,6 +5,8 @@
  * const articles = createClient(Articles, { baseUrl: '/api', headers: () => ({ authorization }) });
  * const article = await articles.create({ title: 'Hello' });
  * ```
+ *
+ * @module holdfast/client
  */
 export {
   ApiError,

@@ -8,15 +8,19 @@
  * });
  * export default implement(Greeter, { handlers: { greet: ({ name }) => `Hello, ${name}` } });
  * ```
+ *
+ * @module holdfast
  */
 export {
   ApiError,
   type Download,
   defineApi,
   type ErrorOf,
+  type Implementation,
   InvalidInput,
   implement,
   type Middleware,
+  type Operation,
   type Scope,
   type Upload,
   type User,
@@ -31,13 +35,5 @@ export { TransactionError } from '../../application/transactions/errors.ts';
 export { HoldfastError } from '../../foundation/std/index.ts';
 export { defineConfig } from '../../operations/topology/app.ts';
 export { isOutcomeUnknown } from '../../storage/database/errors.ts';
-export type {
-  Database,
-  Generated,
-  GeneratedAlways,
-  Insertable,
-  Migrations,
-  Selectable,
-  Transaction,
-} from '../../storage/database/index.ts';
-export { sql } from './sql.ts';
+export type { Database, Migrations, Transaction } from '../../storage/database/index.ts';
+export { type Generated, type GeneratedAlways, type Insertable, type Selectable, sql } from './kysely.ts';

@@ -5,8 +5,11 @@
  * await using shop = await startServices([orders, payments]);
  * await shop.client(Orders).place({ id: 'o1', cents: 250 });
  * ```
+ *
+ * @module holdfast/testing
  */
 export type { TestServices } from '../../application/api/testing/index.ts';
+export type { SimulateOptions } from '../../operations/scenario/index.ts';
 export { newSqlite } from '../../storage/database/testing/index.ts';
 export type { External, ReceivedRequest, SimulateSummary } from '../../verification/simulate/index.ts';
 export { SimulationFailure } from '../../verification/simulate/report.ts';

@@ -12,6 +12,9 @@ export type WithDates<S extends Schema> = Pick<S, '~standard'> & {
 /**
  * Makes the dates in a schema arrive as `Date` objects where they would arrive as strings. Wrap the whole
  * schema. What is sent and stored stays the same, so senders and receivers can adopt it independently.
+ *
+ * @example
+ * const Appointment = withDates(z.object({ startsAt: z.date() }));
  */
 export function withDates<S extends Schema>(schema: S): WithDates<S> {
   // The schema carries the function, so that a page without such a schema does not load it.

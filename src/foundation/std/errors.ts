@@ -80,6 +80,12 @@ export interface ErrorOptions {
   readonly retryAfterMs?: number;
 }
 
+/**
+ * An error with a code from a closed set. A handler that throws it responds with the code's HTTP status.
+ *
+ * @example
+ * throw new HoldfastError('permission_denied', 'Only the author can delete a note.');
+ */
 export class HoldfastError extends Error {
   override readonly name = 'HoldfastError';
   readonly code: ErrorCode;

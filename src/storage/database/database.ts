@@ -21,6 +21,9 @@ import {
  * A Kysely instance on SQLite or PostgreSQL. A write is durable when its promise resolves. An operation that
  * fails because of the database is retried within the request's deadline, and then rejects with
  * `unavailable`, having had no effect. For the one exception, see `isOutcomeUnknown`.
+ *
+ * @example
+ * const notesOf = (database: Database<Tables>) => database.selectFrom('notes').selectAll().execute();
  */
 export class Database<Tables> extends Kysely<Tables> {
   readonly #options: DialectOptions;

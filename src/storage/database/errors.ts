@@ -23,7 +23,15 @@ export class OutcomeUnknown extends HoldfastError {
   }
 }
 
-/** Whether the error means that a write may or may not have committed. Callers receive it as HTTP 504. */
+/**
+ * Whether the error means that a write may or may not have committed. Callers receive it as HTTP 504.
+ *
+ * @example
+ * await insert.execute().catch((error) => {
+ *   if (isOutcomeUnknown(error)) log.warn('The note may have been stored.');
+ *   throw error;
+ * });
+ */
 export const isOutcomeUnknown = (error: unknown): error is HoldfastError => error instanceof OutcomeUnknown;
 
 /** A migration on SQLite has to start again as a `rebuild`: foreign keys cannot be turned off midway. */

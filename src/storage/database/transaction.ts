@@ -25,7 +25,15 @@ interface Publisher {
   publish<Payload>(event: Publishable<Payload>, ...payloads: readonly NoInfer<Payload>[]): Promise<void>;
 }
 
-/** A Kysely transaction that can also publish events and enqueue jobs. */
+/**
+ * A Kysely transaction that can also publish events and enqueue jobs.
+ *
+ * @example
+ * async function place(tx: Transaction<Tables>, order: Order) {
+ *   await tx.insertInto('orders').values(order).execute();
+ *   await tx.publish(OrderPaid, order);
+ * }
+ */
 export type Transaction<Tables> = KyselyTransaction<Tables> & Publisher & Enqueuer;
 
 /** @internal Stores published events. `holdfast/events` implements it. */

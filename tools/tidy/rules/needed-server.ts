@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { neededServers } from '../../test/servers.ts';
 import type { Rule } from '../finding.ts';
-import { isTest } from '../layout.ts';
+import { isTest, isUnder } from '../layout.ts';
 import type { Source } from '../source.ts';
 import type { Tree } from '../tree.ts';
 
@@ -30,7 +30,8 @@ export const neededServer: Rule = {
 
 /** Returns the test code that needs the server, directly or through its imports. */
 function needingFiles(tree: Tree, server: string, client: string | undefined): ReadonlySet<string> {
-  const tests = tree.sources.filter(({ path: file }) => isTest(file));
+  // `holdfast/testing` loads a server's client only when it is used.
+  const tests = tree.sources.filter(({ path: file }) => isTest(file) && !isUnder(file, 'src/entries'));
   const needing = new Set(
     tests.filter((source) => usesServer(source, server, client)).map((source) => source.path),
   );

@@ -32,6 +32,12 @@ declare const tables: unique symbol;
 /**
  * All migrations in order; `Tables` describes the schema after the last. A released migration never changes,
  * and a new one only adds, so that running instances of the previous release keep working.
+ *
+ * @example
+ * const migrations: Migrations<Tables> = [
+ *   'CREATE TABLE notes (id {id}, text TEXT NOT NULL)',
+ *   'ALTER TABLE notes ADD COLUMN due {timestamp}',
+ * ];
  */
 export type Migrations<Tables = AnyTables> = readonly Migration[] & { readonly [tables]?: Tables };
 
