@@ -32,6 +32,9 @@ const forUsers = {
 const userRoutes = (service: 'authen' | 'chat') =>
   forUsers[service].map((path) => ({ prefix: `/${service}`, path, service, auth: 'required' as const }));
 
+/** Clients rely on a 504 after this long. By default a slow attempt of a typed operation keeps running. */
+const attemptTimeoutMs = 2_000;
+
 export default defineSystem({
   name: 'barbershop',
   summary: 'a barbershop: accounts of customers and barbers, appointments, and live chat',
@@ -116,10 +119,10 @@ export default defineSystem({
   gateway: {
     defaults: { errors: 'detail', rateLimit: { perS: 200, burst: 400 } },
     services: {
-      authen: { label: 'authenService', inFlightMax: 10, loadAlertPerS: 5 },
-      chat: { label: 'chatService', inFlightMax: 10, loadAlertPerS: 5 },
-      booking: { label: 'bookingService' },
-      analytics: { label: 'analyticsService' },
+      authen: { label: 'authenService', attemptTimeoutMs, inFlightMax: 10, loadAlertPerS: 5 },
+      chat: { label: 'chatService', attemptTimeoutMs, inFlightMax: 10, loadAlertPerS: 5 },
+      booking: { label: 'bookingService', attemptTimeoutMs },
+      analytics: { label: 'analyticsService', attemptTimeoutMs },
     },
     auth: { service: 'authen' },
   },

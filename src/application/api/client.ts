@@ -4,6 +4,7 @@ import type { Calls, RequestOptions, ResponsePreferences } from '../../network/c
 import { methodsOf, type Outgoing, type Received, receivedOf } from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
 import { type Api, hasOwnBody } from './contract.ts';
+import { limits } from './limits.ts';
 import type { Judge } from './request.ts';
 import { urlReader } from './url.ts';
 import { type AnyUser, operationHeader, userHeader } from './wire.ts';
@@ -50,7 +51,8 @@ export function createClient<A extends Api>(
     if (hasOwnBody(operation)) return sendWithFetch(api, fetch, { ...request, headers }, terms);
     const needsHttp = (options.headers ?? options.cookies ?? options.responseBytesMax) !== undefined;
     const link = needsHttp ? undefined : { route: `${method} ${binding.path}`, user, idempotencyKey };
-    return send(api.name, { ...terms, method, path, json, headers, link });
+    const defaultTimeoutMs = limits.callTimeoutMs;
+    return send(api.name, { ...terms, method, path, json, headers, link, defaultTimeoutMs });
   };
   const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
   return methodsOf(api, { send: transport, pause, acceptsLossy, urlCheck }) as Client<A>;

@@ -8,6 +8,8 @@ export const limits = {
   /** Expired results are deleted at this interval, this many a statement. */
   sweepMs: 60_000,
   sweepRowsMax: 1_000,
+  /** A typed call that neither states nor inherits a deadline. It is below the gateway's default of 6 s. */
+  callTimeoutMs: 5_000,
   /** The longest timeout that the gateway accepts for a route. */
   timeoutMsMax: 3_600_000,
   topicLengthMax: 200,

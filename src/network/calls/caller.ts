@@ -56,6 +56,8 @@ export interface RequestOptions extends ResponsePreferences {
   readonly signal?: AbortSignal | undefined;
   /** The request this call belongs to; by default the one being handled. */
   readonly context?: CallContext | undefined;
+  /** @internal In place of `callTimeoutMs`, for a call with no `timeoutMs` and no inherited deadline. */
+  readonly defaultTimeoutMs?: number | undefined;
   /** @internal Set by typed clients: the call uses a link to an instance that offers one. */
   readonly link?: LinkTerms | undefined;
 }

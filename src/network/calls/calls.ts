@@ -122,7 +122,7 @@ class ProcessCalls implements Calls, Caller {
         return mergeHeaders(listHeaders(options.headers), headers, attemptNames);
       },
     };
-    const timeoutMs = this.timeoutMs(options.timeoutMs, context);
+    const timeoutMs = this.timeoutMs(options.timeoutMs, context, options.defaultTimeoutMs);
     return { request, call: { timeoutMs, signal: options.signal, context, ...terms } };
   }
 
@@ -219,13 +219,13 @@ class ProcessCalls implements Calls, Caller {
     this.#grpc.retain(new Set(all.map(({ host, port }) => `${host} ${port}`)));
   }
 
-  timeoutMs(asked: number | undefined, context: CallContext | undefined): number {
+  timeoutMs(asked: number | undefined, context: CallContext | undefined, defaultMs?: number): number {
     if (asked !== undefined && !(asked > 0)) {
       throw new HoldfastError('invalid_argument', `timeoutMs must be more than 0, not ${asked}.`);
     }
     const wanted = Math.min(asked ?? Number.POSITIVE_INFINITY, limits.callTimeoutMsMax);
     const deadlineMs = context?.deadlineMs;
-    if (deadlineMs === undefined) return asked === undefined ? limits.callTimeoutMs : wanted;
+    if (deadlineMs === undefined) return asked === undefined ? (defaultMs ?? limits.callTimeoutMs) : wanted;
     return Math.min(wanted, Math.max(0, deadlineMs - this.#options.host.clock.nowMs()));
   }
 

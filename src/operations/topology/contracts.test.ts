@@ -11,8 +11,14 @@ const api = defineApi('orders', {
 const gateway = { auth: { service: 'orders' } };
 const services = { orders: { module: './orders.ts', api } };
 const health = { prefix: '/_services/orders', path: '/health', service: 'orders' };
-const place = { path: '/orders', methods: ['POST'], service: 'orders', idempotent: true, auth: 'required' };
-const list = { path: '/orders', methods: ['GET'], service: 'orders', idempotent: true };
+const list = {
+  path: '/orders',
+  methods: ['GET'],
+  service: 'orders',
+  idempotent: true,
+  keepLateAttempts: true,
+};
+const place = { ...list, methods: ['POST'], auth: 'required' };
 
 it('routes the public operations of a contract, and its health', () => {
   expect(resolveTopology({ services, gateway }).gateway.routes).toEqual([health, place, list]);

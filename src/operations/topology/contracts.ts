@@ -23,6 +23,7 @@ export function withContractRoutes(system: System): System {
         methods: [method],
         service,
         idempotent: idempotencyKey === 'header' ? (idempotent ?? 'with-key') : isRetryable,
+        keepLateAttempts: true,
         // A service with its own credentials authenticates requests itself.
         ...(auth && { auth: api?.credentials === undefined ? auth : 'none' }),
         ...(timeoutMs && { timeoutMs }),

@@ -124,6 +124,7 @@ export const route = object('a route { prefix, service }', {
     }),
   ),
   idempotent: may('whether its requests may be sent twice; by default as their method says', idempotence),
+  keepLateAttempts: may('the default attempt timeout starts a retry, but ends no attempt', yesOrNo),
   hashBy: may(
     'requests with the same one go to the same instance',
     wordOr(['address', 'user'], ['param', 'header']),

@@ -16,6 +16,8 @@ export type Route<Name extends string = string> = RoutePlace &
      * for the methods RFC 9110 9.2.2 names.
      */
     readonly idempotent?: boolean | 'with-key' | undefined;
+    /** Whether an attempt outlasts the default `attemptTimeoutMs`, and may win until `timeoutMs`. */
+    readonly keepLateAttempts?: boolean | undefined;
     /** Requests with the same one go to the same instance; the service is then balanced by ring-hash. */
     readonly hashBy?: HashBy | undefined;
   };

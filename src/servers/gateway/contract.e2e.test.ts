@@ -1,4 +1,5 @@
 import type { RequestListener } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
 import { type RunningService, startService } from '../../application/service/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
@@ -198,6 +199,23 @@ it('retries a POST of a with-key route only with a key, and passes on a grant fo
   }
   expect(granted).toEqual([undefined, origin, origin]);
 });
+
+it('with keepLateAttempts lets the first attempt win, unless its retry fails first', async () => {
+  const bodies: string[] = [];
+  const slow: RequestListener = async (request, response) => {
+    const body = await text(request);
+    const isFirst = !bodies.includes(body);
+    bodies.push(body);
+    if (isFirst) setTimeout(() => response.end('first'), body === 'retry hangs' ? 2_500 : 5_000).unref();
+    else if (body === 'retry fails') response.writeHead(500).end('second');
+  };
+  const put = async (body: string) => {
+    const { service } = await serve([slow, slow], { route: { keepLateAttempts: true } });
+    return (await fetch(`${service.address}/authen/x`, { method: 'PUT', body })).text();
+  };
+  expect(await Promise.all([put('retry hangs'), put('retry fails')])).toEqual(['first', 'second']);
+  expect(bodies.sort()).toEqual(['retry fails', 'retry fails', 'retry hangs', 'retry hangs']);
+}, 30_000);
 
 it('does not grant cookies to an origin that only the wildcard allows', async () => {
   const echo: RequestListener = ({ headers }, response) =>

@@ -65,9 +65,15 @@ export class RepeatsCheck implements Check {
     const { terms } = attempt.call;
     const say = (what: string): void => this.#violations.broken('repeats', what);
     const earlier = sent.slice(0, -1);
-    const rivals = earlier.filter((other) => step.underWay.has(other)).length;
-    const isHedge = rivals > 0;
-    if (rivals > (terms.hedge === true ? 1 : 0)) say(`${rivals + 1} attempts of a call are in flight`);
+    const rivals = earlier.filter((other) => step.underWay.has(other));
+    const [rival] = rivals;
+    const isHedge = rival !== undefined;
+    // A late attempt keeps running, unless the call has its own attempt timeout.
+    const isLate =
+      isHedge && terms.attemptTimeoutMs === undefined && step.nowMs >= rival.sentAtMs + rival.patienceMs;
+    if (rivals.length > (terms.hedge === true || isLate ? 1 : 0)) {
+      say(`${rivals.length + 1} attempts of a call are in flight`);
+    }
     if (sent.length > 3) say(`attempt ${sent.length} of a call is sent`);
     if (attempt.number !== sent.length) say(`attempt ${sent.length} of a call counts as ${attempt.number}`);
     if (earlier.some(({ endpoint }) => idOf(endpoint) === idOf(attempt.endpoint))) {
@@ -79,7 +85,8 @@ export class RepeatsCheck implements Check {
       if (terms.isWithinRetry)
         say('a call within a retried request, that may have been sent, is sent again');
     }
-    if (isNextFree && !isHedge) this.#free(attempt, step);
+    const followsProbe = isLate && earlier.at(-1)?.isProbe === true;
+    if (followsProbe || (isNextFree && !isHedge)) this.#free(attempt, step);
     else this.#pays(attempt, step);
   }
 

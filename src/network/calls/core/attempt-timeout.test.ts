@@ -40,13 +40,9 @@ describe('attempt timeout', () => {
     const hole = upstream.at('x') as string;
     upstream.pass('x');
     const other = hole === 'a1' ? 'a2' : 'a1';
-    expect(upstream.take()).toEqual([
-      `send x to ${hole} attempt 1`,
-      `abort x at ${hole}: timed-out`,
-      `send x to ${other} attempt 2`,
-    ]);
+    expect(upstream.take()).toEqual([`send x to ${hole} attempt 1`, `send x to ${other} attempt 2`]);
     expect(upstream.endpoint(hole).recent.badInARow).toBe(1);
-    expect(upstream.inFlight(hole)).toBe(0);
+    expect(upstream.inFlight(hole)).toBe(1);
     upstream.ends('x', failed, 1);
     expect(upstream.take()).toEqual([]);
     upstream.ends('x', ok);

@@ -35,6 +35,8 @@ export class Attempt<Token> {
   /** When the call looks for another instance; infinite when it stays with this one. */
   dueMs = Number.POSITIVE_INFINITY;
   isUnderWay = true;
+  /** It has outlasted its patience, which has counted against its instance, and keeps running. */
+  isOverdue = false;
   /** When the headers of a successful response arrived; undefined until then. */
   answeringSinceMs: number | undefined;
   passedOver: readonly PassedOver[] | undefined;

@@ -6,7 +6,7 @@ import type { CallTerms } from './terms.ts';
 /**
  * One call of a service, its attempts included. Made by the driver, changed only by the core.
  * Invariant: there is an attempt in `first` exactly while the state is `sending`; one in `second` as well
- * only for a hedged call.
+ * only if the call is hedged or `first` is overdue.
  * @internal
  */
 export class Call<Token> {

@@ -80,10 +80,7 @@ describe('hedging', () => {
     expect(upstream.get('x').first).toBe(upstream.attempt('x', 1));
     upstream.ends('x', brokenOff, 2);
     while (upstream.get('x').attempts < 3 && upstream.get('x').state === 'sending') upstream.pass('x');
-    expect(upstream.take()).toEqual([
-      `abort x at ${upstream.first}: timed-out`,
-      `send x to ${third} attempt 3`,
-    ]);
+    expect(upstream.take()).toEqual([`send x to ${third} attempt 3`]);
   });
 
   it('sends no hedge for a retry', () => {

@@ -69,6 +69,7 @@ export class OutcomeRecorder {
 
   /** Records an abandoned attempt. Returns true if it counts against the instance as a timeout. */
   givenUp(attempt: Attempt<unknown>, why: GivenUp, nowMs: number): boolean {
+    if (attempt.isOverdue) return true;
     const isSilent = this.#isSilent(attempt, why, nowMs);
     if (isStale(attempt)) return isSilent;
     const { call, endpoint } = attempt;

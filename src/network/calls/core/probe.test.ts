@@ -145,7 +145,6 @@ describe('probe', () => {
     upstream.pass('probe');
     expect(upstream.take()).toEqual([
       'ejected a1: as a probe, it did not respond in time',
-      'abort probe at a1: timed-out',
       expect.stringMatching(/^send probe to a[23] attempt 2$/),
     ]);
   });

@@ -1,5 +1,6 @@
 import { limits } from '../limits.ts';
 import type { Attempt } from './attempt.ts';
+import type { AttemptTimeout } from './attempt-timeout.ts';
 import type { RetryBudget } from './budget.ts';
 import type { Call } from './call.ts';
 import type { Outcome } from './events.ts';
@@ -42,15 +43,54 @@ export class RetryPolicy {
     return prospect !== 'none' && this.#budget.spend(nowMs);
   }
 
+  /** Sets when an attempt that has just begun is late, and when its call is hedged. */
+  schedule(attempt: Attempt<unknown>, timeout: AttemptTimeout, nowMs: number): void {
+    const { call } = attempt;
+    const remainingMs = call.deadlineMs - nowMs;
+    const { attemptTimeoutMs, patienceMs, hedge } = call.terms;
+    attempt.patienceMs = patienceMs ?? timeout.attemptMs(remainingMs, nowMs);
+    if (attemptTimeoutMs !== undefined) attempt.dueMs = nowMs + attemptTimeoutMs;
+    else if (patienceMs !== undefined || this.mayMove(call)) attempt.dueMs = nowMs + attempt.patienceMs;
+    // The first attempt only: one that is sent later has waited enough already.
+    const isHedged = hedge === true && call.attempts === 1 && this.mayMove(call);
+    call.hedgeAtMs = isHedged ? nowMs + timeout.hedgeAfterMs(remainingMs, nowMs) : Number.POSITIVE_INFINITY;
+  }
+
+  /** Whether a late attempt is followed by another one now. Sets when the question comes up again. */
+  decideWhenDue(attempt: Attempt<unknown>, nowMs: number): boolean {
+    const { call } = attempt;
+    const hasRival = call.second !== undefined;
+    const isBehindOverdue = attempt === call.second && call.first?.isOverdue === true;
+    // The hedged attempt may still fail, and then a third instance is needed.
+    attempt.dueMs = hasRival && !isBehindOverdue ? nowMs + attempt.patienceMs : Number.POSITIVE_INFINITY;
+    return (!hasRival || isBehindOverdue) && this.affordsMove(attempt, nowMs);
+  }
+
+  /**
+   * Decides what follows a failure while `other` is in flight. The failure of an overdue attempt's last retry
+   * ends the call, which would otherwise wait out its deadline for an instance that probably hangs. A retry
+   * that was never sent says nothing about the request, so the overdue attempt may still win.
+   */
+  decideBeside(
+    other: Attempt<unknown>,
+    failed: Attempt<unknown>,
+    outcome: Outcome,
+    nowMs: number,
+  ): 'wait' | 'move' | 'end' {
+    if (!other.isOverdue || other.number > failed.number) return 'wait';
+    if (mayRetry(outcome, other.call.terms) && this.affordsMove(other, nowMs)) return 'move';
+    return provablyUnsent(outcome) ? 'wait' : 'end';
+  }
+
   /** Whether the call's terms allow it to move to another instance while an attempt is in flight. */
   mayMove(call: Call<unknown>): boolean {
     return mayMove(call, this.#attemptsOf(call));
   }
 
-  /** Whether the call gives this attempt up for one elsewhere. */
+  /** Whether the call tries another instance because this attempt is late. */
   affordsMove(attempt: Attempt<unknown>, nowMs: number): boolean {
     if (!this.mayMove(attempt.call) || this.#prospectWithout(attempt, nowMs) !== 'good') return false;
-    return attempt.isProbe || this.#budget.spend(nowMs);
+    return (attempt.isProbe && !attempt.isOverdue) || this.#budget.spend(nowMs);
   }
 
   /** Whether the call has a second attempt beside this one. */

@@ -18,6 +18,8 @@ export interface CallTerms {
   readonly key?: string | undefined;
   /** A fixed timeout for each attempt. By default it is derived from the service's latency. */
   readonly attemptTimeoutMs?: number | undefined;
+  /** In place of the derived time after which another instance is tried. The attempt may still win. */
+  readonly patienceMs?: number | undefined;
   /** Sends the call to a second instance when the first takes longer than the service's p95. */
   readonly hedge?: boolean | undefined;
 }

@@ -25,7 +25,8 @@ import {
   tooBusy,
   tooManyLookups,
 } from './failures.ts';
-import { Fleet, type FleetSettings } from './fleet.ts';
+import { Fleet } from './fleet.ts';
+import { fleetSettings } from './fleet-settings.ts';
 import { type GivenUp, OutcomeRecorder } from './outcome-recorder.ts';
 import { RecentChoices } from './recent-choices.ts';
 import { provablyUnsent } from './retry.ts';
@@ -167,20 +168,11 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
 
   #send(call: Call<Token>, endpoint: Endpoint, nowMs: number): UpstreamEffect<Token> {
     const attempt = new Attempt(call, endpoint, nowMs);
-    const remainingMs = call.deadlineMs - nowMs;
     attempt.by = this.fleet.chosenBy;
     attempt.passedOver = this.fleet.passedOver(call, endpoint, nowMs);
     this.choices.add(attempt, nowMs);
-    attempt.patienceMs = this.attemptTimeout.attemptMs(remainingMs, nowMs);
     call.attemptBegan(attempt);
-    const { attemptTimeoutMs, hedge } = call.terms;
-    if (attemptTimeoutMs !== undefined) attempt.dueMs = nowMs + attemptTimeoutMs;
-    else if (this.#retryPolicy.mayMove(call)) attempt.dueMs = nowMs + attempt.patienceMs;
-    // The first attempt only: one that is sent later has waited enough already.
-    const isHedged = hedge === true && call.attempts === 1 && this.#retryPolicy.mayMove(call);
-    call.hedgeAtMs = isHedged
-      ? nowMs + this.attemptTimeout.hedgeAfterMs(remainingMs, nowMs)
-      : Number.POSITIVE_INFINITY;
+    this.#retryPolicy.schedule(attempt, this.attemptTimeout, nowMs);
     endpoint.sent(call.terms, nowMs);
     call.plan();
     return { type: 'send', attempt };
@@ -210,12 +202,14 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     }
     if (call.first !== undefined) {
       call.noteTried(attempt.endpoint);
-      return this.#wait(call);
-    }
-    if (!call.isCommitted && this.#retryPolicy.mayTryAgain(attempt, outcome, nowMs)) {
+      const next = this.#retryPolicy.decideBeside(call.first, attempt, outcome, nowMs);
+      if (next === 'move') return [...this.#sendBeside(call.first, nowMs), ...this.#wait(call)];
+      if (next === 'wait') return this.#wait(call);
+    } else if (!call.isCommitted && this.#retryPolicy.mayTryAgain(attempt, outcome, nowMs)) {
       return this.#retry(call, outcome, nowMs);
     }
-    return isAnswer ? this.#deliver(call) : this.#giveBack(call, outcome.error);
+    const aborts = this.#abandonAll(call, 'beaten', nowMs);
+    return [...aborts, ...(isAnswer ? this.#deliver(call) : this.#giveBack(call, outcome.error))];
   }
 
   #retry(call: Call<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
@@ -269,17 +263,18 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return call.state === 'ended' ? effects : [...effects, ...this.#wait(call)];
   }
 
-  /**
-   * Moves the call to another instance if possible. An explicit attempt timeout ends the attempt either way.
-   */
+  /** Tries another instance if possible. Only an explicit attempt timeout ends the attempt. */
   #timedOut(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
     const { call } = attempt;
     const isHard = call.terms.attemptTimeoutMs !== undefined;
-    const hasRival = call.second !== undefined;
-    // The hedged attempt may still fail, and then a third instance is needed.
-    attempt.dueMs = hasRival ? nowMs + attempt.patienceMs : Number.POSITIVE_INFINITY;
-    const moves = !hasRival && this.#retryPolicy.affordsMove(attempt, nowMs);
-    if (!isHard && !moves) return [];
+    const moves = this.#retryPolicy.decideWhenDue(attempt, nowMs);
+    if (!isHard) {
+      if (!attempt.isOverdue && (moves || call.terms.patienceMs !== undefined)) {
+        this.#learning.timedOut(attempt, nowMs);
+        attempt.isOverdue = true;
+      }
+      return moves ? this.#sendBeside(attempt, nowMs) : [];
+    }
     const error = attemptTimedOut(attempt, nowMs);
     this.#release(attempt, nowMs);
     this.#learning.timedOut(attempt, nowMs);
@@ -290,6 +285,24 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     if (moves) call.state = 'backing-off';
     const next = moves ? this.#attempt(call, nowMs) : this.#fail(call, error);
     return [abort, ...next];
+  }
+
+  /**
+   * Tries another instance while the first attempt keeps running: if the request is slow everywhere, that one
+   * responds first. A second attempt that is overdue too makes way for the third.
+   */
+  #sendBeside(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
+    const { call } = attempt;
+    const effects: UpstreamEffect<Token>[] = [];
+    if (attempt === call.second) {
+      this.#release(attempt, nowMs);
+      call.mayHaveExecuted = true;
+      effects.push({ type: 'abort', attempt, why: 'timed-out' });
+    }
+    const chosen = this.fleet.choose(call, nowMs);
+    return chosen === undefined || chosen === 'busy'
+      ? effects
+      : [...effects, this.#send(call, chosen, nowMs)];
   }
 
   /** Hedging as in "The tail at scale" (Dean and Barroso 2013): the first of two responses wins. */
@@ -383,12 +396,4 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     call.state = 'ended';
     this.#calls.remove(call);
   }
-}
-
-function fleetSettings({ balance, inFlightMax, eject }: UpstreamPolicy): FleetSettings {
-  return {
-    balance: balance ?? 'p2c',
-    inFlightMax: inFlightMax ?? limits.inFlightMax,
-    ejects: eject ?? true,
-  };
 }

@@ -82,6 +82,7 @@ function termsOf(route: RouteRules, { services, upstreams }: GatewayRules): stri
   const { timeoutMs, attemptTimeoutMs, attemptsMax, rateLimit, hashBy, cors } = route;
   const attempts = attemptsMax === 1 ? 'one attempt' : `at most ${attemptsMax} attempts`;
   const terms = [`${timeoutMs} ms in all, ${attempts} of ${attemptTimeoutMs} ms`];
+  if (route.isAttemptTimeoutSoft) terms.push('an attempt that takes longer keeps running and may win');
   if (route.auth !== 'none') terms.push(`a token is ${route.auth}`);
   if (rateLimit !== undefined) {
     const { perS, burst, by, name } = rateLimit;

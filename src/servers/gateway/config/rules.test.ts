@@ -24,6 +24,7 @@ describe('rules of the gateway', () => {
         auth: 'none',
         timeoutMs: 6_000,
         attemptTimeoutMs: 2_000,
+        isAttemptTimeoutSoft: false,
         attemptsMax: 3,
         rateLimit: { name: 'default', perS: 1_000, burst: 2_000, by: 'user' },
         bodyBytesMax: 16_777_216,

@@ -52,6 +52,8 @@ export interface RouteRules extends Routed {
   /** For the whole request. */
   readonly timeoutMs: number;
   readonly attemptTimeoutMs: number;
+  /** Whether it only starts another attempt, and the first may still win. */
+  readonly isAttemptTimeoutSoft: boolean;
   /** The same, where the route itself says it: for gRPC, whose streams may say nothing for long. */
   readonly ownTimeoutMs: number | undefined;
   readonly attemptsMax: number;
@@ -232,11 +234,14 @@ function rateRules(name: string, rate: RateLimit | false): RateRules | undefined
 
 /** A time for the whole request is one for each attempt as well, unless that has one of its own. */
 function timesOf(
-  route: RouteTerms,
+  route: ServedRoute,
   policy: ServicePolicy,
   general: RouteTerms,
   given: GatewayDefaults,
-): Pick<RouteRules, 'timeoutMs' | 'attemptTimeoutMs' | 'ownTimeoutMs' | 'attemptsMax'> {
+): Pick<
+  RouteRules,
+  'timeoutMs' | 'attemptTimeoutMs' | 'isAttemptTimeoutSoft' | 'ownTimeoutMs' | 'attemptsMax'
+> {
   const ownMs = route.attemptTimeoutMs ?? given.attemptTimeoutMs ?? policy.attemptTimeoutMs;
   const generalMs = general.attemptTimeoutMs ?? general.timeoutMs ?? defaults.attemptTimeoutMs;
   const ownTimeoutMs = route.attemptTimeoutMs ?? route.timeoutMs;
@@ -248,6 +253,9 @@ function timesOf(
   return {
     timeoutMs,
     attemptTimeoutMs: Math.min(attemptTimeoutMs, timeoutMs),
+    isAttemptTimeoutSoft:
+      route.keepLateAttempts === true &&
+      (ownTimeoutMs ?? ownMs ?? general.attemptTimeoutMs ?? general.timeoutMs) === undefined,
     ownTimeoutMs,
     attemptsMax:
       route.attemptsMax ??

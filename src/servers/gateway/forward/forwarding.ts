@@ -256,17 +256,17 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   answeredBadly(attempt: ForwardedAttempt, status: number): void {
     this.#dropHeld();
     this.#held = attempt;
-    this.#sending = undefined;
+    this.#stopSending(attempt);
     this.#observer.attemptFailed(attempt, `it responded with status ${status}`);
   }
 
   attemptFailed(attempt: ForwardedAttempt, error: HoldfastError): void {
-    this.#sending = undefined;
+    this.#stopSending(attempt);
     this.#observer.attemptFailed(attempt, error.message);
   }
 
   timedOut(attempt: ForwardedAttempt): void {
-    this.#sending = undefined;
+    this.#stopSending(attempt);
     this.#observer.attemptFailed(attempt, 'it did not respond in time');
   }
 
@@ -300,6 +300,11 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     if (this.#bodyBytes <= limits.repeatedBodyBytesMax) return;
     this.#body = [];
     this.#hasLostBody = true;
+  }
+
+  /** An earlier attempt may end while the body goes to a later one. */
+  #stopSending({ target }: ForwardedAttempt): void {
+    if (target === this.#target) this.#sending = undefined;
   }
 
   #dropHeld(): void {
