@@ -35,7 +35,7 @@ x-variables: &variables
   CLUSTER_KEY: "{secret:cluster-key}"
   HOLDFAST_TRUSTED_NETWORK: "true"
 x-postgres: &postgres
-  image: postgres:17.6-bookworm
+  image: postgres:17-bookworm
   user: postgres
   read_only: true
   tmpfs: [/tmp]
@@ -57,11 +57,14 @@ x-postgres: &postgres
       export PGPASSWORD=$$(cat /secrets/postgres-password)
       if [ ! -d "$$PGDATA" ]; then
         rm -rf "$$PGDATA.new"
-        if [ "$$NODE" = postgres-1 ] && ! timeout 5 pg_isready -qd "postgres://postgres-1:5432,postgres-2:5432,postgres-3:5432"; then
+        if [ "$$NODE" = postgres-1 ] && ! compgen -G '/others/*/cluster' > /dev/null; then
           initdb -D "$$PGDATA.new" -U postgres -E UTF8 -k -A scram-sha-256 --pwfile=/secrets/postgres-password
           echo 'host all,replication all all scram-sha-256' >> "$$PGDATA.new/pg_hba.conf"
         else
-          until pg_basebackup -D "$$PGDATA.new" -c fast -d "$$PRIMARY"; do sleep 1; done
+          until pg_basebackup -D "$$PGDATA.new" -c fast -d "$$PRIMARY"; do
+            echo 'There is no primary to copy yet. If it is lost, promote a replica.'
+            sleep 1
+          done
           touch "$$PGDATA.new/standby.signal"
         fi
         mv "$$PGDATA.new" "$$PGDATA"
@@ -78,7 +81,7 @@ x-postgres: &postgres
     secrets:
       condition: service_completed_successfully
 x-redis: &redis
-  image: redis:7.2.11-bookworm
+  image: redis:7.2-bookworm
   user: redis
   read_only: true
   tmpfs: [/tmp]
@@ -143,7 +146,7 @@ services:
   secrets:
     build: "."
     image: localhost/holdfast:dev
-    pull_policy: build
+    pull_policy: never
     read_only: true
     tmpfs: [/tmp]
     cap_drop: [ALL]
@@ -547,23 +550,17 @@ services:
       DATABASE_URL: postgres://app:{secret:database-password}@postgres-1:5432,postgres-2:5432,postgres-3:5432/gateway
   collector:
     <<: *app
-    command:
-      - bash
-      - -euc
-      - |
-        if getent hosts logstash. > /dev/null; then export LOGSTASH_URL=http://logstash:8080; fi
-        exec holdfast run collector
+    command: [holdfast, run, collector]
     volumes: [secrets:/secrets:ro, collector:/data]
     depends_on:
       secrets:
         condition: service_completed_successfully
-      logstash:
-        condition: service_started
-        required: false
     environment:
       <<: *variables
       PORT: "4318"
       DATA_DIR: /data
+      LOGSTASH_URL: http://logstash.:8080
+      LOGSTASH_OPTIONAL: "true"
   console:
     <<: *app
     command: [holdfast, run, console]
@@ -586,7 +583,11 @@ services:
       PGDATA: /var/lib/postgresql/data/cluster
       PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3
       NODE: postgres-1
-    volumes: [postgres-1:/var/lib/postgresql/data, secrets:/secrets:ro]
+    volumes:
+      - postgres-1:/var/lib/postgresql/data
+      - secrets:/secrets:ro
+      - postgres-2:/others/postgres-2:ro
+      - postgres-3:/others/postgres-3:ro
   postgres-2:
     <<: *postgres
     environment:
@@ -632,7 +633,7 @@ services:
       postgres-3:
         condition: service_healthy
   registry-redis:
-    image: redis:7.2.11-bookworm
+    image: redis:7.2-bookworm
     user: redis
     read_only: true
     tmpfs: [/tmp]
@@ -738,9 +739,6 @@ services:
       interval: 5s
       timeout: 3s
       start_period: 300s
-    depends_on:
-      elasticsearch:
-        condition: service_healthy
   elk-setup:
     image: docker.elastic.co/elasticsearch/elasticsearch:8.19.4
     profiles: [elk]
@@ -750,27 +748,40 @@ services:
       - -euc
       - |
         cd /elk
-        send() { curl -sS --fail-with-body "$$@"; echo; }
+        send() { curl -sS --fail-with-body --retry 120 --retry-delay 5 --retry-all-errors "$$@"; echo; }
         json='content-type: application/json'
         send -X PUT -H "$$json" -d @retention-policy.json http://elasticsearch:9200/_ilm/policy/holdfast-logs
         send -X PUT -H "$$json" -d @index-template.json http://elasticsearch:9200/_index_template/holdfast-logs
+    volumes: [./deploy/elk:/elk:ro]
+  kibana-setup:
+    image: docker.elastic.co/elasticsearch/elasticsearch:8.19.4
+    profiles: [elk]
+    restart: "no"
+    entrypoint:
+      - bash
+      - -euc
+      - |
+        cd /elk
+        send() { curl -sS --fail-with-body --retry 120 --retry-delay 5 --retry-all-errors "$$@"; echo; }
         send -H 'kbn-xsrf: true' -F file=@kibana-dashboard.ndjson \
           'http://kibana:5601/api/saved_objects/_import?overwrite=true'
     volumes: [./deploy/elk:/elk:ro]
-    depends_on:
-      kibana:
-        condition: service_healthy
   logstash:
     image: docker.elastic.co/logstash/logstash:8.19.4
     profiles: [elk]
     restart: unless-stopped
+    entrypoint:
+      - bash
+      - -euc
+      - |
+        until curl -sf -o /dev/null http://elasticsearch:9200/_index_template/holdfast-logs; do sleep 2; done
+        exec /usr/local/bin/docker-entrypoint
     environment:
       LS_JAVA_OPTS: -Xms256m -Xmx256m
+      QUEUE_TYPE: persisted
     volumes:
       - ./deploy/elk/logstash.conf:/usr/share/logstash/pipeline/logstash.conf:ro
-    depends_on:
-      elk-setup:
-        condition: service_completed_successfully
+      - logstash:/usr/share/logstash/data
 volumes:
   secrets: {}
   kvs-1: {}
@@ -793,3 +804,4 @@ volumes:
   redis-5: {}
   redis-6: {}
   elasticsearch: {}
+  logstash: {}

@@ -16,9 +16,10 @@ export const defaults = {
 /** The user in the image. */
 export const userId = 1000;
 
+/** The tags of PostgreSQL and Redis follow their patch releases. Elastic publishes no such tags. */
 export const images = {
-  postgres: 'postgres:17.6-bookworm',
-  redis: 'redis:7.2.11-bookworm',
+  postgres: 'postgres:17-bookworm',
+  redis: 'redis:7.2-bookworm',
   elasticsearch: 'docker.elastic.co/elasticsearch/elasticsearch:8.19.4',
   logstash: 'docker.elastic.co/logstash/logstash:8.19.4',
   kibana: 'docker.elastic.co/kibana/kibana:8.19.4',

@@ -1,5 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { loadTopology, resolveTopology } from '../topology/index.ts';
 import { planDeployment, renderCompose, renderKubernetes, unknownStorage } from './index.ts';
@@ -36,20 +39,51 @@ it('every host name in compose.yaml is one of its services, on the port that the
   const addresses = [...texts.join('\n').matchAll(/(?:^|[/@,])([a-z][\w.-]*):(\d{2,5})\b/gm)];
   expect(addresses.length).toBeGreaterThan(100);
   for (const [, host, port] of addresses) {
-    expect(Object.keys(services)).toContain(host);
-    expect(services[host].environment?.PORT ?? port).toBe(port);
+    const name = host.replace(/\.$/, '');
+    expect(Object.keys(services)).toContain(name);
+    expect(services[name].environment?.PORT ?? port).toBe(port);
   }
   for (const [name, { environment }] of Object.entries(services)) {
     expect(environment?.HOLDFAST_ADVERTISE_HOST ?? name).toBe(name);
   }
 });
 
-it('compose.yaml publishes three ports on loopback, and pins every image it pulls', () => {
+it('compose.yaml publishes three ports on loopback, and pins the release line of every image it pulls', () => {
   const services = Object.values(read(committed).services);
   expect(services.flatMap(({ ports = [] }) => ports)).toEqual(
     [8000, 8600, 5601].map((port) => `127.0.0.1:${port}:${port}`),
   );
-  for (const { image, pull_policy } of services) if (!pull_policy) expect(image).toMatch(/:\d+\.\d+/);
+  for (const { image, pull_policy } of services)
+    if (!pull_policy) expect(image).toMatch(/^postgres:\d+-|:\d+\.\d+/);
+});
+
+it('no container of compose.yaml waits for the profile elk, and none is rebuilt at every start', () => {
+  const { services } = read(committed);
+  for (const { depends_on = {}, pull_policy } of Object.values(services)) {
+    expect(Object.keys(depends_on).filter((name) => services[name].profiles)).toEqual([]);
+    expect(pull_policy).not.toBe('build');
+  }
+});
+
+it.each([
+  ['postgres-1', [], 'initdb'],
+  ['postgres-1', ['postgres-3'], 'pg_basebackup'],
+  ['postgres-2', [], 'pg_basebackup'],
+])('an empty %s, with data in %j, runs %s', (node, others, program) => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-compose-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { entrypoint, environment, volumes } = read(committed).services[node];
+  for (const other of others) {
+    const [, target] = volumes.find((mount) => mount.startsWith(other)).split(':');
+    mkdirSync(join(folder, target, 'cluster'), { recursive: true });
+  }
+  const programs = `cat() { :; }; exec() { :; }
+    initdb() { echo initdb; mkdir $2; }; pg_basebackup() { echo pg_basebackup; mkdir $2; }`;
+  const script = entrypoint[2].replaceAll('$$', '$').replaceAll('/others', `${folder}/others`);
+  const env = { ...environment, PATH: process.env.PATH, PGDATA: join(folder, 'cluster') };
+  expect(String(execFileSync('bash', ['--norc', '-euc', `${programs}\n${script}`], { env }))).toBe(
+    `${program}\n`,
+  );
 });
 
 it.each([

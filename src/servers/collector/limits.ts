@@ -91,6 +91,8 @@ export const limits = {
   /** For what still waits when the collector stops. */
   forwardLastMs: 1_500,
 
+  /** How often the host name of an optional destination is looked up. */
+  shippingLookupMs: 5_000,
   /** One batch for Elasticsearch or Logstash. */
   shippedRecordsMax: 2_000,
   shippedCharsMax: 2 * 1024 * 1024,

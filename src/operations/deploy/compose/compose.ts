@@ -12,7 +12,7 @@ import {
   type Part,
   secretsVolume,
 } from './container.ts';
-import { elkPart, withLogstash } from './elk.ts';
+import { elkPart, logstashVariables } from './elk.ts';
 import { postgresPart, postgresUrl } from './postgres.ts';
 import { clusterNodes, redisClusterPart, redisUrls, registryNode, registryRedisPart } from './redis.ts';
 
@@ -101,7 +101,7 @@ function appPart({ workloads }: Deployment, image: string): Part {
     // The one image is built here, since every other container waits for this one.
     build: '.',
     image,
-    pull_policy: 'build',
+    pull_policy: 'never',
     ...confined(),
     restart: 'no',
     network_mode: 'none',
@@ -117,9 +117,8 @@ function appPart({ workloads }: Deployment, image: string): Part {
 
 function containerOf(workload: Workload, instance: string, servers: readonly string[]): Container {
   const { spec, port, readyPath, volumeGiB, postgresVariable, redisVariable } = workload;
-  const command = ['holdfast', 'run', instance];
   return {
-    command,
+    command: ['holdfast', 'run', instance],
     ...((spec.role === 'gateway' || spec.role === 'console') && { ports: [`127.0.0.1:${port}:${port}`] }),
     ...(readyPath !== '/ready' && { healthcheck: check(readyPath) }),
     volumes: [secretsVolume, ...(volumeGiB === undefined ? [] : [`${instance}:/data`])],
@@ -128,7 +127,6 @@ function containerOf(workload: Workload, instance: string, servers: readonly str
       ...after('healthy', servers.includes(spec.role) ? [] : servers),
       ...after('healthy', redisVariable ? redisNodesOf(workload) : []),
     },
-    ...(spec.role === 'collector' && withLogstash(command)),
   };
 }
 
@@ -144,6 +142,7 @@ function variablesOf(workload: Workload, instance: string): Record<string, strin
       HOLDFAST_ADVERTISE_HOST: instance,
       HOLDFAST_PEERS: instances.map((each) => `${each}:${port}`).join(),
     }),
+    ...(spec.role === 'collector' && logstashVariables(spec)),
     ...(postgresVariable && { [postgresVariable]: postgresUrl(name) }),
     ...(redisVariable && { [redisVariable]: redisUrls(redisNodesOf(workload)) }),
     ...Object.fromEntries(spec.deploy?.secrets?.map(given) ?? []),

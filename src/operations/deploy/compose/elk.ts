@@ -1,35 +1,48 @@
+import type { ProcessSpec } from '../../topology/index.ts';
 import { images } from '../limits.ts';
-import { after, bash, healthcheck, type Part } from './container.ts';
+import { bash, healthcheck, type Part } from './container.ts';
 
-const setup = `
-cd /elk
-send() { curl -sS --fail-with-body "$@"; echo; }
+/** It retries, because waiting for a healthy container would make `docker compose up` fail with it. */
+const send = `cd /elk
+send() { curl -sS --fail-with-body --retry 120 --retry-delay 5 --retry-all-errors "$@"; echo; }`;
+
+const setUpElasticsearch = `${send}
 json='content-type: application/json'
 send -X PUT -H "$json" -d @retention-policy.json http://elasticsearch:9200/_ilm/policy/holdfast-logs
 send -X PUT -H "$json" -d @index-template.json http://elasticsearch:9200/_index_template/holdfast-logs
+`;
+
+const setUpKibana = `${send}
 send -H 'kbn-xsrf: true' -F file=@kibana-dashboard.ndjson \\
   'http://kibana:5601/api/saved_objects/_import?overwrite=true'
 `;
 
-/** Compose cannot set a variable by profile, so the collector looks whether Logstash was started. */
-export function withLogstash(command: readonly string[]): object {
-  const script = `
-if getent hosts logstash. > /dev/null; then export LOGSTASH_URL=http://logstash:8080; fi
-exec ${command.join(' ')}
+/** The first index must be created with the template. */
+const startLogstash = `
+until curl -sf -o /dev/null http://elasticsearch:9200/_index_template/holdfast-logs; do sleep 2; done
+exec /usr/local/bin/docker-entrypoint
 `;
-  return {
-    command: bash(script),
-    depends_on: {
-      ...after('completed_successfully', ['secrets']),
-      logstash: { condition: 'service_started', required: false },
-    },
-  };
+
+/** Compose cannot set a variable by profile, so the collector ships from when the name exists. */
+export function logstashVariables({ env, deploy }: ProcessSpec): Record<string, string> {
+  const hasOwn = env.LOGSTASH_URL ?? deploy?.env?.LOGSTASH_URL ?? deploy?.secrets?.includes('LOGSTASH_URL');
+  return hasOwn ? {} : { LOGSTASH_URL: 'http://logstash.:8080', LOGSTASH_OPTIONAL: 'true' };
 }
 
-/** The profile `elk`. Elasticsearch has no authentication here, so only Kibana is published, on loopback. */
+/**
+ * The profile `elk`. No container waits for one of these, so their failure stops nothing else. Elasticsearch
+ * has no authentication here, so only Kibana is published, on loopback.
+ */
 export function elkPart(): Part {
   const optional = () => ({ profiles: ['elk'], restart: 'unless-stopped' });
   const check = (url: string) => healthcheck(`curl -sf -o /dev/null "${url}"`);
+  const setup = (script: string) => ({
+    image: images.elasticsearch,
+    ...optional(),
+    restart: 'no',
+    entrypoint: bash(script),
+    volumes: ['./deploy/elk:/elk:ro'],
+  });
   const containers = {
     elasticsearch: {
       image: images.elasticsearch,
@@ -48,22 +61,19 @@ export function elkPart(): Part {
       environment: { ELASTICSEARCH_HOSTS: 'http://elasticsearch:9200' },
       ports: ['127.0.0.1:5601:5601'],
       healthcheck: { ...check('http://localhost:5601/api/status'), start_period: '300s' },
-      depends_on: after('healthy', ['elasticsearch']),
     },
-    'elk-setup': {
-      image: images.elasticsearch,
-      ...optional(),
-      restart: 'no',
-      entrypoint: bash(setup),
-      volumes: ['./deploy/elk:/elk:ro'],
-      depends_on: after('healthy', ['kibana']),
-    },
+    'elk-setup': setup(setUpElasticsearch),
+    'kibana-setup': setup(setUpKibana),
     logstash: {
       image: images.logstash,
       ...optional(),
-      environment: { LS_JAVA_OPTS: '-Xms256m -Xmx256m' },
-      volumes: ['./deploy/elk/logstash.conf:/usr/share/logstash/pipeline/logstash.conf:ro'],
-      depends_on: after('completed_successfully', ['elk-setup']),
+      entrypoint: bash(startLogstash),
+      // The collector does not send again what Logstash has accepted, so its queue is on disk.
+      environment: { LS_JAVA_OPTS: '-Xms256m -Xmx256m', QUEUE_TYPE: 'persisted' },
+      volumes: [
+        './deploy/elk/logstash.conf:/usr/share/logstash/pipeline/logstash.conf:ro',
+        'logstash:/usr/share/logstash/data',
+      ],
     },
   };
   return { fragments: {}, containers };

@@ -4,16 +4,22 @@ import { after, bash, confined, healthcheck, type Part, secretsVolume } from './
 const nodes = ['postgres-1', 'postgres-2', 'postgres-3'];
 const hosts = nodes.map((name) => `${name}:5432`).join();
 
-/** A node is set up beside its data folder and renamed, so that an interrupted first start is redone. */
+/**
+ * A node is set up beside its data folder and renamed, so that an interrupted first start is redone. The first
+ * creates the cluster only if the others' volumes are empty too: they may be down, and one may be the primary.
+ */
 const start = `
 export PGPASSWORD=$(cat /secrets/postgres-password)
 if [ ! -d "$PGDATA" ]; then
   rm -rf "$PGDATA.new"
-  if [ "$NODE" = postgres-1 ] && ! timeout 5 pg_isready -qd "postgres://${hosts}"; then
+  if [ "$NODE" = postgres-1 ] && ! compgen -G '/others/*/cluster' > /dev/null; then
     initdb -D "$PGDATA.new" -U postgres -E UTF8 -k -A scram-sha-256 --pwfile=/secrets/postgres-password
     echo 'host all,replication all all scram-sha-256' >> "$PGDATA.new/pg_hba.conf"
   else
-    until pg_basebackup -D "$PGDATA.new" -c fast -d "$PRIMARY"; do sleep 1; done
+    until pg_basebackup -D "$PGDATA.new" -c fast -d "$PRIMARY"; do
+      echo 'There is no primary to copy yet. If it is lost, promote a replica.'
+      sleep 1
+    done
     touch "$PGDATA.new/standby.signal"
   fi
   mv "$PGDATA.new" "$PGDATA"
@@ -57,10 +63,15 @@ export function postgresPart(databases: readonly string[]): Part {
     healthcheck: healthcheck('pg_isready -qh /tmp -U postgres'),
     depends_on: after('completed_successfully', ['secrets']),
   };
+  const [first, ...others] = nodes;
   const node = (name: string) => ({
     '<<': shared,
     environment: { ...environment, NODE: name },
-    volumes: [`${name}:/var/lib/postgresql/data`, secretsVolume],
+    volumes: [
+      `${name}:/var/lib/postgresql/data`,
+      secretsVolume,
+      ...(name === first ? others.map((other) => `${other}:/others/${other}:ro`) : []),
+    ],
   });
   return {
     fragments: { 'x-postgres': shared },

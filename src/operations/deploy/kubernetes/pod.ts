@@ -49,18 +49,30 @@ export function podTemplate(workload: Workload, options: PodOptions): object {
         fsGroupChangePolicy: 'OnRootMismatch',
         seccompProfile: { type: 'RuntimeDefault' },
       },
-      topologySpreadConstraints: ['topology.kubernetes.io/zone', 'kubernetes.io/hostname'].map((key) => ({
-        maxSkew: 1,
-        topologyKey: key,
-        whenUnsatisfiable: 'ScheduleAnyway',
-        labelSelector: { matchLabels: labels },
-      })),
+      ...spreadOf(labels),
       containers: [containerOf(workload, options)],
       volumes: [
         { name: 'tmp', emptyDir: {} },
         ...(tlsSecret ? [{ name: 'tls', secret: { secretName: tlsSecret } }] : []),
       ],
     },
+  };
+}
+
+/**
+ * The scheduler ignores all of a pod's spread constraints on a node that lacks the label of one. Nodes need
+ * not have a zone, so zones are spread by anti-affinity.
+ */
+function spreadOf(matchLabels: Record<string, string>): object {
+  const labelSelector = { matchLabels };
+  const podAffinityTerm = { topologyKey: 'topology.kubernetes.io/zone', labelSelector };
+  const preferred = [{ weight: 100, podAffinityTerm }];
+  const topologyKey = 'kubernetes.io/hostname';
+  return {
+    topologySpreadConstraints: [
+      { maxSkew: 1, topologyKey, whenUnsatisfiable: 'ScheduleAnyway', labelSelector },
+    ],
+    affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: preferred } },
   };
 }
 

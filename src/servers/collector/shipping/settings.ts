@@ -9,6 +9,8 @@ export interface ShippingSettings {
   readonly authorization: string | undefined;
   /** PEM text of the certificate authorities to trust in place of the system's. */
   readonly ca: string | undefined;
+  /** Shipping begins, without an error until then, when the URL's host name resolves. */
+  readonly isOptional: boolean;
 }
 
 /** Reads the variables of one destination, and adds to `problems` without repeating any secret. */
@@ -41,5 +43,7 @@ export function shippingSettings(
   } catch (error) {
     problems.push(`${prefix}_CA_FILE cannot be read: ${describeError(error)}.`);
   }
-  return { kind, url: url.origin + url.pathname.replace(/\/+$/, ''), authorization, ca };
+  if (!/^(true|false|)$/.test(read('OPTIONAL'))) problems.push(`${prefix}_OPTIONAL must be true or false.`);
+  const isOptional = read('OPTIONAL') === 'true';
+  return { kind, url: url.origin + url.pathname.replace(/\/+$/, ''), authorization, ca, isOptional };
 }

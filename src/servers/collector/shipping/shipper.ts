@@ -1,3 +1,4 @@
+import dns from 'node:dns/promises';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -58,7 +59,7 @@ export class Shipper {
       this.#destination,
       parts.log,
     );
-    this.#running = this.#run();
+    this.#running = settings.isOptional ? this.#waitForHost().then(() => this.#run()) : this.#run();
   }
 
   /** The time since it last had shipped everything. */
@@ -79,6 +80,15 @@ export class Shipper {
     this.#wake();
     await this.#destination.close();
     await this.#running;
+  }
+
+  async #waitForHost(): Promise<void> {
+    const { hostname } = new URL(this.#url);
+    for (let tries = 0; !(await dns.lookup(hostname).catch(() => undefined)) && !this.#isClosed; tries++) {
+      if (tries === 0) this.#parts.log.info('not shipping logs until the host exists', { to: this.#url });
+      this.#caughtUpMs = this.#parts.host.clock.wallMs();
+      await this.#pause(limits.shippingLookupMs);
+    }
   }
 
   async #run(): Promise<void> {

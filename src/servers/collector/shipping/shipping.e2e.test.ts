@@ -1,3 +1,4 @@
+import dns from 'node:dns/promises';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:https';
@@ -145,6 +146,25 @@ it('gives Logstash each line under one id: old files, late lines, resends and ki
   await send(collector, logs(lines('last')), 'c');
   await eventually(taken).toEqual(['old', 'late', 'late', 'last']);
   expect(new Set(attempts.map(({ id }) => id)).size).toBe(4);
+});
+
+it('ships earlier lines to an optional Logstash once its host name exists', async () => {
+  const lookup = vi.spyOn(dns, 'lookup').mockRejectedValue(new Error('ENOTFOUND'));
+  onTestFinished(() => lookup.mockRestore());
+  const respond = vi.fn(() => [200]);
+  const { url, caFile } = await standIn(respond);
+  const collector = await startCollector({
+    LOGSTASH_URL: url,
+    LOGSTASH_CA_FILE: caFile,
+    LOGSTASH_OPTIONAL: 'true',
+  });
+  onTestFinished(() => collector.stop());
+  await collector.send('logs', logs(lines('early')));
+  expect(collector.logged.join('')).toContain('not shipping logs until the host exists');
+  expect(respond).not.toHaveBeenCalled();
+  lookup.mockRestore();
+  await eventually(() => respond.mock.calls[0]?.[1]).toContain('early');
+  expect(collector.logged.join('')).not.toMatch(/WARN|ERROR/);
 });
 
 it('sends nothing to a server whose certificate it does not trust', async () => {
