@@ -6,7 +6,12 @@ ARG BASE=node:26.10.0-slim
 FROM ${BUILD_BASE} AS build
 WORKDIR /app
 COPY . .
-RUN npm ci && npm run build --if-present && npm prune --omit=dev
+RUN if [ -f pnpm-lock.yaml ]; then \
+      export CI=true && pnpm="npx --yes pnpm@10" && \
+      $pnpm install --frozen-lockfile && $pnpm run --if-present build && $pnpm prune --prod; \
+    else \
+      npm ci && npm run build --if-present && npm prune --omit=dev; \
+    fi
 
 FROM ${BASE}
 WORKDIR /app

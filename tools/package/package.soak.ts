@@ -137,8 +137,9 @@ beforeAll(async () => {
   await run('npm pack --silent --pack-destination ..');
   expect(await run('git status --porcelain')).toBe('');
   const node = fs.readdirSync(path.join(clone, 'node_modules')).find((name) => /^node-.*64$/.test(name));
-  const nodes = `node22@npm:${node}@22.19.0 node24@npm:${node}@24.11.0`;
-  await terminal('tools').run(`npm init -y && npm install pnpm@10.26.0 ${nodes} --force`);
+  const nodes = `node22@npm:${node}@22.19.0 node24@npm:${node}@24.15.0`;
+  const npms = 'npm10@npm:npm@10 npm12@npm:npm@12';
+  await terminal('tools').run(`npm init -y && npm install pnpm@10.26.0 ${nodes} ${npms} --force`);
 }, timeout);
 
 afterAll(() => fs.rmSync(work, { recursive: true, force: true }), timeout);
@@ -166,6 +167,24 @@ describe('the package', { timeout }, () => {
     expect(await user.run('npm test')).toMatch(/pass 2/);
     await expectAppToWork(user);
   });
+
+  it.each([10, 12])('creates and installs a project with npm %i', async (version) => {
+    const npm = `node ${tools}/node_modules/npm${version}/bin/npm-cli.js`;
+    await terminal('.', 24).run(`${npm} exec --yes --package ${tarball} -- holdfast init npm${version}`);
+    const { run } = terminal(`npm${version}`, 24);
+    expect(await run(`${npm} install && ${npm} test`)).toMatch(/pass 2/);
+  });
+
+  it.each(['npm', 'pnpm'])(
+    "runs the Dockerfile's installation of a project that uses %s",
+    async (manager) => {
+      await terminal('.', 24).run(`npx --yes --package ${tarball} holdfast init by-${manager}`);
+      const { run, cwd } = terminal(`by-${manager}`, 24);
+      await run(`${manager} install && rm -r node_modules`);
+      await run(/^RUN (if .*? fi)$/ms.exec(fs.readFileSync(path.join(cwd, 'Dockerfile'), 'utf8'))[1]);
+      await run('node_modules/.bin/holdfast run --warm');
+    },
+  );
 
   it('works from a git URL with npm on Node 24', async () => {
     const user = terminal('second', 24);

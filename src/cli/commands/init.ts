@@ -4,6 +4,7 @@ import { describeError } from '../../foundation/std/index.ts';
 import { didYouMean } from '../../operations/topology/index.ts';
 import { type Manifest, manifestFor } from '../init/manifest.ts';
 import { exampleNames, type Files, projectFiles } from '../init/project.ts';
+import { addOwnSource } from '../init/source.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { configNames } from '../workspace.ts';
 
@@ -22,7 +23,8 @@ export const run: RunCommand = async ({ args: [name = '.'], options: { example }
   try {
     const existing = exists('package.json') ? readManifest(join(target, 'package.json')) : undefined;
     const files = projectFiles(example, existing === undefined || existing.type === 'module');
-    const manifest = manifestFor(basename(target), files);
+    const { holdfast } = { ...existing?.devDependencies, ...existing?.dependencies };
+    const manifest = manifestFor(basename(target), files, holdfast ?? addOwnSource(files));
     files.set('package.json', `${JSON.stringify(manifest, null, 2)}\n`);
     const kept = keepable.filter(exists);
     for (const file of kept) files.delete(file);

@@ -10,6 +10,7 @@ import {
 import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { packageFolder } from '../init/project.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { imageWarnings } from '../run/image.ts';
 import { loopback } from '../up/options.ts';
 import { shown } from '../workspace.ts';
 import { askDatabase } from './db.ts';
@@ -44,12 +45,8 @@ export const run: RunCommand = async (invocation) => {
     write(place, manifests?.files ?? new Map([['compose.yaml', renderCompose(deployment, image)]]));
     const added = addMissing(home, target === 'compose');
     if (added.length > 0) out.line(`Added ${added.join(', ')}.`);
-    if (/^file:(\/|\.\.|[A-Z]:)/.test(manifest.dependencies?.holdfast ?? '')) {
-      err.line('The image cannot be built yet: holdfast is installed from a path outside the project.');
-      err.line(
-        'Put the tarball from `npm pack` beside package.json, and run: npm install ./holdfast-*.tgz',
-      );
-    }
+    for (const warning of imageWarnings(home, project.topology, manifest.dependencies?.holdfast))
+      err.line(warning);
     if (manifests === undefined) out.line('Wrote compose.yaml. Start it with: docker compose up --build');
     else {
       out.line(`Wrote ${manifests.files.size} files for the image ${image}.`);

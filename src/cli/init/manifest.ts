@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve, sep } from 'node:path';
+import { join } from 'node:path';
 import { type Files, packageFolder } from './project.ts';
 
 /** The parts of a package.json that `init` reads and writes. */
@@ -13,7 +13,7 @@ export interface Manifest {
 }
 
 /** The package.json of a new project: what its files import, at the versions that Holdfast is tested with. */
-export function manifestFor(folderName: string, files: Files): Manifest {
+export function manifestFor(folderName: string, files: Files, source: string): Manifest {
   const versions = dependenciesIn(packageFolder);
   const pinned = (names: readonly string[]): Record<string, string> =>
     Object.fromEntries(Object.entries(versions).filter(([name]) => names.includes(name)));
@@ -39,7 +39,7 @@ export function manifestFor(folderName: string, files: Files): Manifest {
       check: page === undefined ? 'tsc' : `tsc && tsc -p ${page}`,
       ...(page !== undefined && { build: buildCommand(page) }),
     },
-    dependencies: { holdfast: ownSource(), ...pinned(runtime) },
+    dependencies: { holdfast: source, ...pinned(runtime) },
     devDependencies: pinned(['typescript', ...types, ...ofPage]),
   };
 }
@@ -55,17 +55,6 @@ function importsOf(files: Files, isChosen: (name: string) => boolean): string[] 
   return [...files]
     .filter(([name]) => /\.(tsx?|js|css)$/.test(name) && !name.includes('/dist/') && isChosen(name))
     .flatMap(([, content]) => [...String(content).matchAll(packageName)].map(([, name = '']) => name));
-}
-
-/**
- * Where this copy of Holdfast was installed from. Never a bare version: the package is on no registry, and
- * npm would fetch another package of that name.
- */
-function ownSource(): string {
-  const [installer = '', isInstalled] = packageFolder.split(`${sep}node_modules${sep}`);
-  const source = isInstalled === undefined ? undefined : dependenciesIn(installer).holdfast;
-  if (source === undefined || !/[:/]/.test(source)) return `file:${resolve(packageFolder)}`;
-  return source.startsWith('file:') ? `file:${resolve(installer, source.slice('file:'.length))}` : source;
 }
 
 function dependenciesIn(folder: string): Readonly<Record<string, string>> {

@@ -1,0 +1,27 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve, sep } from 'node:path';
+import { type Files, packageFolder } from './project.ts';
+
+const archive = 'vendor/holdfast.tgz';
+
+/**
+ * Returns where a new project gets Holdfast from, and adds what that needs to `files`. It is never a version,
+ * because the package of this name on npm is another. A copy in the project installs with every package
+ * manager, and inside an image build. A checkout is linked instead.
+ */
+export function addOwnSource(files: Files): string {
+  if (!packageFolder.includes(`${sep}node_modules${sep}`)) return `file:${resolve(packageFolder)}`;
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-init-'));
+  try {
+    // tar would store pnpm's hard links as links, which npm does not unpack.
+    const filter = (path: string): boolean => path !== join(packageFolder, 'node_modules');
+    cpSync(packageFolder, join(folder, 'package'), { recursive: true, dereference: true, filter });
+    execFileSync('tar', ['-czf', 'package.tgz', 'package'], { cwd: folder });
+    files.set(archive, readFileSync(join(folder, 'package.tgz')));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+  return `file:${archive}`;
+}
