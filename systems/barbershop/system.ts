@@ -2,35 +2,11 @@ import { fileURLToPath } from 'node:url';
 import { defineSystem } from 'holdfast/topology';
 import { etl, exportWarehouse } from './analytics/commands.ts';
 import { admin } from './commands.ts';
+import { AnalyticsApi } from './contracts/analytics.ts';
+import { AuthenApi } from './contracts/authen.ts';
+import { BookingApi } from './contracts/booking.ts';
+import { ChatApi } from './contracts/chat.ts';
 import { demo } from './demo/demo.ts';
-
-/** Routes that require a token. All others are public. */
-const forUsers = {
-  authen: [
-    '/authen/refresh',
-    '/authen/password',
-    '/authen/signout',
-    '/authen/deletions',
-    '/users/list/all',
-    '/users/patch/rating',
-    '/users/delete/:id',
-    '/utilities/check',
-  ],
-  chat: [
-    '/chats/start',
-    '/chats/list/my',
-    '/chats/list/all',
-    '/chats/connect',
-    '/chats/overview',
-    '/chats/messages',
-    '/chats/read',
-    '/chats/ticket',
-    '/chats/delete/:id',
-  ],
-};
-
-const userRoutes = (service: 'authen' | 'chat') =>
-  forUsers[service].map((path) => ({ prefix: `/${service}`, path, service, auth: 'required' as const }));
 
 /** Clients rely on a 504 after this long. By default a slow attempt of a typed operation keeps running. */
 const attemptTimeoutMs = 2_000;
@@ -41,12 +17,14 @@ export default defineSystem({
   services: {
     authen: {
       main: new URL('./authen/main.ts', import.meta.url),
+      api: AuthenApi,
       port: 8200,
       instances: 2,
       env: { DATABASE_URL: '{postgres}' },
     },
     chat: {
       main: new URL('./chat/main.ts', import.meta.url),
+      api: ChatApi,
       port: 8210,
       // Each has a part of the cache of users in its memory.
       instances: 3,
@@ -61,6 +39,7 @@ export default defineSystem({
     },
     booking: {
       main: new URL('./booking/main.ts', import.meta.url),
+      api: BookingApi,
       port: 8220,
       instances: 2,
       env: { DATABASE_URL: '{postgres}' },
@@ -68,15 +47,17 @@ export default defineSystem({
     // One instance, because it owns the warehouse's file.
     analytics: {
       main: new URL('./analytics/main.ts', import.meta.url),
+      api: AnalyticsApi,
       port: 8230,
       deploy: { volumeGiB: 5, memoryMiB: 768 },
     },
   },
+  // The contracts add a route for each operation. These pass on the rest, such as `/authen/health`.
   routes: [
     { prefix: '/authen', service: 'authen' },
-    ...userRoutes('authen'),
     { prefix: '/chat', service: 'chat' },
-    ...userRoutes('chat'),
+    { prefix: '/booking', service: 'booking', auth: 'required' },
+    { prefix: '/analytics', service: 'analytics', auth: 'required' },
     // Chat authorizes connections itself: it accepts the WebSocket first, so that the client receives the
     // reason for a rejection. That is immediate, so a slow instance counts as hung.
     {
@@ -85,28 +66,6 @@ export default defineSystem({
       service: 'chat',
       hashBy: { param: 'identifier' },
       attemptTimeoutMs: 1_000,
-    },
-    { prefix: '/booking', service: 'booking', auth: 'required' },
-    { prefix: '/booking', path: '/utilities/status', service: 'booking' },
-    // It is sent only once, so its one attempt gets the whole time.
-    {
-      prefix: '/booking',
-      path: '/appointments',
-      methods: ['POST'],
-      service: 'booking',
-      auth: 'required',
-      timeoutMs: 6_000,
-    },
-    { prefix: '/analytics', service: 'analytics', auth: 'required', timeoutMs: 10_000 },
-    { prefix: '/analytics', path: '/utilities/status', service: 'analytics' },
-    // A first run may have a long backfill to wait for.
-    {
-      prefix: '/analytics',
-      path: '/etl/run',
-      methods: ['POST'],
-      service: 'analytics',
-      auth: 'required',
-      timeoutMs: 300_000,
     },
     {
       path: '/accounts/:id',

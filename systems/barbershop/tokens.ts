@@ -1,6 +1,8 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Credentials, Identity } from 'holdfast/identity';
-import { HoldfastError } from 'holdfast/std';
+import { HoldfastError } from 'holdfast';
+import { Credentials, Gateways, type Identity, identityHeader, type PublicKeys } from 'holdfast/identity';
+import { isLabMode, type ServiceContext } from 'holdfast/service';
+import { idIn } from './contracts/schemas.ts';
 
 /** The `iss` and `aud` claims of users' tokens. */
 export const issuerName = 'authen';
@@ -9,14 +11,65 @@ export const tokenAudience = 'gateway';
 export const badCredentials = (): HoldfastError =>
   new HoldfastError('unauthenticated', 'Invalid auth. credentials.');
 
-/** Identifies the caller, with the error messages that the barbershop's clients expect. */
-export async function identityOf(
-  credentials: Credentials,
-  headers: IncomingHttpHeaders,
-): Promise<Identity> {
-  const identity = await credentials.identify(headers).catch((error: unknown) => {
-    throw error instanceof HoldfastError && error.code === 'unauthenticated' ? badCredentials() : error;
-  });
-  if (identity === undefined) throw new HoldfastError('unauthenticated', 'No auth. credentials provided.');
-  return identity;
+export interface Caller {
+  readonly id: number;
+  readonly userType: string;
+  readonly session: number;
+}
+
+/** The caller of an operation that lab mode opens to all. */
+export const anybody: Caller = { id: 0, userType: 'admin', session: 0 };
+
+export interface Directory<Who> {
+  /** Finds the user whom `X-User` names in lab mode. */
+  claimed?(id: number): Promise<Who | undefined>;
+  /** Finds a token's user. A gateway knows which sessions have ended, but a token may also come directly. */
+  holder(token: Caller, isDirect: boolean): Promise<Who | undefined>;
+  /** The keys of tokens. By default authen is asked. */
+  keys?(): Promise<PublicKeys>;
+}
+
+export type Identities<Who extends Caller> = ReturnType<typeof openIdentities<Who>>;
+
+/** Identifies users by their tokens, with the error messages that the barbershop's clients expect. */
+export function openIdentities<Who extends Caller>(context: ServiceContext, directory: Directory<Who>) {
+  const { name: service, calls, env, host, log } = context;
+  const isLab = isLabMode(env);
+  if (isLab) log.warn('AUTH=lab: ANY CLIENT may read and change all data, and say who they are.');
+  const gateways = new Gateways(context);
+  const keys = directory.keys ?? (() => keysAt(calls));
+  const tokens = { issuer: issuerName, audience: tokenAudience, keys };
+  const credentials = new Credentials({ service, gateways, tokens, clock: host.clock });
+
+  /** Rejects with `unauthenticated` if the request has no valid identity. */
+  async function identify(headers: IncomingHttpHeaders): Promise<Who & Pick<Identity, 'claims'>> {
+    const claimedId = isLab ? idIn(String(headers['x-user'])) : 0;
+    const claimed = claimedId === 0 ? undefined : await directory.claimed?.(claimedId);
+    if (claimed !== undefined) return { ...claimed, claims: {} };
+    const identity = await credentials.identify(headers).catch((error: unknown) => {
+      throw isAnonymous(error) ? badCredentials() : error;
+    });
+    if (identity === undefined)
+      throw new HoldfastError('unauthenticated', 'No auth. credentials provided.');
+    const { claims } = identity;
+    const token = {
+      id: idIn(identity.user),
+      userType: String(claims.user_type),
+      session: claims.session as number,
+    };
+    const user = await directory.holder(token, headers[identityHeader] === undefined);
+    if (user === undefined || user.session !== token.session) throw badCredentials();
+    return { ...user, claims };
+  }
+
+  return { isLab, gateways, identify, close: gateways.close };
+}
+
+export const isAnonymous = (error: unknown): boolean =>
+  error instanceof HoldfastError && error.code === 'unauthenticated';
+
+async function keysAt(calls: ServiceContext['calls']): Promise<PublicKeys> {
+  const response = await calls.request('authen', { path: '/.well-known/jwks.json' });
+  if (response.status === 200) return JSON.parse(response.text()) as PublicKeys;
+  throw new HoldfastError('unavailable', `authen responded with status ${response.status}.`);
 }

@@ -12,7 +12,7 @@ import { say, Trouble } from './trouble.mjs';
 
 /** The folder of each page, where its server has it, and what it takes from elsewhere here. */
 const pages = {
-  'systems/barbershop/page': { base: '/barbershop/', others: [] },
+  'systems/barbershop/page': { base: '/barbershop/', others: ['systems/barbershop/contracts'] },
   'src/servers/console/page': { base: '/', others: ['src/servers/console/core'] },
 };
 

@@ -1,5 +1,5 @@
 import { decodeOutput } from '../../foundation/schema/index.ts';
-import { envelopeType } from '../../foundation/std/index.ts';
+import { envelopeType, HoldfastError } from '../../foundation/std/index.ts';
 import type { FetchCallOptions } from './call-types.ts';
 import type { Api, Binding } from './contract.ts';
 import { ApiError, errorOf } from './errors.ts';
@@ -34,7 +34,11 @@ export const receivedOf = (fetched: Response): Received => ({
   status: fetched.status,
   headers: Object.fromEntries(fetched.headers),
   fetched,
-  json: () => fetched.json(),
+  json: () =>
+    fetched.json().catch((cause: Error) => {
+      if (cause.name === 'AbortError') throw cause;
+      throw new HoldfastError('unavailable', 'The response is not complete JSON.', { cause });
+    }),
 });
 
 /** Unlike `randomUUID`, this also exists on pages without HTTPS. */

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseCookie, type SerializeOptions, stringifySetCookie } from 'cookie';
 import type { EndpointHeaders, EndpointRequest } from '../service/index.ts';
-import { isRedirect } from './contract.ts';
+import { isRedirect, type Operation } from './contract.ts';
 
 /** What a handler may know of a request besides its input. */
 export interface OperationRequest {
@@ -17,6 +17,12 @@ export interface OperationRequest {
   };
   /** The body's bytes, if the operation has `rawBody`. */
   readonly rawBody?: Buffer | undefined;
+}
+
+/** What `authenticate` gets. */
+export interface AuthenticationRequest extends OperationRequest {
+  /** The operation's entry in the contract. */
+  readonly operation: Operation & { readonly name: string };
 }
 
 /** `maxAge` is in seconds. The defaults: `httpOnly`, `sameSite: 'lax'`, `path: '/'`, `secure` on HTTPS. */

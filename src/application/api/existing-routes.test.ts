@@ -111,3 +111,8 @@ it("adds the prefix in a browser, and reads a gateway's error in the detail form
   const call = createFetchClient(Shop, { fetch }).port();
   await expect(call).rejects.toMatchObject({ code: 'resource_exhausted', message: 'No /shop/port' });
 });
+
+it('rejects with unavailable in a browser if the response breaks off', async () => {
+  const call = createFetchClient(Shop, { fetch: async () => new Response('{"por') }).port();
+  await expect(call).rejects.toMatchObject({ code: 'unavailable' });
+});

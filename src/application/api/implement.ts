@@ -7,8 +7,8 @@ import type { ServiceContext, ServiceDefinition, VariablesOf, VariablesSchema } 
 import type { Action, Guard, TransactionClients, TransactionDefinitions } from '../transactions/index.ts';
 import type { Clients } from './client.ts';
 import type { Authorizers, Handlers, MiddlewareChain, MiddlewareContext, Without } from './context.ts';
-import type { Api, Operation } from './contract.ts';
-import type { OperationRequest } from './exchange.ts';
+import type { Api } from './contract.ts';
+import type { AuthenticationRequest } from './exchange.ts';
 import type { Notifications } from './notifications.ts';
 import type { OpenOptions } from './open.ts';
 import { type AnyUser, type ApiErrorResponse, operationHeader, type User } from './wire.ts';
@@ -76,9 +76,7 @@ export interface Implementation<
   stop?(state: NoInfer<State>): unknown;
   /** Turns a request's credentials into its `user`, or undefined, in place of the gateway's token. */
   authenticate?(
-    request: OperationRequest & {
-      readonly operation: Operation & { readonly name: NoInfer<keyof A['operations']> };
-    },
+    request: AuthenticationRequest,
     context: NoInfer<Scope<Uses, Tables, Env, Sagas, State>>,
   ): Who | undefined | null | Promise<Who | undefined | null>;
   /** Decides before the input is validated. Anything but true is a 403. */

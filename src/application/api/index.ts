@@ -15,7 +15,7 @@ export type { Handlers, Middleware, MiddlewareContext, Next, OperationContext } 
 export type { Api, ApiOptions, Binding, Operation } from './contract.ts';
 export { defineApi } from './define.ts';
 export { ApiError, InvalidInput } from './errors.ts';
-export type { OperationRequest } from './exchange.ts';
+export type { AuthenticationRequest, OperationRequest } from './exchange.ts';
 export { type Implementation, implement, type Scope, type TypedService } from './implement.ts';
 export type { Notifications } from './notifications.ts';
 export { type OpenApiOptions, openApi } from './openapi.ts';

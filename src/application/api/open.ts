@@ -5,7 +5,7 @@ import type { Endpoint, ServiceContext } from '../service/index.ts';
 import type { Action, TransactionDefinitions } from '../transactions/index.ts';
 import { createClient, type Send } from './client.ts';
 import { type Api, type Binding, hasOwnBody } from './contract.ts';
-import type { OperationRequest } from './exchange.ts';
+import type { AuthenticationRequest, OperationRequest } from './exchange.ts';
 import { limits } from './limits.ts';
 import { Notifier } from './notifications.ts';
 import { type AnyHandler, endpointOf, type OperationParts } from './operation.ts';
@@ -19,7 +19,7 @@ export interface OpenOptions
     Pick<OperationParts, 'authorize' | 'middleware' | 'errorBody'> {
   start?(scope: object): unknown;
   stop?(state: unknown): unknown;
-  authenticate?(request: OperationRequest, scope: object): unknown;
+  authenticate?(request: AuthenticationRequest, scope: object): unknown;
   actions?(scope: object): Record<string, Action>;
   readonly handlers: Readonly<Record<string, AnyHandler>>;
   readonly uses?: Readonly<Record<string, Api>> | undefined;
@@ -98,7 +98,7 @@ export async function openService(
 const authenticator =
   (options: OpenOptions, scope: object) =>
   (request: OperationRequest, { name, operation }: Binding): unknown =>
-    options.authenticate?.({ ...request, operation: { ...operation, name } } as OperationRequest, scope);
+    options.authenticate?.({ ...request, operation: { ...operation, name } }, scope);
 
 function clientsOf(name: string, { uses = {} }: OpenOptions, context: ServiceContext): object {
   const call: Send = (service, request) => context.calls.request(service, request);

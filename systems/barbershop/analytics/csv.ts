@@ -1,10 +1,17 @@
 /** A spreadsheet runs a cell that starts like this as a formula. A leading apostrophe keeps it text. */
 export const formulaStart = /^(\s*[=+\-@]|[\t\r\n])/;
 
-/** RFC 4180, with a header line. Null is an empty cell. */
-export function toCsv<Row>(columns: readonly (keyof Row & string)[], rows: readonly Row[]): string {
+/** Makes the response a file of RFC 4180, with a header line. Null is an empty cell. */
+export function csvFile<Row>(
+  response: { header(name: string, value: string): void },
+  name: string,
+  columns: readonly (keyof Row & string)[],
+  rows: readonly Row[],
+): Blob {
+  response.header('content-disposition', `attachment; filename="${name}.csv"`);
   const lines = [columns, ...rows.map((row) => columns.map((column) => row[column]))];
-  return lines.map((line) => `${line.map(cell).join(',')}\r\n`).join('');
+  const texts = lines.map((line) => `${line.map(cell).join(',')}\r\n`);
+  return new Blob([texts.join('')], { type: 'text/csv; charset=utf-8' });
 }
 
 function cell(value: unknown): string {

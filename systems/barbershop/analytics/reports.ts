@@ -1,7 +1,7 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
+import { type BarberReport, type BarberRow, type BarbersReport, Figures } from '../contracts/analytics.ts';
 import { sources } from './sources.ts';
 import { type Checkpoint, checkpointsIn, quoted, rowsOf, script, type Warehouse } from './warehouse.ts';
-import { type BarberReport, type BarberRow, type BarbersReport, type Figures, noFigures } from './wire.ts';
 
 /** UTC dates such as `2027-03-28`. Both ends are included. */
 export interface DateRange {
@@ -10,6 +10,12 @@ export interface DateRange {
 }
 
 const report = script('report');
+
+/** The statistics of a barber who has no facts. */
+const noFigures = {
+  ...Object.fromEntries(Figures.keyof().options.map((name) => [name, 0])),
+  median_response_s: null,
+} as Figures;
 
 /** The time up to which all sources are loaded, or null if one never was. */
 export function asOf(loaded: readonly (Pick<Checkpoint, 'asOfMs'> | undefined)[]): string | null {

@@ -1,47 +1,79 @@
 import { join } from 'node:path';
-import { withJobs } from 'holdfast/jobs';
-import { defineService, variable } from 'holdfast/service';
+import { implement, variable } from 'holdfast';
+import { checkAt } from '../chat/people.ts';
+import { AnalyticsApi, BarberRow, Figures } from '../contracts/analytics.ts';
+import { detailOf, status } from '../responses.ts';
+import { anybody, type Caller, openIdentities } from '../tokens.ts';
 import { UpgradeGate } from '../upgrade/gate.ts';
+import { csvFile } from './csv.ts';
 import { Etl } from './etl.ts';
 import { internalRoutes } from './internal-routes.ts';
 import { limits } from './limits.ts';
-import { analyticsRoutes } from './routes.ts';
+import { reportBarber, reportBarbers } from './reports.ts';
 import { Warehouse } from './warehouse.ts';
 
 /** The ETL, its warehouse and the reports. One instance owns the file, and no other service depends on it. */
 export function analyticsService({ intervalMs }: { readonly intervalMs: number }) {
-  const opened = Promise.withResolvers<Etl>();
-  const service = defineService({
-    name: 'analytics',
+  return implement(AnalyticsApi, {
     env: {
       WAREHOUSE_MEMORY_MB: variable.integer(limits.memoryMb, 1_000_000, 'MiB').default(limits.memoryMb),
     },
-    errorBody: ({ message }) => ({ detail: message }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
     upstreams: {
       authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] },
       chat: {},
       booking: {},
     },
-    async http(app, context) {
-      const { config, env } = context;
-      const file = join(env.dataFolder ?? '.holdfast/data/analytics', 'warehouse.duckdb');
-      const warehouse = await Warehouse.open(file, config.WAREHOUSE_MEMORY_MB);
-      const gate = new UpgradeGate(context.discovery);
-      const checkpoints = await warehouse.checkpoints();
-      const etl = new Etl({ warehouse, checkpoints, gate }, context);
-      opened.resolve(etl);
-      context.onDrain(() => void etl.close());
-      app.addHook('onClose', async () => {
-        await etl.close();
-        gate.close();
-        await warehouse.close();
+    async start(context) {
+      const file = join(context.env.dataFolder ?? '.holdfast/data/analytics', 'warehouse.duckdb');
+      const check = checkAt(context);
+      const identities = openIdentities<Caller>(context, {
+        holder: async (token, isDirect) => (isDirect ? check(token.id) : token),
       });
-      analyticsRoutes(app, { warehouse, etl }, context);
-      internalRoutes(app, { warehouse, etl }, context);
+      const warehouse = await Warehouse.open(file, context.config.WAREHOUSE_MEMORY_MB);
+      const gate = new UpgradeGate(context.discovery);
+      const etl = new Etl({ warehouse, checkpoints: await warehouse.checkpoints(), gate }, context);
+      context.onDrain(() => void etl.close());
+      return { identities, warehouse, gate, etl };
     },
+    async stop({ identities, warehouse, gate, etl }) {
+      await etl.close();
+      identities.close();
+      gate.close();
+      await warehouse.close();
+    },
+    authenticate: ({ headers }, { state: { identities } }): Caller | Promise<Caller> =>
+      identities.isLab ? anybody : identities.identify(headers),
+    authorize: {
+      barbers: (user) => user.userType === 'admin',
+      barber: (user, { id }) =>
+        user.userType === 'admin' || (user.userType === 'employee' && id === `${user.id}`),
+      runEtl: (user) => user.userType === 'admin',
+    },
+    errorBody: detailOf,
+    handlers: {
+      async barbers({ format, ...range }, { state, response }) {
+        const report = await reportBarbers(state.warehouse, range);
+        if (format !== 'csv') return report;
+        return csvFile(response, 'barbers', BarberRow.keyof().options, report.barbers);
+      },
+      async barber({ id, format, ...range }, { state, response, fail }) {
+        const report = await reportBarber(state.warehouse, id, range);
+        if (report === undefined) throw fail('not_found', undefined, 'Barber not found.');
+        if (format !== 'csv') return report;
+        return csvFile(response, `barber-${id}`, ['date', ...Figures.keyof().options], report.days);
+      },
+      runEtl: (_, { state }) => state.etl.run(),
+      status,
+    },
+    schedules: {
+      // The ETL logs its own failures, and the next run is their retry. Runs that wait for it share one.
+      etl: {
+        everyMs: intervalMs,
+        overlap: 'allow',
+        effect: (_, { state }) => state.etl.run().catch(() => {}),
+      },
+    },
+    http: (app, context) => internalRoutes(app, context.state, context),
   });
-  // The ETL logs its own failures, and the next run is their retry. Runs that wait for it share one.
-  const effect = async () => (await opened.promise).run().catch(() => {});
-  return withJobs(service, { schedules: { etl: { everyMs: intervalMs, overlap: 'allow', effect } } });
 }

@@ -55,37 +55,3 @@ export type RunLine =
   | { readonly share: number; readonly text: string }
   | RunResult
   | { readonly detail: string };
-
-/** The statistics of a barber or a day that has no facts. */
-export const noFigures = {
-  chats: 0,
-  customers: 0,
-  messages_sent: 0,
-  messages_received: 0,
-  median_response_s: null as number | null,
-  appointments: 0,
-  completed: 0,
-  cancelled: 0,
-  no_shows: 0,
-  revenue: 0,
-};
-export type Figures = Readonly<typeof noFigures>;
-
-export interface BarberRow extends Figures {
-  readonly employee_id: number;
-  readonly first_name: string;
-  readonly last_name: string;
-  /** A decimal such as `4.5`, as authen shows it. */
-  readonly rating: string;
-}
-
-export interface BarbersReport {
-  /** Everything committed before this time is included. It is null until each source was loaded once. */
-  readonly as_of: string | null;
-  readonly barbers: readonly BarberRow[];
-}
-
-export interface BarberReport extends BarberRow, Pick<BarbersReport, 'as_of'> {
-  /** Only the days that have facts. */
-  readonly days: readonly (Figures & { readonly date: string })[];
-}

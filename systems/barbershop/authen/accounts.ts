@@ -1,9 +1,7 @@
 import type { Clock } from 'holdfast/host';
-import type { Passwords, SigningKeys } from 'holdfast/identity';
-import { HoldfastError } from 'holdfast/std';
-import { tokenAudience } from '../tokens.ts';
+import type { Identity, Passwords, SigningKeys } from 'holdfast/identity';
+import { badCredentials, type Caller, tokenAudience } from '../tokens.ts';
 import type { Attempts } from './attempts.ts';
-import type { Caller } from './callers.ts';
 import { normalized, type Registration } from './core/fields.ts';
 import { limits } from './limits.ts';
 import type { Revocations } from './revocations.ts';
@@ -17,6 +15,8 @@ export interface AccountParts {
   readonly revocations: Revocations;
   readonly clock: Clock;
 }
+
+export type SignedIn = Caller & Pick<User, 'username'> & Pick<Identity, 'claims'>;
 
 export interface Session {
   readonly user: User;
@@ -52,17 +52,15 @@ export class Accounts {
   }
 
   /** A new token for one that is still good, until the session is as old as one may be. */
-  async refresh({ user, claims }: Caller): Promise<Session> {
+  async refresh({ claims, ...user }: SignedIn): Promise<string> {
     const beganS = typeof claims.auth_time === 'number' ? claims.auth_time : this.#nowS;
-    if ((this.#nowS - beganS) * 1_000 > limits.sessionMsMax) {
-      throw new HoldfastError('unauthenticated', 'Invalid auth. credentials.');
-    }
-    return { user, token: await this.#tokenOf(user, beganS) };
+    if ((this.#nowS - beganS) * 1_000 > limits.sessionMsMax) throw badCredentials();
+    return this.#tokenOf(user, beganS);
   }
 
   /** Ends all sessions. False when the present password is wrong. */
   async changePassword(
-    { id, username }: User,
+    { id, username }: SignedIn,
     change: { readonly from: string; readonly to: string; readonly address: string },
   ): Promise<boolean> {
     const { users, passwords } = this.#parts;
@@ -86,6 +84,12 @@ export class Accounts {
     return wasThere;
   }
 
+  /** Revokes the tokens of a user whom a transaction has erased. */
+  async noteErased(id: number): Promise<void> {
+    await this.#parts.users.noteErased(id);
+    await this.#parts.revocations.told();
+  }
+
   async makeAdmin(username: string): Promise<User | undefined> {
     const user = await this.#parts.users.makeAdmin(normalized(username));
     if (user !== undefined) await this.#parts.revocations.told();
@@ -107,7 +111,7 @@ export class Accounts {
     }
   }
 
-  #tokenOf({ id, userType, session }: User, beganS: number): Promise<string> {
+  #tokenOf({ id, userType, session }: Caller, beganS: number): Promise<string> {
     return this.#parts.keys.issue({
       user: String(id),
       audience: tokenAudience,

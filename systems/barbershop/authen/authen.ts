@@ -1,71 +1,54 @@
-import type { IncomingMessage } from 'node:http';
-import type { FastifyInstance } from 'fastify';
-import { Gateways, Passwords, type SigningKeys } from 'holdfast/identity';
+import { Passwords } from 'holdfast/identity';
 import type { ServiceContext } from 'holdfast/service';
-import { openParticipant } from 'holdfast/transactions';
-import { logged } from '../deletion/logged.ts';
+import type { Guard } from 'holdfast/transactions';
+import { openIdentities } from '../tokens.ts';
 import { Accounts } from './accounts.ts';
 import { Attempts } from './attempts.ts';
-import { Callers } from './callers.ts';
 import { Changes } from './changes.ts';
-import { deletionActions } from './deletion.ts';
+import type { AuthenEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { Revocations } from './revocations.ts';
 import type { Tables } from './schema.ts';
 import { openKeys } from './signing-keys.ts';
 import { Users } from './users.ts';
 
+export type Starting = ServiceContext<Tables> & { readonly guard: Guard<Tables> };
+
 /** The components of an instance. */
-export interface Authen {
-  readonly users: Users;
-  readonly accounts: Accounts;
-  readonly callers: Callers;
-  readonly keys: SigningKeys;
-  readonly changes: Changes;
-  /** Where a request comes from, for counting attempts. */
-  readonly addressOf: (request: IncomingMessage) => string;
-  close(): Promise<void>;
-}
+export type Authen = Awaited<ReturnType<typeof openAuthen>>;
 
 export async function openAuthen(
-  app: FastifyInstance,
-  context: ServiceContext<Tables>,
-  memoryKib: number = limits.argon2.memoryKib,
-): Promise<Authen> {
+  context: Starting,
+  { sleepS, passwordMemoryKib: memoryKib = limits.argon2.memoryKib }: AuthenEnvironment,
+) {
   const { clock, random } = context.host;
-  const { database } = context;
+  const { database, guard } = context;
   const keys = await openKeys(database, clock);
   const changes = new Changes(database, clock);
-  const announce = async (userId: number): Promise<void> => {
-    await users.noteErased(userId);
-    await revocations.told();
-  };
-  const guard = await openParticipant(app, context, logged(deletionActions(clock, announce), context.log));
-  const users: Users = new Users(database, changes, guard);
+  const users = new Users(database, changes, guard);
   await users.fillKeys();
+  const identities = openIdentities(context, {
+    claimed: (id) => users.find(id),
+    // The database decides, so an ended session is rejected at once, even if a gateway still accepts it.
+    holder: ({ id }) => users.find(id),
+    keys: async () => keys.publicKeys,
+  });
+  const { gateways } = identities;
   const attempts = new Attempts(database, clock);
-  const gateways = new Gateways(context);
   const passwords = new Passwords(random, { ...limits.argon2, memoryKib });
-  const callers = new Callers({ users, keys, gateways }, context);
   const revocations = new Revocations(changes, gateways, context);
+  const accounts = new Accounts({ users, passwords, attempts, keys, revocations, clock });
   const endUpkeep = keepUp(context, async () => {
     await keys.refresh();
     await attempts.removeOld();
     await users.fillKeys();
   });
-  return {
-    users,
-    accounts: new Accounts({ users, passwords, attempts, keys, revocations, clock }),
-    callers,
-    keys,
-    changes,
-    addressOf: (request) => gateways.clientOf(request),
-    async close() {
-      endUpkeep();
-      gateways.close();
-      await revocations.close();
-    },
-  };
+  async function close(): Promise<void> {
+    endUpkeep();
+    identities.close();
+    await revocations.close();
+  }
+  return { users, accounts, identities, gateways, keys, changes, sleepMs: sleepS * 1_000, close };
 }
 
 /** Runs the maintenance tasks periodically, in sequence. The next run makes up for a failed one. */

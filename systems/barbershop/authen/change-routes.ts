@@ -2,12 +2,9 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import type { ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { firstOf } from '../requests.ts';
 import type { Authen } from './authen.ts';
 
-interface ChangesQuery {
-  readonly Querystring: { readonly after?: string | readonly string[] };
-}
+type ChangesQuery = { readonly Querystring: { readonly after?: unknown } };
 
 /** Registers the long-polling change feed for services that store user data. */
 export function changeRoutes(
@@ -25,7 +22,7 @@ export function changeRoutes(
   }
 
   app.get<ChangesQuery>('/_holdfast/changes', { onRequest: requireKey }, ({ query }, reply) => {
-    const after = firstOf(query.after);
+    const after = String(query.after);
     if (!/^\d{1,15}$/.test(after)) {
       const text = 'after must be the time of the last change that is known, or 0.';
       throw new HoldfastError('invalid_argument', text);

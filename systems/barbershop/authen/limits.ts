@@ -10,7 +10,6 @@ export const limits = {
   nameLengthMax: 16,
   /** Users in one response. `?after=<id>` returns the next page. */
   usersListedMax: 10_000,
-  ratingMax: 5,
   /** Rows that get their username key in one statement. */
   keysFilledMax: 200,
 

@@ -1,60 +1,68 @@
-import { withEvents } from 'holdfast/events';
+import { HoldfastError, implement } from 'holdfast';
 import { grpcService } from 'holdfast/grpc';
-import { defineService } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
+import { keyCheck } from 'holdfast/service';
+import { AuthenApi } from '../contracts/authen.ts';
+import { logged } from '../deletion/logged.ts';
 import { authenEvents } from '../events.ts';
+import { detailOf } from '../responses.ts';
 import { capabilities } from '../upgrade/gate.ts';
-import { accountRoutes } from './account-routes.ts';
-import { type Authen, openAuthen } from './authen.ts';
+import { adminRoute } from './admin-route.ts';
+import { openAuthen, type Starting } from './authen.ts';
 import { changeRoutes } from './change-routes.ts';
+import { deletionActions } from './deletion.ts';
 import type { AuthenEnvironment } from './environment.ts';
 import { exportRoutes } from './export.ts';
-import { Authen as AuthenCalls } from './gen/authen_pb.js';
+import { Authen } from './gen/authen_pb.js';
+import { authenticate, handlers } from './handlers.ts';
 import { limits } from './limits.ts';
 import { migrations } from './schema.ts';
-import { statusRoutes } from './status-routes.ts';
-import { userRoutes } from './user-routes.ts';
+import type { Users } from './users.ts';
+
+const forms = ['signUp', 'changePassword'];
 
 /** The service for accounts and authentication. Several instances share one database. */
 export function authenService(environment: AuthenEnvironment) {
-  // Opening needs the HTTP app, which the platform creates after the gRPC services.
-  const opened = Promise.withResolvers<Authen>();
-  const service = defineService({
-    name: 'authen',
+  // The gRPC services are created before the state.
+  const opened = Promise.withResolvers<Users>();
+  return implement(AuthenApi, {
     metadata: capabilities,
     database: { migrations },
-    errorBody: ({ message }) => ({ detail: message }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
-    async http(app, context) {
-      const authen = await openAuthen(app, context, environment.passwordMemoryKib);
-      opened.resolve(authen);
-      app.addHook('onClose', () => authen.close());
-      if (authen.callers.isLab) {
-        context.log.warn('AUTH=lab: ANY CLIENT may see, rate and delete users, and say who they are.');
-      }
-      accountRoutes(app, authen, context);
-      userRoutes(app, authen);
-      changeRoutes(app, authen, context);
+    publishes: authenEvents,
+    start: (context: Starting) => openAuthen(context, environment),
+    stop: (authen) => authen.close(),
+    authenticate,
+    authorize: { users: ({ userType }) => userType === 'admin' },
+    errorBody(error) {
+      const { operation = '', reason, fields, message } = error;
+      if (reason === 'taken') return { username: [message] };
+      if (fields === undefined || !forms.includes(operation)) return detailOf(error);
+      return Object.fromEntries(fields.map((each) => [each.field, [each.message]]));
+    },
+    handlers,
+    actions: ({ host, log, state }) =>
+      logged(
+        deletionActions(host.clock, (id) => state.accounts.noteErased(id)),
+        log,
+      ),
+    http(app, context) {
+      opened.resolve(context.state.users);
+      adminRoute(app, context.state.accounts, context);
+      changeRoutes(app, context.state, context);
       exportRoutes(app, context);
-      const { clock } = context.host;
-      statusRoutes(app, authen, { clock, sleepMs: environment.sleepS * 1_000 });
     },
-    grpc() {
-      return [
-        grpcService(AuthenCalls, {
-          async check({ userId }, { headers }) {
-            const { users, callers } = await opened.promise;
-            if (!callers.isService(headers, 'grpc')) {
-              throw new HoldfastError('unauthenticated', 'This is for services: send the cluster key.');
-            }
-            const user = await users.find(userId);
-            if (user === undefined) throw new HoldfastError('not_found', 'User not found.');
-            const { firstName, lastName, userType, session } = user;
-            return { firstName, lastName, userType, session };
-          },
-        }),
-      ];
-    },
+    grpc: ({ env }) => [
+      grpcService(Authen, {
+        async check({ userId }, { headers }) {
+          // Without a cluster key any caller is a service, since no gateway routes gRPC here.
+          if (!keyCheck(env.clusterKey)(headers))
+            throw new HoldfastError('unauthenticated', 'This is for services: send the cluster key.');
+          const user = await (await opened.promise).find(userId);
+          if (user === undefined) throw new HoldfastError('not_found', 'User not found.');
+          const { firstName, lastName, userType, session } = user;
+          return { firstName, lastName, userType, session };
+        },
+      }),
+    ],
   });
-  return withEvents(service, { publishes: authenEvents });
 }

@@ -1,9 +1,8 @@
-import type { Database } from 'holdfast/database';
-import { HoldfastError } from 'holdfast/std';
+import { ApiError, type Database, HoldfastError } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
-import { notAllowed } from '../chat/callers.ts';
 import type { Check } from '../chat/people.ts';
 import { memberKeys, userKey } from '../deletion/wire.ts';
+import { notAllowed } from '../responses.ts';
 import { badCredentials } from '../tokens.ts';
 import type { UpgradeGate } from '../upgrade/gate.ts';
 import {
@@ -86,7 +85,7 @@ export class Bookings {
       if (hours === undefined || slot === undefined)
         throw new HoldfastError('invalid_argument', "This time is not one of the barber's slots.");
       if ((await occupying(from, employeeId, slot)).length > 0)
-        throw new HoldfastError('already_exists', 'This slot is taken.');
+        throw new ApiError('taken', undefined, 'This slot is taken.');
       return { customerId, employeeId, ...slot, price: hours.price, timeZone: hours.time_zone };
     };
     // Most losers of a race are refused here, without a write lock or a call to authen.
@@ -112,12 +111,16 @@ export class Bookings {
     return guard.write([], async (tx) => {
       const appointment = await findAppointment(tx, id);
       if (appointment?.customerId !== userId && appointment?.employeeId !== userId)
-        throw new HoldfastError('not_found', 'Appointment not found.');
+        throw new ApiError('not_found', undefined, 'Appointment not found.');
       await guard.check(tx, memberKeys(appointment));
       if (userId !== appointment.employeeId && !isForCustomer) throw notAllowed();
       const { state, transactionId } = appointment;
       if (!from.includes(state))
-        throw new HoldfastError('aborted', `The appointment is ${state}, and cannot become ${to}.`);
+        throw new ApiError(
+          'wrong_state',
+          undefined,
+          `The appointment is ${state}, and cannot become ${to}.`,
+        );
       if (state === 'requested') await sagas.booking.signal(transactionId, 'reply', to, { tx });
       else if (to === 'cancelled') await sagas.notice.start(noticeOf(appointment, to), { tx });
       if (to === 'confirmed') await planReminder(tx, appointment, clock);
@@ -150,4 +153,4 @@ async function bookableHours(from: Reader, employeeId: number): Promise<Hours | 
   return row && JSON.parse(row.hours);
 }
 
-const noSuchBarber = (): HoldfastError => new HoldfastError('not_found', 'Barber not found.');
+const noSuchBarber = (): ApiError => new ApiError('not_found', undefined, 'Barber not found.');

@@ -3,15 +3,14 @@ import { defineService } from 'holdfast/service';
 import { expect, it } from 'vitest';
 import { Bookings } from './bookings.ts';
 import { eraseUser } from './deletion.ts';
-import { bookingService } from './service.ts';
+import { booking } from './service.ts';
 import { transitions } from './states.ts';
 
 const hourMs = 3_600_000;
 
 it('reminds once a day before, and not after a cancellation or during or after a deletion', async () => {
-  const service = bookingService({ confirmMs: hourMs });
   const others = ['authen', 'chat'].map((name) => defineService({ name }));
-  await using app = await startServices([service, service, ...others], { env: { LOG_LEVEL: 'silent' } });
+  await using app = await startServices([booking, booking, ...others], { env: { LOG_LEVEL: 'silent' } });
   const database = app.database('booking');
   const write = (_, work) => database.transaction().execute(work);
   const sagas = { booking: { signal() {} }, notice: { start() {} } };

@@ -1,67 +1,120 @@
-import { withEvents } from 'holdfast/events';
-import { Gateways } from 'holdfast/identity';
-import { withJobs } from 'holdfast/jobs';
-import { defineService, isLabMode } from 'holdfast/service';
-import { openCoordinator, openParticipant } from 'holdfast/transactions';
+import { implement, variable } from 'holdfast';
 import { checkAt } from '../chat/people.ts';
+import { BookingApi } from '../contracts/booking.ts';
 import { logged } from '../deletion/logged.ts';
+import { userKey } from '../deletion/wire.ts';
 import { UserDeleted } from '../events.ts';
+import { notAllowed, status } from '../responses.ts';
+import { type Caller, isAnonymous, openIdentities } from '../tokens.ts';
 import { UpgradeGate } from '../upgrade/gate.ts';
+import type { Appointment } from './appointments.ts';
 import { Bookings } from './bookings.ts';
-import { identifier } from './callers.ts';
-import { type DeletionParts, deletionActions, eraseUser } from './deletion.ts';
+import { deletionActions, eraseUser, isErased } from './deletion.ts';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import { exportRoutes } from './export.ts';
+import type { Slot } from './hours.ts';
 import { limits } from './limits.ts';
 import { Remind, remind } from './reminders.ts';
-import { bookingRoutes } from './routes.ts';
 import { sagas } from './sagas.ts';
-import { migrations, type Tables } from './schema.ts';
+import { migrations } from './schema.ts';
+import { transitions } from './states.ts';
+
+const timesOf = ({ startsAtMs, endsAtMs }: Slot) => ({
+  starts_at: new Date(startsAtMs).toISOString(),
+  ends_at: new Date(endsAtMs).toISOString(),
+});
+
+const shown = (appointment: Appointment) => ({
+  ...appointment,
+  ...timesOf(appointment),
+  employee_id: appointment.employeeId,
+  customer_id: appointment.customerId,
+  transaction_id: appointment.transactionId,
+});
 
 /** Working hours and appointments. Several instances share one database. */
-export function bookingService({ confirmMs }: { readonly confirmMs: number }) {
-  const opened = Promise.withResolvers<DeletionParts>();
-  const service = defineService({
-    name: 'booking',
-    database: { migrations },
-    errorBody: ({ message }) => ({ detail: message }),
-    limits: { bodyBytesMax: limits.bodyBytesMax },
-    upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },
-    async http(app, context) {
-      const { database, env, host, log } = context;
-      if (isLabMode(env))
-        log.warn('AUTH=lab: ANY CLIENT may book and cancel appointments, and say who they are.');
-      const parts = { sagas: await openCoordinator(app, context, sagas), clock: host.clock };
-      opened.resolve(parts);
-      const guard = await openParticipant(app, context, logged(deletionActions(parts), log));
-      const gateways = new Gateways(context);
-      const gate = new UpgradeGate(context.discovery);
-      app.addHook('onClose', async () => {
-        gateways.close();
-        gate.close();
-      });
-      const check = checkAt(context);
-      const bookings = new Bookings({ ...parts, database, guard, gate, check, confirmMs });
-      bookingRoutes(app, bookings, identifier({ check, guard, gateways }, context));
-      exportRoutes(app, context);
-    },
-  });
-  const reminding = withJobs<{ remind: typeof Remind }, Tables>(service, {
-    jobs: {
-      remind: {
-        on: Remind,
-        handle: async ({ payload }, { tx }) => remind(tx, payload.id, await opened.promise),
+export const booking = implement(BookingApi, {
+  env: { BOOKING_CONFIRM_S: variable.number(0, limits.confirmSMax, 'seconds').default(limits.confirmS) },
+  database: { migrations },
+  limits: { bodyBytesMax: limits.bodyBytesMax },
+  upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },
+  publishes: [AppointmentChanged, AppointmentErased],
+  sagas,
+  start(context) {
+    const check = checkAt(context);
+    const identities = openIdentities<Caller>(context, {
+      claimed: check,
+      async holder(token, isDirect) {
+        await context.guard.wait([userKey(token.id)]);
+        if (await isErased(context.database, token.id)) return undefined;
+        return isDirect ? check(token.id) : token;
       },
+    });
+    return { check, identities, gate: new UpgradeGate(context.discovery), clock: context.host.clock };
+  },
+  stop({ identities, gate }) {
+    identities.close();
+    gate.close();
+  },
+  authenticate: ({ headers }, { state: { identities } }) =>
+    identities.identify(headers).catch((error: unknown) => {
+      throw identities.isLab && !headers.authorization && isAnonymous(error) ? notAllowed() : error;
+    }),
+  authorize: {
+    setHours: (user) => user.userType === 'employee',
+    book: (user) => user.userType === 'customer',
+  },
+  middleware: [
+    ({ state, database, guard, sagas, config }, next) =>
+      next({
+        bookings: new Bookings({
+          ...state,
+          database,
+          guard,
+          sagas,
+          confirmMs: config.BOOKING_CONFIRM_S * 1_000,
+        }),
+      }),
+  ],
+  errorBody({ message, fields }) {
+    const problems = fields?.slice(0, 5).map((each) => `${each.field || 'body'}: ${each.message}`);
+    return { detail: problems ? `${problems.join('; ')}.` : message };
+  },
+  handlers: {
+    async setHours(hours, { bookings, user }) {
+      await bookings.setHours(user.id, hours);
+      return hours;
     },
-  });
-  return withEvents<{ 'erase-user': typeof UserDeleted }, Tables>(reminding, {
-    publishes: [AppointmentChanged, AppointmentErased],
-    consumers: {
-      // For `DELETE /authen/users/delete/<id>`, which is no transaction across services.
-      'erase-user': {
-        on: UserDeleted,
-        handle: async ({ payload }, { tx }) => eraseUser(tx, payload.userId, await opened.promise),
-      },
+    hours: async ({ employee_id: id }, { bookings }) => (await bookings.hoursOf(id)) ?? {},
+    slots: async ({ employee_id: id, date }, { bookings }) =>
+      (await bookings.freeSlots(id, date)).map(timesOf),
+    async book({ employee_id: id, starts_at: startsAt }, { bookings, user, response }) {
+      const appointment = await bookings.book(user.id, id, Date.parse(startsAt));
+      response.header('x-transaction-id', appointment.transactionId);
+      return shown(appointment);
     },
-  });
-}
+    appointments: async (_, { bookings, user }) => (await bookings.list(user.id)).map(shown),
+    confirm: ({ id }, { bookings, user }) => bookings.change(user.id, id, transitions.confirm).then(shown),
+    decline: ({ id }, { bookings, user }) => bookings.change(user.id, id, transitions.decline).then(shown),
+    complete: ({ id }, { bookings, user }) =>
+      bookings.change(user.id, id, transitions.complete).then(shown),
+    noShow: ({ id }, { bookings, user }) => bookings.change(user.id, id, transitions.noShow).then(shown),
+    cancel: ({ id }, { bookings, user }) => bookings.change(user.id, id, transitions.cancel).then(shown),
+    status,
+  },
+  actions: ({ sagas, state, log }) => logged(deletionActions({ ...state, sagas }), log),
+  jobs: {
+    remind: {
+      on: Remind,
+      handle: ({ payload }, { tx, sagas, state }) => remind(tx, payload.id, { ...state, sagas }),
+    },
+  },
+  consumers: {
+    // For `DELETE /authen/users/delete/<id>`, which is no transaction across services.
+    'erase-user': {
+      on: UserDeleted,
+      handle: ({ payload }, { tx, sagas, state }) => eraseUser(tx, payload.userId, { ...state, sagas }),
+    },
+  },
+  http: exportRoutes,
+});

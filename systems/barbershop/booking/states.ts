@@ -21,11 +21,10 @@ export interface Transition {
   readonly isForCustomer?: boolean;
 }
 
-/** By the last segment of the request's path. */
-export const transitions: Readonly<Record<string, Transition>> = {
+export const transitions = {
   confirm: { from: ['requested'], to: 'confirmed' },
   decline: { from: ['requested'], to: 'declined' },
   complete: { from: ['confirmed'], to: 'completed' },
-  'no-show': { from: ['confirmed'], to: 'no_show' },
+  noShow: { from: ['confirmed'], to: 'no_show' },
   cancel: { from: openStates, to: 'cancelled', isForCustomer: true },
-};
+} satisfies Record<string, Transition>;

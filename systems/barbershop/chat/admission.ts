@@ -1,7 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { HoldfastError } from 'holdfast/std';
-import { badCredentials } from '../tokens.ts';
-import type { Callers } from './callers.ts';
+import { badCredentials, type Identities } from '../tokens.ts';
 import { type Chat, type Chats, isMember } from './chats.ts';
 import type { People } from './people.ts';
 import type { Person } from './person.ts';
@@ -20,7 +19,7 @@ export interface AdmissionParts {
   readonly chats: Chats;
   readonly tickets: Tickets;
   readonly people: People;
-  readonly callers: Callers;
+  readonly identities: Identities<Person>;
 }
 
 /** Admits the members of a chat, by token or by ticket. */
@@ -36,7 +35,7 @@ export class Admission {
     const ticket = query.get('ticket');
     const chat = await this.#parts.chats.named(identifier);
     const person = await (ticket === null
-      ? this.#parts.callers.identify(headers)
+      ? this.#parts.identities.identify(headers)
       : this.#holderOf(ticket, chat, headers));
     if (chat === undefined || !isMember(chat, person.id)) throw unauthorized();
     const after = query.get('after');

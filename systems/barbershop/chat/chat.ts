@@ -1,24 +1,21 @@
-import type { FastifyInstance } from 'fastify';
 import { MemoryShard } from 'holdfast/cache';
-import { Gateways } from 'holdfast/identity';
-import { isLabMode, type ServiceContext } from 'holdfast/service';
-import { openParticipant } from 'holdfast/transactions';
-import { logged } from '../deletion/logged.ts';
+import type { ServiceContext } from 'holdfast/service';
+import type { Guard } from 'holdfast/transactions';
+import type { Follower } from '../changes/follower.ts';
 import { userKey } from '../deletion/wire.ts';
+import { openIdentities } from '../tokens.ts';
 import { Admission } from './admission.ts';
-import { committingEarly, doubling } from './broken.ts';
-import { Callers } from './callers.ts';
+import { doubling } from './broken.ts';
 import { ChangedUsers } from './changed-users.ts';
 import { Chats } from './chats.ts';
 import { Conversations } from './conversations.ts';
-import { deletionActions } from './deletion.ts';
 import type { ChatEnvironment } from './environment.ts';
 import { Inbox } from './inbox.ts';
 import { Messages } from './messages.ts';
-import { noticeAction } from './notices.ts';
 import { Overviews } from './overviews.ts';
 import { Peers } from './peers.ts';
 import { checkAt, People } from './people.ts';
+import type { Person } from './person.ts';
 import { Presence } from './presence.ts';
 import { ReadMarks } from './read-marks.ts';
 import { Rooms } from './rooms.ts';
@@ -30,40 +27,19 @@ import { openUserCache } from './user-cache/user-cache.ts';
 import { followUsers } from './user-changes.ts';
 import { readFrame } from './wire.ts';
 
-/** The components of an instance. */
-export interface ChatParts {
-  readonly chats: Chats;
-  readonly messages: Messages;
-  readonly overviews: Overviews;
-  readonly readMarks: ReadMarks;
-  readonly tickets: Tickets;
-  readonly people: People;
-  readonly callers: Callers;
-  readonly peers: Peers;
-  readonly sockets: Sockets;
-  close(): Promise<void>;
-}
+export type Starting = ServiceContext<Tables> & { readonly guard: Guard<Tables> };
 
-export async function openChat(
-  app: FastifyInstance,
-  environment: ChatEnvironment,
-  context: ServiceContext<Tables>,
-): Promise<ChatParts> {
-  const { host, database } = context;
+/** The components of an instance. */
+export type ChatParts = Awaited<ReturnType<typeof openChat>>;
+
+export async function openChat(context: Starting, environment: ChatEnvironment) {
+  const { host, database, guard } = context;
   // First, as it throws for a wrong AUTH.
-  isLabMode(context.env);
-  const deletions = logged(
-    deletionActions((chatId) => peers.chatDeleted(chatId)),
-    context.log,
-  );
-  const guard = await openParticipant(app, context, {
-    ...deletions,
-    ...(context.env.broken === 'early-commit' && {
-      'delete-account': committingEarly(deletions['delete-account']),
-    }),
-    'post-notice': noticeAction(host, (chatId) => peers.announce(chatId, [])),
+  const identities = openIdentities(context, {
+    claimed: (id): Promise<Person | undefined> => people.find(id),
+    holder: ({ id, session }, isDirect) =>
+      isDirect ? people.askOrFind(id) : people.inSession(id, session),
   });
-  const gateways = new Gateways(context);
   const chats = new Chats(database, host.random, guard);
   const tickets = new Tickets(database, host);
   const messages = new Messages(database, host.clock, guard);
@@ -82,12 +58,11 @@ export async function openChat(
     return changedUsers.isCurrent(person);
   };
   const userCache = await openUserCache(place, { isCurrent }, context);
-  const people = new People(checkAt(context), userCache);
-  const callers = new Callers({ people, gateways }, context);
+  const people: People = new People(checkAt(context), userCache);
   const sessions = new Sessions(changedUsers);
-  const userChanges = await followUsers({ changedUsers, peers, sessions }, context);
+  let userChanges: Follower | undefined;
   const conversations = new Conversations({ inbox, readMarks, rooms, presence, peers, sessions }, context);
-  const admission = new Admission({ chats, tickets, people, callers });
+  const admission = new Admission({ chats, tickets, people, identities });
   const isDoubling = context.env.broken === 'double-message';
   const join: Conversations['join'] = (connection, admitted) =>
     conversations.join(isDoubling ? doubling(connection) : connection, admitted);
@@ -99,16 +74,20 @@ export async function openChat(
     readMarks,
     tickets,
     people,
-    callers,
+    identities,
     peers,
     sockets,
+    /** It publishes events, so it begins after `start`. */
+    async followUsers() {
+      userChanges = await followUsers({ changedUsers, peers, sessions }, context);
+    },
     async close() {
       await sockets.close();
       await inbox.close();
-      await userChanges.close();
+      await userChanges?.close();
       userCache.close();
       rooms.close();
-      gateways.close();
+      identities.close();
       await peers.close();
     },
   };

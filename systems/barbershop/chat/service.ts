@@ -1,38 +1,50 @@
-import { withEvents } from 'holdfast/events';
-import { defineService } from 'holdfast/service';
+import { implement } from 'holdfast';
+import { ChatApi } from '../contracts/chat.ts';
+import { logged } from '../deletion/logged.ts';
 import { chatEvents } from '../events.ts';
+import { detailOf } from '../responses.ts';
 import { capabilities } from '../upgrade/gate.ts';
-import { openChat } from './chat.ts';
+import { committingEarly } from './broken.ts';
+import { openChat, type Starting } from './chat.ts';
+import { deletionActions } from './deletion.ts';
 import type { ChatEnvironment } from './environment.ts';
 import { exportRoutes } from './export.ts';
+import { authenticate, handlers } from './handlers.ts';
 import { limits } from './limits.ts';
-import { readingRoutes } from './reading-routes.ts';
-import { chatRoutes } from './routes.ts';
+import { noticeAction } from './notices.ts';
 import { migrations } from './schema.ts';
 
 /** Conversations of customers and employees. Several instances share one database. */
 export function chatService(environment: ChatEnvironment) {
   const { authen } = environment;
-  const service = defineService({
-    name: 'chat',
+  return implement(ChatApi, {
     metadata: capabilities,
     database: { migrations },
-    errorBody: ({ message }) => ({ detail: message }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
     upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },
     addresses: () => ({ authen: authen === undefined ? undefined : `http://${authen}` }),
+    publishes: chatEvents,
+    start: (context: Starting) => openChat(context, environment),
+    stop: (chat) => chat.close(),
+    authenticate,
+    authorize: { start: (user) => user.userType === 'customer', all: (user) => user.userType === 'admin' },
+    errorBody: detailOf,
+    handlers,
+    actions({ state: { peers }, host, env, log }) {
+      const deletions = logged(
+        deletionActions((chatId) => peers.chatDeleted(chatId)),
+        log,
+      );
+      if (env.broken === 'early-commit')
+        deletions['delete-account'] = committingEarly(deletions['delete-account']);
+      return { ...deletions, 'post-notice': noticeAction(host, (chatId) => peers.announce(chatId, [])) };
+    },
     async http(app, context) {
-      const chat = await openChat(app, environment, context);
-      app.addHook('onClose', () => chat.close());
-      context.onDrain(() => chat.sockets.drain());
-      context.acceptWebSockets(chat.sockets.accept);
-      if (chat.callers.isLab) {
-        context.log.warn('AUTH=lab: ANY CLIENT may see and delete chats, and say who they are.');
-      }
-      chatRoutes(app, chat);
-      readingRoutes(app, chat);
+      const { sockets, followUsers } = context.state;
+      context.onDrain(() => sockets.drain());
+      context.acceptWebSockets(sockets.accept);
       exportRoutes(app, context);
+      await followUsers();
     },
   });
-  return withEvents(service, { publishes: chatEvents });
 }

@@ -5,8 +5,9 @@ import {
   defineTwoPhaseCommit,
   type RouteCaller,
 } from 'holdfast/transactions';
+import { z } from 'zod';
+import { Id, param } from '../contracts/schemas.ts';
 import { limits } from '../limits.ts';
-import { firstOf, idIn } from '../requests.ts';
 import { UpgradeGate } from '../upgrade/gate.ts';
 import { Deletion } from './wire.ts';
 
@@ -27,6 +28,8 @@ const later = defineSaga('delete-account-later', Deletion)
   .remote('erase-chats', { service: 'chat' })
   .remote('erase-account', { service: 'authen' });
 
+const Query = z.object({ mode: param(z.string()).default('2pc'), grace_s: param(z.string()).default('0') });
+
 const isAdmin = ({ user, isLab }: RouteCaller): boolean => isLab || user?.claims.user_type === 'admin';
 
 /** It watches the registry for as long as the coordinator runs. */
@@ -41,14 +44,13 @@ export default defineTransactionRoute({
     const { user, isLab, params, query } = request;
     if (!isAdmin(request) && user?.id !== params.id)
       throw new HoldfastError('permission_denied', 'You are not allowed to do that.');
-    const userId = idIn(params.id ?? '');
-    if (userId === undefined) throw new HoldfastError('not_found', 'User not found.');
+    const userId = Id.parse(params.id);
+    if (userId === 0) throw new HoldfastError('not_found', 'User not found.');
     gate ??= new UpgradeGate(discovery);
     await gate.require('Account deletion');
     const by = isLab ? undefined : { id: Number(user?.id), session: user?.claims.session };
-    const mode = firstOf(query.mode ?? '2pc');
-    if (mode === 'saga')
-      return { transaction: later, input: { userId, by, graceS: graceIn(firstOf(query.grace_s ?? '0')) } };
+    const { mode, grace_s: grace } = Query.parse(query);
+    if (mode === 'saga') return { transaction: later, input: { userId, by, graceS: graceIn(grace) } };
     if (mode !== '2pc') throw invalid('mode must be 2pc or saga.');
     // Ignoring it would delete at once what the caller expects to be able to bring back.
     if (query.grace_s !== undefined) throw invalid('grace_s needs mode=saga.');

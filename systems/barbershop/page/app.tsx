@@ -12,7 +12,7 @@ import { Entrance } from './entrance/entrance.tsx';
 import { limits } from './limits.ts';
 import { Link } from './link.tsx';
 import { Pole } from './pole.tsx';
-import { freshSession } from './session/request.ts';
+import { freshSession } from './session/clients.ts';
 import { type Session, session } from './session/session.ts';
 import { useStore } from './store.ts';
 
@@ -95,7 +95,7 @@ function useUpkeep(): void {
     look();
     const timers = [
       setInterval(look, limits.chatsRefreshMs),
-      setInterval(() => void freshSession().catch(() => {}), limits.tokenCheckMs),
+      setInterval(() => void freshSession(), limits.tokenCheckMs),
     ];
     document.addEventListener('visibilitychange', look);
     addEventListener('online', look);

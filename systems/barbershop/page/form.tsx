@@ -1,3 +1,4 @@
+import { InvalidInput } from 'holdfast/client';
 import {
   createContext,
   type FormEvent,
@@ -7,12 +8,13 @@ import {
   useId,
   useState,
 } from 'react';
-import { RequestError } from './session/request.ts';
+import { problemOf } from './session/problems.ts';
 
 interface FormState {
   readonly isBusy: boolean;
   /** Why it was refused. */
-  readonly error?: RequestError | undefined;
+  readonly problem?: string;
+  readonly fields?: InvalidInput['fields'];
 }
 
 const State = createContext<FormState>({ isBusy: false });
@@ -35,10 +37,15 @@ export function Form({ send, children }: FormProps) {
       form.reset();
       setState({ isBusy: false });
     } catch (error) {
-      setState({ isBusy: false, error: error instanceof RequestError ? error : undefined });
-      if (!(error instanceof RequestError)) throw error;
-      const [first] = Object.keys(error.fields);
-      if (first !== undefined) (form.elements.namedItem(first) as HTMLElement | null)?.focus();
+      setState({ isBusy: false });
+      const fields = error instanceof InvalidInput ? error.fields : [];
+      const first = form.elements.namedItem(fields[0]?.field ?? '') as HTMLElement | null;
+      setState({
+        isBusy: false,
+        fields,
+        problem: first ? 'Please correct the marked fields.' : problemOf(error),
+      });
+      first?.focus();
     }
   };
   return (
@@ -55,7 +62,7 @@ interface FieldProps extends InputHTMLAttributes<HTMLInputElement> {
 
 export function Field({ label, ...input }: FieldProps) {
   const id = useId();
-  const problem = use(State).error?.fields[input.name];
+  const problem = use(State).fields?.find(({ field }) => field === input.name)?.message;
   return (
     <div className="field">
       <label htmlFor={id}>{label}</label>
@@ -77,11 +84,11 @@ export function Field({ label, ...input }: FieldProps) {
 
 /** The submit button, with the form-level error above it. */
 export function Submit({ children }: { readonly children: string }) {
-  const { isBusy, error } = use(State);
+  const { isBusy, problem } = use(State);
   return (
     <>
       <p className="problem" role="alert">
-        {error?.message}
+        {problem}
       </p>
       <button type="submit" className="main" aria-disabled={isBusy} data-busy={isBusy || undefined}>
         {children}

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { RequestError } from './session/request.ts';
+import { problemOf } from './session/problems.ts';
 
 /** Returns why the last attempt failed, and a function that makes one unless another is in flight. */
 export function useAttempt(): [string, (work: () => Promise<unknown>) => Promise<void>] {
@@ -12,8 +12,7 @@ export function useAttempt(): [string, (work: () => Promise<unknown>) => Promise
     try {
       await work();
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      setProblem(error.message);
+      setProblem(problemOf(error));
     } finally {
       setBusy(false);
     }

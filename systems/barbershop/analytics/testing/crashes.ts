@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { must, Prng } from 'holdfast/std';
 import { expect } from 'vitest';
+import type { BarbersReport } from '../../contracts/analytics.ts';
 import { Guest, type Person } from '../../demo/guest.ts';
 import type { Barbershop } from '../../testing/barbershop.ts';
-import type { BarbersReport } from '../wire.ts';
 import { secrets, type Workload } from './workload.ts';
 
 export async function newAdmin(shop: Barbershop, username: string): Promise<Guest> {

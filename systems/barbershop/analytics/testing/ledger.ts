@@ -1,4 +1,5 @@
-import type { Batch, Figures } from '../wire.ts';
+import type { Figures } from '../../contracts/analytics.ts';
+import type { Batch } from '../wire.ts';
 
 type Range = { readonly from?: string; readonly to?: string };
 

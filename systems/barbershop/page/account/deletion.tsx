@@ -1,18 +1,16 @@
 import { useEffect, useRef, useState } from 'react';
 import { limits } from '../limits.ts';
 import { deleteAccount } from '../session/account.ts';
-import { request } from '../session/request.ts';
+import { authen, gateway } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { dayOf, timeOf } from '../times.ts';
 import { useAttempt } from '../use-attempt.ts';
 import { useLoaded } from '../use-loaded.ts';
 
-const listDeletions = () =>
-  request<readonly { transaction_id: string; erases_at: string }[]>('GET', '/authen/authen/deletions');
-
 /** Deletes the account now or after a grace period, during which it can be kept. */
 export function Deletion({ session }: { readonly session: Session }) {
-  const { value: [first, ...others] = [], reload } = useLoaded(listDeletions);
+  const { value: deletions = [], reload } = useLoaded(authen.deletions);
+  const [first] = deletions;
   const [isAccepted, setAccepted] = useState(false);
   const [problem, attempt] = useAttempt();
   // A saga takes effect shortly after its request is accepted.
@@ -24,12 +22,11 @@ export function Deletion({ session }: { readonly session: Session }) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: a change shows that the request took effect.
   useEffect(() => setAccepted(false), [isPending]);
   const keep = async (): Promise<void> => {
-    for (const each of [first, ...others])
-      await request('POST', `/transactions/${each?.transaction_id}/cancel`);
+    for (const each of deletions) await gateway.cancel({ id: each.transaction_id });
     setAccepted(true);
   };
   const schedule = async (): Promise<void> => {
-    await request('DELETE', `/accounts/${session.userId}?mode=saga&grace_s=${limits.graceDays * 86_400}`);
+    await gateway.deleteAccount({ id: session.userId, mode: 'saga', grace_s: limits.graceDays * 86_400 });
     setAccepted(true);
   };
   const at = new Date(first?.erases_at ?? 0);

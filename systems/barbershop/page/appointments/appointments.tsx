@@ -1,15 +1,16 @@
 import { useCallback, useEffect } from 'react';
+import type { Appointment } from '../../contracts/booking.ts';
 import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
 import { Notice } from '../notice.tsx';
 import { Pending } from '../pending.tsx';
-import { request } from '../session/request.ts';
+import { booking } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { dayOf, timeOf } from '../times.ts';
 import { Title } from '../title.tsx';
 import { useAttempt } from '../use-attempt.ts';
 import { useLoaded } from '../use-loaded.ts';
-import { type Appointment, nameOf } from './wire.ts';
+import { nameOf } from './names.ts';
 
 const labels: Readonly<Record<Appointment['state'], string>> = {
   requested: 'Not confirmed yet',
@@ -21,17 +22,16 @@ const labels: Readonly<Record<Appointment['state'], string>> = {
   no_show: 'No-show',
 };
 
-type Actions = Partial<Record<Appointment['state'], Readonly<Record<string, string>>>>;
+type Action = 'confirm' | 'decline' | 'complete' | 'noShow' | 'cancel';
+type Actions = Partial<Record<Appointment['state'], Partial<Record<Action, string>>>>;
 const ofCustomer: Actions = { requested: { cancel: 'Cancel' }, confirmed: { cancel: 'Cancel' } };
 const ofBarber: Actions = {
   requested: { confirm: 'Confirm', decline: 'Decline' },
-  confirmed: { complete: 'Complete', 'no-show': 'No-show', cancel: 'Cancel' },
+  confirmed: { complete: 'Complete', noShow: 'No-show', cancel: 'Cancel' },
 };
 
-const list = (): Promise<readonly Appointment[]> => request('GET', '/booking/appointments');
-
 export function Appointments({ session }: { readonly session: Session }) {
-  const loaded = useLoaded(list);
+  const loaded = useLoaded(booking.appointments);
   const { value, reload } = loaded;
   useEffect(() => {
     const timer = setInterval(reload, limits.appointmentsRefreshMs);
@@ -71,8 +71,7 @@ function Row({ appointment, isBarber, changed }: RowProps) {
   const name = useLoaded(useCallback(() => cachedNameOf(otherId), [otherId])).value;
   const [problem, attempt] = useAttempt();
   const [from, to] = [new Date(appointment.starts_at), new Date(appointment.ends_at)];
-  const act = (action: string) =>
-    attempt(() => request('POST', `/booking/appointments/${id}/${action}`).finally(changed));
+  const act = (action: Action) => attempt(() => booking[action]({ id: `${id}` }).finally(changed));
   return (
     <li data-state={state}>
       <div>
@@ -94,7 +93,7 @@ function Row({ appointment, isBarber, changed }: RowProps) {
             type="button"
             className={action === 'confirm' ? 'main' : undefined}
             // The second click of a double click would hit whichever button has taken this one's place.
-            onClick={({ detail }) => detail < 2 && act(action)}
+            onClick={({ detail }) => detail < 2 && act(action as Action)}
           >
             {label}
           </button>

@@ -1,11 +1,11 @@
+import { InvalidInput } from 'holdfast/client';
 import { useCallback } from 'react';
 import { go } from '../address.ts';
 import { Field, Form, Submit } from '../form.tsx';
 import { Pending } from '../pending.tsx';
-import { RequestError, request } from '../session/request.ts';
+import { booking } from '../session/clients.ts';
 import { Title } from '../title.tsx';
 import { useLoaded } from '../use-loaded.ts';
-import { hoursOf, type Range } from './wire.ts';
 
 const days = {
   mon: 'Monday',
@@ -18,7 +18,7 @@ const days = {
 };
 
 export function WorkingHours({ barberId }: { readonly barberId: number }) {
-  const loaded = useLoaded(useCallback(() => hoursOf(barberId), [barberId]));
+  const loaded = useLoaded(useCallback(() => booking.hours({ employee_id: `${barberId}` }), [barberId]));
   const hours = loaded.value;
   return (
     <div className="sheet hours">
@@ -34,7 +34,9 @@ export function WorkingHours({ barberId }: { readonly barberId: number }) {
               label={label}
               name={day}
               required={false}
-              defaultValue={hours.week?.[day]?.map((range) => range.join('-')).join(', ')}
+              defaultValue={hours.week?.[day as keyof typeof days]
+                ?.map((range) => range.join('-'))
+                .join(', ')}
             />
           ))}
           <Field
@@ -66,8 +68,8 @@ export function WorkingHours({ barberId }: { readonly barberId: number }) {
 
 async function save(fields: Readonly<Record<string, string>>): Promise<void> {
   const week = Object.fromEntries(Object.keys(days).map((day) => [day, rangesIn(day, fields[day] ?? '')]));
-  await request('PUT', '/booking/hours', {
-    time_zone: fields.time_zone,
+  await booking.setHours({
+    time_zone: fields.time_zone ?? '',
     slot_minutes: Number(fields.slot_minutes),
     price: Number(fields.price),
     week,
@@ -75,11 +77,13 @@ async function save(fields: Readonly<Record<string, string>>): Promise<void> {
   go('/appointments');
 }
 
-function rangesIn(day: string, text: string): Range[] {
+function rangesIn(day: string, text: string): [from: string, to: string][] {
   const parts = text.replace(/\s/g, '').split(',').filter(Boolean);
   return parts.map((part) => {
     const [, from, to] = /^(\d\d?:\d\d)[-–](\d\d?:\d\d)$/.exec(part) ?? [];
     if (from !== undefined && to !== undefined) return [from.padStart(5, '0'), to.padStart(5, '0')];
-    throw new RequestError(400, 'The hours were not saved.', { [day]: 'Write hours as 9:00-17:00.' });
+    throw new InvalidInput('The hours were not saved.', [
+      { field: day, message: 'Write hours as 9:00-17:00.' },
+    ]);
   });
 }

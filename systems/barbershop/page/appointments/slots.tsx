@@ -3,17 +3,20 @@ import { go } from '../address.ts';
 import { Field } from '../form.tsx';
 import { Notice } from '../notice.tsx';
 import { Pending } from '../pending.tsx';
-import { request } from '../session/request.ts';
+import { booking } from '../session/clients.ts';
 import { dayOf, timeOf } from '../times.ts';
 import { Title } from '../title.tsx';
 import { useAttempt } from '../use-attempt.ts';
 import { useLoaded } from '../use-loaded.ts';
-import { hoursOf, nameOf, type Slot } from './wire.ts';
+import { nameOf } from './names.ts';
 
 /** A customer picks a day, and one of the barber's free slots on it. */
 export function Booking({ barberId }: { readonly barberId: number }) {
   const loaded = useLoaded(
-    useCallback(() => Promise.all([nameOf(barberId), hoursOf(barberId)]), [barberId]),
+    useCallback(
+      () => Promise.all([nameOf(barberId), booking.hours({ employee_id: `${barberId}` })]),
+      [barberId],
+    ),
   );
   const [name, hours] = loaded.value ?? [];
   const [chosen, setChosen] = useState<string>();
@@ -49,18 +52,17 @@ export function Booking({ barberId }: { readonly barberId: number }) {
 }
 
 function Slots({ barberId, date }: { readonly barberId: number; readonly date: string }) {
-  const path = `/booking/slots?employee_id=${barberId}&date=${date}`;
-  const loaded = useLoaded(useCallback(() => request<readonly Slot[]>('GET', path), [path]));
-  const [picked, setPicked] = useState<string>();
+  const loaded = useLoaded(
+    useCallback(() => booking.slots({ employee_id: `${barberId}`, date }), [barberId, date]),
+  );
+  const [picked, setPicked] = useState('');
   const [problem, attempt] = useAttempt();
   if (loaded.value === undefined) return <Pending what="the free times" loaded={loaded} />;
   const book = async (): Promise<void> => {
-    await request('POST', '/booking/appointments', { employee_id: barberId, starts_at: picked }).finally(
-      loaded.reload,
-    );
+    await booking.book({ employee_id: barberId, starts_at: picked }).finally(loaded.reload);
     go('/appointments');
   };
-  const at = loaded.value.some((slot) => slot.starts_at === picked) ? new Date(picked ?? '') : undefined;
+  const at = loaded.value.some((slot) => slot.starts_at === picked) ? new Date(picked) : undefined;
   return (
     <>
       {loaded.value.length === 0 && <Notice>Nothing is free on this day. Try another one.</Notice>}

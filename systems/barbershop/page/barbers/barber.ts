@@ -1,15 +1,10 @@
-import { send } from '../session/request.ts';
+import type { Barber } from '../../contracts/authen.ts';
+import { guest } from '../session/clients.ts';
 
-export interface Barber {
-  readonly id: number;
-  readonly first_name: string;
-  readonly last_name: string;
-  /** `"4.5"`, or `"0.0"` until the first rating. */
-  readonly rating: string;
-}
+export type { Barber };
 
 /** For all, also those who have not signed in. The best ones first. */
 export async function listBarbers(): Promise<readonly Barber[]> {
-  const barbers = await send<readonly Barber[]>('GET', '/authen/users/list/employee', undefined, undefined);
+  const barbers = await guest.barbers({});
   return barbers.toSorted((one, other) => Number(other.rating) - Number(one.rating));
 }

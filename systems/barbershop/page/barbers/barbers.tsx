@@ -1,7 +1,8 @@
 import { useState } from 'react';
 import { go } from '../address.ts';
 import { chatWith } from '../chats/chats.ts';
-import { RequestError, request } from '../session/request.ts';
+import { authen } from '../session/clients.ts';
+import { problemOf } from '../session/problems.ts';
 import type { Session } from '../session/session.ts';
 import { Title } from '../title.tsx';
 import { useLoaded } from '../use-loaded.ts';
@@ -44,13 +45,12 @@ function BarberActions({ barber, canChat, rated }: BarberActionsProps) {
     try {
       await work();
     } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      setTold(error.message);
+      setTold(problemOf(error));
     }
   };
   const rate = (stars: number): Promise<void> =>
     attempt(async () => {
-      await request('PATCH', `/authen/users/patch/rating?user_id=${barber.id}&new_rating=${stars}`);
+      await authen.rate({ user_id: `${barber.id}`, new_rating: `${stars}` });
       setRating(false);
       setTold(`Thank you. You gave ${barber.first_name} ${stars} of 5 stars.`);
       rated();

@@ -1,4 +1,4 @@
-import { request } from '../session/request.ts';
+import { chatApi } from '../session/clients.ts';
 import { session } from '../session/session.ts';
 import { Store } from '../store.ts';
 import { Conversation } from './conversation.ts';
@@ -14,7 +14,7 @@ export const areChatsAway: Store<boolean> = new Store(false);
 export async function refreshChats(): Promise<void> {
   const userId = session.value?.userId;
   try {
-    const found = await request<readonly Chat[]>('GET', '/chat/chats/overview');
+    const found = await chatApi.overview({});
     if (session.value?.userId !== userId) return;
     chats.set(found);
     areChatsAway.set(false);
@@ -37,8 +37,7 @@ export async function chatWith(employeeId: number): Promise<string> {
   await refreshChats();
   const known = chats.value?.find((chat) => chat.with?.id === employeeId);
   if (known !== undefined) return `/chats/${known.identifier}`;
-  const path = `/chat/chats/start?employee_id=${employeeId}`;
-  const { connect_url: url } = await request<{ connect_url: string }>('POST', path);
+  const { connect_url: url } = await chatApi.start({ employee_id: `${employeeId}` });
   await refreshChats();
   return `/chats/${url.slice(url.lastIndexOf('/') + 1)}`;
 }

@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import { request } from '../session/request.ts';
+import { chatApi } from '../session/clients.ts';
 import { session } from '../session/session.ts';
 import { Store } from '../store.ts';
 import { Line } from './line.ts';
@@ -134,9 +134,8 @@ export class Conversation {
   }
 
   #history(before?: number): Promise<readonly Message[]> {
-    const query = new URLSearchParams({ id: String(this.#chat.id), limit: String(limits.historyCount) });
-    if (before !== undefined) query.set('before', String(before));
-    return request('GET', `/chat/chats/messages?${query}`);
+    const query = { id: `${this.#chat.id}`, limit: `${limits.historyCount}` };
+    return chatApi.messages(before === undefined ? query : { ...query, before: `${before}` });
   }
 
   #change(change: Partial<Talk>): void {

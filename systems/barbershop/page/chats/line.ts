@@ -1,5 +1,6 @@
 import { limits } from '../limits.ts';
-import { type RequestError, request } from '../session/request.ts';
+import { chatApi } from '../session/clients.ts';
+import { codeOf } from '../session/problems.ts';
 import { closeCodes, type Frame } from './wire.ts';
 
 export interface LineOptions {
@@ -74,11 +75,11 @@ export class Line {
     const { chatId, identifier, lastSeq } = this.#options;
     let ticket: string;
     try {
-      ({ ticket } = await request<{ ticket: string }>('POST', `/chat/chats/ticket?id=${chatId}`));
+      ({ ticket } = await chatApi.ticket({ id: `${chatId}` }));
     } catch (error) {
       if (this.#isClosed) return;
-      const { status } = error as RequestError;
-      if (status === 404 || status === 403) this.#options.ended();
+      const code = codeOf(error);
+      if (code === 'not_found' || code === 'permission_denied') this.#options.ended();
       // Also for a token that was replaced meanwhile: without any the line is closed.
       else this.drop();
       return;

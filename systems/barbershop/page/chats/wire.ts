@@ -1,23 +1,8 @@
-/** What chat says over HTTP and in frames, as far as the page uses it. */
+import type { Message } from '../../contracts/chat.ts';
 
-export interface Chat {
-  readonly id: number;
-  readonly identifier: string;
-  /** Null while the user cannot be looked up. */
-  readonly with: { readonly id: number; readonly first_name: string; readonly last_name: string } | null;
-  readonly last: Omit<Message, 'author'> | null;
-  readonly unread: number;
-}
+export type { Message, Overview as Chat } from '../../contracts/chat.ts';
 
-export interface Message {
-  readonly seq: number;
-  readonly user_id: number;
-  readonly author: string;
-  readonly text: string;
-  readonly at: string;
-  readonly id?: string | undefined;
-}
-
+/** What chat sends over a WebSocket. */
 export type Frame =
   | {
       readonly type: 'chat_message';

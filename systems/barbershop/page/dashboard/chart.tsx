@@ -1,4 +1,4 @@
-import type { BarberReport } from '../../analytics/wire.ts';
+import type { BarberReport } from '../../contracts/analytics.ts';
 import { amount, duration } from './columns.ts';
 
 const dayMs = 86_400_000;

@@ -1,4 +1,4 @@
-import type { Figures } from '../../analytics/wire.ts';
+import type { Figures } from '../../contracts/analytics.ts';
 
 const number = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
 

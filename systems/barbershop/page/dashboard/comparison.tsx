@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import type { BarberRow, Figures } from '../../analytics/wire.ts';
+import type { BarberRow, Figures } from '../../contracts/analytics.ts';
 import { figureNames, labels, shown } from './columns.ts';
 
 type Column = keyof Figures | 'name' | 'rating';

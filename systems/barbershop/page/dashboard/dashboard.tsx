@@ -1,9 +1,9 @@
 import { useCallback, useEffect, useState } from 'react';
-import type { BarberReport, BarbersReport } from '../../analytics/wire.ts';
+import type { BarberReport, BarbersReport } from '../../contracts/analytics.ts';
 import { limits } from '../limits.ts';
 import { Notice } from '../notice.tsx';
 import { Pending } from '../pending.tsx';
-import { RequestError, request } from '../session/request.ts';
+import { analytics } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { dayOf, timeOf } from '../times.ts';
 import { Title } from '../title.tsx';
@@ -20,7 +20,6 @@ interface Range {
 
 const daysAgo = (days: number): string =>
   new Date(Date.now() - days * 86_400_000).toISOString().slice(0, 10);
-const queryOf = ({ from, to }: Range): string => `from=${from}&to=${to}`;
 
 /** An admin compares all barbers, and a barber sees their own statistics. */
 export function Dashboard({ session }: { readonly session: Session }) {
@@ -28,7 +27,6 @@ export function Dashboard({ session }: { readonly session: Session }) {
   const [problem, attempt] = useAttempt();
   const isAdmin = session.userType === 'admin';
   const isValid = range.from.length === 10 && range.to.length === 10 && range.from <= range.to;
-  const path = `/analytics/barbers${isAdmin ? '' : `/${session.userId}`}?${queryOf(range)}&format=csv`;
   return (
     <div className="sheet dashboard">
       <Title>{isAdmin ? 'Dashboard' : 'Your statistics'}</Title>
@@ -46,7 +44,7 @@ export function Dashboard({ session }: { readonly session: Session }) {
         <button
           type="button"
           disabled={!isValid}
-          onClick={() => attempt(() => download(path, `barbershop-${range.from}-${range.to}.csv`))}
+          onClick={() => attempt(() => download(range, isAdmin ? undefined : session.userId))}
         >
           Download CSV
         </button>
@@ -64,7 +62,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
   const [chosen, setChosen] = useState<readonly (number | undefined)[]>();
   const loaded = useRefreshed(
     useCallback(async () => {
-      const report = await request<BarbersReport>('GET', `/analytics/barbers?${queryOf(range)}`);
+      const report = (await analytics.barbers(range)) as BarbersReport;
       const ids = report.barbers.toSorted((a, b) => b.revenue - a.revenue).map((each) => each.employee_id);
       const slots = chosen ?? Array.from({ length: limits.chartedBarbersMax }, (_, slot) => ids[slot]);
       const charted = slots.map((id) => ids.find((each) => each === id));
@@ -153,11 +151,10 @@ function AsOf({ loaded }: { readonly loaded: Loaded<Pick<BarbersReport, 'as_of'>
 }
 
 /** Returns null for a barber whom the warehouse does not have yet, or any more. */
-const reportOf = (id: number, range: Range): Promise<BarberReport | null> =>
-  request<BarberReport>('GET', `/analytics/barbers/${id}?${queryOf(range)}`).catch((error: unknown) => {
-    if (error instanceof RequestError && error.status === 404) return null;
-    throw error;
-  });
+async function reportOf(id: number, range: Range): Promise<BarberReport | null> {
+  const found = await analytics.barber.result({ ...range, id: `${id}` });
+  return found.ok ? (found.value as BarberReport) : null;
+}
 
 function useRefreshed<Value>(load: () => Promise<Value>): Loaded<Value> {
   const loaded = useLoaded(load);
@@ -169,12 +166,16 @@ function useRefreshed<Value>(load: () => Promise<Value>): Loaded<Value> {
 }
 
 /** A link cannot send the token, so the file is fetched first. */
-async function download(path: string, name: string): Promise<void> {
+async function download(range: Range, id: number | undefined): Promise<void> {
+  const query = { ...range, format: 'csv' };
+  const csv = await (id === undefined
+    ? analytics.barbers(query)
+    : analytics.barber({ ...query, id: `${id}` }));
   // The byte order mark makes spreadsheets read the names as UTF-8.
-  const file = new Blob(['\uFEFF', await request<string>('GET', path)], { type: 'text/csv' });
+  const file = new Blob(['\uFEFF', await (csv as Response).text()], { type: 'text/csv' });
   const link = Object.assign(document.createElement('a'), {
     href: URL.createObjectURL(file),
-    download: name,
+    download: `barbershop-${range.from}-${range.to}.csv`,
   });
   link.click();
   URL.revokeObjectURL(link.href);

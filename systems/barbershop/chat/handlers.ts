@@ -1,0 +1,89 @@
+import { ApiError } from 'holdfast';
+import type { AuthenticationRequest, Handlers, OperationRequest } from 'holdfast/api';
+import type { ChatApi } from '../contracts/chat.ts';
+import { notAllowed, placeOf, status } from '../responses.ts';
+import { anybody, type Caller, isAnonymous } from '../tokens.ts';
+import type { ChatParts } from './chat.ts';
+import { type Chat, isMember } from './chats.ts';
+
+type Context = { readonly name: string; readonly state: ChatParts };
+
+const openInLab = ['all', 'connect', 'remove'];
+
+export async function authenticate(
+  { headers, operation }: AuthenticationRequest,
+  { state: { identities } }: Context,
+): Promise<Caller> {
+  if (identities.isLab && openInLab.includes(operation.name)) return anybody;
+  return identities.identify(headers).catch((error: unknown) => {
+    throw identities.isLab && isAnonymous(error) ? notAllowed() : error;
+  });
+}
+
+export const handlers: Handlers<typeof ChatApi, Context, unknown, Caller> = {
+  async start({ employee_id: id }, { state: { people, chats }, user, request, fail }) {
+    // Bypasses the cache, so that no chat is started with a deleted user.
+    const employee = await people.ask(id);
+    if (employee !== undefined && employee.userType !== 'employee')
+      throw fail('not_found', undefined, 'This is invalid transaction.');
+    const chat = employee && (await chats.start(user.id, id));
+    if (chat === undefined) throw fail('not_found', undefined, 'User not found.');
+    return connectionTo(chat, request);
+  },
+  mine: async ({ after }, { state, user }) => (await state.chats.list(after, user.id)).map(shown),
+  all: async ({ after }, { state }) => (await state.chats.list(after)).map(shown),
+  async connect({ id }, { state, user, request }) {
+    const chat = await state.chats.find(id);
+    return chat && (user === anybody || isMember(chat, user.id)) ? [connectionTo(chat, request)] : [];
+  },
+  async ticket({ id }, { state, user, response }) {
+    const { id: chatId } = await chatOf(user, id, state);
+    response.header('cache-control', 'no-store');
+    return { ticket: await state.tickets.issue({ chatId, userId: user.id, session: user.session }) };
+  },
+  async remove({ id }, { state, user }) {
+    if (user.userType !== 'admin') await chatOf(user, id, state);
+    else if ((await state.chats.find(id)) === undefined) throw noSuchChat();
+    if (!(await state.chats.remove(id))) throw noSuchChat();
+    state.peers.chatDeleted(id);
+  },
+  overview: async ({ offset }, { state, user }) =>
+    (await state.overviews.list(user.id, offset)).map(({ chat, other, last, unread }) => ({
+      ...chat,
+      with: other ? { id: other.id, first_name: other.firstName, last_name: other.lastName } : null,
+      last: last ? { seq: chat.lastSeq, user_id: last.userId, text: last.text, at: timeOf(last) } : null,
+      unread,
+    })),
+  async messages({ id, before, limit }, { state, user }) {
+    await chatOf(user, id, state);
+    const messages = await state.messages.before(id, before, limit);
+    return messages.map((each) => ({ ...each, user_id: each.userId, at: timeOf(each), id: each.clientId }));
+  },
+  async markRead({ id, seq }, { state, user }) {
+    await state.readMarks.set({ chat: await chatOf(user, id, state), userId: user.id, seq });
+  },
+  status,
+};
+
+/** The existence of a chat is not revealed to a non-member. */
+async function chatOf(user: Caller, id: number, { chats }: ChatParts): Promise<Chat> {
+  const chat = await chats.find(id);
+  if (chat === undefined || !isMember(chat, user.id)) throw noSuchChat();
+  return chat;
+}
+
+const noSuchChat = (): ApiError => new ApiError('not_found', undefined, 'Chat not found.');
+const timeOf = ({ atMs }: { readonly atMs: number }): string => new Date(atMs).toISOString();
+const shown = (chat: Chat) => ({ ...chat, customer_id: chat.customerId, employee_id: chat.employeeId });
+
+/** The URL is at the gateway that received the request, or at this instance if there was none. */
+function connectionTo({ identifier }: Chat, request: OperationRequest) {
+  const {
+    host = placeOf(request),
+    'x-forwarded-host': outside,
+    'x-forwarded-proto': proto,
+  } = request.headers;
+  const base =
+    outside === undefined ? `ws://${host}` : `${proto === 'https' ? 'wss' : 'ws'}://${outside}/chat`;
+  return { connect_url: `${base}/chat/${identifier}` };
+}

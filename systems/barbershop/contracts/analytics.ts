@@ -1,0 +1,90 @@
+import { defineApi } from 'holdfast';
+import { z } from 'zod';
+import { Detail, Id, Names, notFound, param, status, Time } from './schemas.ts';
+
+const [DateText, TimeText] = [z.iso.date(), z.iso.datetime({ offset: true })];
+
+/** A time stands for the UTC day that it is in. An unescaped `+` of its offset arrives as a space. */
+const day = (name: string) =>
+  param(z.string().describe('A UTC date such as 2027-03-28.'))
+    .transform((text) => text.toUpperCase().replace(' ', '+'))
+    .transform((text) =>
+      TimeText.safeParse(text).success ? new Date(text).toISOString().slice(0, 10) : text,
+    )
+    .refine(
+      (date) => !date || DateText.safeParse(date).success,
+      `${name} must be a date such as 2027-03-28.`,
+    )
+    .transform((date) => date || undefined)
+    .optional();
+
+const Query = z
+  .object({
+    format: param(z.enum(['json', 'csv', ''], 'format must be json or csv.')).optional(),
+    from: day('from'),
+    to: day('to'),
+  })
+  .refine(({ from, to }) => !from || !to || from <= to, 'from must not be after to.');
+
+export const Figures = z.object({
+  chats: z.int(),
+  customers: z.int(),
+  messages_sent: z.int(),
+  messages_received: z.int(),
+  median_response_s: z.number().nullable(),
+  appointments: z.int(),
+  completed: z.int(),
+  cancelled: z.int(),
+  no_shows: z.int(),
+  revenue: z.number(),
+});
+export type Figures = z.infer<typeof Figures>;
+
+export const BarberRow = z.object({
+  employee_id: z.int(),
+  ...Names.shape,
+  rating: z.string(),
+  ...Figures.shape,
+});
+export type BarberRow = z.infer<typeof BarberRow>;
+
+const AsOf = z.object({
+  as_of: Time.nullable().describe('All that was committed before is included. Null before the first load.'),
+});
+const BarbersReport = AsOf.extend({ barbers: z.array(BarberRow) });
+export type BarbersReport = z.infer<typeof BarbersReport>;
+
+const BarberReport = AsOf.extend({
+  ...BarberRow.shape,
+  days: z.array(z.object({ date: z.string(), ...Figures.shape })).describe('The days that have facts.'),
+});
+export type BarberReport = z.infer<typeof BarberReport>;
+
+const report = {
+  auth: 'required',
+  download: { bytesMax: 100_000_000, types: ['text/csv'] },
+  timeoutMs: 10_000,
+} as const;
+
+export const AnalyticsApi = defineApi(
+  'analytics',
+  {
+    barbers: { http: 'GET /barbers', ...report, input: Query, output: BarbersReport },
+    barber: {
+      http: 'GET /barbers/:id',
+      ...report,
+      input: Query.safeExtend({ id: Id }),
+      output: BarberReport,
+      errors: notFound,
+    },
+    // A first run may have a long backfill to wait for.
+    runEtl: {
+      http: 'POST /etl/run',
+      auth: 'required',
+      output: AsOf.extend({ rows: z.int() }),
+      timeoutMs: 300_000,
+    },
+    status,
+  },
+  { prefix: '/analytics', errorBody: Detail },
+);

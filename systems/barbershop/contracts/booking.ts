@@ -1,0 +1,73 @@
+import { defineApi } from 'holdfast';
+import { z } from 'zod';
+import { Hours } from '../booking/hours.ts';
+import { states } from '../booking/states.ts';
+import { ById, Detail, idIn, notFound, status, Time } from './schemas.ts';
+
+const integer = 'must be an integer';
+const Digits = z.string(integer).regex(/^-?\d+$/, integer);
+const OfBarber = z.object({ employee_id: Digits.transform(idIn) });
+const Start = z.iso.datetime({ offset: true, error: 'must be a time such as 2027-03-28T09:00:00Z' });
+
+const Slot = z.object({ starts_at: Time, ends_at: Time });
+const Appointment = z.object({
+  id: z.int(),
+  employee_id: z.int(),
+  customer_id: z.int(),
+  ...Slot.shape,
+  price: z.number(),
+  state: z.enum(states),
+  transaction_id: z.string(),
+});
+export type Appointment = z.infer<typeof Appointment>;
+
+const change = {
+  auth: 'required',
+  inputIn: 'query',
+  input: ById,
+  output: Appointment,
+  errors: { ...notFound, wrong_state: { status: 409 } },
+} as const;
+
+export const BookingApi = defineApi(
+  'booking',
+  {
+    setHours: { http: 'PUT /hours', auth: 'required', input: Hours, output: Hours },
+    hours: {
+      http: 'GET /hours',
+      auth: 'required',
+      input: OfBarber,
+      output: Hours.partial().describe('Empty for a barber who has set none.'),
+      errors: notFound,
+    },
+    slots: {
+      http: 'GET /slots',
+      auth: 'required',
+      input: OfBarber.extend({ date: z.iso.date('must be a date such as 2027-03-28') }),
+      output: z.array(Slot),
+      errors: notFound,
+    },
+    book: {
+      http: 'POST /appointments',
+      status: 201,
+      auth: 'required',
+      input: z.object({
+        employee_id: z.union([z.int(integer), Digits], integer).transform((id) => idIn(String(id))),
+        starts_at: z.string().toUpperCase().pipe(Start).meta({ format: 'date-time' }),
+      }),
+      output: Appointment,
+      responseHeaders: z.object({ 'x-transaction-id': z.string() }),
+      errors: { ...notFound, taken: { status: 409 } },
+      // It is sent only once, so its one attempt gets the whole time.
+      timeoutMs: 6_000,
+    },
+    appointments: { http: 'GET /appointments', auth: 'required', output: z.array(Appointment) },
+    confirm: { http: 'POST /appointments/:id/confirm', ...change },
+    decline: { http: 'POST /appointments/:id/decline', ...change },
+    complete: { http: 'POST /appointments/:id/complete', ...change },
+    noShow: { http: 'POST /appointments/:id/no-show', ...change },
+    cancel: { http: 'POST /appointments/:id/cancel', ...change },
+    status,
+  },
+  { prefix: '/booking', errorBody: Detail },
+);

@@ -1,0 +1,89 @@
+import { defineApi } from 'holdfast';
+import { z } from 'zod';
+import { limits } from '../chat/limits.ts';
+import { ById, Detail, idIn, listOf, Names, notFound, param, status, Time } from './schemas.ts';
+
+function whole(name: string, min: number, max?: number) {
+  const error = `${name} must be a whole number from ${min} ${max === undefined ? 'on' : `to ${max}`}.`;
+  const inRange = (value: number): boolean => value >= min && value <= (max ?? limits.seqMax);
+  const Digits = z.string().regex(/^\d{1,10}$/, error);
+  return param(Digits.transform(Number).refine(inRange, error));
+}
+
+const EmployeeId = z
+  .string()
+  .min(1, 'employee_id is required in query parameters.')
+  .regex(/^[+-]?\d+$/, 'employee_id must be an integer.')
+  .transform(idIn);
+
+const Connection = z.object({ connect_url: z.string() });
+const Chat = z.object({ id: z.int(), customer_id: z.int(), employee_id: z.int(), identifier: z.string() });
+const Preview = z.object({ seq: z.int(), user_id: z.int(), text: z.string(), at: Time });
+const Message = Preview.extend({ author: z.string(), id: z.string().optional() });
+export type Message = z.infer<typeof Message>;
+
+const Overview = z.object({
+  id: z.int(),
+  identifier: z.string(),
+  with: Names.extend({ id: z.int() }).nullable().describe('Null while the user cannot be looked up.'),
+  last: Preview.nullable(),
+  unread: z.int(),
+});
+export type Overview = z.infer<typeof Overview>;
+
+const list = { auth: 'required', input: listOf('chat'), output: z.array(Chat) } as const;
+
+/** Messages are sent over the WebSocket at `connect_url`. */
+export const ChatApi = defineApi(
+  'chat',
+  {
+    start: {
+      http: 'POST /chats/start',
+      status: 201,
+      auth: 'required',
+      inputIn: 'query',
+      input: z.object({ employee_id: param(EmployeeId) }),
+      output: Connection,
+      errors: notFound,
+    },
+    mine: { http: 'GET /chats/list/my', ...list },
+    all: { http: 'GET /chats/list/all', ...list },
+    connect: { http: 'GET /chats/connect', auth: 'required', input: ById, output: z.array(Connection) },
+    ticket: {
+      http: 'POST /chats/ticket',
+      status: 201,
+      auth: 'required',
+      inputIn: 'query',
+      input: ById,
+      output: z.object({ ticket: z.string() }),
+      errors: notFound,
+    },
+    remove: { http: 'DELETE /chats/delete/:id', auth: 'required', input: ById, errors: notFound },
+    overview: {
+      http: 'GET /chats/overview',
+      auth: 'required',
+      input: z.object({ offset: whole('offset', 0).default(0) }),
+      output: z.array(Overview),
+    },
+    messages: {
+      http: 'GET /chats/messages',
+      auth: 'required',
+      input: z.object({
+        before: whole('before', 1).default(limits.seqMax),
+        limit: whole('limit', 1, limits.historyCountMax).default(limits.historyCount),
+        id: whole('id', 1),
+      }),
+      output: z.array(Message),
+      errors: notFound,
+    },
+    markRead: {
+      http: 'PUT /chats/read',
+      auth: 'required',
+      inputIn: 'query',
+      input: z.object({ seq: whole('seq', 0), id: whole('id', 1) }),
+      errors: notFound,
+    },
+    status,
+  },
+  { prefix: '/chat', errorBody: Detail },
+);

@@ -1,0 +1,25 @@
+import { z } from 'zod';
+import { limits } from '../limits.ts';
+
+/** Reads an id. Any other text becomes 0, which no row has, so the response is "not found". */
+export const idIn = (text: string): number =>
+  /^[1-9]\d{0,9}$/.test(text) && Number(text) <= limits.idMax ? Number(text) : 0;
+
+/** A parameter in a URL. A missing one is empty, and of a repeated one the first counts. */
+export const param = <Text extends z.ZodType>(schema: Text) =>
+  z.preprocess((given: string | readonly string[]) => [given].flat()[0] ?? '', schema);
+
+export const Id = param(z.string().transform(idIn));
+export const ById = z.object({ id: Id });
+
+/** The query of a list, which continues after an id. */
+export const listOf = (noun: string) =>
+  z.object({ after: Id.refine((id) => id > 0, `after must be the id of a ${noun}.`).default(0) });
+
+export const Time = z.string().meta({ format: 'date-time' });
+export const Names = z.object({ first_name: z.string(), last_name: z.string() });
+export const Said = z.object({ message: z.string() });
+export const Detail = z.object({ detail: z.string() });
+
+export const notFound = { not_found: { status: 404 } } as const;
+export const status = { http: 'GET /utilities/status', status: 202, output: Said } as const;

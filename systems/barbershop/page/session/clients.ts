@@ -1,0 +1,60 @@
+import { createClient } from 'holdfast/client';
+import { AnalyticsApi } from '../../contracts/analytics.ts';
+import { AuthenApi } from '../../contracts/authen.ts';
+import { BookingApi } from '../../contracts/booking.ts';
+import { ChatApi } from '../../contracts/chat.ts';
+import { GatewayApi } from '../../contracts/gateway.ts';
+import { limits } from '../limits.ts';
+import { codeOf } from './problems.ts';
+import { dropSession, keepSession, type Session, session } from './session.ts';
+
+const ended = 'Your session has ended. Sign in to go on where you were.';
+
+export const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
+
+function send(url: string, init: RequestInit): Promise<Response> {
+  const signals = [AbortSignal.timeout(limits.requestMs), init.signal ?? []];
+  return fetch(url, { ...init, signal: AbortSignal.any(signals.flat()) });
+}
+
+/** Sends a request as the signed-in user. */
+async function sendAsUser(url: string, init: RequestInit): Promise<Response> {
+  const token = (await freshSession())?.token;
+  if (token === undefined) return Response.json({ detail: ended }, { status: 401 });
+  const headers = { ...Object.fromEntries(new Headers(init.headers)), ...bearer(token).headers };
+  const response = await send(url, { ...init, headers });
+  // Another tab, or another device, may have ended the session; or begun a new one meanwhile.
+  if (response.status === 401 && session.value?.token === token) dropSession(ended);
+  return response;
+}
+
+/** Sends no token by itself. */
+export const guest = createClient(AuthenApi, { fetch: send });
+export const authen = createClient(AuthenApi, { fetch: sendAsUser });
+export const chatApi = createClient(ChatApi, { fetch: sendAsUser });
+export const booking = createClient(BookingApi, { fetch: sendAsUser });
+export const analytics = createClient(AnalyticsApi, { fetch: sendAsUser });
+export const gateway = createClient(GatewayApi, { fetch: sendAsUser });
+
+let refreshing: Promise<void> | undefined;
+
+/** The session, with a token that is good for a while. */
+export async function freshSession(): Promise<Session | undefined> {
+  const current = session.value;
+  if (current === undefined || current.endsAtMs - Date.now() > limits.tokenLeftMs) return current;
+  refreshing ??= refresh(current).finally(() => {
+    refreshing = undefined;
+  });
+  await refreshing;
+  return session.value;
+}
+
+async function refresh(current: Session): Promise<void> {
+  try {
+    const { token } = await guest.refresh(undefined, bearer(current.token));
+    if (session.value?.userId === current.userId) keepSession({ ...session.value, token });
+  } catch (error) {
+    // The old one may still be good for a while: until then it is tried again.
+    if (codeOf(error) === 'unauthenticated') dropSession(ended);
+  }
+}
