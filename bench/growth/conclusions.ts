@@ -67,9 +67,8 @@ function ofRestarts(figures: readonly Figures[]): string {
     ${count(first.origins)} entries before and ${count(last.origins)} after, and idle links carry
     ${count(first.idlePerSTotal)} and ${count(last.idlePerSTotal)} bytes a second. Of claims
     ${count(last.claimPairs)} pairs are remembered after ${restarts} restarts, grown with the power
-    ${pairs} of the number of incarnations: ${Number(pairs) < 1.5 ? deadForgotten : deadKept}. A vector may
-    have ${count(limits.originsMax)} entries: so many starts of all replicas together a store lives
-    through.`;
+    ${pairs} of the number of incarnations: ${Number(pairs) < 1.5 ? deadForgotten : deadKept}.
+    \`originsMax\` in the store's limits bounds the starts of all replicas together.`;
 }
 
 /** Pairs of every incarnation with every other would grow with the power 2. */
