@@ -3,7 +3,7 @@ import { must } from 'holdfast/std';
 import { percentile } from '../measure/percentile.ts';
 import { report, table, target } from '../measure/report.ts';
 import { inRounds, rows, type Sample } from '../measure/rounds.ts';
-import { candidates, type Payload } from './candidates.ts';
+import { type Candidate, candidates } from './candidates.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 const roundMs = Number(process.env.HOLDFAST_BENCH_ROUND_MS ?? 2_000);
@@ -14,10 +14,12 @@ const peers = ['graphile-worker', 'pg-boss'];
 
 /** Measures jobs from the call that enqueues them to the start of their handler. */
 export async function benchJobs(): Promise<void> {
-  const names = Object.keys(candidates);
+  const names = ['holdfast', ...peers, 'bullmq'];
   const [sections, targets] = [[], []] as [{ title: string; lines: string[] }[], string[]];
+  // This comes first, while the process has no garbage of other candidates to collect.
+  const idle = await withLoad('holdfast', (load) => load.idleShares());
   for (const size of [1, 100]) {
-    const samples = await inRounds(names, rounds, (name) =>
+    const samples = await inRounds(size === 1 ? names : Object.keys(candidates), rounds, (name) =>
       withLoad(name, (load) => load.throughput(size)),
     );
     const fastest = rows(samples, 'holdfast')
@@ -43,18 +45,24 @@ export async function benchJobs(): Promise<void> {
     lines: names.map((name) => `- ${name}: ${p50Ms[name]?.toFixed(1)} ms`),
   });
   const latency = Number(p50Ms.holdfast) / Math.min(...peers.map((name) => Number(p50Ms[name])));
-  const crowded = await inRounds(['empty', 'crowded'], rounds, (kind) =>
-    withLoad('holdfast', async (load) => {
-      if (kind === 'crowded') await load.addWaiting();
-      return load.throughput(100);
+  const crowded = await withLoad('holdfast', (empty) =>
+    withLoad('holdfast', async (full) => {
+      await full.addWaiting();
+      return inRounds(['empty', 'crowded'], 2 * rounds, (kind) =>
+        (kind === 'empty' ? empty : full).throughput(100),
+      );
     }),
   );
   const { ratio } = must(rows(crowded, 'empty').at(-1), 'a row');
-  const idle = await withLoad('holdfast', (load) => load.idleShare());
+  const percent = (share: number): string => `${(share * 100).toFixed(2)} %`;
   targets.push(
     target('at most twice the latency of the quicker peer', latency <= 2, latency.toFixed(2)),
     target(`over 0.8 of the jobs/s beside ${waitingCount} waiting jobs`, ratio > 0.8, ratio.toFixed(2)),
-    target('under 1 % of a core when idle', idle < 0.01, `${(idle * 100).toFixed(2)} %`),
+    target(
+      'under 1 % of a core when idle',
+      idle.service + idle.server < 0.01,
+      `${percent(idle.service)}, and ${percent(idle.server)} in PostgreSQL`,
+    ),
   );
   report('jobs', [...sections, { title: 'Targets', lines: targets }, { title: 'Method', lines: method }]);
 }
@@ -63,33 +71,42 @@ const method = [
   '`npm run bench -- jobs`, with PostgreSQL at 127.0.0.1:5432 and Redis at 127.0.0.1:6379.',
   `${producers} producers enqueue for ${roundMs} ms, and the clock stops when the last job has started.`,
   `Medians of ${rounds} rounds. Producers and the worker share a process, whose CPU time is shown; the`,
-  'handler is an empty effect. All on PostgreSQL take batches of 500: graphile-worker with its local queue',
-  'and batched completions, pg-boss with LISTEN/NOTIFY and burst mode. BullMQ is only as durable as that',
+  'handler is an empty effect. All on PostgreSQL commit durably. graphile-worker has the settings of its',
+  'performance page, with a local queue of 500, and the target refers to that. Holdfast and pg-boss take',
+  '1,000 jobs at once, so graphile-worker is also shown with that many. pg-boss has LISTEN/NOTIFY, burst',
+  'mode and two workers. Holdfast lets concurrent calls share a commit. BullMQ is only as durable as that',
   'Redis is configured to be. Latency is that of one job at a time. Holdfast wakes the instance that',
-  'enqueued; another would find the job within 500 ms.',
+  'enqueued; another would find the job within a second. The waiting jobs are due a day later.',
 ];
 
 async function withLoad<T>(
   name: string,
   measure: (load: ReturnType<typeof loadOn>) => Promise<T>,
 ): Promise<T> {
-  const startedMs = new Map<number, number>();
-  const candidate = await must(candidates[name], name)(({ n }) => void startedMs.set(n, performance.now()));
+  const started = { count: 0, atMs: 0 };
+  const candidate = await must(
+    candidates[name],
+    name,
+  )(() => {
+    started.count += 1;
+    started.atMs = performance.now();
+  });
   try {
-    return await measure(loadOn(candidate.enqueue, startedMs));
+    return await measure(loadOn(candidate, started));
   } finally {
     await candidate.stop();
   }
 }
 
+/** `started` says how many jobs have started, and when the last one did. */
 function loadOn(
-  enqueue: (payloads: readonly Payload[], delayMs?: number) => Promise<unknown>,
-  startedMs: ReadonlyMap<number, number>,
+  { enqueue, serverCpuUs }: Candidate,
+  started: { readonly count: number; readonly atMs: number },
 ) {
   let count = 0;
   const send = (size: number) => enqueue(Array.from({ length: size }, () => ({ n: count++, item: 'tea' })));
   const drain = async (): Promise<void> => {
-    for (const endMs = performance.now() + drainMsMax; startedMs.size < count; await setTimeout(1))
+    for (const endMs = performance.now() + drainMsMax; started.count < count; await setTimeout(1))
       if (performance.now() > endMs) throw new Error('Not every job has started.');
   };
   const flood = async (size: number, durationMs: number): Promise<Sample> => {
@@ -102,13 +119,13 @@ function loadOn(
     return { perS: (sent * 1_000) / (performance.now() - startMs), cpuUs: (user + system) / sent };
   };
   return {
-    throughput: (size: number) => flood(size, roundMs / 4).then(() => flood(size, roundMs)),
+    throughput: (size: number) => flood(size, roundMs / 2).then(() => flood(size, roundMs)),
     async latencyMs(): Promise<number> {
       const latenciesMs = [];
       for (let round = 0; round < 50; round++) {
         const sentMs = await setTimeout(20).then(() => performance.now());
         await send(1).then(drain);
-        latenciesMs.push(Number(startedMs.get(count - 1)) - sentMs);
+        latenciesMs.push(started.atMs - sentMs);
       }
       return percentile(latenciesMs, 0.5);
     },
@@ -117,12 +134,15 @@ function loadOn(
       for (let added = 0; added < waitingCount; added += payloads.length)
         await enqueue(payloads, 86_400_000);
     },
-    async idleShare(): Promise<number> {
-      await setTimeout(roundMs);
-      const cpuBefore = process.cpuUsage();
-      await setTimeout(5 * roundMs);
+    async idleShares(): Promise<{ service: number; server: number }> {
+      const [serverUs, periodMs] = [must(serverCpuUs, 'a server'), 7.5 * roundMs];
+      // The lease is given up 10 s after the last job.
+      await send(1).then(() => setTimeout(6 * roundMs));
+      const [serverBefore, cpuBefore] = [await serverUs(), process.cpuUsage()];
+      await setTimeout(periodMs);
       const { user, system } = process.cpuUsage(cpuBefore);
-      return (user + system) / (5 * roundMs * 1_000);
+      const server = (await serverUs()) - serverBefore;
+      return { service: (user + system) / periodMs / 1_000, server: server / periodMs / 1_000 };
     },
   };
 }

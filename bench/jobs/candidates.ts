@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
 import { startServices } from 'holdfast/api/testing';
+import { sql } from 'holdfast/database';
 import { newPostgres } from 'holdfast/database/testing/postgres';
 import { defineJob, withJobs } from 'holdfast/jobs';
 import { defineService } from 'holdfast/service';
@@ -12,95 +14,119 @@ export type Payload = z.infer<typeof Payload>;
 export interface Candidate {
   /** Resolves when the jobs are stored. */
   enqueue(payloads: readonly Payload[], delayMs?: number): Promise<unknown>;
+  /** The CPU time of its PostgreSQL processes so far. */
+  serverCpuUs?(): Promise<number>;
   stop(): Promise<void>;
 }
 
-const batchSize = 500;
+type Run = (payload: Payload) => void;
+
+const batchSize = 1_000;
+
+/** Returns 0 unless the process is on this Linux machine. */
+function cpuUsOf(pid: number): number {
+  const file = `/proc/${pid}/schedstat`;
+  return existsSync(file) ? Number.parseInt(readFileSync(file, 'utf8'), 10) / 1_000 : 0;
+}
 
 /** Each gets an empty database, and calls `run` for every job that it starts. */
-export const candidates: Readonly<Record<string, (run: (payload: Payload) => void) => Promise<Candidate>>> =
-  {
-    async holdfast(run) {
-      const Work = defineJob('work', Payload);
-      const service = withJobs(defineService({ name: 'shop' }), {
-        jobs: { work: { on: Work, effect: ({ payload }) => run(payload), instanceConcurrency: batchSize } },
-      });
-      const shop = await startServices([service], { database: newPostgres });
-      return {
-        enqueue: (payloads, delayMs) => shop.database('shop').enqueueAll(Work, payloads, { delayMs }),
-        stop: () => shop.stop(),
-      };
-    },
+export const candidates: Readonly<Record<string, (run: Run) => Promise<Candidate>>> = {
+  async holdfast(run) {
+    const Work = defineJob('work', Payload);
+    const service = withJobs(defineService({ name: 'shop' }), {
+      jobs: { work: { on: Work, effect: ({ payload }) => run(payload), instanceConcurrency: batchSize } },
+    });
+    const shop = await startServices([service], { database: newPostgres });
+    return {
+      enqueue: (payloads, delayMs) => shop.database('shop').enqueueAll(Work, payloads, { delayMs }),
+      async serverCpuUs() {
+        const own = sql<{
+          pid: number;
+        }>`SELECT pid FROM pg_stat_activity WHERE datname = current_database()`;
+        const { rows } = await own.execute(shop.database('shop'));
+        return rows.reduce((sum, { pid }) => sum + cpuUsOf(pid), 0);
+      },
+      stop: () => shop.stop(),
+    };
+  },
 
-    async 'graphile-worker'(run) {
-      const { place, remove } = await newPostgres();
-      const { run: start, makeWorkerUtils, Logger } = peer('graphile-worker');
-      const shared = { connectionString: place.url, logger: new Logger(() => () => {}) };
-      const batching = { localQueue: { size: batchSize }, completeJobBatchDelay: 0, failJobBatchDelay: 0 };
-      const runner = await start({
-        ...{
-          ...shared,
-          noHandleSignals: true,
-          taskList: { work: async (payload: Payload) => run(payload) },
-        },
-        preset: { worker: { ...batching, concurrentJobs: 24, maxPoolSize: 25 } },
-      });
-      const utils = await makeWorkerUtils(shared);
-      return {
-        enqueue: (payloads) =>
-          payloads.length === 1
-            ? utils.addJob('work', payloads[0])
-            : utils.addJobs(payloads.map((payload) => ({ identifier: 'work', payload }))),
-        async stop() {
-          await Promise.all([runner.stop(), utils.release()]);
-          await remove();
-        },
-      };
-    },
+  'graphile-worker': (run) => graphileWorker(run, 500),
+  'graphile-worker, queue of 1,000': (run) => graphileWorker(run, batchSize),
 
-    async 'pg-boss'(run) {
-      const { place, remove } = await newPostgres();
-      const boss = new (peer('pg-boss').PgBoss)({ connectionString: place.url, useListenNotify: true });
-      boss.on('error', (error: unknown) => console.error(error));
-      await boss.start();
-      await boss.createQueue('work', { notify: true });
-      const options = { batchSize, pollingIntervalSeconds: 0.5, burstWhenBatchFull: true };
-      await boss.work('work', options, async (jobs: readonly { data: Payload }[]) => {
-        for (const { data } of jobs) run(data);
-      });
-      return {
-        enqueue: (payloads) =>
-          payloads.length === 1
-            ? boss.send('work', payloads[0])
-            : boss.insert(
-                'work',
-                payloads.map((data) => ({ data })),
-              ),
-        stop: () => boss.stop().then(remove),
-      };
-    },
+  async 'pg-boss'(run) {
+    const { place, remove } = await newPostgres();
+    const boss = new (peer('pg-boss').PgBoss)({ connectionString: place.url, useListenNotify: true });
+    boss.on('error', (error: unknown) => console.error(error));
+    await boss.start();
+    await boss.createQueue('work', { notify: true });
+    const options = {
+      batchSize,
+      pollingIntervalSeconds: 0.5,
+      burstWhenBatchFull: true,
+      localConcurrency: 2,
+    };
+    await boss.work('work', options, async (jobs: readonly { data: Payload }[]) => {
+      for (const { data } of jobs) run(data);
+    });
+    return {
+      enqueue: (payloads) =>
+        payloads.length === 1
+          ? boss.send('work', payloads[0])
+          : boss.insert(
+              'work',
+              payloads.map((data) => ({ data })),
+            ),
+      stop: () => boss.stop().then(remove),
+    };
+  },
 
-    async bullmq(run) {
-      const { Queue, Worker } = peer('bullmq');
-      const shared = {
-        connection: { host: '127.0.0.1', port: 6379 },
-        prefix: `holdfast-bench-${randomUUID()}`,
-      };
-      const queue = new Queue('work', { ...shared, defaultJobOptions: { removeOnComplete: true } });
-      const worker = new Worker('work', async ({ data }: { data: Payload }) => run(data), {
-        ...shared,
-        concurrency: 100,
-      });
-      return {
-        enqueue: (payloads) =>
-          payloads.length === 1
-            ? queue.add('work', payloads[0])
-            : queue.addBulk(payloads.map((data) => ({ name: 'work', data }))),
-        async stop() {
-          await worker.close();
-          await queue.obliterate({ force: true });
-          await queue.close();
-        },
-      };
+  async bullmq(run) {
+    const { Queue, Worker } = peer('bullmq');
+    const shared = {
+      connection: { host: '127.0.0.1', port: 6379 },
+      prefix: `holdfast-bench-${randomUUID()}`,
+    };
+    const queue = new Queue('work', { ...shared, defaultJobOptions: { removeOnComplete: true } });
+    const worker = new Worker('work', async ({ data }: { data: Payload }) => run(data), {
+      ...shared,
+      concurrency: 100,
+    });
+    return {
+      enqueue: (payloads) =>
+        payloads.length === 1
+          ? queue.add('work', payloads[0])
+          : queue.addBulk(payloads.map((data) => ({ name: 'work', data }))),
+      async stop() {
+        await worker.close();
+        await queue.obliterate({ force: true });
+        await queue.close();
+      },
+    };
+  },
+};
+
+async function graphileWorker(run: Run, size: number): Promise<Candidate> {
+  const { place, remove } = await newPostgres();
+  const { run: start, makeWorkerUtils, Logger } = peer('graphile-worker');
+  const shared = { connectionString: place.url, logger: new Logger(() => () => {}) };
+  const batching = { localQueue: { size }, completeJobBatchDelay: 0, failJobBatchDelay: 0 };
+  const runner = await start({
+    ...{
+      ...shared,
+      noHandleSignals: true,
+      taskList: { work: async (payload: Payload) => run(payload) },
+    },
+    preset: { worker: { ...batching, concurrentJobs: 24, maxPoolSize: 25 } },
+  });
+  const utils = await makeWorkerUtils(shared);
+  return {
+    enqueue: (payloads) =>
+      payloads.length === 1
+        ? utils.addJob('work', payloads[0])
+        : utils.addJobs(payloads.map((payload) => ({ identifier: 'work', payload }))),
+    async stop() {
+      await Promise.all([runner.stop(), utils.release()]);
+      await remove();
     },
   };
+}

@@ -15,7 +15,10 @@ interface Issue extends StandardSchemaV1.Issue {
  * expects a `Date`, it gets the `Date`. A value that is valid as it stands is never reinterpreted.
  */
 export async function validateJson<T>(schema: Schema<unknown, T>, json: unknown): Promise<Validated<T>> {
-  const { result } = await validateWithDates(schema, json);
+  const first = schema['~standard'].validate(json);
+  // Most schemas are synchronous and most values valid, and waiting would cost more than the validation.
+  if (!('then' in first) && first.issues === undefined) return first;
+  const { result } = await validateWithDates(schema, json, first);
   return result.issues === undefined ? result : { problems: problemsOf(result.issues) };
 }
 
@@ -25,10 +28,14 @@ export async function restoreDates(schema: Schema, json: unknown): Promise<unkno
   return result.issues === undefined ? overlay(json, result.value) : input;
 }
 
-async function validateWithDates<T>(schema: Schema<unknown, T>, json: unknown) {
+async function validateWithDates<T>(
+  schema: Schema<unknown, T>,
+  json: unknown,
+  first = schema['~standard'].validate(json),
+) {
   let input = json;
   for (let round = 1; ; round++) {
-    const result = await schema['~standard'].validate(input);
+    const result = await (round === 1 ? first : schema['~standard'].validate(input));
     const paths = result.issues?.flatMap((issue) => datePathsOf(issue, input)) ?? [];
     if (paths.length === 0 || round === limits.dateRoundsMax) return { input, result };
     input = withDatesAt(input, paths, 0);
