@@ -9,6 +9,8 @@ import { z } from 'zod';
 export type Library = { readonly withJobs: typeof withJobs };
 
 const Count = defineJob('count', z.int());
+/** These come in pairs, which share a transaction. */
+const Tally = defineJob('tally', z.int());
 const Call = defineJob('call', z.int(), { group: (n) => n % 2 });
 const [concurrency, groupConcurrency, everyMs] = [3, 2, 20_000];
 
@@ -27,13 +29,14 @@ function shop(library: Library): ServiceDefinition {
           await note(tx, 'wanted', n, dueAtMs);
           await tx.enqueue(Count, n, { dueAtMs });
           await tx.enqueue(Call, n);
+          await tx.enqueueAll(Tally, [n, n]);
           if (n % 5 === 0) throw Object.assign(new Error('Rolled back.'), { statusCode: 409 });
         });
         return {};
       });
     },
   });
-  return library.withJobs<{ count: typeof Count; call: typeof Call }>(service, {
+  return library.withJobs<{ count: typeof Count; call: typeof Call; tally: typeof Tally }>(service, {
     jobs: {
       count: {
         ...{ on: Count, backoffMs: 50, concurrency: 2 },
@@ -42,6 +45,7 @@ function shop(library: Library): ServiceDefinition {
           if (attempt === 1 && payload % 3 === 0) throw new Error('A transient failure.');
         },
       },
+      tally: { on: Tally, handle: ({ payload }, { tx }) => note(tx, 'tallied', payload) },
       call: {
         ...{ on: Call, backoffMs: 50, concurrency, groupConcurrency },
         async effect({ payload }, { database, signal }) {
@@ -105,6 +109,8 @@ async function invariant({ database, result }: Simulated & { readonly result: nu
       counted.length + dead('count').length === wanted.length,
       `Not finished: job ${n} took no effect.`,
     );
+    const excess = of('tallied', n).length + dead('tally').length - 2 * wanted.length;
+    ensure(excess === 0, `${excess > 0 ? 'Exactly once' : 'Not finished'}: pair ${n} is off by ${excess}.`);
     ensure(
       of('called', n).length + dead('call').length >= wanted.length,
       `Not finished: effect ${n} never ran.`,

@@ -67,6 +67,22 @@ function neighbours(start): void {
     expect((await shop.queue()).running).toBeLessThanOrEqual(4);
   });
 
+  it('runs each effect of concurrent batches once, within the limit of the instance', async () => {
+    let [busy, peak] = [0, 0];
+    const seen = [];
+    const effect = async ({ payload }) => {
+      peak = Math.max(peak, ++busy);
+      await sleep(1).then(() => busy--);
+      seen.push(payload);
+    };
+    const shop = await start({ effect, instanceConcurrency: 300 });
+    await Promise.all(
+      range(20).map((n) => shop.db().enqueueAll(Work, range(100, 100 * n), { priority: n % 3 })),
+    );
+    await shop.all.runJobs();
+    expect([peak, seen.sort((a, b) => a - b)]).toEqual([300, range(2_000)]);
+  });
+
   it('stores none of the jobs that share a commit if one of its statements fails', async () => {
     const on = defineJob('large', z.string());
     const shop = await start({ on, effect() {} });

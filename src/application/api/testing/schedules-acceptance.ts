@@ -82,7 +82,11 @@ function releases(start): void {
   it('follows the instance that started last, and an earlier one once that has stopped firing', async () => {
     const shop = await start(hourly());
     await shop.add(hourly({ cron: '15 * * * *' }));
-    await shop.runAt(1, 1.25);
+    await shop.runAt(1);
+    // The later instance defends its times before they are due.
+    const rows = shop.db().selectFrom('holdfast_job_queues').select(['schedule', 'contested']);
+    await poll(() => rows.execute()).toEqual([{ schedule: '15 * * * * (UTC)', contested: null }]);
+    await shop.runAt(1.25);
     expect(await shop.hours()).toEqual([1.25]);
     await shop.all.stop('shop');
     await shop.add(hourly());
