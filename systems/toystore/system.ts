@@ -1,5 +1,6 @@
 import { defineSystem } from 'holdfast/topology';
 import { buy, load, order, toys } from './commands.ts';
+import { Toystore, timeoutMs } from './front-end/contract.ts';
 
 export default defineSystem({
   name: 'toystore',
@@ -17,10 +18,10 @@ export default defineSystem({
       env: { ORDER_ADDRESS: '{address}', ORDER_ADDRESSES: '{addresses}' },
       deploy: { volumeGiB: 10 },
     },
-    toystore: { main: new URL('./front-end/main.ts', import.meta.url), port: 8100 },
+    toystore: { main: new URL('./front-end/main.ts', import.meta.url), port: 8100, api: Toystore },
   },
-  // A purchase may wait for the order service to elect a leader.
-  routes: [{ prefix: '/toystore', service: 'toystore', timeoutMs: 12_000 }],
+  // The contract adds a route for each operation. This one passes on the aliases and the page.
+  routes: [{ prefix: '/toystore', service: 'toystore', timeoutMs }],
   commands: [toys, buy, order],
   load,
   drill: {

@@ -86,7 +86,10 @@ function tasksOf({ args: [given], options, folder, environment }: Invocation, pr
       system: system.scenario && system.name,
     });
   if (given === undefined) {
-    const able = topology.systems.filter(({ scenario, apis }) => (scenario && !options.generated) || apis);
+    // A system without a scenario may not be written for simulation, so it has to be named.
+    const able = topology.systems.filter((system) =>
+      system.scenario ? !options.generated || system.apis : system.apis && isApp(system),
+    );
     return able.length > 0 ? able.map(ofSystem) : [taskOf(undefined, { systems: undefined })];
   }
   const system = topology.systems.find(({ name }) => name === given);

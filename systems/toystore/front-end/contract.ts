@@ -40,14 +40,16 @@ export type Product = z.infer<typeof Product>;
 const Order = z.object({ number: z.int(), name: z.string(), quantity: z.int() });
 export type Order = z.infer<typeof Order>;
 
+/** A request may wait for the order service to elect a leader, or for the catalog to restart. */
+export const timeoutMs = 12_000;
+
 const notFound = { not_found: { status: 404 } };
 
 const purchase = {
   headers: z.object({ 'Idempotency-Key': z.string().optional() }),
   output: z.object({ data: z.object({ order_number: z.int() }) }),
   errors: { ...notFound, out_of_stock: { status: 400 }, key_too_large: { status: 431 } },
-  // A purchase may wait for the order service to elect a leader.
-  timeoutMs: 12_000,
+  timeoutMs,
 };
 
 /** The toy store's public API. `aliases.ts` has further URLs for its lookups. */
@@ -59,6 +61,7 @@ export const Toystore = defineApi(
       summary: 'Lists the whole catalog',
       ignoresBody: true,
       output: z.object({ data: z.array(Product) }),
+      timeoutMs,
     },
     product: {
       http: 'GET /products/:name',
@@ -67,6 +70,7 @@ export const Toystore = defineApi(
       input: z.object({ name: z.string() }),
       output: z.object({ data: Product }),
       errors: notFound,
+      timeoutMs,
     },
     buy: {
       http: 'POST /orders',
@@ -103,7 +107,8 @@ export const Toystore = defineApi(
       input: z.object({ number: OrderNumber }),
       output: z.object({ data: Order }),
       errors: notFound,
+      timeoutMs,
     },
   },
-  { errorBody: z.object({ error: z.object({ code: z.int(), message: z.string() }) }) },
+  { prefix: '/toystore', errorBody: z.object({ error: z.object({ code: z.int(), message: z.string() }) }) },
 );
