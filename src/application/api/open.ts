@@ -7,10 +7,10 @@ import { createClient, type Send } from './client.ts';
 import { type Api, type Binding, hasOwnBody } from './contract.ts';
 import type { AuthenticationRequest, OperationRequest } from './exchange.ts';
 import { limits } from './limits.ts';
+import { listing } from './listing.ts';
 import { Notifier } from './notifications.ts';
 import { type AnyHandler, endpointOf, type OperationParts } from './operation.ts';
 import { openUsers } from './users.ts';
-import { type OperationSummary, operationsPath } from './wire.ts';
 
 /** The options of `implement` without their types. */
 export interface OpenOptions
@@ -121,11 +121,3 @@ const operationCount = {
 
 const hasIdempotencyKeys = ({ bindings }: Api): boolean =>
   bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
-
-function listing({ bindings }: Api): Endpoint {
-  const operations = bindings.map(({ operation, params, hasBody, ...rest }): OperationSummary => {
-    return { ...rest, errors: Object.keys(operation.errors ?? {}), summary: operation.summary };
-  });
-  const response = { status: 200, body: { operations } };
-  return { method: 'GET', path: operationsPath, isInternal: true, handle: async () => response };
-}

@@ -1,5 +1,7 @@
 import type { FieldProblem } from '../../foundation/schema/index.ts';
 import type { ErrorResponse } from '../service/index.ts';
+import type { Binding } from './contract.ts';
+import type { JsonSchema } from './json-schema.ts';
 
 /** The body of every error response. */
 export interface ErrorEnvelope {
@@ -49,8 +51,15 @@ export interface OperationSummary {
   readonly method: string;
   readonly path: string;
   readonly isPublic: boolean;
-  readonly auth: string;
+  readonly auth: Binding['auth'];
   readonly isRetryable: boolean;
   readonly errors: readonly string[];
   readonly summary: string | undefined;
+  /** What the console needs to send a request. A stream, a file or an older instance has none. */
+  readonly request?: Pick<Binding, 'params' | 'hasBody'> & {
+    /** Empty if the schema cannot be described; undefined without an input. */
+    readonly input: JsonSchema | undefined;
+    readonly hasKeyHeader: boolean;
+    readonly timeoutMs: number | undefined;
+  };
 }

@@ -36,4 +36,9 @@ export const limits = {
   reportsMax: 200,
   reportBytesMax: 16 * 1024 * 1024,
   telemetryTimeoutMs: 20_000,
+
+  /** A request from the APIs screen, unless its operation states a timeout. */
+  sendTimeoutMs: 30_000,
+  /** The rest of its response is cut off. */
+  sendResponseBytesMax: 256 * 1024,
 } as const;

@@ -12,6 +12,7 @@ import { addPage } from './page-files.ts';
 import { UpPlatform } from './platform.ts';
 import { Poller } from './poller.ts';
 import { addActions, addReads } from './routes.ts';
+import { addSending } from './sending.ts';
 import { consoleSettings } from './settings.ts';
 import { addTelemetry } from './telemetry.ts';
 import { addTransactions } from './transactions.ts';
@@ -69,6 +70,7 @@ export function consoleService(): ServiceDefinition {
       const operating = { servicesWith, processesOf, clusterKey, audit, isReadOnly: !control };
       addTransactions(app, operating);
       addJobs(app, operating);
+      addSending(app, operating);
       addPage(app);
       poller.start();
       drills.follow();

@@ -6,6 +6,7 @@ import { useBeat } from '../live/use-beat.ts';
 import { useResponse } from '../live/use-response.ts';
 import { count, duration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
+import { SendRequest } from './send-request.tsx';
 
 /** The names of the services that have a typed API or events. */
 export function servicesWithContracts(instances: readonly InstanceRow[]): string[] {
@@ -51,6 +52,7 @@ function Contract({ service }: { readonly service: string }) {
           summary ?? '–',
         ])}
       />
+      <SendRequest service={service} operations={operations} />
       {log !== undefined && (
         <Table
           title={`${service}: events (${log.names.join(', ')}), ${count(log.head)} published`}

@@ -1,0 +1,129 @@
+import { useState } from 'react';
+import type { OperationSummary } from '../../../../application/api/index.ts';
+import type { FormRequest, FormResponse } from '../../sending.ts';
+import { request } from '../live/request.ts';
+import { Link } from '../parts/link.tsx';
+import { type Field, fieldsOf, headersOf, inputOf } from './fields.ts';
+
+interface SendRequestProps {
+  readonly service: string;
+  readonly operations: readonly OperationSummary[];
+}
+
+/** Sends one of a service's operations from a form that its input schema yields. */
+export function SendRequest({ service, operations }: SendRequestProps) {
+  const [name, setName] = useState<string>();
+  const sendable = operations.filter((each) => each.request !== undefined);
+  const operation = sendable.find((each) => each.name === name) ?? sendable[0];
+  if (operation === undefined) return null;
+  return (
+    <details className="sending">
+      <summary>Send a request to {service}</summary>
+      <label>
+        <span>Operation</span>
+        <select value={operation.name} onChange={({ target }) => setName(target.value)}>
+          {sendable.map((each) => (
+            <option key={each.name} value={each.name}>
+              {each.name} ({each.method} {each.path})
+            </option>
+          ))}
+        </select>
+      </label>
+      <Form key={operation.name} service={service} operation={operation} />
+    </details>
+  );
+}
+
+function Form({ service, operation }: { readonly service: string; readonly operation: OperationSummary }) {
+  const [outcome, setOutcome] = useState<FormResponse | Error | 'sending'>();
+  const fields = fieldsOf(operation.request?.input);
+  const send = async (data: FormData): Promise<FormResponse> => {
+    const body: FormRequest = {
+      input: inputOf(fields, data.getAll('field').map(String)),
+      user: String(data.get('user') ?? ''),
+      headers: headersOf(String(data.get('headers'))),
+    };
+    return request(`/api/contracts/${service}/${operation.name}`, body);
+  };
+  return (
+    <>
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          setOutcome('sending');
+          send(new FormData(event.currentTarget)).then(setOutcome, setOutcome);
+        }}
+      >
+        {fields.map((field) => (
+          <Control key={field.name ?? ''} field={field} />
+        ))}
+        {operation.auth !== 'none' && (
+          <label>
+            <span>User id</span>
+            <input name="user" />
+          </label>
+        )}
+        <label>
+          <span>Headers</span>
+          <textarea name="headers" rows={1} placeholder="name: value" />
+        </label>
+        <button type="submit" disabled={outcome === 'sending'}>
+          Send
+        </button>
+      </form>
+      <div role="status">
+        {outcome instanceof Error && <p className="refused">{outcome.message}</p>}
+        {typeof outcome === 'object' && 'status' in outcome && <Response response={outcome} />}
+      </div>
+    </>
+  );
+}
+
+function Control({
+  field: { name = 'input', isRequired, type, choices, hint },
+}: {
+  readonly field: Field;
+}) {
+  const Text = /string|number|integer/.test(type) ? 'input' : 'textarea';
+  return (
+    // biome-ignore lint/a11y/noLabelWithoutControl: either branch is a control.
+    <label>
+      <span>
+        {name} <small>{isRequired ? type : `${type}, optional`}</small>
+      </span>
+      {choices === undefined ? (
+        <Text name="field" placeholder={hint} />
+      ) : (
+        <select name="field">
+          {[...(isRequired ? [] : ['']), ...choices].map((choice) => (
+            <option key={choice}>{choice}</option>
+          ))}
+        </select>
+      )}
+    </label>
+  );
+}
+
+function Response({ response }: { readonly response: FormResponse }) {
+  const { status, instance, headers, body, isCut, traceId } = response;
+  const lines = Object.entries(headers).flatMap(([name, all]) =>
+    [all].flat().map((each) => `${name}: ${each}`),
+  );
+  return (
+    <>
+      <p>
+        <strong data-failed={status >= 400 || undefined}>{status}</strong> from {instance}
+        {isCut && ', cut off'}. <Link to={`/requests/${traceId}`}>View trace</Link>
+      </p>
+      <pre>{`${lines.join('\n')}\n\n${indented(body)}`.trim()}</pre>
+    </>
+  );
+}
+
+function indented(text: string): string {
+  try {
+    return JSON.stringify(JSON.parse(text), undefined, 2);
+  } catch {
+    return text;
+  }
+}

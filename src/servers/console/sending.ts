@@ -1,0 +1,147 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
+import type { FastifyInstance } from 'fastify';
+import {
+  type Binding,
+  createClient,
+  type OperationSummary,
+  type Send,
+} from '../../application/api/index.ts';
+import type { JsonSchema } from '../../application/api/schemas/index.ts';
+import { describeError, HoldfastError, operationsPath } from '../../foundation/std/index.ts';
+import type { RequestOptions } from '../../network/calls/index.ts';
+import { ask, type ProcessRow } from '../../operations/control/index.ts';
+import type { ServiceContract } from './contracts.ts';
+import { readOnlyText } from './deployed.ts';
+import { limits } from './limits.ts';
+import { type OperatingParts, operatorOf } from './operating.ts';
+
+/** What the APIs screen asks the console to send. */
+export interface FormRequest {
+  readonly input?: unknown;
+  /** The id of the user on whose behalf it is sent. */
+  readonly user?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+}
+
+/** What the instance has responded. */
+export interface FormResponse {
+  readonly instance: string;
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+  /** Whether the body was longer than what is shown. */
+  readonly isCut: boolean;
+  readonly traceId: string;
+}
+
+/** The page names a service and an operation. The address, method and path never come from the page. */
+export function addSending(app: FastifyInstance, parts: OperatingParts): void {
+  const { audited } = operatorOf(parts);
+  app.post<{ Params: { service: string; name: string } }>(
+    '/api/contracts/:service/:name',
+    ({ params: { service, name }, body, ip }) =>
+      audited(`request ${service}.${name}`, ip, sendOperation(parts, service, name, body)),
+  );
+}
+
+async function sendOperation(
+  { processesOf, clusterKey, isReadOnly }: OperatingParts,
+  service: string,
+  name: string,
+  body: unknown,
+): Promise<FormResponse> {
+  if (isReadOnly) throw new HoldfastError('permission_denied', readOnlyText);
+  const { input, user, headers } = formRequestOf(body);
+  const rows = processesOf(service);
+  if (rows.length === 0) throw new HoldfastError('not_found', `There is no service ${service}.`);
+  const row = rows.find(({ state }) => state === 'ready');
+  if (row === undefined) throw new HoldfastError('unavailable', `No instance of ${service} is ready.`);
+  const place = { host: row.host, port: row.port, key: clusterKey ?? '', waitMs: limits.lookTimeoutMs };
+  const { operations = [] } = await ask<ServiceContract>({ ...place, path: operationsPath });
+  if (operations.find((each) => each.name === name)?.request === undefined) {
+    throw new HoldfastError('not_found', `${service} has no operation ${name} that a form can send.`);
+  }
+  // A typed client writes the request, because it refuses path parameters that would select another route.
+  let sent: Promise<FormResponse> | undefined;
+  const send: Send = async (_service, options) => {
+    sent = exchange(row, options);
+    return sent.then(() => ({ status: 204, json() {} }));
+  };
+  const api = { name: service, operations: {}, bindings: operations.map(bindingOf) };
+  const client = createClient(api, send, clusterKey) as Record<string, (...args: unknown[]) => unknown>;
+  // With this Accept, an error has the format that the service's public clients get.
+  const all = { accept: 'application/json', ...headers };
+  await client[name]?.(input, { headers: all, user: user ? { id: user } : undefined });
+  return sent as Promise<FormResponse>;
+}
+
+const reservedHeaders =
+  /^(x-holdfast-.*|host|connection|upgrade|expect|te|trailer|transfer-encoding|content-(length|encoding))$/i;
+
+function formRequestOf(body: unknown): FormRequest {
+  const { input, user, headers = {} } = Object(body) as FormRequest;
+  if ((user !== undefined && typeof user !== 'string') || headers?.constructor !== Object) {
+    const form = '{"input":{},"user":"ada","headers":{"x-page":"2"}}';
+    throw new HoldfastError('invalid_argument', `The body must be like ${form}.`);
+  }
+  for (const [name, value] of Object.entries(headers)) {
+    if (!/^[\w-]+$/.test(name) || reservedHeaders.test(name) || !/^[ -~]*$/.test(String(value))) {
+      throw new HoldfastError(
+        'invalid_argument',
+        `The header ${name} is reserved, or not printable ASCII.`,
+      );
+    }
+  }
+  return { input, user, headers };
+}
+
+function bindingOf({ request, errors, summary, ...route }: OperationSummary): Binding {
+  const { params = [], hasBody = false, input, hasKeyHeader, timeoutMs } = request ?? {};
+  const idempotencyKey = hasKeyHeader ? 'header' : undefined;
+  return {
+    ...route,
+    params,
+    hasBody,
+    operation: { input: input && schemaOf(input), idempotencyKey, timeoutMs },
+  };
+}
+
+/** Describes an input and accepts any, so that the page shows the service's own response to a wrong one. */
+const schemaOf = (described: JsonSchema) => ({
+  '~standard': {
+    version: 1 as const,
+    vendor: 'holdfast',
+    validate: (value: unknown) => ({ value }),
+    jsonSchema: { input: () => described },
+  },
+});
+
+async function exchange(
+  { instance, host = '127.0.0.1', port }: ProcessRow,
+  { method, path, json, headers: own, timeoutMs = limits.sendTimeoutMs }: RequestOptions,
+): Promise<FormResponse> {
+  const traceId = randomBytes(16).toString('hex');
+  const headers = {
+    ...(json !== undefined && { 'content-type': 'application/json' }),
+    ...own,
+    traceparent: `00-${traceId}-${randomBytes(8).toString('hex')}-01`,
+  };
+  const signal = AbortSignal.timeout(timeoutMs);
+  try {
+    const sent = request({ host, port, method, path, headers, signal, agent: false });
+    const [response] = (await once(sent.end(JSON.stringify(json)), 'response')) as [IncomingMessage];
+    let bytes = Buffer.alloc(0);
+    for await (const chunk of response) {
+      bytes = Buffer.concat([bytes, chunk]);
+      if (bytes.length > limits.sendResponseBytesMax) break;
+    }
+    const body = bytes.toString('utf8', 0, limits.sendResponseBytesMax);
+    const isCut = bytes.length > limits.sendResponseBytesMax;
+    return { instance, status: response.statusCode ?? 0, headers: response.headers, body, isCut, traceId };
+  } catch (error) {
+    const text = `${instance} did not respond, and may have executed the request: ${describeError(error)}`;
+    throw new HoldfastError(signal.aborted ? 'deadline_exceeded' : 'unavailable', text);
+  }
+}
