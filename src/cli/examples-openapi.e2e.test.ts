@@ -16,7 +16,7 @@ async function start(name: string, env = {}): Promise<{ url: string; folder: Tes
 
 it('the toy store sends only responses that its OpenAPI document describes', async () => {
   const { Toystore } = await system('toystore/front-end/contract.ts');
-  const url = `${(await start('toystore')).url}/toystore`;
+  const { url } = await start('toystore');
   const known = [{ name: 'Tux', toy: 'Tux', number: '0', quantity: 1 }];
   const statuses = await checkConformance(Toystore, { url, known });
   const all = [200, 400, 404];
