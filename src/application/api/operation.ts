@@ -67,6 +67,7 @@ class ServedOperation {
   readonly #parts: OperationParts;
   readonly #statuses: readonly number[];
   readonly #read: ReturnType<typeof requestReader>;
+  #template: object | undefined;
 
   constructor(binding: Binding, handler: AnyHandler, parts: OperationParts) {
     this.#binding = binding;
@@ -181,19 +182,23 @@ class ServedOperation {
     admitted: { user: unknown; request: OperationRequest },
     added: object | undefined,
     own: object,
-  ) {
-    const { context, scope, clients } = this.#parts;
+  ): object {
+    const { scope, clients } = this.#parts;
     const { user, request } = admitted;
-    // The prototype supplies `database`, which throws a clear error if the service has none.
-    return Object.assign(
-      Object.create(context),
-      scope,
-      { user, request, fail: this.#fail },
-      added,
-      own,
-      clients,
-    );
+    // Cloning an object that has all the members is several times faster than adding them one by one.
+    this.#template ??= {
+      ...scope,
+      user: undefined,
+      request: undefined,
+      response: undefined,
+      fail: this.#fail,
+    };
+    const made = Object.assign({ ...this.#template }, { user, request }, added, own, clients);
+    return 'database' in made ? made : Object.defineProperty(made, 'database', this.#noDatabase);
   }
+
+  /** The context's getter throws a clear error. One shared getter gives all contexts the same shape. */
+  readonly #noDatabase = { get: (): unknown => this.#parts.context.database };
 
   readonly #fail = (reason: string, data: unknown, message?: string): ApiError =>
     new ApiError(reason, data, message, meaningOf(this.#binding.operation, reason).code);

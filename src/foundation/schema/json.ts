@@ -58,8 +58,15 @@ export function toJson(value: unknown, dropsMethods = false): Converted {
   const copyOf = (object: object): unknown => {
     if (Array.isArray(object)) return Array.from(object, (_, index) => child(object, index) ?? null);
     if (ArrayBuffer.isView(object)) return undefined;
-    const entries = Object.keys(object).map((key) => [key, child(object, key)]);
-    return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
+    let copy: Fields = {};
+    for (const key of Object.keys(object)) {
+      const each = child(object, key);
+      if (each === undefined) continue;
+      // Assigning this key would set the prototype.
+      if (key === '__proto__') copy = { ...copy, [key]: each };
+      else copy[key] = each;
+    }
+    return copy;
   };
   const convert = (read: () => unknown, owner: object): unknown => {
     let given: unknown;
