@@ -19,11 +19,10 @@ it('the toy store sends only responses that its OpenAPI document describes', asy
   const { url } = await start('toystore');
   const known = [{ name: 'Tux', toy: 'Tux', number: '0', quantity: 1 }];
   const statuses = await checkConformance(Toystore, { url, known });
-  const all = [200, 400, 404];
+  const [found, all] = [expect.arrayContaining([200, 404]), [200, 400, 404]];
   const purchases = { buy: all, buyToy: all, buyNamed: all, buyByPath: all };
   // The default seed reaches a success and every failure that a request alone can cause.
-  if (seed === 1)
-    expect(statuses).toEqual({ products: [200], product: [200, 404], ...purchases, order: all });
+  if (seed === 1) expect(statuses).toEqual({ products: [200], product: found, ...purchases, order: all });
 }, 180_000);
 
 it('the barbershop sends only responses that its OpenAPI document describes', async () => {

@@ -18,7 +18,10 @@ const sleeper = (api: string): string => `${imports}
 
 const front = `${imports}
   import { Front, Slow } from './contracts.ts';
-  export default implement(Front, { uses: { slow: Slow }, handlers: { put: (input, { slow }) => slow.put(input) } });`;
+  export default implement(Front, {
+    uses: { slow: Slow },
+    handlers: { put: (input, { slow }) => slow.put(input) },
+  });`;
 
 const config = `
   import { Front, Lone, Slow } from './contracts.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { GatewayConfig, Route } from '../../../operations/topology/index.ts';
+import { RouteTable } from '../core/route-table.ts';
 import { gatewayDefaults } from './environment.ts';
 import { gatewayRules } from './rules.ts';
 
@@ -11,6 +12,23 @@ function times(route: Partial<Route>, config: Partial<GatewayConfig> = {}, varia
   const [rules] = rulesOf({ ...config, routes }, variables).routes;
   return `${rules?.attemptsMax} x ${rules?.attemptTimeoutMs} in ${rules?.timeoutMs}`;
 }
+
+it.each([
+  [{ timeoutMs: 9_000 }, 'route'],
+  [{ auth: 'required' }, 'bad-path'],
+  [{ service: 'b' }, 'bad-path'],
+  [{ rateLimit: { perS: 1 } }, 'bad-path'],
+  [{ bodyBytesMax: 1 }, 'bad-path'],
+])('an escaped slash that could select a route with %j yields a %s', (terms, kind) => {
+  const route = { prefix: '/a', service: 'a' };
+  const { routes } = rulesOf({
+    routes: [
+      { ...route, path: '/toys/:name' },
+      { ...route, ...terms },
+    ],
+  });
+  expect(new RouteTable(routes).find('GET', '/a/toys/x%2Fy').kind).toBe(kind);
+});
 
 describe('rules of the gateway', () => {
   it('a route that says nothing has all that is usual', () => {
@@ -33,6 +51,7 @@ describe('rules of the gateway', () => {
         rewriteLocation: true,
         rewriteCookies: true,
         roomShare: 1,
+        admission: expect.any(String),
       },
     ]);
     expect(upstreams).toEqual({ a: { balance: 'round-robin', inFlightMax: 256 } });

@@ -127,7 +127,9 @@ export function gatewayRules(written: GatewayConfig, given: GatewayDefaults): Ga
       .map(({ service }) => service),
   );
   return {
-    routes: config.routes.map((route) => routeRules(route, config, given, critical.has(route.service))),
+    routes: config.routes.map((route) =>
+      withAdmission(routeRules(route, config, given, critical.has(route.service))),
+    ),
     pages: (config.pages ?? []).map(pageRules),
     services,
     upstreams,
@@ -159,6 +161,14 @@ function controlRoutes({ routes, auth }: GatewayConfig): ServedRoute[] {
     withService({ ...status, errors, cors, auth: 'none' }),
     withService({ ...cancel, errors, cors, auth: auth === undefined ? 'none' : 'optional' }),
   ];
+}
+
+/** The terms by which a route may hold a request back, or decides who gets it. */
+function withAdmission(route: RouteRules): RouteRules {
+  const { service, transaction, prefix, keepPrefix, hashBy, forwardToken } = route;
+  const { auth, rateLimit, bodyBytesMax, priority, cors } = route;
+  const target = [service, transaction, prefix, keepPrefix, hashBy, forwardToken];
+  return { ...route, admission: JSON.stringify([target, auth, rateLimit, bodyBytesMax, priority, cors]) };
 }
 
 function routeRules(

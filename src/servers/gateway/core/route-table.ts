@@ -11,6 +11,8 @@ export interface Routed {
   readonly keepPrefix?: boolean | undefined;
   readonly path?: string | undefined;
   readonly methods?: readonly string[] | undefined;
+  /** Equal for routes that admit the same requests to the same service. Undefined equals nothing. */
+  readonly admission?: string | undefined;
 }
 
 export type Found<Route> = FoundRoute<Route> | NoRoute | NoMethod | BadPath;
@@ -82,6 +84,8 @@ export class RouteTable<Route extends Routed> {
     const read = boldReading(path);
     const other = read === path ? undefined : this.#find(method, read, read.length);
     if (other === undefined || other.route === found.route) return found;
+    const { admission } = found.route;
+    if (admission !== undefined && admission === other.route.admission) return found;
     return {
       kind: 'bad-path',
       message: 'The path has an escape or a parameter that could lead elsewhere.',
