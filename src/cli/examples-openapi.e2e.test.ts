@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { createClient } from '../entries/client/index.ts';
+import { createFetchClient as createClient } from '../application/api/browser/index.ts';
 import { checkConformance, seed } from './testing/conformance.ts';
 import { systemConfigText, TestFolder } from './testing/harness.ts';
 
