@@ -48,7 +48,7 @@ it('every host name in compose.yaml is one of its services, on the port that the
   }
 });
 
-it('compose.yaml publishes three ports on loopback, and pins the release line of every image it pulls', () => {
+it('compose.yaml publishes three ports on loopback, and pins the release line of its images', () => {
   const services = Object.values(read(committed).services);
   expect(services.flatMap(({ ports = [] }) => ports)).toEqual(
     [8000, 8600, 5601].map((port) => `127.0.0.1:${port}:${port}`),
