@@ -19,7 +19,7 @@ interface Response {
 }
 
 /** The barbershop as its page uses it. A request that fails for a passing reason is sent again. */
-class Shop {
+export class Shop {
   readonly #gateway: string;
 
   constructor(gateway: string) {

@@ -1,6 +1,9 @@
+import { setTimeout } from 'node:timers/promises';
+import { defineApi, defineJob, implement } from 'holdfast';
 import * as library from 'holdfast/jobs';
 import { simulate } from 'holdfast/simulate';
 import { expect, it } from 'vitest';
+import { z } from 'zod';
 import { libraryWith, mutants } from './mutants.ts';
 import { jobsScenario } from './scenario.ts';
 
@@ -12,4 +15,31 @@ it.each(mutants)('finds the planted bug: $bug', async (mutant) => {
 it.each([1, 1_001, 2_001, 3_001, 4_001])('jobs take effect once in 1,000 seeds from %i', async (seed) => {
   const { faults } = await simulate({ ...jobsScenario(library), seed, seeds: 1_000 });
   expect(Object.keys(faults)).toEqual(expect.arrayContaining(['crash', 'pause', 'clock', 'commit']));
+});
+
+it('an effect of an hour keeps its lease, and runs once', async () => {
+  const Long = defineJob('long', z.null());
+  const seen = [];
+  const effect = async ({ attempt }, { signal }) => {
+    seen.push(attempt);
+    await setTimeout(3_600_000, undefined, { signal });
+    seen.push('done');
+  };
+  const Work = defineApi('work', { start: {} });
+  const work = implement(Work, {
+    jobs: { long: { on: Long, effect } },
+    handlers: { start: (_, { database }) => database.enqueue(Long, null) },
+  });
+  await simulate({
+    services: [work],
+    seeds: 1,
+    faults: [],
+    workload: ({ client, sleep }) =>
+      client(Work)
+        .start()
+        .then(() => sleep(3_000_000)),
+    // A workload may not last a whole hour.
+    invariant: ({ sleep }) => sleep(610_000),
+  });
+  expect(seen).toEqual([1, 'done']);
 });
