@@ -1,6 +1,9 @@
 import { z } from 'zod';
 import { limits } from '../limits.ts';
 
+// In the page, the gateway's content security policy forbids the `eval` that zod would try.
+if ('document' in globalThis) z.config({ jitless: true });
+
 /** Reads an id. Any other text becomes 0, which no row has, so the response is "not found". */
 export const idIn = (text: string): number =>
   /^[1-9]\d{0,9}$/.test(text) && Number(text) <= limits.idMax ? Number(text) : 0;
