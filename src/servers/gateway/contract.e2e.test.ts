@@ -217,6 +217,22 @@ it('with keepLateAttempts lets the first attempt win, unless its retry fails fir
   expect(bodies.sort()).toEqual(['retry fails', 'retry fails', 'retry hangs', 'retry hangs']);
 }, 30_000);
 
+it.each(['normal', 'sheddable'])('open event streams leave room for %s requests', async (priority) => {
+  const events: RequestListener = ({ url }, response) => {
+    if (url === '/events')
+      response.writeHead(200, { 'content-type': 'text/event-stream' }).write(': open\n\n');
+    else response.end('{}');
+  };
+  const { service } = await serve([events], { route: { priority } });
+  const streams: Response[] = [];
+  while (streams.length < 15) streams.push(await fetch(`${service.address}/authen/events`));
+  expect(streams.map(({ status }) => status)).toEqual(Array(15).fill(200));
+  expect((await ask(service, '/authen/x')).status).toBe(200);
+  const calls = async () => (await fetch(`${service.address}/_holdfast/calls`)).text();
+  await Promise.all(streams.map(({ body }) => body?.cancel()));
+  await expect.poll(calls).toMatch(/"inFlight":0,.*"streams":0/);
+});
+
 it('does not grant cookies to an origin that only the wildcard allows', async () => {
   const echo: RequestListener = ({ headers }, response) =>
     response.end(headers['x-holdfast-allowed-cookies'] ?? 'none');

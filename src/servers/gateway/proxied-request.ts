@@ -228,16 +228,21 @@ export class ProxiedRequest implements ForwardingObserver {
     this.#refuse(callFailed(error, { label, instance: instance ?? upstream.instances[0], wasSent }));
   }
 
+  /** Listeners must not use up the service's capacity for requests. */
   eventsBegin(): void {
     this.#eventsSinceMs = this.#nowMs;
+    this.#release(true);
   }
 
   ended({ status, isGone }: Forwarding): void {
-    const nowMs = this.#nowMs;
-    const waitedUntilMs = this.#eventsSinceMs ?? nowMs;
     // Otherwise the gateway's own response follows, and is counted then.
-    if (status > 0 || isGone) this.#count(status, waitedUntilMs);
-    if (status > 0) this.#load.answered(waitedUntilMs - this.#sinceMs, nowMs);
+    if (status > 0 || isGone) this.#count(status, this.#eventsSinceMs ?? this.#nowMs);
+    if (this.#eventsSinceMs === undefined) this.#release(status > 0);
+  }
+
+  #release(hasResponse: boolean): void {
+    const nowMs = this.#nowMs;
+    if (hasResponse) this.#load.answered(nowMs - this.#sinceMs, nowMs);
     this.#load.end();
   }
 

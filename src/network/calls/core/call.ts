@@ -15,7 +15,7 @@ export class Call<Token> {
   deadlineMs: number;
   /** The deadline of the request being handled, if that is what limits this call. Set by the driver. */
   inheritedDeadlineMs: number | undefined;
-  readonly terms: CallTerms;
+  terms: CallTerms;
   /** `looking-up` waits for discovery; `queued` waits for an instance with capacity. */
   state: 'new' | 'looking-up' | 'queued' | 'sending' | 'backing-off' | 'ended' = 'new';
   attempts = 0;
@@ -76,5 +76,13 @@ export class Call<Token> {
       atMs = Math.min(atMs, this.resumeAtMs);
     }
     this.wakeAtMs = atMs;
+  }
+
+  /** A successful response has begun, so no other attempt follows. */
+  commit(isStream: boolean): void {
+    this.isCommitted = true;
+    this.hedgeAtMs = Number.POSITIVE_INFINITY;
+    if (isStream) this.terms = { ...this.terms, becomesStream: true };
+    if (this.terms.mayLast === true) this.deadlineMs = Number.POSITIVE_INFINITY;
   }
 }

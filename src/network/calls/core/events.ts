@@ -19,7 +19,13 @@ export type UpstreamEvent<Token> =
       readonly nowMs: number;
     }
   /** The headers of a successful response have arrived, and its body is streamed to the caller. */
-  | { readonly type: 'committed'; readonly attempt: Attempt<Token>; readonly nowMs: number }
+  | {
+      readonly type: 'committed';
+      readonly attempt: Attempt<Token>;
+      /** The response turns the call into a stream, although its terms did not foresee that. */
+      readonly isStream?: boolean | undefined;
+      readonly nowMs: number;
+    }
   /** A request chunk was sent. `isKept` means that the caller has yet to supply the next one. */
   | {
       readonly type: 'kept-waiting';

@@ -104,7 +104,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
       case 'outcome':
         return this.#thenAdmit(this.#ended(event.attempt, event.outcome, event.nowMs), event.nowMs);
       case 'committed':
-        return this.#thenAdmit(this.#committed(event.attempt, event.nowMs), event.nowMs);
+        return this.#thenAdmit(this.#committed(event.attempt, !!event.isStream, event.nowMs), event.nowMs);
       case 'kept-waiting':
         // A timer that stands for an earlier moment finds that it came too early.
         event.attempt.keepWaiting(event.isKept, event.nowMs);
@@ -222,17 +222,15 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return this.#giveBack(call, pastDeadline(this.#service, call));
   }
 
-  #committed(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
+  #committed(attempt: Attempt<Token>, isStream: boolean, nowMs: number): Effects<Token> {
     const { call, isUnderWay } = attempt;
     if (!isUnderWay) return [];
     attempt.discount(nowMs);
     this.#learning.committed(attempt, nowMs);
-    call.isCommitted = true;
+    call.commit(isStream);
     attempt.answeringSinceMs = nowMs;
     attempt.endpoint.answers(call.terms);
-    call.hedgeAtMs = Number.POSITIVE_INFINITY;
     attempt.dueMs = Number.POSITIVE_INFINITY;
-    if (call.terms.mayLast === true) call.deadlineMs = Number.POSITIVE_INFINITY;
     return [...this.#abandonAll(call, 'beaten', nowMs, attempt), ...this.#wait(call)];
   }
 

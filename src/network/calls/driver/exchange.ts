@@ -30,8 +30,11 @@ export interface Target {
    * wait.
    */
   keptWaiting(isKept: boolean): void;
-  /** Reports the headers of a successful, streamed response, which ends retries. `settled` still follows. */
-  committed(): void;
+  /**
+   * Reports the headers of a successful, streamed response, which ends retries. `settled` still follows. With
+   * `isStream` the call no longer counts towards the in-flight limit.
+   */
+  committed(isStream?: boolean): void;
   /** Called once when the attempt ends, and never after `abort`. */
   settled(outcome: Outcome): void;
 }

@@ -277,8 +277,8 @@ export class UpstreamDriver implements Upstream {
   }
 
   /** For the targets of attempts. */
-  committed(attempt: Attempt<Exchange>): void {
-    this.#step({ type: 'committed', attempt, nowMs: this.#options.host.clock.nowMs() });
+  committed(attempt: Attempt<Exchange>, isStream: boolean | undefined): void {
+    this.#step({ type: 'committed', attempt, isStream, nowMs: this.#options.host.clock.nowMs() });
   }
 
   /** For the targets of attempts. */
@@ -377,8 +377,8 @@ class AttemptTarget implements Target {
     this.#driver.keptWaiting(this.#attempt, isKept);
   }
 
-  committed(): void {
-    this.#driver.committed(this.#attempt);
+  committed(isStream?: boolean): void {
+    this.#driver.committed(this.#attempt, isStream);
   }
 
   settled(outcome: Outcome): void {

@@ -80,7 +80,9 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     const isWhole = connection.bodyEnd.hasCome;
     if (verdict === 'ok') {
       this.#isPassing = true;
-      if (!isWhole) this.target.committed();
+      const isEvents = !isWhole && head.valueOf('content-type')?.startsWith('text/event-stream') === true;
+      if (!isWhole) this.target.committed(isEvents);
+      if (isEvents) this.#forwarding.eventsBegin();
       const isTaken = this.#forwarding.passHead(connection, bytes, from, to);
       if (!isTaken) connection.socket.pause();
       return !writer.needsBytes;

@@ -224,14 +224,15 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     );
   }
 
+  eventsBegin(): void {
+    this.#observer.eventsBegin();
+  }
+
   /** False when the client takes no more for now. */
   passHead(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean {
     this.#dropHeld();
     this.hasBegun = true;
     this.#answering = connection;
-    const { bodyEnd, reader } = connection;
-    if (!bodyEnd.hasCome && reader.head.valueOf('content-type')?.startsWith('text/event-stream'))
-      this.#observer.eventsBegin();
     return this.client.writer.begin(this.headOf(connection), bytes, from, to);
   }
 
