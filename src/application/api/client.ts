@@ -37,7 +37,7 @@ export function createClient<A extends Api>(
   const transport = (request: Outgoing, options: CallOptions = {}): Promise<Received> => {
     const { binding, path, json, idempotencyKey } = request;
     const { name, method, isRetryable: idempotent, operation } = binding;
-    const { timeoutMs } = operation;
+    const { timeoutMs = operation.timeoutMs } = options;
     const user = options.user && encodeUser(api, options.user);
     const headers = { ...request.headers };
     if (options.cookies !== undefined) headers.cookie = encodeCookies(options.cookies);
@@ -47,12 +47,15 @@ export function createClient<A extends Api>(
       // Outside the cluster, the gateway would drop the header and a browser would need a preflight for it.
       if (binding.params.length > 0) headers[operationHeader] = `${api.name}.${name}`;
     }
-    const terms = { idempotent, ...(timeoutMs && { timeoutMs, attemptTimeoutMs: timeoutMs }), ...options };
+    const stated = operation.timeoutMs && {
+      timeoutMs,
+      attemptTimeoutMs: options.attemptTimeoutMs ?? timeoutMs,
+    };
+    const terms = { idempotent, defaultTimeoutMs: limits.callTimeoutMs, ...options, ...stated };
     if (hasOwnBody(operation)) return sendWithFetch(api, fetch, { ...request, headers }, terms);
     const needsHttp = (options.headers ?? options.cookies ?? options.responseBytesMax) !== undefined;
     const link = needsHttp ? undefined : { route: `${method} ${binding.path}`, user, idempotencyKey };
-    const defaultTimeoutMs = limits.callTimeoutMs;
-    return send(api.name, { ...terms, method, path, json, headers, link, defaultTimeoutMs });
+    return send(api.name, { ...terms, method, path, json, headers, link });
   };
   const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
   return methodsOf(api, { send: transport, pause, acceptsLossy, urlCheck }) as Client<A>;

@@ -22,6 +22,8 @@ export interface FetchInit extends RequestInit {
 interface LastingResponse {
   /** Whether `timeoutMs` ends when a streamed body begins, instead of covering it. */
   readonly mayLast?: boolean | undefined;
+  /** @internal As in `RequestOptions`. */
+  readonly defaultTimeoutMs?: number | undefined;
 }
 
 /** Per-call options. */
@@ -129,7 +131,7 @@ export interface Caller {
   /** Starts a call; it fails with `failed_precondition` after `close`. */
   start(service: string, exchange: Exchange, options: CallOptions): void;
   /** Returns the requested timeout, capped by the deadline of the current request. */
-  timeoutMs(asked: number | undefined, context: CallContext | undefined): number;
+  timeoutMs(asked: number | undefined, context: CallContext | undefined, defaultMs?: number): number;
   /** Combines the caller's options, the service's policy and the request context. */
   terms(
     service: string,

@@ -44,7 +44,7 @@ export async function fetchShaped(
     let { method } = request;
     let body = request.body === null ? undefined : await bodyOf(request, caller, holdfast.timeoutMs);
     const headers = headersOf(request);
-    const totalMs = caller.timeoutMs(holdfast.timeoutMs, currentContext());
+    const totalMs = caller.timeoutMs(holdfast.timeoutMs, currentContext(), holdfast.defaultTimeoutMs);
     const deadlineMs = caller.clock.nowMs() + totalMs;
     const streaming = {
       mayLast: holdfast.mayLast === true || holdfast.timeoutMs === undefined,
