@@ -44,6 +44,37 @@ const serving = (handler) => ({
   seeds: 1,
 });
 
+it('lets a workload upload, download and read a stream', async () => {
+  const terms = { bytesMax: 100 };
+  const api = defineApi(
+    'media',
+    {
+      put: { http: 'PUT /file', upload: terms, output: z.string() },
+      get: { http: 'GET /file', download: terms },
+      count: { http: 'GET /count', input: z.object({ to: z.int() }), stream: z.int() },
+      search: { abortable: true, output: z.string() },
+    },
+    { prefix: '/media' },
+  );
+  const handlers = {
+    put: async (_, { file }) => String(await file.bytes()),
+    get: () => ({ type: 'text/plain', body: 'down' }),
+    async *count({ to }) {
+      for (let n = 1; n <= to; n++) yield n;
+    },
+    search: () => 'found',
+  };
+  const results: unknown[] = [];
+  const workload = async ({ client }) => {
+    const { put, get, count, search } = client(api);
+    results.push(await put(undefined, { file: new Blob(['up']) }), await (await get()).text());
+    results.push(await Array.fromAsync(count({ to: 2 })), await search());
+  };
+  const services = [implement(api, { handlers })];
+  await simulate({ services, workload, invariant: () => true, faults: [], seeds: 1 });
+  expect(results).toEqual(['up', 'down', [1, 2], 'found']);
+}, 60_000);
+
 it('passes correct services, the same way for the same seeds', async () => {
   const options = { ...counter({ idempotencyKey: (id) => id }), seeds: 20 };
   const summary = await simulate(options);

@@ -28,16 +28,26 @@ export function connectClient(
   const send: Calls['request'] = (service, options) =>
     calls.request(service, { timeoutMs: limits.clientTimeoutMs, ...options });
   // An internal operation, and a call that names its user, have the key.
+  const isRouted = (service: string, headers: object | undefined): boolean =>
+    routed.includes(service) && !(keyHeader in (headers ?? {}));
   const sendTyped =
     ({ prefix = '' }: Api): Calls['request'] =>
     (service, options) =>
-      routed.includes(service) && options.headers?.[keyHeader] === undefined
+      isRouted(service, options.headers)
         ? send('gateway', { ...options, path: prefix + options.path })
         : send(service, options);
+  const fetchTyped =
+    ({ name, prefix = '' }: Api): Calls['fetch'] =>
+    (input, init) => {
+      const { pathname, search } = new URL(String(input));
+      const url = isRouted(name, init?.headers) ? `http://gateway${prefix}${pathname}${search}` : input;
+      const timeoutMs = init?.holdfast?.timeoutMs ?? limits.clientTimeoutMs;
+      return calls.fetch(url, { ...init, holdfast: { ...init?.holdfast, timeoutMs } });
+    };
   return {
     request: (service, options) =>
       outcomes.ofRequest(options.method ?? 'GET', service + options.path, send(service, options)),
-    client: (api) => outcomes.ofClient(api, createClient(api, sendTyped(api), clusterKey)),
+    client: (api) => outcomes.ofClient(api, createClient(api, sendTyped(api), clusterKey, fetchTyped(api))),
     close: () => Promise.all([calls.close(), registry.close()]),
   };
 }
