@@ -171,6 +171,21 @@ it('refuses a cross-origin write with a cookie, and a user header without the ke
   expect(seen.splice(0)).toEqual(['add 1']);
 });
 
+it('asks for Basic credentials with a realm, and refuses them in a cross-origin write', async () => {
+  const Admin = defineApi(
+    'admin',
+    { reset: { http: 'POST /reset', auth: 'required' } },
+    { credentials: { header: 'authorization', scheme: 'Basic' } },
+  );
+  const authorization = `Basic ${btoa('ada:secret')}`;
+  const authenticate = ({ headers }) => (headers.authorization === authorization ? { id: 'ada' } : null);
+  await using admin = await startServices([implement(Admin, { authenticate, handlers: { reset() {} } })]);
+  const reset = (headers) => fetch(`${admin.address('admin')}/reset`, { method: 'POST', headers });
+  expect((await reset({})).headers.get('www-authenticate')).toBe('Basic realm="admin"');
+  expect((await reset({ authorization, origin: admin.address('admin') })).status).toBe(204);
+  expect((await reset({ authorization, origin: 'https://other.example' })).status).toBe(403);
+});
+
 it.each([
   [{ status: 404 }, 'needs a status among'],
   [{ status: 303, output: Id }, 'cannot send a body'],

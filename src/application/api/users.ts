@@ -86,12 +86,18 @@ function decodeUser(text: string, isOwn: boolean): AnyUser | User {
   throw new HoldfastError('invalid_argument', `${userHeader} must be {"id":"..."} in base64url.`);
 }
 
+const schemesOf = ({ credentials = [] }: Api): string[] =>
+  [credentials].flat().flatMap((each) => ('scheme' in each && each.scheme) || []);
+
+const isBasic = (scheme: string | undefined): boolean => /^basic\b/i.test(scheme ?? '');
+
 /** The response to an anonymous request for an operation that needs a user. */
-export function challengeOf({ credentials = [] }: Api, { isOwn }: Users): EndpointResponse {
+export function challengeOf(api: Api, { isOwn }: Users): EndpointResponse {
   const message = isOwn
     ? 'The credentials are missing or not valid: sign in.'
     : 'Sign in, and send the token through the gateway.';
-  const schemes = [credentials].flat().flatMap((each) => ('scheme' in each && each.scheme) || []);
+  // RFC 7617 requires the realm.
+  const schemes = schemesOf(api).map((each) => (isBasic(each) ? `${each} realm="${api.name}"` : each));
   const headers = schemes.length === 0 ? undefined : { 'www-authenticate': schemes.join(', ') };
   return { ...failure(401, { code: 'unauthenticated', message }), headers };
 }
@@ -101,18 +107,22 @@ export function challengeOf({ credentials = [] }: Api, { isOwn }: Users): Endpoi
  * With a session cookie in the contract that includes requests without it, which could sign the user in.
  */
 export function refuseForgery(
-  { credentials }: Api,
+  api: Api,
   operation: Operation,
   { method, headers }: OperationRequest,
   users: Users | undefined,
 ): void {
   if (headers.origin === undefined && headers['sec-fetch-site'] === undefined) return;
+  const { credentials } = api;
   const hasSession = [credentials ?? []].flat().some((each) => 'cookie' in each);
   // Where the contract names only headers as credentials, a cookie is no proof of anything.
   const mayRead = hasSession || operation.cookies !== undefined || (users?.isOwn && !credentials);
-  const usesCookie = headers.cookie !== undefined && mayRead;
-  if (!(hasSession || usesCookie)) return;
-  if (!isCrossSiteWrite({ method, headers }, usesCookie ? cookiesAllowedHeader : undefined)) return;
+  // A browser also adds a password that it has asked for to the requests of any page.
+  const isAmbient =
+    (headers.cookie !== undefined && mayRead) ||
+    (isBasic(headers.authorization) && schemesOf(api).some(isBasic));
+  if (!(hasSession || isAmbient)) return;
+  if (!isCrossSiteWrite({ method, headers }, isAmbient ? cookiesAllowedHeader : undefined)) return;
   const text =
     "Requests from a page of another origin are refused: list it in the route's cors, with credentials.";
   throw new HoldfastError('permission_denied', text);
