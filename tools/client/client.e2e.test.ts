@@ -42,6 +42,14 @@ it('repeats a request without a response under the same key, and one without a k
   ]);
 });
 
+it('returns every cookie of a response', async () => {
+  const cookies = ['a=1', 'b=2'];
+  const fetch = async () =>
+    new Response(null, { status: 204, headers: cookies.map((each) => ['set-cookie', each]) });
+  const { headers } = await createClient(Shop, { fetch }).log.response();
+  expect(headers['set-cookie']).toEqual(cookies);
+});
+
 it('gives a call up after its timeout', async () => {
   const fetch = (_, { signal }) => new Promise((_, reject) => signal.addEventListener('abort', reject));
   const call = createClient(Shop, { fetch }).pay(undefined, { timeoutMs: 50 });

@@ -32,7 +32,12 @@ export interface Transport<Options> extends Judge {
 
 export const receivedOf = (fetched: Response): Received => ({
   status: fetched.status,
-  headers: Object.fromEntries(fetched.headers),
+  headers: Object.fromEntries(
+    [...fetched.headers].map(([name, text]) => [
+      name,
+      name === 'set-cookie' ? fetched.headers.getSetCookie() : text,
+    ]),
+  ),
   fetched,
   json: () =>
     fetched.json().catch((cause: Error) => {
