@@ -5,11 +5,11 @@ import { type JsonSchema, jsonSchemaOf } from './json-schema.ts';
 import { type OperationSummary, operationsPath } from './wire.ts';
 
 /** The endpoint that describes a service's operations to the console. */
-export function listing({ bindings }: Api): Endpoint {
+export function listing({ bindings }: Api, hasAuthenticate: boolean): Endpoint {
   let operations: OperationSummary[] | undefined;
   const handle = async () => {
     operations ??= bindings.map(summaryOf);
-    return { status: 200, body: { operations } };
+    return { status: 200, body: { operations, ...(hasAuthenticate && { hasAuthenticate }) } };
   };
   return { method: 'GET', path: operationsPath, isInternal: true, handle };
 }

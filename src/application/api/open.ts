@@ -86,7 +86,7 @@ export async function openService(
     jobs?.start();
     const internal = [
       ...[events, sagas, actions, jobs].flatMap((part) => part?.endpoints ?? []),
-      listing(api),
+      listing(api, options.authenticate !== undefined),
     ];
     return { endpoints: [...endpoints, ...internal, notifier.endpoint], scope, close };
   } catch (error) {

@@ -30,3 +30,13 @@ it.each([
   (bug, message) => expect(run(bug, 30)).rejects.toThrow(message),
   120_000,
 );
+
+it('calls a service that has its own authenticate anonymously, or as the given users', async () => {
+  const team = {
+    config: new URL('./testing/fixtures/team.config.ts', import.meta.url),
+    seeds: 1,
+    faults: [],
+  };
+  expect((await simulate(team)).warnings).toEqual([expect.stringMatching(/^team\.me never succeeded/)]);
+  expect((await simulate({ ...team, users: [{ id: '1', profile: {} }] })).warnings).toEqual([]);
+}, 120_000);

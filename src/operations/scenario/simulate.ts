@@ -58,7 +58,7 @@ export async function withSimulation<Result>(
   let simulation: Simulation<Result> | undefined;
   try {
     const plan = await planOf(options, join(folder, 'run'));
-    const generated = options.workload ? {} : generatedScenario(plan.apis, options.externals !== undefined);
+    const generated = options.workload ? {} : generatedScenario(plan.apis, options);
     const scenario = { ...options, ...generated } as Scenario<Result>;
     const opened = new Simulation(plan, scenario, { postgres, reportFolder, replay });
     simulation = opened;
@@ -90,6 +90,7 @@ function check<Result>(options: SimulateOptions<Result>): void {
   if (!isGenerated && (typeof options.workload !== 'function' || typeof options.invariant !== 'function')) {
     refuse('workload and invariant must be functions.');
   }
+  if (options.users?.length === 0) refuse('users must have at least one user.');
   const unknown = faults.find((kind) => !faultKinds.includes(kind));
   if (unknown !== undefined) refuse(`There is no fault ${unknown}: choose from ${faultKinds.join(', ')}.`);
   for (const [origin, handle] of Object.entries(externals)) {

@@ -43,6 +43,10 @@ export interface ScenarioSettings {
   readonly settleMs?: number | undefined;
   /** Lets a run pass in which every call of the workload ends in an unexpected error. */
   readonly allowOnlyErrors?: boolean | undefined;
+  /** The users of generated calls. Without them, a service with `authenticate` is called anonymously. */
+  readonly users?:
+    | readonly { readonly id: string | number; readonly [field: string]: unknown }[]
+    | undefined;
   /** Environment variables for all simulated services. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** Services of the config that are not simulated. */

@@ -7,23 +7,25 @@ import {
   keyHeader,
   locksPath,
   must,
+  operationsPath,
   transactionsPath,
 } from '../../../foundation/std/index.ts';
 import { currentProcess } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import { type Run, runOf } from '../run.ts';
-import type { Scenario, Simulated } from '../scenario.ts';
+import type { Scenario, ScenarioSettings, Simulated } from '../scenario.ts';
 import { Inputs } from './inputs.ts';
 import { tableShapes } from './tables.ts';
 
 const clients = 3;
 const callsPerClient = 4;
+const defaultUsers = [{ id: 'ada' }, { id: 'bob' }];
 
 interface Call {
   readonly api: Api;
   readonly binding: Binding;
   readonly input: unknown;
-  readonly user: string;
+  readonly user: object | undefined;
 }
 
 const currentRun = (): Run => must(runOf(must(currentProcess(), 'a simulated process')), 'a run');
@@ -35,8 +37,9 @@ const describe = ({ api, binding, input }: Call): string =>
  */
 export function generatedScenario(
   apis: readonly Api[],
-  hasExternals: boolean,
+  { externals, users }: ScenarioSettings,
 ): Pick<Scenario, 'workload' | 'invariant'> {
+  const hasExternals = externals !== undefined;
   const operations = apis.flatMap((api) => api.bindings.map((binding) => ({ api, binding })));
   if (operations.length === 0) {
     const text =
@@ -47,6 +50,7 @@ export function generatedScenario(
   return {
     async workload(simulated) {
       const run = currentRun();
+      const withOwnUsers = await apisWithOwnUsers(simulated, apis);
       const inputs = new Inputs(simulated.random);
       const succeeded: Call[] = [];
       const client = async (): Promise<void> => {
@@ -54,7 +58,8 @@ export function generatedScenario(
           const { api, binding } = inputs.pick(operations);
           const input = await inputs.of(binding.operation.input);
           if (input === undefined) run.outcomes.skip(`${api.name}.${binding.name}`, 'no input found');
-          const call = input && { api, binding, input: input.value, user: inputs.pick(['ada', 'bob']) };
+          const known = users ?? (withOwnUsers.has(api) ? [undefined] : defaultUsers);
+          const call = input && { api, binding, input: input.value, user: inputs.pick(known) };
           const result = call && (await send(simulated, call, hasExternals));
           if (call !== undefined && result !== undefined) succeeded.push(call);
           inputs.remember([call?.input, result?.value]);
@@ -73,6 +78,23 @@ export function generatedScenario(
   };
 }
 
+/** Only its own `authenticate` knows what a service's users look like. These requests suffer no faults. */
+async function apisWithOwnUsers({ request }: Simulated, apis: readonly Api[]): Promise<Set<Api>> {
+  const { world, outcomes, clusterKey } = currentRun();
+  const { faultsUntilMs } = world;
+  [world.faultsUntilMs, outcomes.isRecording] = [0, false];
+  const found = new Set<Api>();
+  for (const api of apis.filter(({ bindings }) => bindings.some(({ auth }) => auth !== 'none'))) {
+    const response = await request(api.name, {
+      path: operationsPath,
+      headers: { [keyHeader]: clusterKey },
+    });
+    if (response.status === 200 && Object(response.json()).hasAuthenticate) found.add(api);
+  }
+  [world.faultsUntilMs, outcomes.isRecording] = [faultsUntilMs, true];
+  return found;
+}
+
 /** Resolves to undefined if the call fails, and rejects if it ends in a 500. */
 async function send(
   { client }: Simulated,
@@ -80,7 +102,7 @@ async function send(
   hasExternals: boolean,
 ): Promise<{ readonly value: unknown } | undefined> {
   const { api, binding, input, user } = call;
-  const options = binding.auth === 'none' ? {} : { user: { id: user } };
+  const options = binding.auth === 'none' || user === undefined ? {} : { user: user as never };
   try {
     return { value: await client(api)[binding.name]?.(input as never, options) };
   } catch (cause) {
