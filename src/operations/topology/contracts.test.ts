@@ -33,6 +33,16 @@ it('lets a written route add terms to an operation, and keeps the health route',
   expect(resolveTopology({ services, gateway, routes }).gateway.routes).toEqual([merged, health, list]);
 });
 
+it('counts the operations below a prefix against the rate limit of its route', () => {
+  const prefixed = defineApi('orders', { list: { http: 'GET /orders' } }, { prefix: '/shop' });
+  const routes = [{ prefix: '/shop', service: 'orders', rateLimit: { perS: 5 } }];
+  const { gateway } = resolveTopology({
+    services: { orders: { module: './orders.ts', api: prefixed } },
+    routes,
+  });
+  expect(gateway.routes.at(-1)).toMatchObject({ path: '/orders', rateLimit: { perS: 5, name: '/shop/*' } });
+});
+
 it('reports a mistake at the contract', () => {
   expect(() => resolveTopology({ services })).toThrow(/^services.orders.api: .*who issues the tokens/);
   expect(() => resolveTopology({ services: { shop: services.orders } })).toThrow(/shop.api: .*of orders/);

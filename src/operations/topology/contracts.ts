@@ -27,6 +27,7 @@ export function withContractRoutes(system: System): System {
         // A service with its own credentials authenticates requests itself.
         ...(auth && { auth: api?.credentials === undefined ? auth : 'none' }),
         ...(timeoutMs && { timeoutMs }),
+        ...(api?.prefix && limitOfPrefix(system, api.prefix)),
         ...(upload && { bodyBytesMax: upload.bytesMax }),
       };
       const index = routes.findIndex(
@@ -41,4 +42,11 @@ export function withContractRoutes(system: System): System {
     }
   }
   return apisOf(system).length === 0 ? system : { ...system, routes };
+}
+
+/** Operations count against the rate limit of a written route for their whole prefix. */
+function limitOfPrefix({ routes = [], gateway }: System, prefix: string): Pick<Route, 'rateLimit'> {
+  const whole = routes.find((each) => each.prefix === prefix && !each.path && !each.methods);
+  const rateLimit = whole && (whole.rateLimit ?? gateway?.defaults?.rateLimit);
+  return rateLimit ? { rateLimit: { name: `${prefix}/*`, ...rateLimit } } : {};
 }

@@ -63,6 +63,14 @@ const rateLimit = object('a limit { perS, burst } or false', {
     'who shares one limit; user by default, else the address',
     wordOr(['address', 'user'], ['header']),
   ),
+  name: may(
+    'routes whose limits have the same name are counted together',
+    leaf<string>(
+      'up to 200 letters, digits and / * . _ ~ -',
+      (value) => typeof value === 'string' && /^[\w/*.~-]{1,200}$/.test(value),
+      { type: 'string' },
+    ),
+  ),
 });
 
 const origin = leaf<string>(

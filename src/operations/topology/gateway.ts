@@ -101,6 +101,8 @@ export interface RateLimit {
    * without a user or the header count for their address.
    */
   readonly by?: 'address' | 'user' | { readonly header: string } | undefined;
+  /** Routes whose limits have the same name are counted together. The default is the route's name. */
+  readonly name?: string | undefined;
 }
 
 export type HashBy = 'address' | 'user' | { readonly param: string } | { readonly header: string };

@@ -239,7 +239,7 @@ const templateOf = ({ prefix = '', path = '/*' }: Routed): string =>
 function rateRules(name: string, rate: RateLimit | false): RateRules | undefined {
   if (rate === false) return undefined;
   const { perS, burst = Math.max(1, Math.ceil(perS)), by = 'user' } = rate;
-  return { name, perS, burst, by };
+  return { name: rate.name ?? name, perS, burst, by };
 }
 
 /** A time for the whole request is one for each attempt as well, unless that has one of its own. */
