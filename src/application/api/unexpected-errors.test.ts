@@ -1,9 +1,13 @@
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../foundation/host/node/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import { createLogger } from '../../foundation/telemetry/index.ts';
 import { startService } from '../service/index.ts';
 import { OtlpSink } from '../service/testing/index.ts';
 import { defineApi, implement } from './index.ts';
+import { startServices } from './testing/index.ts';
 
 it('puts the stack and causes of an unexpected error in the log and the span, not the response', async () => {
   const sink = await OtlpSink.start();
@@ -30,4 +34,20 @@ it('puts the stack and causes of an unexpected error in the log and the span, no
     'exception.message': 'outer: card expired (402)',
     'exception.stacktrace': stack,
   });
+});
+
+it('uses the default format where errorBody throws, also for a request that is not HTTP', async () => {
+  const api = defineApi('strict', { go: { http: 'GET /go' } });
+  const errorBody = ({ fields }) => ({ errors: fields.map(({ message }) => message) });
+  const go = () => Promise.reject(new HoldfastError('not_found', 'It is gone.'));
+  await using app = await startServices([implement(api, { errorBody, handlers: { go } })], {
+    env: { LOG_LEVEL: 'silent' },
+  });
+  const { hostname, port } = new URL(app.address('strict'));
+  expect(await text(connect(Number(port), hostname).end('GET /\0 HTTP/1.1\r\n\r\n'))).toMatch(
+    / 400 .*"code"/s,
+  );
+  const response = await fetch(`${app.address('strict')}/go`);
+  expect(response.status).toBe(404);
+  expect(await response.json()).toEqual({ error: { code: 'not_found', message: 'It is gone.' } });
 });

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { type ErrorCode, envelopeType, HoldfastError } from '../../foundation/std/index.ts';
+import type { Logger } from '../../foundation/telemetry/index.ts';
 
 /** An error as the caller sees it. */
 export interface ErrorResponse {
@@ -70,4 +71,17 @@ export function errorHeaders(answer: ErrorResponse): Record<string, string> {
   if (answer.retryAfterS !== undefined) headers['retry-after'] = String(answer.retryAfterS);
   if (answer.allow !== undefined) headers.allow = answer.allow;
   return headers;
+}
+
+/** @internal A formatter that fails must not end the process, or show its error to the client. */
+export function withFallback(own: ErrorBody | undefined, log: Pick<Logger, 'error'>): ErrorBody {
+  if (own === undefined) return defaultErrorBody;
+  return (response) => {
+    try {
+      return own(response) ?? defaultErrorBody(response);
+    } catch (error) {
+      log.error({ status: 'errorBody failed', error });
+      return defaultErrorBody(response);
+    }
+  };
 }

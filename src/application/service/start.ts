@@ -12,7 +12,7 @@ import { type DrainParts, drainService } from './drain.ts';
 import { addEjectionRoutes, setEjected } from './ejection.ts';
 import type { Endpoint } from './endpoints.ts';
 import { isLoopback, parseEnvironment, type ServiceEnvironment } from './environment.ts';
-import { defaultErrorBody } from './errors.ts';
+import { withFallback } from './errors.ts';
 import { addFaultRoutes } from './faults.ts';
 import type { DirectRoute } from './front.ts';
 import type { GrpcSide } from './grpc.ts';
@@ -94,7 +94,7 @@ class Service implements RunningService {
     this.log = log;
     this.#tls = PortTls.open(definition, log);
     const limits = { ...defaultLimits, ...definition.limits, ...options.limits };
-    const errorBody = definition.errorBody ?? defaultErrorBody;
+    const errorBody = withFallback(definition.errorBody, log);
     this.#limits = limits;
     const addresses = definition.addresses?.(env.variables) ?? {};
     const onListed = (): void => this.#onListed();
