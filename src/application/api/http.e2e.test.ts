@@ -171,6 +171,18 @@ it('refuses a cross-origin write with a cookie, and a user header without the ke
   expect(seen.splice(0)).toEqual(['add 1']);
 });
 
+it('counts a header that middleware has set towards responseHeaders', async () => {
+  const Limited = defineApi('limited', { go: { responseHeaders: z.object({ 'x-left': z.int() }) } });
+  const count = ({ response }, next) => {
+    response.header('x-left', 9);
+    return next();
+  };
+  await using own = await startServices([
+    implement(Limited, { middleware: [count], handlers: { go() {} } }),
+  ]);
+  expect((await own.client(Limited).go.response()).headers['x-left']).toBe('9');
+});
+
 it('asks for Basic credentials with a realm, and refuses them in a cross-origin write', async () => {
   const Admin = defineApi(
     'admin',

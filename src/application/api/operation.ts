@@ -43,6 +43,8 @@ export interface OperationParts {
 interface Admitted extends ValidRequest {
   readonly raw: EndpointRequest;
   readonly user: AnyUser | undefined;
+  /** The headers that middleware sets. */
+  readonly outer?: ResponseBuilder;
 }
 
 /** Wraps a handler with authentication, authorization, validation, middleware and deduplication, in order. */
@@ -118,7 +120,7 @@ class ServedOperation {
     const own = { response, input: admitted.input, operation: { ...operation, name } };
     const enter = async (index: number, added: object): Promise<EndpointResponse> => {
       const wrap = middleware[index];
-      if (wrap === undefined) return this.#execute(admitted, added);
+      if (wrap === undefined) return this.#execute({ ...admitted, outer: response }, added);
       let outcome: EndpointResponse | undefined;
       let isEntered = false;
       const next = async (more?: object): Promise<EndpointResponse> => {
@@ -172,7 +174,10 @@ class ServedOperation {
       : { value: await invoke(), content: undefined, headers: undefined };
     const hasOutput = output && content === undefined;
     const body = hasOutput ? await checked(output, value, `The output of ${name}`) : undefined;
-    if (responseHeaders) await checked(responseHeaders, response.given ?? {}, `The headers of ${name}`);
+    if (responseHeaders) {
+      const given = { ...admitted.outer?.given, ...response.given };
+      await checked(responseHeaders, given, `The set of headers of ${name}`);
+    }
     const status = hasOutput && body === undefined ? 204 : (response.chosenStatus ?? this.#statuses[0]);
     const all = headers ? mergeHeaders(headers, response.headers) : response.headers;
     return { status: status as number, body, headers: all, content };
