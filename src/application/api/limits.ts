@@ -12,6 +12,8 @@ export const limits = {
   callTimeoutMs: 5_000,
   /** The longest timeout that the gateway accepts for a route. */
   timeoutMsMax: 3_600_000,
+  /** How long a closing service waits for the `finally` of its streams: half of `closeTimeoutMs`. */
+  streamEndMs: 1_000,
   topicLengthMax: 200,
   /** Topics that wait to be sent to one instance. */
   topicsMax: 1_000,

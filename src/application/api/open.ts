@@ -76,7 +76,8 @@ export async function openService(
     const keys = hasIdempotencyKeys(api) ? await import('./idempotency.ts') : undefined;
     const store = keys && owned(await keys.IdempotencyStore.open(name, context, idempotencyRetentionMs));
     const needsTransfers = bindings.some(({ operation }) => hasOwnBody(operation));
-    const transfers = needsTransfers ? new (await import('./transfers.ts')).Transfers(context) : undefined;
+    const files = needsTransfers ? await import('./transfers.ts') : undefined;
+    const transfers = files && owned(new files.Transfers(context));
     const parts = { ...options, api, context, scope, clients, users, store, notifier, transfers };
     const endpoints = bindings.map((each) => endpointOf(each, handlers[each.name] as AnyHandler, parts));
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));

@@ -28,7 +28,10 @@ export async function* readStream(
         const { value } = (await reader?.read().catch(() => undefined)) ?? {};
         clearTimeout(timer);
         if (value === undefined) throw new HoldfastError('unavailable', 'The stream broke off.');
-        const events = (rest + value).split('\n\n');
+        rest += value;
+        // Searching all of a large item again for each chunk would take quadratic time.
+        if (!value.includes('\n')) continue;
+        const events = rest.split('\n\n');
         rest = events.pop() as string;
         for (const event of events) {
           const [, kind, id, data] = /^(?:event: (\w+)\n)?(?:id: (\S*)\n)?data: (.*)/s.exec(event) ?? [];

@@ -1,4 +1,4 @@
-import { AssertionFailure, ignore } from '../../foundation/std/index.ts';
+import { AssertionFailure } from '../../foundation/std/index.ts';
 import { defaultErrorBody, type ServiceContext, toErrorResponse } from '../service/index.ts';
 import type { Binding } from './contract.ts';
 import { checked, declaredFailure } from './failures.ts';
@@ -21,13 +21,12 @@ const silence = Symbol('silence');
  */
 export async function writeStream(
   binding: Binding,
-  source: AsyncIterable<unknown>,
+  iterator: AsyncIterator<unknown>,
+  stop: () => void,
   signal: AbortSignal,
   { host: { clock }, log }: ServiceContext,
 ): Promise<AsyncIterable<string>> {
   const { name, path, operation } = binding;
-  const iterator = source[Symbol.asyncIterator]();
-  const stop = (): void => void iterator.return?.().catch(ignore);
   signal.addEventListener('abort', stop);
   let next: Promise<IteratorResult<unknown>> | undefined;
   let settled: ((result: Promise<IteratorResult<unknown>> | typeof silence) => void) | undefined;

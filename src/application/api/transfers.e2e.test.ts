@@ -203,3 +203,49 @@ it('refuses an idempotency key that was used with another raw body', async () =>
   }
   expect(statuses).toEqual([200, 200, 409]);
 });
+
+it(
+  "runs a stream's finally before stop, and stops although another ignores its signal",
+  slowly,
+  async () => {
+    const Room = defineApi('room', { follow: { stream: z.int() }, deaf: { stream: z.int() } });
+    const order = [];
+    const room = implement(Room, {
+      database: { migrations: ['CREATE TABLE departures (n INTEGER)'] },
+      stop: () => order.push('stop'),
+      handlers: {
+        async *follow(_, { signal, database }) {
+          try {
+            yield 1;
+            await sleep(60_000, undefined, { signal });
+          } finally {
+            await sleep(500);
+            await database.insertInto('departures').values({ n: 1 }).execute();
+            order.push('left');
+          }
+        },
+        async *deaf() {
+          yield 1;
+          await new Promise(() => {});
+        },
+      },
+    });
+    await using own = await startServices([room], { env });
+    await Promise.all([own.client(Room).follow().next(), own.client(Room).deaf().next()]);
+    await own.stop('room');
+    expect(order).toEqual(['left', 'stop']);
+  },
+);
+
+it('cancels the web stream of a download when its client leaves', slowly, async () => {
+  const Relay = defineApi('relay', { get: { http: 'GET /', download: terms } });
+  const cancelled = Promise.withResolvers();
+  const body = new ReadableStream({
+    start: (out) => out.enqueue('a'),
+    cancel: () => cancelled.resolve(true),
+  });
+  const relay = implement(Relay, { handlers: { get: () => ({ type: 'text/plain', body }) } });
+  await using own = await startServices([relay], { env });
+  await (await fetch(own.address('relay'))).body.cancel();
+  expect(await cancelled.promise).toBe(true);
+});

@@ -1,7 +1,9 @@
+import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { must } from '../../foundation/std/index.ts';
+import { ignore, must } from '../../foundation/std/index.ts';
 import type { EndpointHeaders, EndpointRequest, ServiceContext } from '../service/index.ts';
 import type { Binding, FileTerms } from './contract.ts';
+import { limits } from './limits.ts';
 import { streamHeaders, writeStream } from './stream-writer.ts';
 
 /**
@@ -44,6 +46,8 @@ interface Transferred {
 export class Transfers {
   readonly #context: ServiceContext;
   readonly #streams = new Set<AbortController>();
+  /** Generators that were told to end, and may still be in a `finally`. */
+  readonly #ending = new Set<Promise<unknown>>();
   #isDraining = false;
 
   constructor(context: ServiceContext) {
@@ -52,6 +56,14 @@ export class Transfers {
       this.#isDraining = true;
       for (const stream of this.#streams) stream.abort();
     });
+  }
+
+  /** Waits for the generators to end, but not for long: one may ignore its signal. */
+  async close(): Promise<void> {
+    const late = Promise.withResolvers<void>();
+    const timer = this.#context.host.clock.setTimer(limits.streamEndMs, late.resolve);
+    await Promise.race([Promise.all(this.#ending), late.promise]);
+    timer.cancel();
   }
 
   rawBody({ http }: EndpointRequest): Promise<Buffer> {
@@ -79,7 +91,13 @@ export class Transfers {
     if (download && (!output || value instanceof Blob))
       return downloadOf(binding.name, value as Download | Blob, download, http.onClose, this.#context.log);
     if (!stream) return { value };
-    const content = await writeStream(binding, value as AsyncIterable<unknown>, signal, this.#context);
+    const items = (value as AsyncIterable<unknown>)[Symbol.asyncIterator]();
+    const stop = (): void => {
+      const ended = Promise.resolve(items.return?.()).catch(ignore);
+      this.#ending.add(ended);
+      void ended.then(() => this.#ending.delete(ended));
+    };
+    const content = await writeStream(binding, items, stop, signal, this.#context);
     return { content, headers: streamHeaders };
   }
 }
@@ -152,7 +170,14 @@ async function downloadOf(
 ): Promise<Transferred> {
   const { name } = file as Download;
   const type = file.type || 'application/octet-stream';
-  const body = file instanceof Blob ? file.stream() : file.body;
+  const source = file instanceof Blob ? file.stream() : file.body;
+  // A web stream cannot be cancelled while an iterator waits for its next chunk.
+  const body =
+    source instanceof ReadableStream
+      ? Readable.fromWeb(source, { objectMode: true, highWaterMark: 1 })
+      : source;
+  // Reading reports an error. One that comes without a reader must not end the process.
+  if (body instanceof Readable) body.on('error', ignore);
   const isWhole = typeof body === 'string' || body instanceof Uint8Array;
   let isClosed = false;
   onClose(() => {
