@@ -113,7 +113,7 @@ export class ActiveConfig {
     const { name, by } = rate;
     // A request that was being authenticated when the rules changed still uses the old ones.
     const limiter = this.#limiters.get(name) ?? new RateLimiter(rate, this.#rates);
-    // The same time in all threads, and one that never jumps.
+    // This clock is monotonic and the same in all threads.
     return limiter.take(rateKey(by, client, fields), performance.timeOrigin + performance.now());
   }
 }

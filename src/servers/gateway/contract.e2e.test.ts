@@ -9,7 +9,7 @@ import { fixedSource } from './config/index.ts';
 import { gateway } from './service.ts';
 import { afterwards, instance, registryOf } from './testing/stage.ts';
 
-/** A gateway as older clients know it, before these instances of `authen`. */
+/** Starts a gateway with the legacy error format in front of these instances of `authen`. */
 async function serve(
   answers: readonly RequestListener[],
   options: { readonly env?: Record<string, string>; readonly route?: object } = {},
@@ -51,8 +51,8 @@ const ask = async (service: RunningService, path: string, method = 'GET') => {
 const alive: RequestListener = (_, response) => response.end('{}');
 const silent: RequestListener = () => {};
 
-describe('what older clients rely on', { timeout: 30_000 }, () => {
-  it('an attempt without an answer in time ends in 504, elsewhere first where it may', async () => {
+describe('gateway contract with legacy clients', { timeout: 30_000 }, () => {
+  it('returns 504 on a timeout, after retrying a GET but not a POST on another instance', async () => {
     const asked: string[] = [];
     const sleepy: RequestListener = ({ method, socket }) => asked.push(`${method} ${socket.localPort}`);
     const { service, ports, lines } = await serve([sleepy, sleepy], { env: { TIMEOUT_MS: '100' } });
@@ -71,7 +71,7 @@ describe('what older clients rely on', { timeout: 30_000 }, () => {
     expect(lines.join('\n')).toContain(text);
   });
 
-  it('a service at its task limit answers 503 with Retry-After', async () => {
+  it('returns 503 with Retry-After when a service is at its task limit', async () => {
     const { service, ports } = await serve([silent], { env: { TASK_LIMIT_PER_SERVICE: '2' } });
     const leaving = new AbortController();
     const taken = [1, 2].map(() => fetch(`${service.address}/authen/x`, { signal: leaving.signal }));
@@ -86,7 +86,7 @@ describe('what older clients rely on', { timeout: 30_000 }, () => {
     await Promise.allSettled(taken);
   });
 
-  it('a service that is nearly full takes what matters, and sheds the rest', async () => {
+  it('sheds requests by route priority as a service nears its in-flight limit', async () => {
     const { port } = await instance(silent);
     const config: GatewayConfig = {
       routes: [
@@ -117,7 +117,7 @@ describe('what older clients rely on', { timeout: 30_000 }, () => {
     leaving.abort();
   });
 
-  it('nobody there is 503 with the name that the contract has', async () => {
+  it("returns 503 with the service's label when it has no instances", async () => {
     const { service } = await serve([]);
     for (const name of ['authen', 'chat']) {
       const { status, body } = await ask(service, `/${name}/x`);
@@ -125,7 +125,7 @@ describe('what older clients rely on', { timeout: 30_000 }, () => {
     }
   });
 
-  it('an answer with 4xx is passed back and never repeated; 5xx is tried elsewhere', async () => {
+  it('never retries a 4xx response, and retries a 5xx to a GET on another instance', async () => {
     const asked: number[] = [];
     const failing = (status: number): RequestListener => {
       return (_, response) => {
@@ -147,7 +147,7 @@ describe('what older clients rely on', { timeout: 30_000 }, () => {
     expect(asked.length).toBe(before + 1);
   });
 
-  it('an instance that keeps failing is ejected, and back after a probe that went well', async () => {
+  it('ejects an instance that keeps failing, and restores it after a successful probe', async () => {
     let isWell = false;
     const moody: RequestListener = (_, response) => response.writeHead(isWell ? 200 : 500).end('{}');
     const { service, ports, lines } = await serve([moody, alive], { route: { rateLimit: false } });
@@ -161,7 +161,7 @@ describe('what older clients rely on', { timeout: 30_000 }, () => {
     await expect.poll(() => isLogged('restored'), { timeout: 15_000, interval: 20 }).toBe(true);
   });
 
-  it('an instance with too much to do is logged, once a second', async () => {
+  it('logs one alert per second when an instance exceeds its load threshold', async () => {
     const env = { LOAD_THRESHOLD_PER_S_PER_SERVICE: '5' };
     const { service, ports, lines } = await serve([alive], { env });
     for (let time = 0; time < 5; time++) await ask(service, '/authen/x');
@@ -173,7 +173,7 @@ describe('what older clients rely on', { timeout: 30_000 }, () => {
     expect(alerts()[0]).toContain(text);
   });
 
-  it('too many requests of one client are 429 with Retry-After', async () => {
+  it('returns 429 with Retry-After when a client exceeds its rate limit', async () => {
     const { service } = await serve([alive], { route: { rateLimit: { perS: 0.5, burst: 2 } } });
     await ask(service, '/authen/x');
     await ask(service, '/authen/x');

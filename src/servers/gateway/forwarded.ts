@@ -5,7 +5,7 @@ import { gatewayField } from './forward/headers.ts';
 
 /** The client, as services and rate limits see it. */
 export interface Origin {
-  /** The client's own, as far as the proxies before us can be believed. */
+  /** The client's address, as far as trusted proxies report it. */
   readonly address: string;
   /** Headers for the service, each line with its end. */
   readonly lines: string;

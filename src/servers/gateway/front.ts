@@ -16,7 +16,7 @@ export interface FrontOptions {
   readonly checkEveryMs?: number | undefined;
 }
 
-/** All clients of the gateway: how their connections begin and end. */
+/** Manages the lifecycle of all client connections of the gateway. */
 export class GatewayFront implements HttpFront, ClientConnections {
   isDraining = false;
   readonly #options: FrontOptions;
@@ -112,7 +112,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
     const seen = new Map([...this.#clients].map((client) => [client, client.socket.bytesRead]));
     this.#closing = this.#clock.setTimer(quietMs, () => {
       this.isDraining = true;
-      // What has arrived while this process was busy is read before they are looked at.
+      // Pending input is read before the connections are checked, in case the event loop was blocked.
       setImmediate(() => {
         for (const [client, bytesRead] of seen) {
           if (!client.isBusy && client.socket.bytesRead === bytesRead) client.close();

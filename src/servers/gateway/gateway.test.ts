@@ -16,7 +16,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-/** A gateway with the route /up to this upstream, and /down to nobody. */
+/** Starts a gateway that routes /up to this upstream, and /down to a closed port. */
 async function serve(
   upstream: (request: IncomingMessage, response: ServerResponse) => void,
   options: Partial<StartOptions> = {},
@@ -45,7 +45,7 @@ async function serve(
   return service;
 }
 
-/** A log whose lines are kept. */
+/** Creates a logger that records its lines. */
 function keptLog(): { readonly log: Logger; readonly lines: Readonly<Record<string, unknown>>[] } {
   const lines: Record<string, unknown>[] = [];
   const log = createLogger({
@@ -58,7 +58,7 @@ function keptLog(): { readonly log: Logger; readonly lines: Readonly<Record<stri
   return { log, lines };
 }
 
-/** The trace that begins at the gateway. */
+/** The request id is the id of the trace that the gateway starts. */
 const requestId = expect.stringMatching(/^[0-9a-f]{32}$/);
 
 const errorsIn = (lines: readonly Readonly<Record<string, unknown>>[]) =>
@@ -81,7 +81,7 @@ function telling(request: IncomingMessage, response: ServerResponse): void {
 }
 
 describe('gateway', () => {
-  it('cuts the prefix once and passes method, query and body on', async () => {
+  it('strips the prefix once, and forwards the method, query and body', async () => {
     const { address } = await serve(telling);
     for (const [path, expected] of [
       ['/up', '/'],
@@ -108,7 +108,7 @@ describe('gateway', () => {
     }
   });
 
-  it('leads a browser to the folder, where the links of a page find their service', async () => {
+  it('redirects a browser from a bare prefix to the path with a trailing slash', async () => {
     const { address } = await serve(telling);
     const headers = { accept: 'text/html,*/*;q=0.8' };
     const landed = await fetch(`${address}/up?x=1`, { headers });
@@ -116,7 +116,7 @@ describe('gateway', () => {
     expect((await fetch(`${address}/up/page`, { headers })).redirected).toBe(false);
   });
 
-  it('passes a body with GET on', async () => {
+  it('forwards the body of a GET request', async () => {
     const { port } = await serve(telling);
     const sent = request({
       port,
@@ -132,7 +132,7 @@ describe('gateway', () => {
     expect(JSON.parse(Buffer.concat(chunks).toString()).body).toBe('hello');
   });
 
-  it('strips what belongs to the connection or proves nothing from outside, and says who asks', async () => {
+  it('replaces untrusted internal and X-Forwarded headers, and keeps the others', async () => {
     const { address, port } = await serve(telling);
     const reply = await fetch(`${address}/up/x`, {
       headers: {
@@ -155,7 +155,7 @@ describe('gateway', () => {
     expect([headers.accept, headers['x-own']]).toEqual(['text/x', 'a, b']);
   });
 
-  it('brings status, headers and body back, cookies apart', async () => {
+  it('returns the status, headers and body, with Set-Cookie headers kept separate', async () => {
     const { address } = await serve((_, response) => {
       response.writeHead(
         418,
@@ -174,7 +174,7 @@ describe('gateway', () => {
     expect(await reply.text()).toBe('short and stout');
   });
 
-  it('brings HEAD, 204 and bytes back as they are', async () => {
+  it('forwards HEAD, 204 and binary responses unchanged', async () => {
     const bytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
     const { address } = await serve((request, response) => {
       if (request.url === '/none') response.writeHead(204).end();
@@ -186,7 +186,7 @@ describe('gateway', () => {
     expect([head.status, head.headers.get('content-length')]).toEqual([200, '256']);
   });
 
-  it('says that no route leads there, that nobody is there, and that it lives', async () => {
+  it('returns 404 without a route, 503 for a dead service, and serves /status', async () => {
     const { address, port } = await serve(telling);
     for (const path of ['/', '/upper', '/u', '/echo']) {
       const reply = await fetch(address + path);
@@ -206,8 +206,8 @@ describe('gateway', () => {
     expect((await fetch(`${address}/health`)).status).toBe(200);
   });
 
-  it('refuses a body over its bound', async () => {
-    // Its own bound, not that of services in general.
+  it('returns 413 for a body above the limit', async () => {
+    // The route's limit applies, not the general limit of services.
     const { address } = await serve(telling, { limits: { bodyBytesMax: 4 * defaults.bodyBytesMax } });
     const reply = await fetch(`${address}/up/x`, {
       method: 'POST',
@@ -225,7 +225,7 @@ describe('gateway', () => {
     ]);
   });
 
-  it('keeps headers back that concern its connection to the service', async () => {
+  it('strips hop-by-hop headers from the response', async () => {
     const { address } = await serve((_, response) => {
       response.setHeader('connection', 'close, X-Secret');
       response.setHeader('x-secret', '1');
@@ -241,7 +241,7 @@ describe('gateway', () => {
     ]);
   });
 
-  it('takes a target in absolute form, and tells the service its host', async () => {
+  it('accepts an absolute-form target, and sends its host as X-Forwarded-Host', async () => {
     const { port } = await serve(telling);
     const sent = request({ port, host: '127.0.0.1', path: 'http://shop.example/up/x?y=1' }).end();
     const [reply] = (await once(sent, 'response')) as [IncomingMessage];
@@ -252,10 +252,10 @@ describe('gateway', () => {
   });
 
   it.each([
-    ['no HTTP', 'HTTP/9 what\r\n\r\n'],
-    ['of two lengths', 'HTTP/1.1 200 OK\r\ncontent-length: 1\r\ncontent-length: 2\r\n\r\nab'],
-    ['half a header', 'HTTP/1.1 200 OK\r\nx: y\n\r\n'],
-  ])('answers 502 to what is %s', async (_, bytes) => {
+    ['not HTTP', 'HTTP/9 what\r\n\r\n'],
+    ['two lengths', 'HTTP/1.1 200 OK\r\ncontent-length: 1\r\ncontent-length: 2\r\n\r\nab'],
+    ['a bare LF', 'HTTP/1.1 200 OK\r\nx: y\n\r\n'],
+  ])('returns 502 for a malformed response (%s)', async (_, bytes) => {
     const { address } = await serve(({ socket }) => socket.end(bytes));
     const reply = await fetch(`${address}/up/x`);
     const body = (await reply.json()) as { error: { code: string } };
@@ -314,7 +314,7 @@ describe('gateway', () => {
       .toEqual([registration, '/v1/watch?service=one', '/v1/watch?service=two']);
   });
 
-  it('gives a request up when its client is gone', async () => {
+  it('aborts the upstream request, and logs no error, when the client disconnects', async () => {
     const arrived = Promise.withResolvers<void>();
     const gone = Promise.withResolvers<void>();
     const { log, lines } = keptLog();
@@ -336,8 +336,8 @@ describe('gateway', () => {
   });
 });
 
-describe('headers', () => {
-  it('named by Connection stay behind', async () => {
+describe('gateway request headers', () => {
+  it('strips hop-by-hop headers, including those named by Connection', async () => {
     const { port } = await serve(telling);
     const sent = request({ port, host: '127.0.0.1', path: '/up/x' });
     sent.setHeader('connection', 'close, X-Secret');

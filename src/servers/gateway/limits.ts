@@ -9,11 +9,11 @@ export const limits = {
   rejectionLogMs: 10_000,
   keysTimeoutMs: 5_000,
 
-  /** Between two looks at all connections. */
+  /** The interval at which all connections are checked. */
   checkEveryMs: 1_000,
-  /** From the first byte of a header to its end. */
+  /** The timeout from the first byte of a request head to its end. */
   headSecondsMax: 10,
-  /** Between two requests; longer than clients and load balancers keep a connection. */
+  /** The idle timeout between requests, which is longer than that of clients and load balancers. */
   idleSecondsMax: 65,
   /** A client that sends a body or reads a response more slowly than this, for this long, is cut off. */
   bytesPerSecondMin: 64,
@@ -30,7 +30,7 @@ export const limits = {
   connectTimeoutMs: 500,
   /** Interim (1xx) responses before the final one. */
   interimAnswersMax: 32,
-  /** Read at once from an instance; each connection has so much, as far as it ever needed it. */
+  /** The maximum size of one read from an instance. A connection's buffer grows to this only if needed. */
   readBytes: 64 * 1024,
   /** A response that is complete when its head arrives is sent in one write, up to this size. */
   oneWriteBytesMax: 16 * 1024,

@@ -49,7 +49,7 @@ async function ask(path: string, options?: RequestInit): Promise<[number, string
   return [reply.status, await reply.text()];
 }
 
-it('a page is there as soon as it has been built, and until then that is said', async () => {
+it('returns 503 for a static page until it is built, then serves it', async () => {
   const [status, text] = await ask('/shop');
   expect([status, JSON.parse(text).error.message]).toEqual([
     503,
@@ -59,12 +59,12 @@ it('a page is there as soon as it has been built, and until then that is said', 
   expect(await ask('/shop')).toEqual([200, '<!doctype html>']);
 });
 
-it('logs a missing page once, however many ask for it', async () => {
+it('logs a missing page once for repeated requests', async () => {
   for (let times = 0; times < 3; times++) expect((await ask('/shop'))[0]).toBe(503);
   expect(logged.filter((line) => line.includes('There is no page'))).toHaveLength(1);
 });
 
-it('serves what is in the folder now, with ranges and redirects', async () => {
+it('serves the current files of the folder, with range requests and redirects', async () => {
   build();
   expect((await ask('/shop/my logo.png'))[0]).toBe(404);
   writeFileSync(join(folder, 'built/my logo.png'), 'picture');
@@ -80,7 +80,7 @@ it('serves what is in the folder now, with ranges and redirects', async () => {
   expect([visit.status, visit.url]).toEqual([200, `${address}/shop/?a`]);
 });
 
-it('stands beside services: the longer prefix counts, and it is only read', async () => {
+it('routes between pages and services by longest prefix, and rejects path traversal', async () => {
   build();
   expect(await ask('/shop/chats/7?x')).toEqual([200, '<!doctype html>']);
   expect(await ask('/shop/api/x')).toEqual([200, 'service /x']);
@@ -89,7 +89,7 @@ it('stands beside services: the longer prefix counts, and it is only read', asyn
   expect((await ask('/shop/%2e%2e%2fsecret.txt'))[0]).toBe(400);
 });
 
-it('answers HEAD, a known etag and many requests on one connection, however large', async () => {
+it('serves HEAD, If-None-Match and pipelined requests for a large file', async () => {
   build();
   const head = await fetch(`${address}/shop/large.txt`, { method: 'HEAD' });
   expect([head.status, head.headers.get('content-length')]).toEqual([200, String(large.length)]);

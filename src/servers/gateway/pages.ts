@@ -33,7 +33,7 @@ export class Pages {
     { path, isBare }: Pick<FoundRoute<unknown>, 'path' | 'isBare'>,
   ): Promise<Refusal | undefined> {
     const { head, method, target } = client.reader;
-    // Without the slash, a browser resolves relative links beside the prefix.
+    // Without the trailing slash, a browser resolves relative links outside the prefix.
     if (isBare && /\btext\/html\b/i.test(head.valueOf('accept') ?? '')) {
       const location = target.replace(/(?=\?|$)/, '/');
       write(client, { status: 302, headers: { location, 'content-length': '0' } });

@@ -87,14 +87,14 @@ describe("an identity provider's token", () => {
     }
   });
 
-  it('without iat does not survive a revocation', async () => {
+  it('is rejected after a revocation if it has no iat', async () => {
     const { front, sign, ask, logged } = await serve();
     await fetch(front.url('/_holdfast/revocations/ann'), { method: 'POST' });
     expect((await ask(await sign({ iat: undefined }))).status).toBe(401);
     expect(logged().join()).toContain('no iat or nbf');
   });
 
-  it("with 200 groups reaches a service with Node's default header limit, and a gRPC service", async () => {
+  it('reaches HTTP and gRPC services within their header limits with 200 groups', async () => {
     const { front, sign, ask } = await serve();
     const token = await sign({ groups });
     expect(token.length).toBeGreaterThan(10_000);
@@ -114,7 +114,7 @@ describe("an identity provider's token", () => {
   });
 });
 
-describe('the log', () => {
+describe('authentication log', () => {
   it('says why tokens are rejected, once for each kind of reason, without the token', async () => {
     const { sign, ask, logged } = await serve();
     const shared = new SignJWT({}).setProtectedHeader({ alg: 'HS256' }).sign(new Uint8Array(32));

@@ -77,7 +77,7 @@ export class ProxiedRequest implements ForwardingObserver {
     else this.#recognise();
   }
 
-  /** The links of a page are relative: without the slash a browser looks for them beside the prefix. */
+  /** Redirects to the path with a trailing slash, so that relative links resolve inside the prefix. */
   #redirect(): void {
     const location = this.#client.reader.target.replace(/(?=\?|$)/, '/');
     this.#count(302);
@@ -148,7 +148,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const client = this.#client;
     const { reader } = client;
     const { head, method } = reader;
-    // On HTTP/2 further requests would go past the gateway.
+    // After an upgrade to HTTP/2, further requests would bypass the gateway's rules.
     const upgrade = /\bh2c?\b/.test(reader.upgrade ?? '') ? undefined : reader.upgrade;
     const route = this.#route;
     const isUpgrade = upgrade !== undefined;
@@ -209,7 +209,7 @@ export class ProxiedRequest implements ForwardingObserver {
     this.#client.answer(answerOf({ ...refused, lines }, this.#route.errors, this.#context.trace.traceId));
   }
 
-  // What becomes of it on its way.
+  // The ForwardingObserver callbacks.
 
   attemptBegins(instance: Instance): void {
     this.#activeConfig.countSent(this.#route, instance);
@@ -263,7 +263,7 @@ export class ProxiedRequest implements ForwardingObserver {
     return this.#activeConfig.options.host.clock.nowMs();
   }
 
-  /** So that log lines name the request. */
+  /** Logs in the request's trace context, so that the lines identify the request. */
   #log(write: (log: Logger) => void): void {
     runInContext(this.#context, write, this.#activeConfig.options.log);
   }

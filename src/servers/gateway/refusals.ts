@@ -7,16 +7,16 @@ import type { OwnResponse } from './forward/own-response.ts';
 /** The format of the gateway's own errors, which the route selects. */
 export type ErrorStyle = 'envelope' | 'detail';
 
-/** What went wrong, in both styles: what `detail` says is a contract with older clients, to the letter. */
+/** An error in both styles. The exact text of `detail` is a contract with older clients. */
 export interface Refusal {
   readonly status: number;
   readonly message: string;
   readonly detail?: string | undefined;
-  /** Seconds. */
+  /** The value of the Retry-After header, in seconds. */
   readonly retryAfterS?: number | undefined;
   /** Further headers, each with its line end. */
   readonly lines?: string | undefined;
-  /** As the platform's errors have it; by the status where it is not given. */
+  /** The platform's error code. By default it is derived from the status. */
   readonly code?: string | undefined;
 }
 
@@ -39,7 +39,7 @@ export function tooManyRequests(retryAfterS: number, lines: string): Refusal {
   return { status: 429, message, detail: 'Too many requests.', retryAfterS, lines };
 }
 
-/** `label`: what texts call the service. */
+/** `label` is the service's name in error messages. */
 export function noRoom(label: string): Refusal {
   const message = `${label} has no capacity for more: try again in a moment.`;
   return { status: 503, message, retryAfterS: 1 };
@@ -47,9 +47,9 @@ export function noRoom(label: string): Refusal {
 
 /** What is known about a call that got no response. */
 export interface FailedCall {
-  /** What texts call the service. */
+  /** The service's name in error messages. */
   readonly label: string;
-  /** Where it was sent last, or would have been. */
+  /** The instance of the last attempt, or the one that would have been used. */
   readonly instance: Instance | undefined;
   /** The request was sent to an instance. */
   readonly wasSent: boolean;

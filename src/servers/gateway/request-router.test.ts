@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { client, gatewayTo, instance } from './testing/stage.ts';
 
-it('leads nobody to what a service keeps to the platform', async () => {
+it("returns 404 for a service's internal /_holdfast endpoints, however they are encoded", async () => {
   const { port } = await instance((request, response) => response.end(request.url));
   const connection = await client(await gatewayTo(port));
   for (const path of ['/_holdfast/faults', '/%5fholdfast/faults?x', '/a/../_holdfast/faults']) {

@@ -11,7 +11,7 @@ import { gateway } from './service.ts';
 import { afterwards, instance } from './testing/stage.ts';
 
 it.each([421, 404])(
-  'moves a POST with its body on from another program that responds %i',
+  'retries a POST elsewhere when another program at a reused address responds %i',
   async (status) => {
     const named: unknown[] = [];
     const stranger = await instance(async (request, response) => {
@@ -41,7 +41,7 @@ it.each([421, 404])(
   },
 );
 
-it('moves gRPC calls and WebSocket handshakes on from another service', async () => {
+it('retries gRPC calls and WebSocket handshakes when another service has the address', async () => {
   const options = {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' },

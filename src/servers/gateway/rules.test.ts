@@ -9,7 +9,7 @@ import { fixedSource, type GatewayRules, type GatewaySource, openGatewaySource }
 import { gateway } from './service.ts';
 import { afterwards, instance } from './testing/stage.ts';
 
-it('obeys its rules, and others when the file changes', async () => {
+it('enforces its route rules, and applies new ones when the config file changes', async () => {
   const { port } = await instance((request, response) => response.end(request.url));
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-gateway-'));
   afterwards(() => rmSync(folder, { recursive: true }));
@@ -46,7 +46,7 @@ it('obeys its rules, and others when the file changes', async () => {
   });
 });
 
-it('answers who is being recognised while the limit of the route goes', async () => {
+it('serves a request whose route loses its rate limit during authentication', async () => {
   const asked = Promise.withResolvers<void>();
   const answer = Promise.withResolvers<void>();
   const keys = new KeySet([await createSigningKey()]);

@@ -9,7 +9,7 @@ export class ServiceLoad {
   #rules: ServiceRules;
   #limit: ConcurrencyLimit | undefined;
   #inFlight = 0;
-  /** By address. Those of instances that are gone are few, and small. */
+  /** One meter per instance address. Those of departed instances are kept, since they are few and small. */
   #meters = new Map<string, LoadMeter>();
 
   constructor(upstream: Upstream, rules: ServiceRules) {
@@ -50,7 +50,7 @@ export class ServiceLoad {
     this.#limit?.answered(latencyMs, this.#inFlight, nowMs);
   }
 
-  /** Counts a request to an instance. The threshold where that is too many, once a second. */
+  /** Counts a request to an instance. Returns the threshold if it is exceeded, at most once per second. */
   exceeded({ host, port }: Instance, nowMs: number): number | undefined {
     const { loadAlertPerS } = this.#rules;
     if (loadAlertPerS === undefined) return undefined;

@@ -20,11 +20,11 @@ import { Workers } from './workers/workers.ts';
 export interface GatewayOptions {
   /** How often connections are checked. Tests shorten it. */
   readonly checkEveryMs?: number | undefined;
-  /** It is one of several workers. */
+  /** The shared state, if this gateway is one of several workers. */
   readonly sharing?: Sharing | undefined;
-  /** It shares the first worker's port and keys, and so its registration. */
+  /** An additional worker shares the first worker's port and keys, and therefore its registration. */
   readonly isFurtherWorker?: boolean | undefined;
-  /** It has further workers, on this port. */
+  /** The port on which this gateway starts additional workers. */
   readonly workersAt?: number | undefined;
 }
 
@@ -37,7 +37,7 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
     name: 'gateway',
     // It registers, so that services find its keys and send it revocations.
     announce: options.isFurtherWorker !== true,
-    // Its clients are further away than those of a service, and get no notice that it stops.
+    // Its clients are more distant than those of a service, and are not notified of a drain.
     limits: { drainQuietMs: 300 },
     upstreams: rules.upstreams,
     addresses: () => rules.addresses,

@@ -2,19 +2,19 @@ import type { ConfigFileState, GatewayRules, RateRules, RouteRules } from './con
 
 /** The response of GET `/_holdfast/gateway`: the active config and its source. */
 export interface GatewayState {
-  /** In the order in which they are written. */
+  /** The routes in config order. */
   readonly routes: readonly RouteState[];
-  /** Null where the config is no file: then it holds until the gateway ends. */
+  /** Null if the config does not come from a file, and so never changes. */
   readonly file: ConfigFileState | null;
 }
 
-/** A route with all that holds for it, defaults included. */
+/** A route with its effective settings, including defaults. */
 export interface RouteState
   extends Pick<
     RouteRules,
     'name' | 'service' | 'auth' | 'timeoutMs' | 'attemptTimeoutMs' | 'attemptsMax' | 'priority'
   > {
-  /** Null: any number of requests. */
+  /** Null if the route has no rate limit. */
   readonly rateLimit: RateRules | null;
 }
 

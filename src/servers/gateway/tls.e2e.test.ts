@@ -88,7 +88,7 @@ it('terminates TLS for HTTP/1.1, WebSocket and gRPC, and forwards with mutual TL
   expect([Buffer.concat(chunks), trailers['grpc-status']]).toEqual([message, '0']);
 });
 
-it("keeps the platform's endpoints for members, and plain HTTP for probes", async () => {
+it('restricts internal endpoints to cluster members, and plain HTTP to health probes', async () => {
   const { origin, port } = await startBoth();
   for (const path of ['/_holdfast/gateway', '/metrics']) {
     expect((await ask(origin + path)).status).toBe(403);

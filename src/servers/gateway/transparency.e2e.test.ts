@@ -41,7 +41,7 @@ const documented = /^(connection|keep-alive|traceparent|x-forwarded-.*|x-holdfas
 const pairsOf = (raw: readonly string[]): string[][] =>
   raw.flatMap((name, at) => (at % 2 === 0 && !documented.test(name) ? [[name, raw[at + 1] ?? '']] : []));
 
-/** The order of different names has no meaning; that of the values of one name has. */
+/** Sorts headers by name, because only the order of the values of one name is significant. */
 const byName = (raw: readonly string[]) =>
   pairsOf(raw)
     .map(([name = '', value]) => [name.toLowerCase(), value] as const)
@@ -220,7 +220,7 @@ describe.each(hosts)('with an instance on %s', (host) => {
     );
   }, 60_000);
 
-  it("a service's own addresses become the route's, unless the route says otherwise", async () => {
+  it("rewrites Location and cookie paths to the route's prefix, unless disabled", async () => {
     const server = http.createServer(({ headers }, response) => {
       response.setHeader('set-cookie', ['a=1; Path=/', 'b=2; Path=/b']);
       response

@@ -18,7 +18,7 @@ import { afterwards, instance } from './testing/stage.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
-/** A gateway that believes `authen`, which is behind it beside `shop`; both tell what they have heard. */
+/** Starts a gateway that trusts the tokens of `authen`. Its services echo the request headers. */
 async function serve(options: { readonly env?: Record<string, string>; readonly config?: object } = {}) {
   const keys = new KeySet([await createSigningKey()]);
   const issuer = new TokenIssuer('authen', keys, host.clock);
@@ -57,8 +57,8 @@ async function ask(service: RunningService, path: string, headers: Record<string
 
 const bearer = (token: string) => ({ authorization: `Bearer ${token}` });
 
-describe('who asks', () => {
-  it('is what the gateway signs for the service, from a token that it has verified', async () => {
+describe('client identity', () => {
+  it('sends the service a signed identity for a verified token', async () => {
     const { service, issue } = await serve();
     for (let time = 0; time < 2; time++) {
       const { status, body } = await ask(service, '/shop/x', bearer(await issue()));
@@ -73,7 +73,7 @@ describe('who asks', () => {
     }
   });
 
-  it('is nobody whatever a client says of itself', async () => {
+  it('strips identity headers that a client forges', async () => {
     const { service } = await serve();
     const forged = { [identityHeader]: 'x.y.z', 'x-user': '1', X_Holdfast_Identity: 'x.y.z' };
     for (const path of ['/window/x', '/open/x']) {
@@ -83,7 +83,7 @@ describe('who asks', () => {
     }
   });
 
-  it('must be known where a route asks for it; a bad token is refused where one is looked at', async () => {
+  it('returns 401 for a missing required token, and for a bad one unless auth is none', async () => {
     const { service, issue } = await serve();
     const none = await ask(service, '/shop/x');
     expect([none.status, none.headers.get('www-authenticate')]).toEqual([401, 'Bearer']);
@@ -98,7 +98,7 @@ describe('who asks', () => {
     expect((await ask(service, '/open/x', bearer('nonsense'))).status).toBe(200);
   });
 
-  it('is forgotten when the user is revoked', async () => {
+  it('rejects a token after its user is revoked', async () => {
     const { service, issue } = await serve({ env: { CLUSTER_KEY: 'secret' } });
     const token = await issue();
     expect((await ask(service, '/shop/x', bearer(token))).status).toBe(200);
@@ -112,7 +112,7 @@ describe('who asks', () => {
     expect((await revoke('secret')).status).toBe(204);
     expect((await ask(service, '/shop/x', bearer(token))).status).toBe(401);
     expect((await ask(service, '/shop/x', bearer(await issue('8')))).status).toBe(200);
-    // Said late, or by a clock that is ahead, it does not touch what was issued since.
+    // A revocation that arrives late, or from a fast clock, does not affect tokens issued afterwards.
     const [untilMs, issued] = [Math.floor(host.clock.wallMs()) - 1, await issue()];
     expect((await revoke('secret', `?until_ms=${untilMs}`)).status).toBe(204);
     expect((await ask(service, '/shop/x', bearer(issued))).status).toBe(200);
@@ -122,7 +122,7 @@ describe('who asks', () => {
     expect((await revoke('secret', '?until_ms=soon')).status).toBe(400);
   });
 
-  it('is whoever they say in a lab, which is on this machine alone', async () => {
+  it('trusts x-user in lab mode, which is allowed only on loopback', async () => {
     const { service } = await serve({ env: { AUTH: 'lab' } });
     const { status, body } = await ask(service, '/shop/x', { 'x-user': '3' });
     expect([status, (body as IncomingHttpHeaders)['x-user']]).toEqual([200, '3']);
@@ -132,7 +132,7 @@ describe('who asks', () => {
     await expect(serve({ env: { AUTH: 'open' } })).rejects.toThrow('AUTH must be lab');
   });
 
-  it('comes from where a trusted proxy says, and from nobody else', async () => {
+  it('accepts X-Forwarded headers only from a trusted proxy', async () => {
     const said = {
       'x-forwarded-for': '203.0.113.7',
       'x-forwarded-proto': 'https',
@@ -149,8 +149,8 @@ describe('who asks', () => {
   });
 });
 
-describe('pages of other origins', () => {
-  it('are named to the service only if the route allows them', async () => {
+describe('CORS', () => {
+  it('passes the origin to the service only if the route allows it', async () => {
     const { service } = await serve({
       config: { defaults: { cors: { origins: ['https://shop.example'] } } },
     });
@@ -161,7 +161,7 @@ describe('pages of other origins', () => {
     expect(await told('https://other.example')).toBeUndefined();
   });
 
-  it('may use what the route allows them, after they have asked', async () => {
+  it("responds to a preflight, and grants access only to the route's origins", async () => {
     const cors = { origins: ['https://shop.example'], headers: ['authorization'] };
     const { service } = await serve({ config: { defaults: { cors } } });
     const asked = await fetch(`${service.address}/shop/x`, {

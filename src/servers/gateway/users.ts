@@ -20,7 +20,7 @@ import { limits } from './limits.ts';
 /** The authenticated user of a request, and the identity that the service gets. */
 export interface Recognised {
   readonly identity: Identity;
-  /** Signed for the service. */
+  /** The identity token, signed for the service. */
   readonly pass: string;
   readonly tokenCharacters: number;
 }
@@ -52,7 +52,9 @@ export class Users {
     this.#identityTokens = new IdentityTokenCache(new TokenIssuer('gateway', keys, clock), clock);
   }
 
-  /** Without any work: null for a bad token, undefined where `recognise` has to find out. */
+  /**
+   * Checks only the cache. Returns null for an invalid token, and undefined if `recognise` must verify it.
+   */
   known(token: string, service: string): Recognised | null | undefined {
     const identity = this.#verifier.known(token);
     if (identity === null || identity === undefined) return identity;
@@ -101,7 +103,7 @@ export class Users {
   }
 }
 
-/** The token of `Authorization: Bearer`; the empty text for other credentials, which are none here. */
+/** Returns the token of `Authorization: Bearer`, or the empty string for any other scheme. */
 export function bearerToken(head: HeadReader): string | undefined {
   for (let index = 0; index < head.fieldCount; index++) {
     if (head.codeAt(index) !== gatewayField.authorization) continue;

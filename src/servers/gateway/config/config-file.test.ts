@@ -9,7 +9,7 @@ import { limits } from './limits.ts';
 let folder: string;
 let file: string;
 let opened: ConfigFile | undefined;
-/** What has been told, in order: the services of a new config, or why there is none. */
+/** The reported changes, in order: the services of each new config, or the reason it was rejected. */
 let told: string[];
 
 beforeEach(() => {
@@ -36,7 +36,7 @@ async function open(clock = nodeHost({ faultsAllowed: false }).clock): Promise<v
 
 const untilTold = (...expected: string[]) => expect.poll(() => told, { timeout: 10_000 }).toEqual(expected);
 
-it('tells of a file that is written anew, and of another one in its place', async () => {
+it('reloads the config when the file is rewritten or replaced by a rename', async () => {
   writeFileSync(file, leadingTo('one'));
   await open();
   writeFileSync(file, leadingTo('two'));
@@ -46,7 +46,7 @@ it('tells of a file that is written anew, and of another one in its place', asyn
   await untilTold('two', 'three');
 });
 
-it('says once why a file cannot be used, and goes on with the next good one', async () => {
+it('reports an invalid or missing config file once, then loads the next valid one', async () => {
   writeFileSync(file, leadingTo('one'));
   await open();
   writeFileSync(file, '[{"prefix":"/a"}]');
@@ -60,7 +60,7 @@ it('says once why a file cannot be used, and goes on with the next good one', as
   await untilTold(why, gone, 'two');
 });
 
-it('keeps what holds beside what was refused, until the file is good again', async () => {
+it('shows the active and the rejected config until the file is valid again', async () => {
   writeFileSync(file, leadingTo('one'));
   await open();
   expect(opened?.state).toEqual({ file, inForce: leadingTo('one'), sinceMs: null, refused: null });
@@ -76,7 +76,7 @@ it('keeps what holds beside what was refused, until the file is good again', asy
   expect(opened?.state.sinceMs).toBeGreaterThan(0);
 });
 
-it('does not complain about a file that is being written', async () => {
+it('reports no error for a half-written config file', async () => {
   writeFileSync(file, leadingTo('one'));
   let timer: { readonly delayMs: number; readonly fire: () => void } | undefined;
   await open({
@@ -88,14 +88,14 @@ it('does not complain about a file that is being written', async () => {
     },
   });
   writeFileSync(file, leadingTo('two').slice(0, 20));
-  // Until it has seen the half and wants to look again.
+  // Waits until the watcher has read the partial file and scheduled a second read.
   await expect.poll(() => timer?.delayMs !== limits.secondLookMs && timer?.fire()).toBe(false);
   writeFileSync(file, leadingTo('two'));
   await expect.poll(() => told.length > 0 || timer?.fire()).toBe(true);
   expect(told).toEqual(['two']);
 });
 
-it('refuses to begin without a good config', async () => {
+it('fails to open a missing or invalid config file', async () => {
   await expect(open()).rejects.toMatchObject({ code: 'invalid_argument' });
   writeFileSync(file, '{}');
   await expect(open()).rejects.toThrow(/gateway.json:1:1 routes: must be a list of routes, not undefined/);

@@ -12,14 +12,14 @@ export interface ConfigFileState {
   readonly file: string;
   /** The text of the active config. */
   readonly inForce: string;
-  /** Since when, in milliseconds since the Unix epoch; null: since the gateway began. */
+  /** When it became active, in milliseconds since the Unix epoch, or null if it has been since the start. */
   readonly sinceMs: number | null;
   /** The last rejected change, while the file still contains it; otherwise null. */
   readonly refused: {
     readonly atMs: number;
     /** `gateway.json:3:15 routes[0].prefix: must be ...`, a line for each mistake. */
     readonly why: string;
-    /** What the file says; null when it cannot be read. */
+    /** The content of the file, or null if it cannot be read. */
     readonly text: string | null;
   } | null;
 }
@@ -45,7 +45,7 @@ export class ConfigFile {
   #watch: ConfigFileWatch | undefined;
   #watcher: FSWatcher | undefined;
   #timer: Timer | undefined;
-  /** What was read last, whether it was good or not; the reason when it could not be read. */
+  /** The last content read, valid or not, or the reason why the file could not be read. */
   #seen: string;
   /** Content that was invalid at the first read, perhaps because it was half written. */
   #doubted: string | undefined;
@@ -83,7 +83,7 @@ export class ConfigFile {
     this.#timer?.cancel();
   }
 
-  /** Without it changes are still found, only later. */
+  /** If the watch fails, polling still finds changes, only later. */
   #watchFolder(): void {
     try {
       const watcher = watch(dirname(this.#file), () => this.#lookIn(limits.settleMs));
@@ -96,7 +96,7 @@ export class ConfigFile {
     this.#timer?.cancel();
     this.#timer = this.#watch?.clock.setTimer(delayMs, () => {
       this.#timer = undefined;
-      // One after the other, or an older text might be believed last.
+      // Reads run one at a time. Otherwise an older text could be applied last.
       if (this.#isLooking) this.#lookIn(limits.settleMs);
       else void this.#look();
     });
@@ -113,7 +113,7 @@ export class ConfigFile {
     else if (this.#timer === undefined) this.#lookIn(limits.lookMs);
   }
 
-  /** False when it has to be looked at again. */
+  /** Returns false if the file must be read again. */
   #take(watch: ConfigFileWatch, text: FileText, state: string): boolean {
     const outcome = understand(this.#file, text);
     if (typeof outcome === 'string' && this.#doubted !== state) {
@@ -154,7 +154,7 @@ async function read(file: string): Promise<FileText> {
   }
 }
 
-/** The config, or everything that is wrong with it. */
+/** Returns the parsed config, or a text that lists its problems. */
 function understand(file: string, text: FileText): GatewayConfig | string {
   if (text.text === undefined) return text.why;
   const parsed = parseGatewayConfig(text.text);

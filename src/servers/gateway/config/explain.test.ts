@@ -21,7 +21,7 @@ const rules = gatewayRules(
 );
 const explain = (url: string, method = 'GET') => explainRoute(rules, method, url).lines.join('\n');
 
-it('says where a request goes, why, and on what terms', () => {
+it('explains which route matches a request, its settings, and the skipped routes', () => {
   expect(explain('http://localhost:8000/chat/chat/af09?after=3#x')).toBe(
     [
       'GET /chat/chat/af09?after=3 goes to chat as /chat/af09?after=3',
@@ -40,7 +40,7 @@ it('says where a request goes, why, and on what terms', () => {
   expect(explainRoute(rules, 'GET', 'authen/x').route?.service).toBe('authen');
 });
 
-it('says why a request goes nowhere', () => {
+it('explains why a request matches no route', () => {
   expect(explain('/auten/x')).toBe('No route leads to /auten/x. Did you mean /authen?');
   expect(explain('/zebra')).toBe('No route leads to /zebra. There are: /authen, /chat.');
   expect(explain('/authen//x')).toBe(
@@ -58,7 +58,7 @@ it('says why a request goes nowhere', () => {
   ]);
 });
 
-it('knows pages beside routes', () => {
+it('explains requests for static pages as well as for routes', () => {
   const some = gatewayRules(
     { routes: [{ prefix: '/shop/api', service: 'a' }], pages: [{ prefix: '/shop', files: '/srv/shop' }] },
     gatewayDefaults({}),

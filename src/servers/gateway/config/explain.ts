@@ -4,7 +4,7 @@ import type { GatewayRules, PageRules, RouteRules } from './rules.ts';
 
 /** Explains the routing of a request, by querying the real route table for each route. */
 export interface RouteExplanation {
-  /** Undefined when no route leads there. */
+  /** The matching route, or undefined if there is none. */
   readonly route: RouteRules | undefined;
   /** Human-readable lines: the target, the reason, the skipped routes and the settings that apply. */
   readonly lines: readonly string[];
@@ -77,7 +77,7 @@ function guess({ routes, pages }: GatewayRules, path: string): string {
   return ` There are: ${places.slice(0, 20).join(', ')}${places.length > 20 ? ', ...' : ''}.`;
 }
 
-/** What holds for the request, a line each; nothing about what is not there. */
+/** Returns one line for each setting that applies to the request. Unset settings are omitted. */
 function termsOf(route: RouteRules, { services, upstreams }: GatewayRules): string[] {
   const { timeoutMs, attemptTimeoutMs, attemptsMax, rateLimit, hashBy, cors } = route;
   const attempts = attemptsMax === 1 ? 'one attempt' : `at most ${attemptsMax} attempts`;

@@ -8,11 +8,11 @@ import {
 } from 'acorn';
 
 /**
- * JSON as people write it by hand, with comments and commas at ends, and where each part of it stands. Read
- * by a parser of JavaScript, of which JSON is a part; anything that would have to run is refused.
+ * Hand-written JSON, with comments and trailing commas, and the source position of each value. It is read by
+ * a JavaScript parser, since JSON is a subset. Anything that needs evaluation is rejected.
  */
 export interface TextPosition {
-  /** From 1, both. */
+  /** Lines and columns start at 1. */
   readonly line: number;
   readonly column: number;
 }
@@ -39,7 +39,7 @@ export class JsonText {
     this.value = dataOf(this.#root);
   }
 
-  /** Of a value, or its key; of the nearest part above where there is none. */
+  /** Returns the position of a value or its key, or that of its nearest ancestor if it is missing. */
   positionOf(path: JsonPath, atKey = false): TextPosition {
     let node = this.#root;
     for (const [index, key] of path.entries()) {
@@ -57,7 +57,7 @@ export class JsonText {
   }
 }
 
-/** In brackets, so that an object is not taken for a block: the first line has one column more. */
+/** Parentheses keep an object from being parsed as a block. They shift the first line by one column. */
 function parse(text: string): Node {
   try {
     const { body } = parseProgram(`(${text}\n)`, { ecmaVersion: 'latest', locations: true });

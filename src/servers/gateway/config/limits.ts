@@ -1,4 +1,4 @@
-/** What the gateway does where neither its config nor its environment says otherwise, and its own bounds. */
+/** The settings that apply unless the config or the environment overrides them. */
 export const defaults = {
   /** The timeout until an attempt's response begins. A whole request gets a multiple of it. */
   attemptTimeoutMs: 2_000,
@@ -6,7 +6,7 @@ export const defaults = {
   attemptsMax: 3,
   /** Requests in flight at one instance. */
   inFlightMax: 256,
-  /** Of one user, or one address where there is no user, on all routes without a limit of their own. */
+  /** Applies per user, or per address without a user, across all routes without a limit of their own. */
   rateLimit: { perS: 1_000, burst: 2_000, by: 'user' },
   audience: 'gateway',
   bodyBytesMax: 16 * 1024 * 1024,
@@ -14,9 +14,9 @@ export const defaults = {
 
 export const limits = {
   timeoutMsMax: 3_600_000,
-  /** A file is read so long after the last sign of a change: editors write in several steps. */
+  /** The debounce delay after a change event, because editors write in several steps. */
   settleMs: 50,
-  /** What cannot be used is looked at once more after this: it may have been half written. */
+  /** An invalid file is read again after this delay, because it may have been half written. */
   secondLookMs: 250,
   /** The polling interval, because some file systems send no change events. */
   lookMs: 5_000,

@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { parseGatewayConfig, problemLine } from './parse.ts';
 
-/** What is wrong with a text, as a terminal shows it. */
+/** Returns the problems of a config text, as a terminal shows them. */
 function linesOf(text: string): string[] {
   const parsed = parseGatewayConfig(text);
   return parsed.ok ? [] : parsed.problems.map((problem) => problemLine('g.json', problem));
 }
 
-describe('a config of the gateway', () => {
-  it('is an object, or in short the list of its routes', () => {
+describe('parseGatewayConfig', () => {
+  it('accepts an object or a bare list of routes', () => {
     const routes = [{ prefix: '/echo-a', service: 'echo-a' }];
     expect(parseGatewayConfig(JSON.stringify(routes))).toEqual({ ok: true, config: { routes } });
     expect(parseGatewayConfig(JSON.stringify({ routes }))).toEqual({ ok: true, config: { routes } });
     expect(parseGatewayConfig('[]')).toEqual({ ok: true, config: { routes: [] } });
   });
 
-  it('may have comments, and commas at ends', () => {
+  it('accepts comments and trailing commas', () => {
     const text = '// ours\n{ "routes": [ /* none yet */ ], "defaults": { "timeoutMs": 5e2, }, }\n';
     expect(parseGatewayConfig(text)).toEqual({
       ok: true,
@@ -30,7 +30,7 @@ describe('a config of the gateway', () => {
     });
   });
 
-  it('tells line and column of everything that is wrong', () => {
+  it('reports the line and column of every validation error', () => {
     const text = `{
   "routes": [
     { "prefix": "/a/", "service": "a" },
@@ -73,7 +73,7 @@ describe('a config of the gateway', () => {
     ['{"timeoutMs": 0500}', '1:15 0500 is not a JSON number'],
     ['{“routes”: []}', "1:2 Unexpected character '“': use straight quotes."],
     ['7', '1:1 must be an object { routes }, or a list of routes, not 7'],
-  ])('%j is told at %s', (text, expected) => {
+  ])('reports the error in %j as %s', (text, expected) => {
     expect(linesOf(text)).toEqual([expect.stringContaining(`g.json:${expected}`)]);
   });
 });

@@ -5,7 +5,7 @@ export type ParsedGatewayConfig =
   | { readonly ok: true; readonly config: GatewayConfig }
   | { readonly ok: false; readonly problems: readonly TextProblem[] };
 
-/** What is wrong in a text, and where. */
+/** A config error with its source position. */
 export interface TextProblem extends TextPosition {
   readonly message: string;
 }
@@ -28,7 +28,7 @@ export function parseGatewayConfig(text: string): ParsedGatewayConfig {
   }
 }
 
-/** `gateway.json:3:15 routes[0].prefix: must be ...`: what a terminal makes a link of. */
+/** Formats a problem as `gateway.json:3:15 routes[0].prefix: must be ...`, which terminals make a link. */
 export function problemLine(file: string, { line, column, message }: TextProblem): string {
   return `${file}:${line}:${column} ${message}`;
 }

@@ -6,7 +6,7 @@ import { gatewayRules } from './rules.ts';
 
 const rulesOf = (config: GatewayConfig, variables = {}) => gatewayRules(config, gatewayDefaults(variables));
 
-/** Times and attempts of a route, in this surrounding. */
+/** Formats the attempts and timeouts of a route under this config and environment. */
 function times(route: Partial<Route>, config: Partial<GatewayConfig> = {}, variables = {}): string {
   const routes = [{ prefix: '/a', service: 'a', ...route } as Route];
   const [rules] = rulesOf({ ...config, routes }, variables).routes;
@@ -30,8 +30,8 @@ it.each([
   expect(new RouteTable(routes).find('GET', '/a/toys/x%2Fy').kind).toBe(kind);
 });
 
-describe('rules of the gateway', () => {
-  it('a route that says nothing has all that is usual', () => {
+describe('gatewayRules', () => {
+  it('applies all defaults to a route without settings', () => {
     const { routes, services, upstreams } = rulesOf({ routes: [{ prefix: '/a', service: 'a' }] });
     expect(routes).toEqual([
       {
@@ -63,7 +63,7 @@ describe('rules of the gateway', () => {
     });
   });
 
-  it('whoever starts the gateway has the last word about services', () => {
+  it('lets environment variables override the settings of services', () => {
     const variables = {
       TIMEOUT_MS: '100',
       MAX_FAILURES: '2',
@@ -93,11 +93,11 @@ describe('rules of the gateway', () => {
     [{ attemptTimeoutMs: 500 }, { defaults: { timeoutMs: 800 } }, '3 x 500 in 1500'],
     [{}, { services: { a: { attemptTimeoutMs: 300, attemptsMax: 2 } } }, '2 x 300 in 900'],
     [{ timeoutMs: 200 }, { services: { a: { attemptTimeoutMs: 300 } } }, '3 x 200 in 200'],
-  ] as const)('%j beside %j means %s', (route, config, expected) => {
+  ] as const)('resolves the route %j under the config %j to %s', (route, config, expected) => {
     expect(times(route, config)).toBe(expected);
   });
 
-  it('routes share the usual limit, and have their own alone', () => {
+  it('shares the default rate limit among routes that set none of their own', () => {
     const routes: Route[] = [
       { prefix: '/a', service: 'a' },
       { path: '/b/:id', methods: ['POST'], service: 'a', rateLimit: { perS: 0.5 } },
@@ -113,12 +113,12 @@ describe('rules of the gateway', () => {
     expect(limited({ routes, defaults: { rateLimit: false } })).toEqual([undefined, own, undefined]);
   });
 
-  it('a route with a key to hash by has its service balanced by it', () => {
+  it('balances a service by ring hash when one of its routes has hashBy', () => {
     const routes: Route[] = [{ path: '/:id', service: 'a', hashBy: { param: 'id' } }];
     expect(rulesOf({ routes }).upstreams.a?.balance).toBe('ring-hash');
   });
 
-  it('a service that issues tokens is believed by its name', () => {
+  it('derives the token issuer and key location from auth.service or auth.jwksUrl', () => {
     const keysAt = { service: 'authen' };
     expect(rulesOf({ routes: [], auth: { service: 'authen' } }).auth).toEqual({
       keysAt,
@@ -130,7 +130,7 @@ describe('rules of the gateway', () => {
     expect(rulesOf({ routes: [], auth }).auth).toEqual({ keysAt: { url }, ...names });
   });
 
-  it('room is kept for critical routes where there are some', () => {
+  it('reserves capacity for critical routes only at services that have one', () => {
     const routes: Route[] = [
       { path: '/pay', service: 'a', priority: 'critical' },
       { path: '/look', service: 'a' },

@@ -23,7 +23,7 @@ export interface GatewayRules {
   readonly pages: readonly PageRules[];
   /** Every service that a route leads to, by its name. */
   readonly services: ReadonlyMap<string, ServiceRules>;
-  /** How calls treat them: the `upstreams` of the gateway's service definition. */
+  /** The call policy of each service: the `upstreams` of the gateway's service definition. */
   readonly upstreams: Readonly<Record<string, UpstreamPolicy>>;
   /** The base addresses of services that are not looked up in the registry. */
   readonly addresses: Readonly<Record<string, string>>;
@@ -41,25 +41,25 @@ export interface AuthRules {
 }
 
 export interface RouteRules extends Routed {
-  /** `GET,POST /chat/*`: for log lines, metrics and people. */
+  /** The name in logs, metrics and output, such as `GET,POST /chat/*`. */
   readonly name: string;
-  /** The same without methods: what its requests are counted by. */
+  /** The name without the methods, by which requests are counted. */
   readonly template: string;
   readonly service: string;
   /** For a route to the coordinator: a module, `status` or `cancel`. */
   readonly transaction: string | undefined;
   readonly auth: 'none' | 'optional' | 'required';
-  /** For the whole request. */
+  /** The timeout of the whole request. */
   readonly timeoutMs: number;
   readonly attemptTimeoutMs: number;
-  /** Whether it only starts another attempt, and the first may still win. */
+  /** If true, an attempt's timeout only starts another attempt, and the first may still win. */
   readonly isAttemptTimeoutSoft: boolean;
-  /** The same, where the route itself says it: for gRPC, whose streams may say nothing for long. */
+  /** The timeout if the route itself sets one. Only this applies to gRPC, whose streams may idle for long. */
   readonly ownTimeoutMs: number | undefined;
   readonly attemptsMax: number;
-  /** Undefined: as the method says. */
+  /** If undefined, the HTTP method decides. */
   readonly idempotent: boolean | 'with-key' | undefined;
-  /** Undefined: any number of requests. */
+  /** Undefined if the route has no rate limit. */
   readonly rateLimit: RateRules | undefined;
   readonly bodyBytesMax: number;
   readonly hashBy: HashBy | undefined;
@@ -67,18 +67,18 @@ export interface RouteRules extends Routed {
   readonly cors: Cors | undefined;
   readonly rewriteLocation: boolean;
   readonly rewriteCookies: boolean;
-  /** Undefined: unless the token is large. */
+  /** If undefined, the token is forwarded unless it is large. */
   readonly forwardToken: boolean | undefined;
   readonly priority: 'critical' | 'normal' | 'sheddable';
   /** The share of the service's in-flight limit up to which this route is admitted. */
   readonly roomShare: number;
 }
 
-/** A page: its files come from the gateway itself. */
+/** A static page, whose files the gateway serves itself. */
 export interface PageRules extends Routed {
   readonly name: string;
   readonly prefix: string;
-  /** The folder they are in. */
+  /** The folder that contains the files. */
   readonly files: string;
 }
 
@@ -91,9 +91,9 @@ export interface RateRules {
 }
 
 export interface ServiceRules {
-  /** What errors and log lines call it. */
+  /** The service's name in errors and log lines. */
   readonly label: string;
-  /** Undefined: no alerts. */
+  /** Undefined disables load alerts. */
   readonly loadAlertPerS: number | undefined;
   readonly adaptiveLimit: boolean;
   readonly inFlightMax: number;
@@ -163,7 +163,7 @@ function controlRoutes({ routes, auth }: GatewayConfig): ServedRoute[] {
   ];
 }
 
-/** The terms by which a route may hold a request back, or decides who gets it. */
+/** Adds a key for the settings that decide whether a request is admitted, and to which service. */
 function withAdmission(route: RouteRules): RouteRules {
   const { service, transaction, prefix, keepPrefix, hashBy, forwardToken } = route;
   const { auth, rateLimit, bodyBytesMax, priority, cors } = route;
@@ -227,7 +227,7 @@ function authRules(auth: TokenSource | undefined): AuthRules | undefined {
 
 const roomShares = { critical: 1, normal: limits.normalShare, sheddable: limits.sheddableShare };
 
-/** `GET /chat/*`. */
+/** Returns a name such as `GET /chat/*`. */
 function routeName(route: Routed): string {
   const { methods } = route;
   return methods === undefined ? templateOf(route) : `${methods.join(',')} ${templateOf(route)}`;
@@ -242,7 +242,7 @@ function rateRules(name: string, rate: RateLimit | false): RateRules | undefined
   return { name: rate.name ?? name, perS, burst, by };
 }
 
-/** A time for the whole request is one for each attempt as well, unless that has one of its own. */
+/** The request timeout is also the attempt timeout, unless that is set separately. */
 function timesOf(
   route: ServedRoute,
   policy: ServicePolicy,

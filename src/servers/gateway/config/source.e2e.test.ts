@@ -6,7 +6,7 @@ import { nodeHost } from '../../../foundation/host/node/index.ts';
 import type { GatewayRules } from './rules.ts';
 import { openGatewaySource } from './source.ts';
 
-it('reads the config from a variable, in short or whole', async () => {
+it('reads and validates the config in HOLDFAST_ROUTES', async () => {
   const { rules } = await openGatewaySource({
     HOLDFAST_ROUTES: '[{"prefix":"/a","service":"a"}]',
     TIMEOUT_MS: '50',
@@ -18,7 +18,7 @@ it('reads the config from a variable, in short or whole', async () => {
   );
 });
 
-it('prefers a file, and works its changes out alike', async () => {
+it('prefers the config file to HOLDFAST_ROUTES, and applies the environment on reload', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-gateway-'));
   const file = join(folder, 'gateway.json');
   const changes: GatewayRules[] = [];

@@ -8,7 +8,7 @@ import { type GatewayRules, gatewayRules } from './rules.ts';
 
 /** Names a file with the config, which may change while the gateway runs. */
 export const fileVariable = 'HOLDFAST_GATEWAY_CONFIG';
-/** The config itself, as `holdfast up` passes it on; the file comes first. */
+/** Holds the config text, as `holdfast up` passes it. The file takes precedence. */
 export const textVariable = 'HOLDFAST_ROUTES';
 
 /** The gateway's configuration, as found through its environment. */
@@ -30,7 +30,7 @@ export interface RulesWatch {
   readonly refused: (why: string) => void;
 }
 
-/** One that never changes. */
+/** Returns a source whose rules never change. */
 export function fixedSource(config: GatewayConfig, variables: Variables = {}): GatewaySource {
   const rules = gatewayRules(config, gatewayDefaults(variables));
   return { rules, tls: gatewayTls(variables), watch: () => {}, close: () => {} };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { trustedPeerTest } from './trusted-peers.ts';
 
-it('knows the addresses and networks it was given, in both forms of IPv4', () => {
+it('matches trusted addresses and CIDRs, including IPv4-mapped IPv6 addresses', () => {
   const isTrusted = trustedPeerTest(['10.0.0.0/8', '192.168.1.7', 'fd00::/8', '::1']);
   const trusted = ['10.1.2.3', '::ffff:10.1.2.3', '192.168.1.7', 'fd12::1', '::1'];
   const others = ['11.1.2.3', '192.168.1.8', '::ffff:11.1.2.3', 'fe80::1', '::2', '', 'localhost'];

@@ -11,14 +11,14 @@ conformance('reader', startReader);
 conformance('service', startEcho);
 conformance('gateway', startGateway);
 
-it('every row has a name of its own, and every difference is about one', () => {
+it('conformance cases have unique names, and every deviation names an existing case', () => {
   const names = new Set(cases.map(({ name }) => name));
   expect(names.size).toBe(cases.length);
   const differing = Object.values(otherwise).flatMap((rows) => [...rows.keys()]);
   expect(differing.filter((name) => !names.has(name))).toEqual([]);
 });
 
-it('docs/reference/http-conformance.md has what a service answers otherwise', () => {
+it('docs/reference/http-conformance.md lists every deviation of a service', () => {
   const page = new URL('../../../../docs/reference/http-conformance.md', import.meta.url);
   const rows = readFileSync(page, 'utf8').split('\n');
   const groups = Map.groupBy(otherwise.service, ([, { why }]) => why);

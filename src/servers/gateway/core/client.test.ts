@@ -7,15 +7,15 @@ const fieldsOf = (fields: Record<string, string>): RequestFields => ({ valueOf: 
 const none = fieldsOf({});
 const tenant = fieldsOf({ 'x-tenant': 'a' });
 
-describe('a request', () => {
-  it('counts for its user or header, if there is one, else for its address', () => {
+describe('client keys', () => {
+  it('rate-limits by user or header if present, and otherwise by address', () => {
     expect(rateKey('address', client, none)).toBe('10.0.0.1');
     expect([rateKey('user', client, none), rateKey('user', nobody, none)]).toEqual(['=7', '10.0.0.1']);
     const by = { header: 'X-Tenant' };
     expect([rateKey(by, client, tenant), rateKey(by, client, none)]).toEqual(['=a', '10.0.0.1']);
   });
 
-  it('keeps to one instance by its user, address, header or a part of its path', () => {
+  it('derives the hash key from the user, address, header or path parameter', () => {
     expect(hashKey(undefined, client, tenant)).toBeUndefined();
     expect([hashKey('user', client, none), hashKey('user', nobody, none)]).toEqual(['7', '10.0.0.1']);
     expect(hashKey('address', client, none)).toBe('10.0.0.1');

@@ -2,7 +2,7 @@ import type { HashBy, RateLimit } from '../../../operations/topology/index.ts';
 
 /** The client identity for rate limits and hashing. */
 export interface Client {
-  /** As `addressKey` has it. */
+  /** The address in the form that `addressKey` returns. */
   readonly address: string;
   readonly user: string | undefined;
 }
@@ -12,7 +12,7 @@ export interface RequestFields {
   valueOf(name: string): string | undefined;
 }
 
-/** Requests with the same one share a rate limit. No user or value looks like an address. */
+/** Requests with the same key share a rate limit. The key of a user or header never equals an address. */
 export function rateKey(
   by: NonNullable<RateLimit['by']>,
   { address, user }: Client,
@@ -23,7 +23,7 @@ export function rateKey(
   return name === undefined ? address : `=${name}`;
 }
 
-/** Requests with the same one go to the same instance. `params`: what the names in the route's path are. */
+/** Requests with the same key go to the same instance. `params` are the route's path parameters. */
 export function hashKey(
   by: HashBy | undefined,
   { address, user = address }: Client,

@@ -3,7 +3,7 @@ import { Prng } from '../../../foundation/std/index.ts';
 import { ConcurrencyLimit, hasRoom } from './concurrency-limit.ts';
 import { limits } from './limits.ts';
 
-/** A service that works on so many requests at once: more of them queue, and all take longer. */
+/** Models a service with a fixed capacity: excess requests queue, which raises the latency of all. */
 class Service {
   readonly limit: ConcurrencyLimit;
   nowMs = 0;
@@ -12,7 +12,7 @@ class Service {
     this.limit = new ConcurrencyLimit(max);
   }
 
-  /** As many clients as may, or fewer. */
+  /** Runs with as many requests in flight as the limit and `clients` allow. Returns the final limit. */
   serve(seconds: number, capacity: number, clients = Number.POSITIVE_INFINITY): number {
     for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs; this.nowMs += 10) {
       const inFlight = Math.min(clients, this.limit.limit);
@@ -24,8 +24,8 @@ class Service {
   }
 }
 
-describe('an adaptive limit', () => {
-  it('finds what a service can take, and follows when that changes', () => {
+describe('ConcurrencyLimit', () => {
+  it('converges on the capacity of a service, and follows it when it changes', () => {
     const service = new Service();
     const found = service.serve(60, 100);
     expect(found).toBeGreaterThanOrEqual(100);
@@ -36,26 +36,26 @@ describe('an adaptive limit', () => {
     expect(service.serve(60, 100)).toBeGreaterThanOrEqual(100);
   });
 
-  it('takes no noise for trouble where answers are quick', () => {
+  it('does not shrink because of latency jitter when responses are fast', () => {
     const limit = new ConcurrencyLimit(1_000);
     const prng = new Prng(5);
     for (let nowMs = 0; nowMs < 20_000; nowMs += 1) limit.answered(0.2 + 2 * prng.fraction(), 90, nowMs);
     expect(limit.limit).toBeGreaterThanOrEqual(limits.concurrencyFirst);
   });
 
-  it('stays where it is while nobody comes near it', () => {
+  it('stays constant while the load is far below the limit', () => {
     const service = new Service();
     expect(service.serve(60, 100, 5)).toBe(limits.concurrencyFirst);
   });
 
-  it('never leaves its bounds', () => {
+  it('stays between its minimum and maximum', () => {
     const service = new Service(30);
     expect(service.serve(60, 100)).toBe(30);
     expect(service.serve(2, 0.01)).toBeGreaterThanOrEqual(limits.concurrencyMin);
     expect(new ConcurrencyLimit(3).limit).toBe(3);
   });
 
-  it('has room for requests that can wait only while there is much of it', () => {
+  it('stops admitting low-priority requests first as the limit fills', () => {
     const admitted = (inFlight: number) => [0.7, 0.9, 1].map((share) => hasRoom(inFlight, 10, share));
     expect([6, 7, 9, 10].map(admitted)).toEqual([
       [true, true, true],

@@ -44,11 +44,11 @@ export class ConcurrencyLimit {
     const weight =
       this.#looks <= limits.usualLatencyFirst ? 1 / this.#looks : 2 / (limits.usualLatencyWindows + 1);
     this.#usualMs += (latencyMs - this.#usualMs) * weight;
-    // After a long time of trouble the average would take as long to forget it.
+    // After a long overload, the average would otherwise take just as long to recover.
     if (this.#usualMs > 2 * latencyMs) this.#usualMs *= 0.9;
     // Latency says nothing about a limit that the load does not approach.
     if (this.#inFlightMax < this.#estimate * limits.concurrencyUsedMin) return;
-    // A few milliseconds more or less are noise where responses take one.
+    // For fast responses, a difference of a few milliseconds is noise.
     const gradient = (this.#usualMs + limits.latencyNoiseMs) / (latencyMs + limits.latencyNoiseMs);
     const wanted =
       this.#estimate * Math.min(1, Math.max(limits.gradientMin, gradient)) + limits.concurrencyHeadroom;

@@ -8,7 +8,7 @@ const shop = {
   exposedHeaders: ['x-c'],
 };
 
-it('allows the origins of the route, and says nothing to others', () => {
+it("grants CORS access only to the route's origins", () => {
   expect(corsFields(shop, 'https://shop.example')).toEqual([
     ['vary', 'origin'],
     ['access-control-allow-origin', 'https://shop.example'],
@@ -21,7 +21,7 @@ it('allows the origins of the route, and says nothing to others', () => {
   expect(corsFields({ origins: ['*'] }, undefined)).toEqual([]);
 });
 
-it('answers a browser that asks first', () => {
+it('returns the allowed methods and headers for a CORS preflight', () => {
   expect(preflightFields(shop, 'https://shop.example', ['GET', 'PUT'])).toEqual([
     ['vary', 'origin'],
     ['access-control-allow-origin', 'https://shop.example'],

@@ -1,8 +1,8 @@
 /** Bounds and constants of the gateway's decisions. */
 export const limits = {
-  /** Clients of all rate limits together that are remembered: 25 bytes each. */
+  /** The number of clients tracked across all rate limits, at 25 bytes each. */
   rateClientsMax: 131_072,
-  /** A load alert comes once per this for an instance; requests are counted over the same time. */
+  /** The window in which requests are counted. An instance gets at most one load alert per window. */
   loadWindowMs: 1_000,
 
   /** An adaptive limit begins here, and never falls below the minimum. */
@@ -15,7 +15,7 @@ export const limits = {
   /** The baseline latency is an average over this many windows. The first few have equal weight. */
   usualLatencyWindows: 6_000,
   usualLatencyFirst: 10,
-  /** How much it tries to grow each time, and how much of a change is taken over. */
+  /** The growth that each update attempts, and the smoothing factor for a change. */
   concurrencyHeadroom: 4,
   concurrencySmoothing: 0.2,
   /** It never falls by more than this share at once, and only grows when this share of it is used. */

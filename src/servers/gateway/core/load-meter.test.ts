@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { LoadMeter } from './load-meter.ts';
 
-/** When it says that the load is too high, of requests at these times. */
+/** Returns the request times at which the meter raises an alert. */
 const toldAt = (perSMax: number, times: readonly number[]): number[] => {
   const meter = new LoadMeter(perSMax);
   return times.filter((nowMs) => meter.count(nowMs));
 };
 
-it('tells of the first request too many, then once a second', () => {
+it('alerts on the first request above the threshold, then once per second', () => {
   const every = (periodMs: number, count: number) =>
     Array.from({ length: count }, (_, index) => index * periodMs);
   expect(toldAt(5, every(200, 100))).toEqual([]);

@@ -1,8 +1,8 @@
 import { limits } from './limits.ts';
 
 /**
- * Notices when one instance gets more requests a second than it should. It remembers when each of the last
- * ones came: too many have come when the one that many before is less than a second old.
+ * Detects when an instance gets too many requests per second. It keeps the times of the last N requests,
+ * where N is the threshold. The threshold is exceeded if the oldest is less than a second old.
  */
 export class LoadMeter {
   readonly #timesMs: Float64Array;
@@ -13,7 +13,7 @@ export class LoadMeter {
     this.#timesMs = new Float64Array(perSMax).fill(Number.NEGATIVE_INFINITY);
   }
 
-  /** Counts a request. True when the load is too high, once a second. */
+  /** Counts a request. Returns true if the load is too high, at most once per second. */
   count(nowMs: number): boolean {
     const beforeMs = this.#timesMs[this.#next] as number;
     this.#timesMs[this.#next] = nowMs;

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { endOfPath, normalisePath } from './path.ts';
 
-describe('a path in plain spelling', () => {
-  it.each(['/', '/a', '/a/', '/a/b.c/d', '/.', '/a?x=//%00\\..'])('%s is told at a glance', (target) => {
+describe('endOfPath', () => {
+  it.each(['/', '/a', '/a/', '/a/b.c/d', '/.', '/a?x=//%00\\..'])('classifies %s in one scan', (target) => {
     const end = endOfPath(target);
     if (target === '/.') expect(end).toBeLessThan(0);
     else expect(target.slice(0, end)).toBe(target.split('?')[0]);
   });
 
   it.each(['/%61', '/a//b', '/a/./b', '/a/.well-known', '/a\\b', '/a;b', '/a\0', '*', '', 'a/b'])(
-    '%j has to be looked at',
+    'flags %j as needing normalisation',
     (target) => {
       expect(~endOfPath(`${target}?x`)).toBe(target.length);
     },
   );
 });
 
-describe('a path is spelled in one way', () => {
+describe('normalisePath', () => {
   it.each([
     ['/%61dmin/%7Euser%2d%5f', '/admin/~user-_'],
     ['/a/./b', '/a/b'],
@@ -27,7 +27,7 @@ describe('a path is spelled in one way', () => {
     ['/a/...', '/a/...'],
     ['/a%20b/%2F/%2561', '/a%20b/%2F/%2561'],
     ['/a%5cb;x=..', '/a%5cb;x=..'],
-  ])('%s is %s', (path, plain) => {
+  ])('normalises %s to %s', (path, plain) => {
     expect(normalisePath(path)).toBe(plain);
     expect(normalisePath(plain)).toBe(plain);
   });
@@ -50,7 +50,7 @@ describe('a path is spelled in one way', () => {
     ['/a%zz', 'hexadecimal'],
     ['/a%4', 'hexadecimal'],
     ['*', 'begin with a slash'],
-  ])('%j is refused', (path, why) => {
+  ])('rejects the path %j', (path, why) => {
     expect(normalisePath(path)).toEqual({ kind: 'bad-path', message: expect.stringContaining(why) });
   });
 });

@@ -1,6 +1,6 @@
 /**
- * One spelling for each path (RFC 3986, 6.2.2), so that what the gateway decides by is what the service
- * reads. Spellings that have no honest use, and that servers read differently, are refused instead.
+ * Normalises paths (RFC 3986, 6.2.2), so that the gateway routes by the same path that the service reads.
+ * Encodings that have no legitimate use, and that servers interpret differently, are rejected.
  */
 
 export interface BadPath {
@@ -17,8 +17,8 @@ const questionMark = 0x3f;
 const backslash = 0x5c;
 
 /**
- * Where the path of a request target ends: at its query or its end. Negative, as `~end`, when the path is not
- * in plain spelling and `normalisePath` has to look at it.
+ * Returns the index at which the path of a request target ends. The result is negative (`~end`) if the path
+ * may need `normalisePath`.
  */
 export function endOfPath(target: string): number {
   let isPlain = target.charCodeAt(0) === slash;
@@ -34,7 +34,7 @@ export function endOfPath(target: string): number {
   return isPlain ? index : ~index;
 }
 
-/** A path without its query, spelled plainly, or why it is refused. */
+/** Returns the normalised form of a path without a query, or the reason why it is rejected. */
 export function normalisePath(path: string): string | BadPath {
   if (!path.startsWith('/')) return badPath('The path must begin with a slash.');
   if (path.includes('\\')) return badPath('The path has a backslash.');
@@ -66,7 +66,7 @@ const plainOf = (escaped: string): string => String.fromCharCode(Number.parseInt
 
 /**
  * Returns the path as the most lenient server would read it: escaped slashes and backslashes separate
- * segments, what follows a semicolon is a parameter. Of a plain path only.
+ * segments, and a semicolon starts a parameter. The path must be normalised.
  */
 export function boldReading(path: string): string {
   return path

@@ -52,7 +52,7 @@ it.each([
   expect(translated('Location', value, other)).toBe(expected);
 });
 
-it('knows an instance by an IPv6 address, and by a host name with the default port', () => {
+it('rewrites a Location that names the instance by IPv6 address or without port 80', () => {
   expect(translated('location', 'http://[::1]:8080/new', {}, '[::1]:8080')).toBe('/plain/new');
   expect(translated('location', 'http://orders/new', {}, 'orders:80')).toBe('/plain/new');
 });

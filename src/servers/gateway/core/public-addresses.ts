@@ -57,7 +57,7 @@ const safe = (path: string): string => (/^\/[/\\]/.test(path) ? `/.${path}` : pa
 
 const thisMachine = /^(localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|\[::1?\])$/;
 
-/** By the address that it was sent as Host, or by another name of the same loopback port. */
+/** Matches the address that was sent as Host, or another name for the same loopback port. */
 function isInstance({ protocol, hostname, port }: URL, authority: string): boolean {
   const instance = URL.parse(`${protocol}//${authority}`);
   if (!/^https?:$/.test(protocol) || instance?.port !== port) return false;

@@ -10,7 +10,7 @@ export function rateLimitPolicy(name: string, { perS, burst }: Rate): string {
   return `"${name}";q=${Math.floor(burst)};w=${Math.ceil(burst / perS)}`;
 }
 
-/** `RateLimit`. */
+/** Returns the value of the `RateLimit` header. */
 export function rateLimitField(name: string, { remaining, resetS }: RateDecision): string {
   return `"${name}";r=${remaining};t=${resetS}`;
 }

@@ -9,7 +9,7 @@ const tableFor = (clientsMax: number): RateTable => new RateTable(RateTable.memo
 const limiterOf = (rate: Rate, table = tableFor(1_000)): RateLimiter =>
   new RateLimiter({ name: 'x', ...rate }, table);
 
-describe('a rate limit', () => {
+describe('RateLimiter', () => {
   it('allows a burst at once, then one request per interval', () => {
     const limiter = limiterOf({ perS: 2, burst: 3 });
     const at = (nowMs: number) => limiter.take('a', nowMs);
@@ -23,7 +23,7 @@ describe('a rate limit', () => {
     expect(at(2_500)).toEqual({ isAllowed: true, remaining: 2, resetS: 1, retryAfterS: 0 });
   });
 
-  it('says when to come back, also when that is far off', () => {
+  it('reports the seconds until the next allowed request at a low rate', () => {
     const limiter = limiterOf({ perS: 0.1, burst: 1 });
     expect(limiter.take('a', 0).retryAfterS).toBe(0);
     expect(limiter.take('a', 1).retryAfterS).toBe(10);
@@ -31,17 +31,17 @@ describe('a rate limit', () => {
     expect(limiter.take('a', 10_000).isAllowed).toBe(true);
   });
 
-  it('tells clients apart, and remembers a bounded number of them', () => {
+  it('limits each client separately, and keeps an active client when the table is full', () => {
     const limiter = limiterOf({ perS: 1, burst: 1 }, tableFor(100));
     expect(limiter.take('a', 0).isAllowed).toBe(true);
     for (let index = 0; index < 10_000; index++) {
       expect(limiter.take(`b${index}`, 0).isAllowed).toBe(true);
-      // Whoever goes on sending is not forgotten, however many others come.
+      // A client that keeps sending is never evicted, however many others arrive.
       expect(limiter.take('a', 0).isAllowed).toBe(false);
     }
   });
 
-  it('lets through what a bucket that fills at the rate would', () => {
+  it('admits the same requests as a token bucket', () => {
     const prng = new Prng(11);
     for (let round = 0; round < 100; round++) {
       const rate = { perS: 1 + prng.below(50), burst: 1 + prng.below(20) };
@@ -61,7 +61,7 @@ describe('a rate limit', () => {
     }
   });
 
-  it('is one for all who share its table, and new where its rate is another', () => {
+  it('shares its state through the table, and starts afresh if the name or rate differs', () => {
     const memory = RateTable.memoryFor(100, [3, 4]);
     const [here, there] = [new RateTable(memory), new RateTable(memory)];
     const rate = { name: 'a', perS: 1, burst: 2 };
@@ -77,7 +77,7 @@ describe('a rate limit', () => {
     }
   });
 
-  it('is told in two fields', () => {
+  it('formats the RateLimit-Policy and RateLimit headers', () => {
     const rate = { perS: 200, burst: 400 };
     expect(rateLimitPolicy('default', rate)).toBe('"default";q=400;w=2');
     const decision = limiterOf(rate).take('a', 0);

@@ -16,7 +16,7 @@ export interface RateDecision {
   readonly retryAfterS: number;
 }
 
-/** Times are sums of fractions: what is early by less than this is on time. */
+/** Absorbs floating-point error: a request that is early by less than this is on time. */
 const toleranceMs = 1e-3;
 
 export interface NamedRate extends Rate {
@@ -31,7 +31,7 @@ export class RateLimiter {
   readonly #table: RateTable;
   readonly #prefix: string;
   readonly #intervalMs: number;
-  /** How long a client that has used its burst up waits for all of it. */
+  /** The time that an exhausted burst takes to refill. */
   readonly #burstMs: number;
 
   constructor(rate: NamedRate, table: RateTable) {
@@ -42,8 +42,7 @@ export class RateLimiter {
   }
 
   /**
-   * Counts a request of a client, if it is allowed. `nowMs` is never negative, and the same for all who
-   * share.
+   * Counts a client's request if it is allowed. `nowMs` is non-negative, from a clock that all workers share.
    */
   take(key: string, nowMs: number): RateDecision {
     let fullAtMs = 0;

@@ -12,7 +12,7 @@ export class RateTable {
   readonly #slots: Float64Array;
   readonly #bucketMask: number;
 
-  /** `memory`: as `memoryFor` makes it, new or in use by others. */
+  /** `memory` comes from `memoryFor`, and other tables may already use it. */
   constructor(memory: SharedArrayBuffer) {
     const buckets = (memory.byteLength - seedBytes) / bucketBytes;
     const slotsEnd = seedBytes + buckets * slotsPerBucket * slotBytes;
@@ -33,10 +33,10 @@ export class RateTable {
     return memory;
   }
 
-  /** Replaces the client's time by what `next` makes of it; 0 stands for one that is not known. */
+  /** Replaces the client's time with the result of `next`, which gets 0 for an unknown client. */
   update(client: string, next: (fullAtMs: number) => number): void {
     const low = hash32(client, this.#seeds[0]);
-    // 53 bits, which a number holds; never 0, which an empty slot has.
+    // The hash has 53 bits, so it fits a number. It is never 0, which marks an empty slot.
     const who = (hash32(client, this.#seeds[1]) >>> 11) * 2 ** 32 + low + 1;
     const bucket = low & this.#bucketMask;
     this.#lock(bucket);
@@ -48,7 +48,7 @@ export class RateTable {
     Atomics.store(this.#locks, bucket, 0);
   }
 
-  /** The client's slot, or the one that it may take over; it is seen now. */
+  /** Returns the client's slot, or the one to evict, and marks it as recently used. */
   #find(bucket: number, who: number): number {
     const slots = this.#slots;
     const first = bucket * slotsPerBucket * 3;

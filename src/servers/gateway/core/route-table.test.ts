@@ -7,7 +7,7 @@ interface Named extends Routed {
   readonly to: string;
 }
 
-/** Where a request goes, in short. */
+/** Summarises the routing of a request as a string. */
 function answer(table: RouteTable<Named>, method: string, target: string): string {
   const found = table.find(method, target);
   if (found.kind === 'no-method') return `only ${found.allowed.join(' ')}`;
@@ -16,7 +16,7 @@ function answer(table: RouteTable<Named>, method: string, target: string): strin
   return `${found.route.to} ${found.path}${params.join('')}`;
 }
 
-describe('routes', () => {
+describe('RouteTable', () => {
   const table = new RouteTable<Named>([
     { to: 'a', prefix: '/a' },
     { to: 'ab', prefix: '/a/b' },
@@ -51,11 +51,11 @@ describe('routes', () => {
     ['/chat/chat/af09', 'room /chat/af09 room=af09'],
     ['/chat/chats/start', 'chat /chats/start'],
     ['/items/all', 'read /all'],
-  ])('GET %s leads to %s', (target, expected) => {
+  ])('routes GET %s as %s', (target, expected) => {
     expect(answer(table, 'GET', target)).toBe(expected);
   });
 
-  it('a method that a route does not take is left to others, or told', () => {
+  it('skips routes that exclude the method, and lists the allowed methods if all do', () => {
     expect(answer(table, 'HEAD', '/items/1')).toBe('read /1');
     expect(answer(table, 'POST', '/items/1')).toBe('write /1');
     expect(answer(table, 'POST', '/items/all')).toBe('export /items/all');
@@ -63,7 +63,7 @@ describe('routes', () => {
     expect(answer(table, 'DELETE', '/nothing')).toBe('no-route');
   });
 
-  it('tells when only the prefix was asked for', () => {
+  it('flags a request for a stripped prefix without a trailing slash', () => {
     const bare = ['/a?x', '/a/', '/a/b', '/kept'].map((target) => {
       const found = table.find('GET', target);
       return found.kind === 'route' && found.isBare;
@@ -71,7 +71,7 @@ describe('routes', () => {
     expect(bare).toEqual([true, false, true, false]);
   });
 
-  it('the root can be a prefix: it takes what is left', () => {
+  it('uses the prefix / as a catch-all route', () => {
     const site = new RouteTable<Named>([
       { to: 'site', prefix: '/' },
       { to: 'api', prefix: '/api' },
@@ -86,7 +86,7 @@ describe('routes', () => {
     ]);
   });
 
-  it('no spelling leads past a route', () => {
+  it('does not let escapes, dot segments or double slashes bypass a route', () => {
     const site = new RouteTable<Named>([
       { to: 'site', prefix: '/' },
       { to: 'admin', prefix: '/admin' },
@@ -104,7 +104,7 @@ describe('routes', () => {
     expect(answer(items, 'GET', '/items/a%2Fb')).toBe('item /items/a%2Fb key=a%2Fb');
   });
 
-  it('no mixture of spellings leads past a route, however a server reads it', () => {
+  it('does not let random path encodings bypass a route on a lenient server', () => {
     const site = new RouteTable<Named>([
       { to: 'site', prefix: '/' },
       { to: 'admin', prefix: '/admin' },
@@ -127,7 +127,7 @@ describe('routes', () => {
     expect(Math.min(...Object.values(ways))).toBeGreaterThan(200);
   });
 
-  it('finds what a search through all routes finds', () => {
+  it('finds the same route as a linear search, for random routes and paths', () => {
     const prng = new Prng(7);
     const pick = <T>(from: readonly T[]): T => from[prng.below(from.length)] as T;
     const path = (words: readonly string[], lengthMax: number): string =>
@@ -152,13 +152,13 @@ describe('routes', () => {
   });
 });
 
-/** As a server does that decodes first, knows parameters, and tidies up last. */
+/** Reads a path like a lenient server: it decodes, strips parameters, then normalises. */
 function readBoldly(path: string): string {
   const decoded = decodeURIComponent(path).replaceAll('\\', '/');
   return posix.normalize(decoded.replace(/;[^/]*/g, ''));
 }
 
-/** The rules, read aloud: of all routes that fit the most exact one, and the first of equals. */
+/** The reference implementation: the most specific matching route wins, and the first one wins a tie. */
 function search(routes: readonly Named[], method: string, target: string): Named | undefined {
   const rank = ({ path, prefix = '' }: Named): string => {
     if (path === undefined) return `prefix ${prefix.length}`;

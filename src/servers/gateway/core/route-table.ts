@@ -1,10 +1,10 @@
 import { type BadPath, boldReading, endOfPath, normalisePath } from './path.ts';
 
 /**
- * Finds the route of a request. Routes stand in a tree of path segments, so that the cost is that of the path
- * and not of the number of routes. The most exact one wins: one without a rest below it before a prefix, a
- * longer prefix before a shorter one, a written segment before a `:name`. One that does not take the method
- * is passed over.
+ * Finds the route of a request. Routes are stored in a trie of path segments, so a lookup's cost depends on
+ * the path and not on the number of routes. The most specific route wins: an exact path over a prefix, a
+ * longer prefix over a shorter one, a literal segment over a `:name`. Routes that exclude the method are
+ * skipped.
  */
 export interface Routed {
   readonly prefix?: string | undefined;
@@ -24,7 +24,7 @@ export interface FoundRoute<Route> {
   readonly path: string;
   /** What was taken off the path: `/shop`, or the empty string. */
   readonly prefix: string;
-  /** What stands for each `:name` of the route, as it came; undefined when it has none. */
+  /** The raw value of each `:name` parameter, or undefined if the route has none. */
   readonly params: Readonly<Record<string, string>> | undefined;
   /** The request was for the stripped prefix alone, without a trailing slash. */
   readonly isBare: boolean;
@@ -36,13 +36,13 @@ export interface NoRoute {
 
 export interface NoMethod {
   readonly kind: 'no-method';
-  /** For the header Allow. */
+  /** The methods for the Allow header. */
   readonly allowed: readonly string[];
 }
 
 interface Entry<Route> {
   readonly route: Route;
-  /** Characters that are taken off the path. */
+  /** The length of the stripped prefix. */
   readonly cut: number;
   readonly names: readonly string[];
   readonly methods: readonly string[] | undefined;
@@ -51,9 +51,9 @@ interface Entry<Route> {
 class Segment<Route> {
   readonly written = new Map<string, Segment<Route>>();
   named: Segment<Route> | undefined;
-  /** Routes to here and all below. */
+  /** The routes that match this path and everything below it. */
   readonly prefixes: Entry<Route>[] = [];
-  /** Routes to exactly here. */
+  /** The routes that match exactly this path. */
   readonly ends: Entry<Route>[] = [];
 }
 
@@ -63,10 +63,10 @@ export class RouteTable<Route extends Routed> {
   readonly #root = new Segment<Route>();
   readonly #methods = new Set<string>();
   #hasTemplates = false;
-  /** What stands for the names of the template that was found last, in order. */
+  /** The parameter values of the last matched template, in order. */
   readonly #values: string[] = [];
 
-  /** The routes are taken as checked; of two for the same requests the first one counts. */
+  /** The routes must be validated. If two match the same requests, the first wins. */
   constructor(routes: readonly Route[]) {
     for (const route of routes) this.#add(route);
   }
@@ -80,7 +80,7 @@ export class RouteTable<Route extends Routed> {
     const plain = path + target.slice(~end);
     const found = this.#find(method, plain, path.length);
     if (found === undefined) return this.#missing(plain, path.length);
-    // A server that reads more into a path must not get what another route would have held back.
+    // A server that decodes paths more leniently must not get a request that another route would reject.
     const read = boldReading(path);
     const other = read === path ? undefined : this.#find(method, read, read.length);
     if (other === undefined || other.route === found.route) return found;
@@ -122,7 +122,7 @@ export class RouteTable<Route extends Routed> {
     return best;
   }
 
-  /** Tries written segments before named ones; each segment of the tree is visited once at most. */
+  /** Tries literal segments before parameters. Each node of the trie is visited at most once. */
   #endOf(
     segment: Segment<Route>,
     method: string,

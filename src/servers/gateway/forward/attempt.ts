@@ -5,7 +5,7 @@ import { attemptFailure } from './failure.ts';
 import type { Forwarding } from './forwarding.ts';
 import { retryAfterMsOf, verdictOf } from './verdict.ts';
 
-/** How often a request is sent again because an idle connection was closed while it was on its way there. */
+/** The maximum number of resends after an idle connection closed while the request was in transit. */
 const resendsMax = 8;
 
 /** A failure response that is held until it is known whether a retry follows. */
@@ -50,7 +50,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     connection.begin(this);
   }
 
-  /** Nothing that comes counts any more. */
+  /** Aborts the attempt, so that later events are ignored. */
   abort(): void {
     const { isGone } = this.#forwarding;
     if (!this.#isSettled && !isGone) this.#forwarding.timedOut(this);
@@ -185,7 +185,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
   }
 }
 
-/** The request cannot be sent a second time: a part of its body is gone. */
+/** Returns the error for a request that cannot be resent, because part of its body was not kept. */
 export function notRepeatable(): HoldfastError {
   const text = 'The request cannot be sent again: its body is too large to keep.';
   return new HoldfastError('unavailable', text, { retryable: false });

@@ -6,8 +6,8 @@ import { client, gatewayTo, heard, instance, rawInstance } from '../testing/stag
 
 const mebibyte = 1024 * 1024;
 
-describe('a body on its way through', () => {
-  it('goes on as it comes: the first part of an answer is there before the last', async () => {
+describe('body forwarding', () => {
+  it('streams a response: the first part reaches the client before the last is sent', async () => {
     const answers: ServerResponse[] = [];
     const { port } = await instance((_, response) => {
       response.setHeader('content-type', 'text/event-stream');
@@ -23,7 +23,7 @@ describe('a body on its way through', () => {
     expect(await heard(connection, '0\r\n\r\n')).toMatch(/transfer-encoding: chunked/i);
   });
 
-  it('counts until it begins where it is a stream of events', async () => {
+  it('measures the latency of an event stream only until its response begins', async () => {
     const lastsMs = 50;
     const { port } = await instance((_, response) => {
       response.setHeader('content-type', 'text/event-stream');
@@ -44,7 +44,7 @@ describe('a body on its way through', () => {
     expect(Number(tookS.exec(await metrics())?.[1])).toBeLessThanOrEqual(begunMs / 1e3);
   });
 
-  it('goes on as it comes: the service hears the first part of a request before the last', async () => {
+  it('streams a request: the first part reaches the service before the last is sent', async () => {
     const parts: string[] = [];
     const first = Promise.withResolvers<void>();
     const { port } = await instance((request, response) => {
@@ -61,7 +61,7 @@ describe('a body on its way through', () => {
     expect((await connection.answer()).body).toBe('first+later');
   });
 
-  it('keeps its chunks and its trailers, whole and byte by byte', async () => {
+  it('preserves a chunked body and its trailers, sent whole or byte by byte', async () => {
     const { port } = await instance((request, response) => {
       const parts: Buffer[] = [];
       request.on('data', (part) => parts.push(part));
@@ -83,7 +83,7 @@ describe('a body on its way through', () => {
     }
   });
 
-  it('waits where the client does not take it: nothing piles up in between', async () => {
+  it('applies backpressure to the service while the client does not read', async () => {
     let written = 0;
     let isDone = false;
     const { port } = await instance((_, response) => {
@@ -105,7 +105,7 @@ describe('a body on its way through', () => {
     const connection = await client(await gatewayTo(port));
     connection.socket.pause();
     connection.send('GET', '/up');
-    // As much as the buffers of the system take, and then no more.
+    // The service writes until the kernel's buffers are full, and then stalls.
     let before = -1;
     await expect
       .poll(
@@ -127,17 +127,17 @@ describe('a body on its way through', () => {
     expect(isDone).toBe(true);
   });
 
-  it('stays as it was while its client takes nothing, though more of it comes', async () => {
+  it('does not corrupt a response that keeps arriving while the client is paused', async () => {
     const parts = Array.from({ length: 1_000 }, (_, number) => Buffer.alloc(16_000, `part ${number}, `));
     const sent = Promise.withResolvers<void>();
     const { port } = await instance(async (_, response) => {
       response.setHeader('content-length', 16_000 * parts.length);
       for (const part of parts) {
-        // Each on its own, so that the gateway reads less than it would hold back.
+        // Each part is sent separately, so that each read of the gateway is below its backpressure threshold.
         await new Promise((resolve) => setImmediate(resolve));
         if (!response.write(part)) sent.resolve();
       }
-      // The systems on the way may hold all of it.
+      // The kernel's buffers may be large enough for the whole body.
       sent.resolve();
       response.end();
     });
@@ -149,7 +149,7 @@ describe('a body on its way through', () => {
     expect(body === Buffer.concat(parts).toString()).toBe(true);
   });
 
-  it('waits where the service does not take it', async () => {
+  it('applies backpressure to the client while the service does not read', async () => {
     const sockets: Socket[] = [];
     const { port } = await rawInstance((socket) => {
       socket.pause();
@@ -172,7 +172,7 @@ describe('a body on its way through', () => {
     expect((await connection.answer()).status).toBe(204);
   });
 
-  it('may take its client longer than the service may take for an answer', async () => {
+  it("does not count a slow upload against the route's timeout", async () => {
     const { port } = await instance((request, response) => {
       const parts: Buffer[] = [];
       request.on('data', (part) => parts.push(part));
@@ -191,7 +191,7 @@ describe('a body on its way through', () => {
     expect((await connection.answer()).body).toBe('first+last');
   });
 
-  it('is asked for with 100, and refused before it comes', async () => {
+  it('forwards 100 Continue, and a rejection that precedes the request body', async () => {
     const { port, server } = await instance((request, response) => {
       request.resume().on('end', () => response.end('taken'));
     });
@@ -211,7 +211,7 @@ describe('a body on its way through', () => {
     await connection.ended();
   });
 
-  it('ends with its connection where the service does so: in chunks, or so too for HTTP/1.0', async () => {
+  it('chunks a close-delimited response for HTTP/1.1 clients, but not for HTTP/1.0', async () => {
     const { port } = await rawInstance((socket) => {
       socket.once('data', () => socket.end('HTTP/1.0 200 OK\r\nx-a: 1\r\n\r\nall of it'));
     });
@@ -228,7 +228,7 @@ describe('a body on its way through', () => {
     expect(old.unread).toBe('HTTP/1.1 200 OK\r\nx-a: 1\r\nconnection: close\r\n\r\nall of it');
   });
 
-  it('is cut off where the service cuts it off, so that nobody takes it for whole', async () => {
+  it('closes the client connection when the service truncates a response', async () => {
     const { port } = await rawInstance((socket) => {
       socket.once('data', () => {
         socket.write('HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\nhalf');
@@ -242,7 +242,7 @@ describe('a body on its way through', () => {
     expect(connection.unread.endsWith('\r\n\r\nhalf')).toBe(true);
   });
 
-  it('may be missing: HEAD, 204 and 304 leave the connection as it was', async () => {
+  it('keeps the connection usable after bodiless responses: HEAD, 204 and 304', async () => {
     const { port } = await instance((request, response) => {
       if (request.url === '/304') response.writeHead(304, { etag: '"1"' }).end();
       else if (request.url === '/204') response.writeHead(204).end();
@@ -256,7 +256,7 @@ describe('a body on its way through', () => {
     expect((await connection.answer()).body).toBe('something');
   });
 
-  it('is let go when its client leaves, at every stage', async () => {
+  it('aborts the upstream request when the client disconnects at any stage', async () => {
     const gone: string[] = [];
     const reached: string[] = [];
     const { port } = await instance((request, response) => {
@@ -281,8 +281,8 @@ describe('a body on its way through', () => {
   });
 });
 
-describe('a connection', () => {
-  it('that the service closes as idle costs no request that may be repeated', async () => {
+describe('gateway connections', () => {
+  it('resends an idempotent request when the service resets a reused connection', async () => {
     let connections = 0;
     const { port } = await rawInstance((socket) => {
       connections += 1;
@@ -301,12 +301,12 @@ describe('a connection', () => {
       expect((await connection.answer()).body).toBe('ok');
     }
     expect(connections).toBe(3);
-    // What may not be repeated: nobody knows whether the service has read it.
+    // A POST is not resent, because the service may already have read it.
     connection.send('POST', '/up', [], 'x');
     expect((await connection.answer()).status).toBe(503);
   });
 
-  it('with bytes that nobody asked for is not used again', async () => {
+  it('does not reuse an upstream connection that sent unsolicited bytes', async () => {
     let connections = 0;
     const { port } = await rawInstance((socket) => {
       connections += 1;
@@ -324,7 +324,7 @@ describe('a connection', () => {
     expect(connections).toBe(3);
   });
 
-  it('is answered in the order of its requests, however they come', async () => {
+  it('responds to pipelined requests in order when the first is the slowest', async () => {
     const { port } = await instance((request, response) => {
       setTimeout(
         () => response.setHeader('content-length', 2).end(request.url),
@@ -342,7 +342,7 @@ describe('a connection', () => {
     expect(bodies).toEqual(['/1', '/2', '/3', '/4']);
   });
 
-  it('passes nothing on behind its last answer', async () => {
+  it('forwards nothing that follows a request with Connection: close', async () => {
     const asked: string[] = [];
     const { port } = await instance(({ url }, response) => {
       asked.push(String(url));
@@ -351,12 +351,12 @@ describe('a connection', () => {
     const service = await gatewayTo(port);
     const connection = await client(service);
     const last = 'GET /up/last HTTP/1.1\r\nhost: a\r\nconnection: close\r\n';
-    // The answer to the first tells that the beginning of the last was read on its own.
+    // The first response proves that the start of the last request was read separately.
     connection.write(`GET /up/first HTTP/1.1\r\nhost: a\r\n\r\n${last}x-a: `);
     await connection.answer();
     connection.write('1\r\n\r\n');
     await connection.answer();
-    // It is still open from here, and so heard there.
+    // The client's side is still open, so the gateway receives these bytes.
     connection.write('2\r\n\r\n');
     await connection.ended();
     const other = await client(service);
@@ -364,7 +364,7 @@ describe('a connection', () => {
     expect(asked).toEqual(['/first', '/last', '/other']);
   });
 
-  it('is closed when a header never ends, a body trickles, or nothing comes', async () => {
+  it('closes a connection on an endless header, a stalled body or idleness', async () => {
     const { port } = await instance((request, response) =>
       request.resume().on('end', () => response.end()),
     );

@@ -13,7 +13,7 @@ import { fieldNames } from './headers.ts';
  * Finds where a body ends in the bytes of its connection; the bytes themselves are passed on as they came.
  */
 export class BodyEnd {
-  /** Bytes to come, `chunked` or `untilClose`; 0 when the body has ended. */
+  /** The remaining bytes, `chunked` or `untilClose`. It is 0 once the body has ended. */
   #left = 0;
   #chunks: ChunkReader | undefined;
 
@@ -32,7 +32,7 @@ export class BodyEnd {
     this.#chunks.reset();
   }
 
-  /** As `HeadReader.take`; `onData` gets the data of chunks without their sizes. */
+  /** Works like `HeadReader.take`. `onData` gets the data of chunks without their framing. */
   take(bytes: Buffer, from: number, onData: (data: Buffer) => void = ignore): number {
     if (this.#left === untilClose) return incomplete;
     if (this.#left === chunked) {

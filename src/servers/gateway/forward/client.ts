@@ -46,7 +46,7 @@ export class ClientConnection {
   /** The current response is the last of the connection. */
   #isLast = false;
   #isClosing = false;
-  /** What has come behind the present head or request. */
+  /** Bytes received after the current head or request. */
   #rest: Buffer | undefined;
   #bodyBytes = 0;
   bodyBytesMax = 0;
@@ -67,7 +67,7 @@ export class ClientConnection {
     return this.reader.isHttp10;
   }
 
-  /** The present request's body has come to its end. */
+  /** Whether the body of the current request has been fully received. */
   get hasWholeRequest(): boolean {
     return this.#bodyEnd.hasCome;
   }
@@ -82,14 +82,14 @@ export class ClientConnection {
 
   /** Starts with the first bytes, which the listener has already read. */
   begin(bytes: Buffer): void {
-    // Whatever is decided now, it is seen when the client leaves.
+    // The socket is read in any case, so that a disconnect is noticed.
     this.socket.resume();
     this.#take(bytes);
   }
 
   /** Sends the gateway's own response to the current request. */
   answer(answer: OwnResponse): void {
-    // Its body is not read: nothing behind it can be.
+    // If the body is left unread, no later request on this connection can be parsed.
     const isLast = this.#decidesToClose() || !this.#bodyEnd.hasCome;
     this.#isLast = isLast;
     this.socket.write(textOf(answer, this.reader.method, isLast));
@@ -112,7 +112,7 @@ export class ClientConnection {
     this.#takeBody(rest);
   }
 
-  /** This request and the rest of the connection are the app's. */
+  /** Hands this request and the rest of the connection over to the Fastify app. */
   toApp(): void {
     const { socket } = this;
     socket.off('data', this.#onData);
@@ -133,12 +133,14 @@ export class ClientConnection {
     return this.reader.isHttp10 ? 'connection: keep-alive\r\n' : '';
   }
 
-  /** More of the request's body can go on. */
+  /** Resumes reading the request body. */
   wantsBody(): void {
     if (!this.#isClosing && !this.#bodyEnd.hasCome) this.socket.resume();
   }
 
-  /** `bytes`: what the instance has said already in the new protocol. */
+  /**
+   * Turns the connection into a tunnel. `bytes` are what the instance has already sent in the new protocol.
+   */
   becomes(tunnel: Tunnel, bytes: Buffer): void {
     this.tunnel = tunnel;
     this.#forwarding = undefined;
@@ -153,7 +155,7 @@ export class ClientConnection {
   answered(): void {
     this.#forwarding = undefined;
     if (this.#isLast && this.#bodyEnd.hasCome && this.socket.writableLength > 0) {
-      // Closing takes a moment at most; a slow client has as long as for any other response.
+      // Closing has a short timeout, so it starts after the flush. A slow client gets the usual time to read.
       this.socket.write('', () => this.close());
       return;
     }
@@ -184,7 +186,7 @@ export class ClientConnection {
     this.#owner.closeGently(this.socket);
   }
 
-  /** Once a second. */
+  /** Checks the connection's timeouts. It is called once per second. */
   check(): void {
     if (this.tunnel !== undefined || this.#isClosing) return;
     const pace = this.#pace;
@@ -250,7 +252,7 @@ export class ClientConnection {
 
   #takeBody(bytes: Buffer): void {
     if (this.#bodyEnd.hasCome || this.#forwarding === undefined) {
-      // The next request already: it waits, and what would come behind it stays with the system.
+      // These bytes belong to a pipelined request. It waits, and further input stays in the kernel's buffers.
       this.#rest = this.#rest === undefined ? bytes : Buffer.concat([this.#rest, bytes]);
       this.socket.pause();
       return;
@@ -271,7 +273,7 @@ export class ClientConnection {
     if (!this.#forwarding.takeBody(part)) this.socket.pause();
   }
 
-  /** The rest of a request that is on its way cannot be read. */
+  /** Handles a malformed body in a request that is already being forwarded. */
   #refuseBody(problem: Problem): void {
     const forwarding = this.#forwarding;
     this.#forwarding = undefined;

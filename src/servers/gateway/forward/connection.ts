@@ -16,9 +16,9 @@ import { fieldNames } from './headers.ts';
 /** The sender of a request on a connection, which receives the response events. */
 export interface ConnectionUser {
   readonly method: string;
-  /** It may switch to another protocol. */
+  /** Whether the response may switch to another protocol. */
   readonly mayUpgrade: boolean;
-  /** It can be written to; at once for one that had served before. */
+  /** Called when the connection is writable, which is immediate for a reused one. */
   connected(connection: InstanceConnection): void;
   /**
    * The response head has arrived. `bytes` from `from` to `to` are body, which may be complete. Returns true
@@ -27,14 +27,14 @@ export interface ConnectionUser {
   answered(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean;
   /** An interim response (1xx), such as 100 Continue. */
   informed(connection: InstanceConnection): void;
-  /** The server speaks another protocol from here on: the connection is the user's. */
+  /** Called when the server has switched protocols. The user owns the connection from then on. */
   switched(connection: InstanceConnection, bytes: Buffer): void;
-  /** Returns the same. */
+  /** Called with each part of the body. Returns true if the buffer may be reused. */
   body(connection: InstanceConnection, bytes: Buffer): boolean;
-  /** The body has come to its end, and the connection was given back. */
+  /** Called when the body has ended and the connection has been released. */
   ended(connection: InstanceConnection): void;
   drained(): void;
-  /** It is closed. */
+  /** Called when the connection has failed and is closed. */
   broken(connection: InstanceConnection, cause: Error): void;
 }
 
@@ -53,7 +53,7 @@ export class InstanceConnection {
   served = 0;
   /** A byte of the current response has arrived. */
   hasAnswerBegun = false;
-  /** The whole of the present request was written to it. */
+  /** Whether the current request has been fully written. */
   hasWholeRequest = false;
   #interimAnswers = 0;
   idleSinceMs = 0;
@@ -107,7 +107,7 @@ export class InstanceConnection {
     return this.#buffer;
   }
 
-  /** False when no more is to be read for now. */
+  /** Returns false to pause reading. */
   #read(length: number): boolean {
     const bytes = this.#buffer.subarray(0, length);
     // After an upgrade, the new owner reads the socket as an ordinary stream.
@@ -188,12 +188,12 @@ export class InstanceConnection {
   /** The response has ended at `end`. */
   #finish(bytes: Buffer, end: number): void {
     const { user } = this;
-    // Its user has let go of it.
+    // The user has already released the connection.
     if (user === undefined) return;
     this.served += 1;
     this.#isInBody = false;
     this.user = undefined;
-    // Its user may have stopped reading with the last part, and the next one would wait for ever.
+    // The user may have paused on the last part, which would block the next user forever.
     if (this.socket.isPaused()) this.socket.resume();
     // After an early response the instance still expects body, and would read the next request as that.
     this.#released(this, this.reader.isKeptAlive && end === bytes.length && this.hasWholeRequest);
@@ -206,14 +206,14 @@ export class InstanceConnection {
     user?.broken(this, new MalformedResponse(why));
   }
 
-  /** The instance says no more. */
+  /** Handles the end of the instance's output. */
   #ended(): void {
-    // In another protocol it may still listen.
+    // After an upgrade, the instance may still read from the half-closed connection.
     if (this.#isSwitched) return;
     const { user } = this;
     const isWhole = this.#isInBody && this.reader.bodyLength === untilClose;
     if (isWhole) this.user = undefined;
-    // At once: the next request must not go there, as one that may not be repeated would be lost.
+    // It leaves the pool immediately, because a non-idempotent request sent on it would be lost.
     if (this.user === undefined) this.#released(this, false);
     else this.socket.destroy();
     if (isWhole) user?.ended(this);

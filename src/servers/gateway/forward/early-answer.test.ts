@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { client, gatewayTo, instance } from '../testing/stage.ts';
 
-it('nobody becomes the body that an answered request still owes', async () => {
+it('does not send the next request as the unsent body of a request with an early response', async () => {
   const { port } = await instance((request, response) => response.end(request.url));
   const gateway = await gatewayTo(port);
   const early = await client(gateway);

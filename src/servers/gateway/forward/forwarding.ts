@@ -19,14 +19,14 @@ import { droppedWithFraming } from './headers.ts';
 import type { ConnectionPool } from './pool.ts';
 import { Tunnel } from './tunnel.ts';
 
-/** What is sent to an instance, whichever it is. */
+/** The request as it is sent to any instance. */
 export interface ForwardedRequest extends Translation {
   readonly method: string;
   /** Path and query for the service. */
   readonly path: string;
   /** The forwarded header lines, with their line ends. */
   readonly lines: string;
-  /** Bytes of its body, or `chunked`. */
+  /** The length of the body in bytes, or `chunked`. */
   readonly bodyLength: number;
   /** The protocol of its Upgrade header. */
   readonly upgrade: string | undefined;
@@ -44,7 +44,7 @@ const corsGrants = /^access-control-allow-(?:origin|credentials):.*\r\n/gim;
 
 /** Receives the lifecycle events of a forwarded request. */
 export interface ForwardingObserver {
-  /** It is sent to this instance. */
+  /** Called when the request is sent to this instance. */
   attemptBegins(instance: Instance): void;
   /** An attempt got no successful response. It is reported for the log. */
   attemptFailed(attempt: ForwardedAttempt, why: string): void;
@@ -52,7 +52,7 @@ export interface ForwardingObserver {
   eventsBegin(): void;
   /** No attempt got a response, so the gateway must send its own. */
   failed(forwarding: Forwarding, error: HoldfastError): void;
-  /** Nothing more comes of it: once, however it ended. A tunnel goes on. */
+  /** Called exactly once when forwarding ends, whatever the outcome. A tunnel continues afterwards. */
   ended(forwarding: Forwarding): void;
 }
 
@@ -70,15 +70,15 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   isGone = false;
   /** The HTTP status sent to the client, or 0 if none was sent. */
   status = 0;
-  /** Where it was sent last. */
+  /** The instance of the latest attempt. */
   instance: Instance | undefined;
   #upstream: Upstream | undefined;
   #call: Call<Exchange> | undefined;
-  /** Of the request's body: what has come, and may be wanted by another attempt or is still to be sent. */
+  /** The buffered request body: parts that are not yet sent, or that a retry may need. */
   #body: Buffer[] = [];
   #bodyBytes = 0;
   #hasLostBody = false;
-  /** Where the body goes now. */
+  /** The connection to which the request body is being sent. */
   #sending: InstanceConnection | undefined;
   #target: Target | undefined;
   /** The connection that the response comes from. */
@@ -122,7 +122,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     if (this.isGone) upstream.cancel(call);
   }
 
-  // What the core decides.
+  // Callbacks from the call core.
 
   override send(target: Target): ForwardedAttempt {
     if (this.#hasLostBody) throw notRepeatable();
@@ -151,9 +151,9 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     this.#observer.failed(this, error);
   }
 
-  // What comes from the client.
+  // Events from the client.
 
-  /** A part of the request's body; false when no more should come for now. */
+  /** Forwards a part of the request body. Returns false for backpressure. */
   takeBody(bytes: Buffer): boolean {
     const sending = this.#sending;
     this.#body.push(bytes);
@@ -162,7 +162,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     this.#releaseLargeBody();
     const isTaken = sending.socket.write(bytes);
     sending.hasWholeRequest = this.client.hasWholeRequest;
-    // The instance's time runs while it does not take what is there, and from when it has all.
+    // The attempt's timeout runs while the instance applies backpressure, and once it has the whole request.
     if (!isTaken || this.client.hasWholeRequest) this.#target?.keptWaiting(false);
     return isTaken;
   }
@@ -181,7 +181,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     if (this.#call !== undefined) this.#upstream?.cancel(this.#call);
   }
 
-  // What comes from the instance.
+  // Events from the instance.
 
   writeRequest(connection: InstanceConnection, target: Target, number: number): void {
     const { method, path, lines, trace } = this.request;
@@ -228,7 +228,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     this.#observer.eventsBegin();
   }
 
-  /** False when the client takes no more for now. */
+  /** Forwards the response head. Returns false for backpressure. */
   passHead(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean {
     this.#dropHeld();
     this.hasBegun = true;

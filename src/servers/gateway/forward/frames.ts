@@ -1,12 +1,12 @@
-/** Of a frame that begins like this: how many bytes follow its head; undefined while that is not whole. */
+/** Returns the payload length of a frame, or undefined while its header is incomplete. */
 export type LengthBehind = (head: readonly number[]) => number | undefined;
 
-/** Follows frames in the bytes of a connection, which are passed on as they come. */
+/** Tracks frame boundaries in a byte stream that is forwarded unchanged. */
 export class FrameFollower {
   readonly #lengthBehind: LengthBehind;
-  /** What has come of the present head. */
+  /** The bytes of the current frame header received so far. */
   #head: number[] = [];
-  /** Bytes of the present frame that are still to come behind its head. */
+  /** The remaining payload bytes of the current frame. */
   #left = 0;
 
   constructor(lengthBehind: LengthBehind) {
@@ -18,7 +18,7 @@ export class FrameFollower {
     return this.#left === 0 && this.#head.length === 0;
   }
 
-  /** Takes bytes, up to the end of the present frame where `stops`; returns how many. */
+  /** Consumes bytes and returns their count. With `stops`, it stops at the end of the current frame. */
   take(bytes: Buffer, stops = false): number {
     let at = 0;
     while (at < bytes.length) {
@@ -44,7 +44,7 @@ export class FrameFollower {
   }
 }
 
-/** The bytes of a number, the first one counting most. */
+/** Decodes a big-endian number. */
 export const numberIn = (bytes: readonly number[]): number =>
   bytes.reduce((sum, byte) => sum * 256 + byte, 0);
 
@@ -59,7 +59,7 @@ export const webSocketFrame: LengthBehind = (head) => {
   return extendedBytes === 0 ? short : numberIn(head.slice(2, 2 + extendedBytes));
 };
 
-/** "Service restart": clients come back by themselves. */
+/** The close code "Service Restart", which tells clients to reconnect. */
 export const restarting = 1012;
 
 /** A close frame; masked, with a key of zeros, from a client (RFC 6455, 5.3 and 5.5.1). */

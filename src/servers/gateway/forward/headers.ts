@@ -3,7 +3,7 @@ import { FieldNames, field } from '../../../network/http1/index.ts';
 /** Headers that the gateway treats specially. */
 export const gatewayField = {
   forwardedFor: field.firstOwn,
-  /** What else a proxy says of the client. */
+  /** Other headers in which a proxy describes the client. */
   forwarded: field.firstOwn + 1,
   /** Headers that only the platform may set: identity, deadlines, keys, traces. Clients are not trusted. */
   internal: field.firstOwn + 2,
@@ -11,7 +11,7 @@ export const gatewayField = {
   authorization: field.firstOwn + 4,
   /** The identity that a client claims, trusted only in lab mode. */
   claimedUser: field.firstOwn + 5,
-  /** Announces trailers, so it goes along wherever the chunks do. */
+  /** This header announces trailers, so it is forwarded whenever the chunked framing is. */
   trailer: field.firstOwn + 6,
 } as const;
 

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { client, gatewayTo, rawInstance } from '../testing/stage.ts';
 
-it('a request that must not be repeated never goes to a connection that has ended', async () => {
+it('never sends a POST on an idle connection that the service has closed', async () => {
   const sockets: Socket[] = [];
   const { port } = await rawInstance((socket) => {
     sockets.push(socket);

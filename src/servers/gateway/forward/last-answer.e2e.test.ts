@@ -2,21 +2,21 @@ import { setTimeout as after } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { client, gatewayTo, instance } from '../testing/stage.ts';
 
-it('comes whole, however late its client takes it', { timeout: 60_000 }, async () => {
+it('delivers the whole last response to a late reader before closing', { timeout: 60_000 }, async () => {
   const { port } = await instance(({ url }, response) => {
     const size = Number(url?.slice(1));
     response.setHeader('content-length', size);
     response.end(Buffer.alloc(size, 'x'));
   });
   const service = await gatewayTo(port);
-  // Of one of them the system's buffers hold all but the end.
+  // For one of these sizes, the kernel's buffers hold all but the end of the response.
   const sizes = Array.from({ length: 40 }, (_, number) => 2_000_000 + number * 96_000);
   const connections = await Promise.all(sizes.map(() => client(service)));
   for (const [index, connection] of connections.entries()) {
     connection.socket.pause();
     connection.send('GET', `/up/${sizes[index]}`, ['Connection: close']);
   }
-  // Longer than a connection is kept that is closing.
+  // This is longer than the gateway keeps a closing connection.
   await after(2_000);
   for (const [index, connection] of connections.entries()) {
     connection.socket.resume();

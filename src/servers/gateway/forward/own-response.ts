@@ -6,7 +6,7 @@ const { STATUS_CODES } = process.getBuiltinModule('node:http');
 /** A response that the gateway generates itself. */
 export interface OwnResponse {
   readonly status: number;
-  /** Bytes go out as they are, after a head whose `lines` say what they are; all else as JSON. */
+  /** Bytes are sent unchanged, with their content type in `lines`. Any other value is sent as JSON. */
   readonly body: unknown;
   /** Further headers, each with its line end. */
   readonly lines?: string | undefined;

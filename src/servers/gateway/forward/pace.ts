@@ -19,11 +19,11 @@ export class Pace {
     const isSlow = bytes - this.#seenBytes < limits.bytesPerSecondMin;
     this.#seenBytes = bytes;
     this.#slowSeconds = isSlow ? this.#slowSeconds + 1 : 0;
-    // However its bytes trickle in.
+    // The header timeout runs even while bytes keep arriving.
     this.#headSeconds = isSendingHead ? this.#headSeconds + 1 : 0;
   }
 
-  /** The next head has its own time. */
+  /** Resets the header timeout for the next request. */
   headCame(): void {
     this.#headSeconds = 0;
   }

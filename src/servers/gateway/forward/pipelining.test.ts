@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { client, gatewayTo, instance } from '../testing/stage.ts';
 
-it('answers thousands of requests that come at once, in their order', async () => {
+it('responds in order to thousands of pipelined requests', async () => {
   const { port } = await instance((request, response) => response.end(request.url));
   const connection = await client(await gatewayTo(port));
   const count = 5_000;
@@ -12,7 +12,7 @@ it('answers thousands of requests that come at once, in their order', async () =
   expect((await connection.answer()).body).toBe('/last');
 });
 
-it('answers nobody who does not take the answers', async () => {
+it('stops forwarding pipelined requests while the client does not read the responses', async () => {
   let asked = 0;
   const { port } = await instance((_, response) => {
     asked += 1;

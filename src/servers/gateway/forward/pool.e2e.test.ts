@@ -8,7 +8,7 @@ import { afterwards, rawInstance } from '../testing/stage.ts';
 import type { InstanceConnection } from './connection.ts';
 import { ConnectionPool } from './pool.ts';
 
-/** One request whose user stops reading with the last part of the answer. */
+/** Sends one request, and pauses the socket on the last part of the response. */
 function ask(pool: ConnectionPool, instance: Instance): Promise<InstanceConnection> {
   return new Promise((resolve, reject) => {
     const stopAtEnd = ({ bodyEnd, socket }: InstanceConnection): boolean => {
@@ -34,7 +34,7 @@ function ask(pool: ConnectionPool, instance: Instance): Promise<InstanceConnecti
   });
 }
 
-/** A pool, and an instance on node:net that talks like this. */
+/** Creates a pool, and a raw TCP instance whose connections `talk` handles. */
 async function poolTo(talk: (socket: Socket) => void): Promise<readonly [ConnectionPool, Instance]> {
   const { port } = await rawInstance(talk);
   const pool = new ConnectionPool(nodeHost({ faultsAllowed: false }).clock);
@@ -47,7 +47,7 @@ const answer = 'HTTP/1.1 200 \r\ncontent-length: 2\r\n\r\nok';
 it.each([
   ['at once', [answer]],
   ['in parts', [answer.slice(0, -1), answer.slice(-1)]],
-])('no connection goes back paused that was answered %s', async (_, parts) => {
+])('resumes a paused connection for reuse after a response that arrived %s', async (_, parts) => {
   const [pool, instance] = await poolTo((socket) => {
     socket.setNoDelay().on('data', async () => {
       for (const part of parts) {
@@ -60,7 +60,7 @@ it.each([
   expect(await ask(pool, instance)).toBe(first);
 });
 
-it('a connection is gone as soon as it says what nobody asked for', async () => {
+it('removes an idle connection from the pool as soon as it sends unsolicited bytes', async () => {
   const sockets: Socket[] = [];
   const [pool, instance] = await poolTo((socket) => {
     sockets.push(socket);
@@ -68,12 +68,12 @@ it('a connection is gone as soon as it says what nobody asked for', async () => 
   });
   const { socket } = await ask(pool, instance);
   sockets[0]?.write('x');
-  // Before `close`, which comes a moment later.
+  // This checks before the `close` event, which follows a moment later.
   while (!socket.destroyed) await nextTurn();
   expect(pool.take(instance)).toBeUndefined();
 });
 
-it('an instance is not taken for gone because this process stood still', async () => {
+it("does not report a connect timeout when the gateway's own event loop was blocked", async () => {
   const [pool, instance] = await poolTo((socket) => {
     socket.on('data', () => socket.write(answer));
   });

@@ -5,9 +5,7 @@ import type { Instance } from '../../../network/calls/index.ts';
 import { limits } from '../limits.ts';
 import { InstanceConnection } from './connection.ts';
 
-/**
- * Connections to all instances, kept for the next request. The one used last is taken first: others may go.
- */
+/** Pools keep-alive connections to all instances. Reuse is LIFO, so that surplus connections expire. */
 export class ConnectionPool {
   readonly #clock: Clock;
   readonly #idle = new Map<string, InstanceConnection[]>();
@@ -18,7 +16,7 @@ export class ConnectionPool {
     this.#clock = clock;
   }
 
-  /** One that has served before, if there is any. */
+  /** Returns an idle connection to the instance, if there is one. */
   take(instance: Instance): InstanceConnection | undefined {
     return this.#idle.get(addressOf(instance))?.pop();
   }
@@ -33,7 +31,7 @@ export class ConnectionPool {
     );
     this.#all.add(connection);
     const timer = this.#clock.setTimer(limits.connectTimeoutMs, () => {
-      // What has arrived while this process was busy is looked at first.
+      // Pending I/O is handled first, in case the event loop was blocked.
       setImmediate(() => {
         if (!connection.isConnected) connection.socket.destroy(new Error('it did not respond in time'));
       });
@@ -47,7 +45,7 @@ export class ConnectionPool {
   sweep(): void {
     const sinceMs = this.#clock.nowMs() - limits.upstreamIdleMs;
     for (const [address, connections] of this.#idle) {
-      // Those used last stand at the end.
+      // The most recently used connections are at the end.
       const kept = connections.findIndex(({ idleSinceMs }) => idleSinceMs > sinceMs);
       for (const connection of connections.splice(0, kept < 0 ? connections.length : kept)) {
         connection.socket.destroy();

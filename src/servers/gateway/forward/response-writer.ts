@@ -41,7 +41,7 @@ export class ResponseWriter {
     return `HTTP/1.1${line}${lines}${ownLines}${framing}${connection}\r\n`;
   }
 
-  /** A head, and the part of its body that came with it: in one write where that is little. */
+  /** Writes the head and the body bytes that arrived with it, in a single write if they are small. */
   begin(head: string, bytes: Buffer, from: number, to: number): boolean {
     const { socket } = this.#client;
     this.needsBytes = false;
@@ -60,7 +60,7 @@ export class ResponseWriter {
 
   write(bytes: Buffer): boolean {
     const { socket } = this.#client;
-    // What has to wait behind other bytes is copied: it may be little in a large buffer.
+    // Bytes that must queue are copied, so that a small slice does not retain a large buffer.
     const waits = socket.writableLength > 0;
     const isTaken = this.#write(waits ? Buffer.from(bytes) : bytes);
     this.needsBytes = !waits && socket.writableLength > 0;

@@ -24,7 +24,7 @@ const upgrade = [
   'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==',
 ];
 
-/** A service that speaks WebSocket as far as `talk` does. */
+/** Starts a service that accepts WebSocket upgrades and hands each socket to `talk`. */
 async function speaker(talk: (socket: Socket) => void): Promise<number> {
   const { port, server } = await instance((_, response) => response.end());
   server.on('upgrade', (request, socket: Socket, head: Buffer) => {
@@ -42,14 +42,14 @@ async function speaker(talk: (socket: Socket) => void): Promise<number> {
 
 const frame = (text: string): string => `\x81${String.fromCharCode(text.length)}${text}`;
 
-describe('a WebSocket through the gateway', () => {
-  it('takes its bytes as they are, in both directions, from the first on', async () => {
+describe('WebSocket tunnel', () => {
+  it('forwards bytes unchanged both ways, including those sent with the handshake', async () => {
     const port = await speaker((socket) => {
       socket.write(frame('hello'), 'latin1');
       socket.on('data', (bytes) => socket.write(bytes));
     });
     const connection = await client(await gatewayTo(port));
-    // What follows the request at once belongs to the new protocol already.
+    // Bytes that directly follow the request already belong to the new protocol.
     connection.send('GET', '/up/chat', upgrade).write(Buffer.from([0x82, 3, 1, 2, 255]));
     const answer = await connection.answer();
     expect([answer.status, answer.headers.upgrade, answer.headers['sec-websocket-accept']]).toEqual([
@@ -60,7 +60,7 @@ describe('a WebSocket through the gateway', () => {
     expect(await heard(connection, '\x01\x02\xff')).toBe(`${frame('hello')}\x82\x03\x01\x02\xff`);
   });
 
-  it('lets one side go on when the other has said all it has to say', async () => {
+  it('lets the service keep sending after the client half-closes', async () => {
     const port = await speaker((socket) => {
       socket.on('end', () => socket.end(frame('goodbye'), 'latin1'));
       socket.resume();
@@ -73,7 +73,7 @@ describe('a WebSocket through the gateway', () => {
     await connection.ended();
   });
 
-  it('lets the client go on when the service has said all it has to say', async () => {
+  it('lets the client keep sending after the service half-closes', async () => {
     let told = '';
     const port = await speaker((socket) => {
       socket.on('data', (bytes) => {
@@ -89,7 +89,7 @@ describe('a WebSocket through the gateway', () => {
     await expect.poll(() => told).toBe('one more thing');
   });
 
-  it('is told when the gateway stops: with 1012, and never within a frame', async () => {
+  it('sends close code 1012 to both sides at a frame boundary when the gateway drains', async () => {
     const told: Buffer[] = [];
     const port = await speaker((socket) => {
       socket.on('data', (bytes: Buffer) => told.push(bytes));
@@ -111,7 +111,7 @@ describe('a WebSocket through the gateway', () => {
     await drained;
   });
 
-  it('that the service refuses is an ordinary answer', async () => {
+  it('forwards a rejected upgrade as an ordinary response', async () => {
     const { port, server } = await instance(() => {});
     server.on('upgrade', (_, socket: Socket) => {
       socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 2\r\n\r\nno');
@@ -121,7 +121,7 @@ describe('a WebSocket through the gateway', () => {
     expect(await connection.answer()).toMatchObject({ status: 403, body: 'no' });
   });
 
-  it('is opened by another instance when one takes its request and hangs, which counts there', async () => {
+  it('retries the handshake elsewhere when an instance hangs, and counts the failure', async () => {
     const speaking = await speaker((socket) => socket.write(frame('hello'), 'latin1'));
     let asked = 0;
     const hung = await rawInstance((socket) => socket.on('data', () => (asked += 1)));
@@ -144,7 +144,7 @@ describe('a WebSocket through the gateway', () => {
     expect(await (await fetch(`${service.address}/_holdfast/calls`)).text()).toContain('"bad":1');
   });
 
-  it('is gone on both sides when one breaks', async () => {
+  it('closes both sides when either is reset', async () => {
     const sockets: Socket[] = [];
     const port = await speaker((socket) => sockets.push(socket.resume()));
     const service = await gatewayTo(port);
@@ -161,7 +161,7 @@ describe('a WebSocket through the gateway', () => {
   });
 });
 
-/** A frame as a client sends it when `key` is there, else as a server does. */
+/** Builds a masked client frame if `key` is given, and otherwise a server frame. */
 function frameOf(first: number, payload: Buffer, key?: Buffer): Buffer {
   const size = payload.length;
   const isLong = size >= 65_536;
@@ -180,7 +180,7 @@ const closeWith = (code: number, why = ''): readonly [number, Buffer] => {
   return [0x88, payload];
 };
 
-// The kinds of Autobahn's test suite: both ends judge them, and each gets what the other has sent.
+// The categories of the Autobahn test suite. The endpoints validate frames, so the gateway forwards all.
 describe.each<readonly [string, readonly (readonly [number, Buffer])[]]>([
   [
     'texts and bytes of every size',
@@ -211,11 +211,11 @@ describe.each<readonly [string, readonly (readonly [number, Buffer])[]]>([
       [0x80, Buffer.from('c')],
     ],
   ],
-  ['text that is no UTF-8', [[0x81, Buffer.from([0xce, 0xba, 0xe1, 0xed, 0xa0, 0x80])]]],
+  ['invalid UTF-8', [[0x81, Buffer.from([0xce, 0xba, 0xe1, 0xed, 0xa0, 0x80])]]],
   ['a control frame that is too large', [[0x89, Buffer.alloc(126)]]],
   ['close codes', [closeWith(1000, 'done'), closeWith(1005), closeWith(4999), [0x88, Buffer.alloc(0)]]],
-])('%s', (_, frames) => {
-  it('go through a WebSocket as they are', async () => {
+])('WebSocket frames: %s', (_, frames) => {
+  it('forwards the frames unchanged in both directions', async () => {
     const key = Buffer.from([1, 2, 3, 4]);
     const fromClient = Buffer.concat(frames.map(([first, payload]) => frameOf(first, payload, key)));
     const fromService = Buffer.concat(frames.map(([first, payload]) => frameOf(first, payload)));
@@ -233,8 +233,8 @@ describe.each<readonly [string, readonly (readonly [number, Buffer])[]]>([
   });
 });
 
-describe('frames', () => {
-  it('are followed however their bytes come', () => {
+describe('FrameFollower', () => {
+  it('finds frame boundaries however the bytes are split', () => {
     forSeeds(100, (prng) => {
       const ends: number[] = [];
       const parts: Buffer[] = [];

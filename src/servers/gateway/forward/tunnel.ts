@@ -9,7 +9,7 @@ export interface TunnelOptions {
   readonly ended: () => void;
 }
 
-/** Two connections that have become one, as for a WebSocket: bytes go through as they come, both ways. */
+/** Joins two connections after an upgrade, such as to WebSocket, and streams bytes both ways. */
 export class Tunnel {
   readonly #options: TunnelOptions;
   readonly #toClient: Way;
@@ -23,7 +23,7 @@ export class Tunnel {
     this.#toInstance = new Way(client, instance, isWebSocket);
   }
 
-  /** With what either side has said already. */
+  /** Starts the tunnel with the bytes that each side has already sent. */
   begin(fromClient: Buffer | undefined, fromInstance: Buffer): void {
     const { client, instance, ended } = this.#options;
     if (fromClient !== undefined) this.#toInstance.pass(fromClient);
@@ -59,12 +59,12 @@ export class Tunnel {
   }
 }
 
-/** One direction of it. */
+/** One direction of a tunnel. */
 class Way {
   readonly #from: Socket;
   readonly #to: Socket;
   readonly #frames: FrameFollower | undefined;
-  /** Closes this way, as soon as it fits in. */
+  /** The close frame to send at the next frame boundary. */
   #last: Buffer | undefined;
 
   constructor(from: Socket, to: Socket, isWebSocket: boolean) {
@@ -78,7 +78,7 @@ class Way {
     const to = this.#to;
     from.on('data', (bytes: Buffer) => this.pass(bytes));
     to.on('drain', () => from.resume());
-    // One side may have said all it has to say while the other goes on.
+    // One side may half-close while the other keeps sending.
     from.on('end', () => to.end());
     from.resume();
   }
@@ -91,7 +91,7 @@ class Way {
     this.#closeBetween();
   }
 
-  /** `frame` goes behind the present one, and is the last. */
+  /** Sends `frame` after the current frame, and nothing after it. */
   close(frame: Buffer): void {
     this.#last = frame;
     this.#closeBetween();

@@ -2,7 +2,7 @@ import type { Verdict } from '../../../network/calls/index.ts';
 import type { HeadReader } from '../../../network/http1/index.ts';
 import { gatewayField } from './headers.ts';
 
-/** What a status says of the instance: what is below 500 is between the client and the service. */
+/** Maps a status to a verdict on the instance's health. A status below 500 is not a failure. */
 export function verdictOf(status: number): Verdict {
   if (status < 500 || status === 501 || status === 505) return 'ok';
   return status === 503 ? 'overloaded' : 'failed';

@@ -6,7 +6,7 @@ import { client, gatewayTo, rawInstance } from '../testing/stage.ts';
 
 const upgrade = ['Connection: Upgrade', 'Upgrade: websocket'];
 
-/** Switches whoever asks for that, and never answers anything else. Keeps what it hears. */
+/** Starts an instance that upgrades /chat, never responds to other paths, and records all input. */
 async function switching(): Promise<{ port: number; heard: string[] }> {
   const heard: string[] = [];
   const { port } = await rawInstance((socket) => {
@@ -29,10 +29,10 @@ async function ask(
   return { connection, answer };
 }
 
-describe('who asks for a WebSocket', () => {
+describe('route rules for a WebSocket handshake', () => {
   it.each<readonly [string, RouteTerms, readonly string[], number]>([
-    ['must say who they are', { auth: 'required' }, [], 401],
-    ['may bring no more than others', { bodyBytesMax: 9 }, ['Content-Length: 10'], 413],
+    ['requires a token on an authenticated route', { auth: 'required' }, [], 401],
+    ['applies the body limit to handshakes', { bodyBytesMax: 9 }, ['Content-Length: 10'], 413],
   ])('%s', async (_, defaults, fields, status) => {
     const { port, heard } = await switching();
     const service = await gatewayTo(port, { defaults });
@@ -40,7 +40,7 @@ describe('who asks for a WebSocket', () => {
     expect([answer.status, heard]).toEqual([status, []]);
   });
 
-  it('may ask as often as others', async () => {
+  it('applies the rate limit to handshakes', async () => {
     const { port, heard } = await switching();
     const service = await gatewayTo(port, { defaults: { rateLimit: { perS: 0.01, burst: 1 } } });
     expect((await ask(service, '/up/chat')).answer.status).toBe(101);
@@ -48,18 +48,18 @@ describe('who asks for a WebSocket', () => {
     expect(heard).toHaveLength(1);
   });
 
-  it('waits no longer than others', async () => {
+  it('applies the timeout to the handshake, but not to the open WebSocket', async () => {
     const { port } = await switching();
     const service = await gatewayTo(port, { defaults: { timeoutMs: 100 } });
     expect((await ask(service, '/up/silence')).answer.status).toBe(504);
     const { connection, answer } = await ask(service, '/up/chat');
     expect(answer.status).toBe(101);
-    // What stands may last: a second request for its time shows that this is over.
+    // The timeout of a second request proves that the open WebSocket has outlived the route's timeout.
     expect((await ask(service, '/up/silence')).answer.status).toBe(504);
     expect(connection.isEnded).toBe(false);
   });
 
-  it('needs room at the service until it stands', async () => {
+  it('counts a handshake against the in-flight limit only until it completes', async () => {
     const { port, heard } = await switching();
     const services = { up: { inFlightMax: 1, queueLengthMax: 0 } };
     const service = await gatewayTo(port, { services });

@@ -6,7 +6,7 @@ import { fixedSource } from '../config/index.ts';
 import { gateway } from '../service.ts';
 import { afterwards, client, gatewayTo, heard, rawInstance, registryOf } from '../testing/stage.ts';
 
-it('gives up on an instance that only ever says that it goes on', async () => {
+it('returns 502 when an instance sends endless interim responses', async () => {
   const { port } = await rawInstance((socket) => {
     socket.once('data', () => socket.write('HTTP/1.1 102 \r\n\r\n'.repeat(10_000)));
   });
@@ -15,7 +15,7 @@ it('gives up on an instance that only ever says that it goes on', async () => {
   expect(await heard(connection, 'requestId')).toContain('HTTP/1.1 502');
 });
 
-it('lets no instance switch to a protocol that nobody asked for', async () => {
+it('returns 502 when an instance switches protocols without an upgrade request', async () => {
   const { port } = await rawInstance((socket) => {
     socket.on('data', () => socket.write('HTTP/1.1 101 \r\nconnection: upgrade\r\nupgrade: x\r\n\r\n'));
   });
@@ -23,7 +23,7 @@ it('lets no instance switch to a protocol that nobody asked for', async () => {
   expect((await connection.send('POST', '/up').answer()).status).toBe(502);
 });
 
-it('asks no instance to speak HTTP/2 on a connection that was let through for one request', async () => {
+it('strips an h2c upgrade from a forwarded request', async () => {
   const { port } = await rawInstance((socket) => {
     socket.on('data', (bytes) => {
       const text = String(bytes);
@@ -36,7 +36,7 @@ it('asks no instance to speak HTTP/2 on a connection that was let through for on
   expect(body).not.toMatch(/upgrade|http2/i);
 });
 
-it('nobody becomes the body that a request still owed when it failed', async () => {
+it('does not reuse a connection whose request body was cut short by a 500', async () => {
   const sockets: Socket[] = [];
   const { port } = await rawInstance((socket) => {
     const number = sockets.push(socket);
@@ -52,14 +52,14 @@ it('nobody becomes the body that a request still owed when it failed', async () 
   await heard(early, 'ab');
   early.write('later');
   const next = await client(service);
-  // By then the rest of the body has been read.
+  // After this response, the gateway has read the rest of the body.
   await next.send('GET', '/nowhere').answer();
   sockets[0]?.write('cd');
   await heard(early, 'abcd');
   expect((await next.send('GET', '/up/next').answer()).body).toBe('2');
 });
 
-it('closes the connection of a bad answer when another instance had a good one', async () => {
+it('closes the connection of a 500 response when the retry succeeds elsewhere', async () => {
   const closed = Promise.withResolvers<void>();
   const bad = await rawInstance((socket) => {
     socket.on('data', () => socket.write('HTTP/1.1 500 \r\ncontent-length: 4\r\n\r\nab'));
@@ -83,7 +83,7 @@ it('closes the connection of a bad answer when another instance had a good one',
   await closed.promise;
 });
 
-it('lets go of an instance whose bad answer the client does not wait for', async () => {
+it('closes the upstream connection when the client abandons a large 500 response', async () => {
   const closed = Promise.withResolvers<void>();
   const { port } = await rawInstance((socket) => {
     const size = 64 * 1024 * 1024;
@@ -97,13 +97,13 @@ it('lets go of an instance whose bad answer the client does not wait for', async
   connection.send('GET', '/up');
   await heard(connection, '\r\n\r\n');
   connection.socket.pause();
-  // By then the gateway has stopped reading it.
+  // After this response, the gateway has stopped reading from the instance.
   await client(await gatewayTo(port)).then((other) => other.send('GET', '/nowhere').answer());
   connection.close();
   await closed.promise;
 });
 
-it('promises no body where there is none', async () => {
+it('strips Transfer-Encoding from a 204 response', async () => {
   const { port } = await rawInstance((socket) => {
     socket.on('data', () => socket.write('HTTP/1.1 204 \r\ntransfer-encoding: chunked\r\n\r\n'));
   });

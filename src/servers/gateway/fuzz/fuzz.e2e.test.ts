@@ -9,8 +9,8 @@ const count = 300;
 
 it.each([
   ['requests', RequestFuzz],
-  ['answers', ResponseFuzz],
-] as const)(`mutated %s, from seed ${seed} on: each gets its own answer or none`, async (_, kind) => {
+  ['responses', ResponseFuzz],
+] as const)(`mutated %s, from seed ${seed}, never cause a misrouted response`, async (_, kind) => {
   const fuzz = await kind.start();
   expect(await runFuzz(fuzz, { seed, goesOn: (cases) => cases < count })).toBe(count);
 });

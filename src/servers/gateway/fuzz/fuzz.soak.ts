@@ -5,13 +5,13 @@ import { RequestFuzz } from './testing/requests.ts';
 import { ResponseFuzz } from './testing/responses.ts';
 
 const seed = seedOf(import.meta.url);
-/** Of both together. */
+/** The total duration of both fuzzers. */
 const minutes = Number(process.env.HOLDFAST_SOAK_MINUTES ?? 30);
 const eachMs = (minutes * 60_000) / 2;
 
 it.each([
   ['requests', RequestFuzz],
-  ['answers', ResponseFuzz],
+  ['responses', ResponseFuzz],
 ] as const)(
   `mutated %s for half of ${minutes} minutes, from seed ${seed} on`,
   async (_, kind) => {

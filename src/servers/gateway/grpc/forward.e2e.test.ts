@@ -24,12 +24,12 @@ async function valuesOf(answers: AsyncIterable<Text>): Promise<string[]> {
   return values;
 }
 
-/** A message that is the empty text. */
+/** A gRPC frame with an empty message. */
 const emptyFrame = Buffer.alloc(5);
 const say = { ':path': '/test.Subject/Say' };
 
 describe('gRPC through the gateway', () => {
-  it('has all four kinds of calls', async () => {
+  it('forwards unary, client-streaming, server-streaming and bidirectional calls', async () => {
     const { port } = await stage.instance();
     const client = stage.client((await stage.gateway([port])).service.address);
     expect((await client.say({ value: 'hi' })).value).toBe('hi');
@@ -38,7 +38,7 @@ describe('gRPC through the gateway', () => {
     expect(await valuesOf(client.chat(texts('x', 'y')))).toEqual(['x', 'y']);
   });
 
-  it('answers each message of a conversation before the next', async () => {
+  it('delivers each response of a bidirectional stream before the next request', async () => {
     const { port } = await stage.instance();
     const client = stage.client((await stage.gateway([port])).service.address);
     let heard = Promise.withResolvers<void>();
@@ -57,18 +57,18 @@ describe('gRPC through the gateway', () => {
     expect(values).toEqual(['one', 'two', 'three']);
   });
 
-  it('shares its port with HTTP/1.1, and its routes', async () => {
+  it('shares its port and routes with HTTP/1.1', async () => {
     const { port } = await stage.instance();
     const gateway = await gatewayTo(port);
     const address = `http://127.0.0.1:${gateway.port}`;
     expect((await request(`${address}/status`)).statusCode).toBe(200);
-    // The path is kept whole: the instance is asked for a procedure it does not have.
+    // The prefix is not stripped, so the instance gets a call to a procedure that it does not have.
     const answer = await post(stage.session(address), { ':path': '/up/Say' }, emptyFrame);
     expect(answer.headers['grpc-status']).toBe('12');
     expect(answer.headers['grpc-message']).toBe('There is no procedure /up/Say.');
   });
 
-  it('passes on what belongs to a call, and says itself what only a gateway may say', async () => {
+  it('forwards call metadata, and replaces or strips headers reserved for the gateway', async () => {
     let heard: GrpcCall['headers'] = {};
     const { port } = await stage.instance({
       async say(text, { headers }) {
@@ -104,11 +104,11 @@ describe('gRPC through the gateway', () => {
     for (const name of ['x-user', 'x-holdfast-key', 'x_forwarded_for', 'grpc-previous-rpc-attempts']) {
       expect(heard).not.toHaveProperty(name);
     }
-    // None was set: the service's own calls keep to their defaults.
+    // The client set no deadline, so the service's own calls use their default timeouts.
     expect(heard).not.toHaveProperty('grpc-timeout');
   });
 
-  it('passes bytes, header and trailers of an answer as they came', async () => {
+  it('forwards the bytes, headers and trailers of a response, except internal headers', async () => {
     const instance = await stage.instance();
     instance.server.removeAllListeners('stream');
     instance.server.on('stream', (stream: ServerHttp2Stream) => {
@@ -125,7 +125,7 @@ describe('gRPC through the gateway', () => {
     expect([...body]).toEqual([1, 0, 0, 0, 1, 0xff]);
   });
 
-  it('passes a status that comes alone in the same way', async () => {
+  it('forwards a trailers-only response as trailers-only', async () => {
     const { port } = await stage.instance({
       say: () => Promise.reject(new HoldfastError('not_found', 'No such word: ü.')),
     });
@@ -140,7 +140,7 @@ describe('gRPC through the gateway', () => {
     });
   });
 
-  it('passes on what is left of a deadline, and ends by it', async () => {
+  it('forwards the remaining deadline, and ends the call when it expires', async () => {
     const timeouts: unknown[] = [];
     const { port } = await stage.instance({
       async say(_, { headers, signal }) {
@@ -163,7 +163,7 @@ describe('gRPC through the gateway', () => {
     await expect(listed).rejects.toMatchObject({ code: 'deadline_exceeded' });
   });
 
-  it('refuses what leads nowhere, and says what is nobody there', async () => {
+  it('returns UNIMPLEMENTED without a route, and UNAVAILABLE without an instance', async () => {
     const { service, logged } = await stage.gateway([]);
     const session = stage.session(service.address);
     const status = async (path: string): Promise<unknown> =>
@@ -178,7 +178,7 @@ describe('gRPC through the gateway', () => {
     await expect(call).rejects.toMatchObject({ code: 'unimplemented' });
   });
 
-  it('lets nobody in whose token its route does not take, and says who the others are', async () => {
+  it('rejects a missing or invalid token, and forwards the identity of a valid one', async () => {
     const keys = new KeySet([await createSigningKey()]);
     const authen = await instance((_, response) => response.end(JSON.stringify(keys.publicKeys)));
     let heard: GrpcCall['headers'] = {};
@@ -203,7 +203,7 @@ describe('gRPC through the gateway', () => {
     expect(heard[identityHeader]).toEqual(expect.stringMatching(/^ey/));
   });
 
-  it('keeps to the rate of its route, each client by itself behind a proxy that is trusted', async () => {
+  it("applies the route's rate limit per client address behind a trusted proxy", async () => {
     const { port } = await stage.instance();
     const terms = { rateLimit: { perS: 0.01, burst: 1, by: 'address' } } as const;
     const { service } = await stage.gateway([port], terms, { trustedPeers: ['127.0.0.1'] });
@@ -215,7 +215,7 @@ describe('gRPC through the gateway', () => {
     expect(await ask('2.2.2.2')).toBeUndefined();
   });
 
-  it('takes any number of messages, and none that is larger than its route allows', async () => {
+  it("applies the route's body limit to each message, not to the whole stream", async () => {
     const { port, grpc } = await stage.instance();
     const { service, logged } = await stage.gateway([port], { bodyBytesMax: 10 });
     const client = stage.client(service.address);
@@ -228,7 +228,7 @@ describe('gRPC through the gateway', () => {
     expect(logged.join('')).not.toContain('ERROR');
   });
 
-  it('waits for an answer as long as its route says, and as long as it takes for the rest', async () => {
+  it("applies the route's timeout only until the response begins", async () => {
     const go = Promise.withResolvers<void>();
     const { port } = await stage.instance({
       async say(text, { signal }) {
@@ -250,7 +250,7 @@ describe('gRPC through the gateway', () => {
     expect(await answers.next()).toMatchObject({ value: { value: 'x' } });
   });
 
-  it('tells who speaks HTTP/2 but no gRPC what to do', async () => {
+  it('returns 415 with a hint for an HTTP/2 request that is not gRPC', async () => {
     const { service } = await stage.gateway([]);
     const headers = { ...say, 'content-type': 'application/json' };
     const answer = await post(stage.session(service.address), headers, Buffer.from('{}'));
@@ -258,7 +258,7 @@ describe('gRPC through the gateway', () => {
     expect(answer.body.toString()).toContain('use HTTP/1.1 for anything else');
   });
 
-  it('tells the status of an instance that speaks no gRPC', async () => {
+  it('reports the HTTP status of an instance that sends a non-gRPC response', async () => {
     const instance = await stage.instance();
     instance.server.removeAllListeners('stream');
     instance.server.on('stream', (stream: ServerHttp2Stream) => {
@@ -273,7 +273,7 @@ describe('gRPC through the gateway', () => {
     });
   });
 
-  it('ends a connection that sends garbage, and no other', async () => {
+  it('closes a connection that sends invalid frames without affecting others', async () => {
     const { port } = await stage.instance();
     const { service, connect } = await stage.gateway([port]);
     const client = stage.client(service.address);

@@ -15,7 +15,7 @@ import { dropsToken, type Recognised, tokenIn } from '../users.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import { requestFields } from './headers.ts';
 
-/** `/package.Service/Method` and nothing else: what could be read in two ways leads nowhere. */
+/** Matches only `/package.Service/Method`, so that an ambiguous path is never routed. */
 const procedurePath = /^\/\w[\w.]*\/\w+$/;
 
 /**
@@ -36,7 +36,7 @@ export async function forwardGrpc(
   client.procedure = found.route.template.slice(1);
   try {
     const user = await userOf(client, found.route, activeConfig);
-    // Reset meanwhile, or by the very bytes that began it.
+    // The stream may have been reset meanwhile, even in the same read that opened it.
     if (!client.stream.closed) passOn(client, found.route, user, activeConfig, connections);
   } catch (error) {
     client.fail(error);
@@ -100,7 +100,7 @@ function passOn(
   });
   const load = activeConfig.loadOf(route);
   load.begin();
-  // How long it took says nothing of the service: it may have been a stream.
+  // The latency is not recorded, because the call may have been a long-lived stream.
   stream.once('close', () => load.end());
   forwarded.start(load.upstream);
 }

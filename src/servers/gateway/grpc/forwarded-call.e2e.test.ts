@@ -14,7 +14,7 @@ afterEach(() => stage.clear());
 const large = 'x'.repeat(50_000);
 const idle = ({ grpc }: Instance): Promise<void> => new Promise((resolve) => grpc.whenIdle(resolve));
 
-/** Once it has not grown for a moment. */
+/** Resolves once the count has stopped changing. */
 async function settled(count: () => number): Promise<void> {
   let before = -1;
   const grows = (): boolean => {
@@ -26,8 +26,8 @@ async function settled(count: () => number): Promise<void> {
   await expect.poll(grows, { interval: 100 }).toBe(false);
 }
 
-describe('a gRPC call on its way through the gateway', () => {
-  it('is answered no faster than its client reads', async () => {
+describe('forwarded gRPC call', () => {
+  it('applies backpressure to the instance while the client does not read', async () => {
     let yielded = 0;
     const { port } = await stage.instance({
       async *list() {
@@ -39,14 +39,14 @@ describe('a gRPC call on its way through the gateway', () => {
     await answers.next();
     await settled(() => yielded);
     expect(yielded).toBeLessThan(150);
-    // Others are not held up by it.
+    // The stalled call does not block other calls.
     expect((await client.say({ value: 'hi' })).value).toBe('hi');
     let read = 1;
     while (!(await answers.next()).done) read += 1;
     expect(read).toBe(400);
   });
 
-  it('is taken no faster than its instance reads', async () => {
+  it('applies backpressure to the client while the instance does not read', async () => {
     const go = Promise.withResolvers<void>();
     const { port } = await stage.instance({
       async gather(requests) {
@@ -68,7 +68,7 @@ describe('a gRPC call on its way through the gateway', () => {
     expect((await answer).value).toBe('400');
   });
 
-  it('ends at its instance when its client cancels it', async () => {
+  it('is cancelled at the instance when the client cancels it', async () => {
     const begun = Promise.withResolvers<void>();
     const instance = await stage.instance({
       async say(text, { signal }) {
@@ -86,7 +86,7 @@ describe('a gRPC call on its way through the gateway', () => {
     await idle(instance);
   });
 
-  it('ends at its client when its instance resets it', async () => {
+  it('fails with UNAVAILABLE when the instance resets the stream', async () => {
     const instance = await stage.instance();
     instance.server.removeAllListeners('stream');
     instance.server.on('stream', (stream: http2.ServerHttp2Stream) => {
@@ -98,7 +98,7 @@ describe('a gRPC call on its way through the gateway', () => {
     await expect(call).rejects.toMatchObject({ code: 'unavailable', answered: true });
   });
 
-  it('is answered once its instance has, though more was to be sent', async () => {
+  it('completes when the instance responds while the client is still sending', async () => {
     const instance = await stage.instance({
       async gather(requests) {
         for await (const { value } of requests) return { value };
@@ -118,7 +118,7 @@ describe('a gRPC call on its way through the gateway', () => {
     await Promise.all([finished.promise, idle(instance)]);
   });
 
-  it('fails when its instance dies, and is carried out nowhere else', async () => {
+  it('fails without a retry when the instance dies after receiving it', async () => {
     const heard: Instance[] = [];
     const instances: Instance[] = [];
     for (const index of [0, 1]) {
@@ -137,7 +137,7 @@ describe('a gRPC call on its way through the gateway', () => {
     expect(heard).toHaveLength(1);
   });
 
-  it('does not end as if it were whole when its instance dies in the middle', async () => {
+  it('fails with UNAVAILABLE when the instance dies in the middle of the response', async () => {
     const instance = await stage.instance({
       async *list(text, { signal }) {
         yield text;
@@ -151,7 +151,7 @@ describe('a gRPC call on its way through the gateway', () => {
     await expect(answers.next()).rejects.toMatchObject({ code: 'unavailable', answered: true });
   });
 
-  it('goes to another instance when one is gone, or takes no calls now', async () => {
+  it('is retried on another instance when one is down or refuses the stream', async () => {
     const gone = await stage.instance();
     gone.kill();
     const refusing = await stage.instance();
@@ -171,7 +171,7 @@ describe('a gRPC call on its way through the gateway', () => {
     expect(refused).toBeGreaterThan(0);
   });
 
-  it('that was refused when too much of it had left to be kept fails', async () => {
+  it('fails when it is refused after sending more than the retry buffer holds', async () => {
     const refusing = await stage.instance();
     refusing.server.removeAllListeners('stream');
     refusing.server.on('stream', (stream: http2.ServerHttp2Stream) => {
@@ -190,11 +190,11 @@ describe('a gRPC call on its way through the gateway', () => {
   });
 
   it.each([
-    ['by the very bytes that began it', 1, 0],
-    ['by the very bytes that began it', 1, 8],
-    ['when more has come than its instance takes', 30, 0],
-    ['when more has come than its instance takes', 30, 8],
-  ])('reset %s leaves nothing behind (%i frames, code %i)', async (_, frames, code) => {
+    ['in the write that opened it', 1, 0],
+    ['in the write that opened it', 1, 8],
+    ['under backpressure', 30, 0],
+    ['under backpressure', 30, 8],
+  ])('leaks nothing when reset %s (%i frames, code %i)', async (_, frames, code) => {
     let begun = false;
     const instance = await stage.instance({
       async gather(_requests, { signal }) {
@@ -222,7 +222,7 @@ describe('a gRPC call on its way through the gateway', () => {
     expect(logged.join('')).not.toContain('cut off');
   });
 
-  it('is finished while the gateway drains', async () => {
+  it('completes while the gateway drains', async () => {
     const begun = Promise.withResolvers<void>();
     const release = Promise.withResolvers<void>();
     const { port } = await stage.instance({

@@ -32,11 +32,11 @@ export interface ForwardedCallOptions {
   readonly attemptsMax: number;
   /** What is left of the client's deadline; undefined when it has set none. */
   readonly timeoutMs: number | undefined;
-  /** Until its response begins; undefined: as long as its client waits. */
+  /** The timeout until the response begins, or undefined to wait as long as the client does. */
   readonly answerTimeoutMs: number | undefined;
-  /** What one message of the client may have. */
+  /** The maximum size of one request message. */
   readonly messageBytesMax: number;
-  /** It is sent to this instance. */
+  /** Called when the call is sent to this instance. */
   readonly attemptBegins: (instance: Instance) => void;
   /** No attempt brought a status. */
   readonly failed: (error: HoldfastError) => void;
@@ -64,7 +64,7 @@ export class ForwardedCall extends Exchange {
     this.#options = options;
     this.#sizes = new MessageSizes(options.messageBytesMax);
     const { stream } = client;
-    // Nothing is read before it can go somewhere.
+    // The stream is not read until an attempt can receive its bytes.
     stream.pause();
     stream.on('data', (bytes: Buffer) => this.#take(bytes));
     stream.on('end', () => {
@@ -77,7 +77,7 @@ export class ForwardedCall extends Exchange {
   start(upstream: Upstream): void {
     const { timeoutMs = callLimits.callTimeoutMsMax, answerTimeoutMs, context } = this.#options;
     const { key, attemptsMax } = this.#options;
-    // Of what kind it is only its service knows: any may last, and none may be repeated.
+    // Only the service knows the kind of call, so each is treated as long-lived and not idempotent.
     const call = upstream.start(this, {
       idempotent: false,
       isStream: true,
@@ -125,7 +125,7 @@ export class ForwardedCall extends Exchange {
     return { abort: () => this.#abort(attempt) };
   }
 
-  /** Its status has gone to the client as it came. */
+  /** Does nothing, because the status has already been forwarded to the client. */
   override deliver(): void {}
 
   override fail(error: HoldfastError): void {
@@ -145,7 +145,7 @@ export class ForwardedCall extends Exchange {
     return own;
   }
 
-  /** Sends what an earlier attempt was to have sent, then what comes. */
+  /** Sends the bytes buffered for earlier attempts, then streams the rest. */
   #begin(attempt: ClientCall): void {
     let isTaken = true;
     for (const bytes of this.#kept) isTaken = attempt.write(bytes);

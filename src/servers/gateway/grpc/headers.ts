@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
 import { previousAttemptsHeader } from '../../../network/calls/index.ts';
 import { droppedWithFraming, fieldNames } from '../forward/headers.ts';
 
-/** What the gateway writes anew for each hop and attempt, beside what it drops from any request. */
+/** Headers that the gateway rewrites for each hop and attempt, besides those it always drops. */
 const writtenAnew = new Set(['content-length', 'grpc-timeout', previousAttemptsHeader]);
 
 /** Returns the request headers to forward, as a flat list of names and values. */
@@ -38,7 +38,7 @@ function apart(name: string, value: string | string[], raw: readonly string[]): 
   return values.length > 1 && values.join(', ') === value ? values : value;
 }
 
-/** HTTP/2 has names of its own, which begin with a colon. */
+/** HTTP/2 pseudo-headers, which begin with a colon, are dropped too. */
 function isDropped(name: string, dropped: Uint8Array): boolean {
   return name.startsWith(':') || dropped[fieldNames.codeOf(name, 0, name.length)] === 1;
 }

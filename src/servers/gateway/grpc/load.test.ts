@@ -11,7 +11,7 @@ afterEach(() => stage.clear());
 const emptyFrame = Buffer.alloc(5);
 const say = { ':path': '/test.Subject/Say' };
 
-/** Hears calls and answers none. */
+/** A handler that accepts calls and never responds. */
 const silent: Pick<typeof parrot, 'say'> = {
   async say(text, { signal }) {
     await once(signal, 'abort');
@@ -21,8 +21,8 @@ const silent: Pick<typeof parrot, 'say'> = {
 
 const underWay = ({ grpc }: Instance) => expect.poll(() => grpc.callsUnderWay);
 
-describe('what gRPC calls ask of a service', () => {
-  it('counts towards its task limit, and is given back', async () => {
+describe('load limits for gRPC calls', () => {
+  it('counts calls against the in-flight limit, and frees their slots when they end', async () => {
     const instance = await stage.instance(silent);
     const services = { subject: { inFlightMax: 2, queueLengthMax: 0 } };
     const { service } = await stage.gateway([instance.port], {}, { services });
@@ -38,7 +38,7 @@ describe('what gRPC calls ask of a service', () => {
     await underWay(instance).toBe(1);
   });
 
-  it('leaves room for what matters more', async () => {
+  it('sheds calls of a sheddable route at 70 percent of the in-flight limit', async () => {
     const instance = await stage.instance(silent);
     const services = { subject: { inFlightMax: 10 } };
     const { service } = await stage.gateway([instance.port], { priority: 'sheddable' }, { services });
@@ -49,7 +49,7 @@ describe('what gRPC calls ask of a service', () => {
     expect(headers).toMatchObject({ 'grpc-status': '14', 'grpc-retry-pushback-ms': '1000' });
   });
 
-  it('is logged when it is too much for an instance', async () => {
+  it('logs an alert when an instance exceeds its load threshold', async () => {
     const { port } = await stage.instance();
     const services = { subject: { loadAlertPerS: 3 } };
     const { service, logged } = await stage.gateway([port], {}, { services });
@@ -59,7 +59,7 @@ describe('what gRPC calls ask of a service', () => {
     expect(logged.join('')).toContain(text);
   });
 
-  it('is bounded for each connection, whether its client keeps to that or not', async () => {
+  it('limits concurrent streams per connection, even if the client ignores the setting', async () => {
     const instance = await stage.instance(silent);
     const { service, connect } = await stage.gateway([instance.port]);
     const session = stage.session(service.address);

@@ -1,9 +1,9 @@
 import { FrameFollower, numberIn } from '../forward/frames.ts';
 
-/** Before each message: a flag, and its length in four bytes. */
+/** Each message is prefixed by a one-byte flag and a four-byte length. */
 const prefixBytes = 5;
 
-/** Finds a message of a gRPC call that is too large, in bytes that are passed on as they come. */
+/** Detects an oversized gRPC message in a byte stream that is forwarded unchanged. */
 export class MessageSizes {
   readonly #bytesMax: number;
   readonly #messages: FrameFollower;
@@ -19,7 +19,7 @@ export class MessageSizes {
     });
   }
 
-  /** False from the bytes on in which a message begins that is too large. */
+  /** Returns false once the prefix of an oversized message has been seen. */
   take(bytes: Buffer): boolean {
     this.#messages.take(bytes);
     return this.#longest <= this.#bytesMax;

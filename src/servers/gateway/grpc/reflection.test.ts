@@ -9,7 +9,7 @@ import { fixedSource } from '../config/index.ts';
 import { gateway } from '../service.ts';
 import { afterwards } from '../testing/stage.ts';
 
-/** The services that reflection lists, and whether it describes Health, which is what grpcurl asks. */
+/** Returns what grpcurl queries: the services that reflection lists, and whether it describes Health. */
 async function reflected({ service }: ServiceUnderTest) {
   const discovery = fixedDiscovery({ it: [instanceAt('it', service.address)] });
   const calls = createCalls({ host: nodeHost({ faultsAllowed: false }), discovery });
@@ -26,7 +26,7 @@ async function reflected({ service }: ServiceUnderTest) {
 
 it('lists Health at a service, and at a gateway unless a route leads to reflection', async () => {
   const desc = textService('test.Echo', [{ name: 'Say' }]);
-  // Named like the file that defines Health.
+  // The file has the same name as the one that defines Health.
   desc.file.proto.name = 'health.proto';
   const service = await startUnderTest({ grpc: () => [grpcService(desc, { say: () => ({}) } as never)] });
   afterwards(() => service.stop());

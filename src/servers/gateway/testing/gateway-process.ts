@@ -2,8 +2,8 @@ import { ServiceProcess } from '../../../application/service/testing/index.ts';
 import type { GatewayConfig } from '../../../operations/topology/index.ts';
 
 /**
- * The gateway as a process of its own, for what is looked at from outside. Its service `up` has one instance,
- * at `upstream`: `http://127.0.0.1:20000`.
+ * Runs the gateway in its own process, for black-box tests. Its service `up` has one instance, at `upstream`,
+ * such as `http://127.0.0.1:20000`.
  */
 export function gatewayProcess(upstream: string, config: GatewayConfig): ServiceProcess {
   const env = { UPSTREAM: upstream, HOLDFAST_ROUTES: JSON.stringify(config), HOLDFAST_FAULTS: 'off' };

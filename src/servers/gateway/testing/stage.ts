@@ -14,7 +14,7 @@ import { registryService } from '../../registry/service.ts';
 import { fixedSource } from '../config/index.ts';
 import { type GatewayOptions, gateway } from '../service.ts';
 
-/** Runs after the test, last first. */
+/** Registers a cleanup. Cleanups run after the test, in reverse order. */
 export function afterwards(cleanup: () => unknown): void {
   onTestFinished(async () => {
     await cleanup();
@@ -32,7 +32,7 @@ export async function instance(answer: RequestListener): Promise<{ port: number;
   return { port: (server.address() as AddressInfo).port, server };
 }
 
-/** One that says what it likes, byte by byte. */
+/** Starts a raw TCP instance, which can send arbitrary bytes. */
 export async function rawInstance(talk: (socket: Socket) => void): Promise<{ port: number }> {
   const sockets = new Set<Socket>();
   const server = createRawServer({ allowHalfOpen: true }, (socket) => {
@@ -77,7 +77,7 @@ export async function client(service: RunningService): Promise<RawConnection> {
   return connection;
 }
 
-/** Waits until a text has come. */
+/** Waits until the connection has received this text. */
 export async function heard(connection: RawConnection, text: string): Promise<string> {
   while (!connection.unread.includes(text)) {
     if (connection.isEnded) throw new Error(`It ended after: ${JSON.stringify(connection.unread)}`);

@@ -6,7 +6,7 @@ import { openGatewaySource } from '../config/index.ts';
 import { gateway } from '../service.ts';
 import type { WorkerSetting } from './workers.ts';
 
-/** A further worker of a gateway, in a thread of its own: a whole gateway on the port of the first. */
+/** An additional worker: a complete gateway in its own thread, on the first worker's port. */
 const { port, number, sharing } = workerData as WorkerSetting;
 const channel = must(parentPort, 'channel to the first worker');
 

@@ -2,10 +2,10 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
 export interface PortSharing {
-  /** 1 for a gateway that is one thread. */
+  /** The number of workers, which is 1 for a single-threaded gateway. */
   readonly workers: number;
   readonly port: number;
-  /** As `startService` has it. */
+  /** The option of the same name for `startService`. */
   readonly sharesPort: 'first' | 'further' | undefined;
 }
 

@@ -3,14 +3,14 @@ import { createSigningKey, type SigningKey } from '../../../network/identity/ind
 import { limits } from '../core/limits.ts';
 import { RateTable } from '../core/rate-table.ts';
 
-/** What all workers of one gateway have in common. It can be handed from thread to thread. */
+/** The state that all workers of a gateway share. It can be passed between threads. */
 export interface Sharing {
   readonly workers: number;
-  /** A client's requests count wherever they arrive. */
+  /** The rate-limit table, so that a client's requests count at whichever worker they arrive. */
   readonly rates: SharedArrayBuffer;
-  /** Services know one gateway. */
+  /** All workers sign with one key, so that services see a single gateway. */
   readonly signingKey: SigningKey;
-  /** Name of the channel on which they hear of revoked users. */
+  /** The name of the channel on which the workers broadcast revoked users. */
   readonly revocations: string;
   /** The name of the channel on which the workers exchange their metrics. */
   readonly metrics: string;

@@ -10,7 +10,7 @@ import { readPortSharing } from './port-sharing.ts';
 import { createSharing } from './sharing.ts';
 import { Workers } from './workers.ts';
 
-/** A gateway as a process, with three workers before one service. */
+/** Starts a gateway process with three workers in front of one service. */
 async function threeWorkers(route: object): Promise<ServiceProcess> {
   const { port } = await instance((_, response) => setTimeout(() => response.end('{}'), 5));
   const gateway = new ServiceProcess('src/servers/gateway/main.ts', {
@@ -33,7 +33,7 @@ async function ask(url: string, dispatcher: Agent): Promise<number> {
   return statusCode;
 }
 
-/** On a connection of its own, so that the system deals them out. */
+/** Uses a new connection, so that the kernel distributes the requests among the workers. */
 async function askAnew(url: string): Promise<number> {
   const dispatcher = new Agent();
   try {
@@ -43,7 +43,7 @@ async function askAnew(url: string): Promise<number> {
   }
 }
 
-/** Eight of them, each with its connection, ask until the port is closed or it is asked what went wrong. */
+/** Eight clients, one connection each, that send requests until the port closes or `failures` is called. */
 class Clients {
   readonly #failures: unknown[] = [];
   readonly #all: readonly Promise<void>[];
@@ -54,7 +54,7 @@ class Clients {
     this.#all = Array.from({ length: 8 }, () => this.#run(url));
   }
 
-  /** Waits for so many more. */
+  /** Waits for `count` more successful responses. */
   async getAnswers(count: number): Promise<void> {
     const wanted = this.#answers + count;
     await expect.poll(() => this.#answers, { timeout: 20_000 }).toBeGreaterThan(wanted);
@@ -83,15 +83,15 @@ class Clients {
   }
 }
 
-describe('workers of a gateway', { timeout: 60_000 }, () => {
-  it('know how much a client has asked of the others', async () => {
+describe('gateway workers', { timeout: 60_000 }, () => {
+  it('share one rate limit per client', async () => {
     const { url } = await threeWorkers({ rateLimit: { perS: 0.001, burst: 20 } });
     const statuses = await Promise.all(Array.from({ length: 60 }, () => askAnew(`${url}/up/x`)));
     expect(statuses.filter((status) => status === 200)).toHaveLength(20);
     expect(statuses.filter((status) => status === 429)).toHaveLength(40);
   });
 
-  it('tell the metrics of all, whichever is asked', async () => {
+  it('report the metrics of all workers in each scrape', async () => {
     const { url } = await threeWorkers({ rateLimit: false });
     await Promise.all(Array.from({ length: 60 }, () => askAnew(`${url}/up/x`)));
     const told = await (await fetch(`${url}/metrics`)).text();
@@ -101,7 +101,7 @@ describe('workers of a gateway', { timeout: 60_000 }, () => {
     expect(each.reduce((sum, count) => sum + count, 0)).toBe(60);
   });
 
-  it('end together, and lose no request', async () => {
+  it('drain together without losing a request', async () => {
     const gateway = await threeWorkers({ rateLimit: false });
     const clients = new Clients(gateway.url);
     await clients.getAnswers(200);
@@ -109,7 +109,7 @@ describe('workers of a gateway', { timeout: 60_000 }, () => {
     expect(await clients.failures()).toEqual([]);
   });
 
-  it('a gateway is replaced by the next one without a gap', async () => {
+  it('hand a shared port over to a new gateway without losing a request', async () => {
     const { port: upstream } = await instance((_, response) => setTimeout(() => response.end('{}'), 5));
     const port = await freePort();
     const env = {
@@ -130,7 +130,7 @@ describe('workers of a gateway', { timeout: 60_000 }, () => {
     expect(await clients.failures()).toEqual([]);
   });
 
-  it('that fail are replaced', async () => {
+  it('are restarted after a failure', async () => {
     const taken = createServer().listen(0, '127.0.0.1');
     await once(taken, 'listening');
     const { port } = taken.address() as AddressInfo;
@@ -154,7 +154,7 @@ describe('workers of a gateway', { timeout: 60_000 }, () => {
     [{ HOLDFAST_WORKERS: 'two' }, 'HOLDFAST_WORKERS must be'],
     [{ HOLDFAST_WORKERS: '2', PORT: '0' }, 'Several workers need a port'],
     [{ HOLDFAST_SHARE_PORT: 'yes' }, 'HOLDFAST_SHARE_PORT must be on or off'],
-  ])('%j is refused', (variables, message) => {
+  ])('reject the invalid environment %j', (variables, message) => {
     expect(() => readPortSharing(variables)).toThrow(message);
   });
 });

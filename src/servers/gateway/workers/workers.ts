@@ -14,7 +14,7 @@ export interface WorkersOptions {
 
 export interface WorkerSetting {
   readonly port: number;
-  /** 1 is the first, which is no thread. */
+  /** The worker's number. Worker 1 runs in the main thread. */
   readonly number: number;
   readonly sharing: Sharing;
 }
@@ -34,7 +34,7 @@ export class Workers {
     for (let number = 2; number <= options.sharing.workers; number++) this.#start(number);
   }
 
-  /** The first worker's front, which ends when all have. */
+  /** Wraps the first worker's front, so that it ends only when all workers have ended. */
   join(front: HttpFront): HttpFront {
     return {
       get underWay() {

@@ -21,7 +21,7 @@ export function conformance(kind: SubjectKind, start: () => Promise<Subject>): v
   });
 }
 
-/** What is not as it must be, in words. */
+/** Describes each way in which the observed outcome differs from the expected one. */
 export function faultsOf(row: Case, expected: Expected, observed: Observed): string[] {
   const { status, interim, next, heard } = observed;
   const [first = 0, ...more] = status;

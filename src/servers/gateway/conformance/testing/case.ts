@@ -1,21 +1,21 @@
-/** What must come of a request. */
+/** The expected outcome of a request. */
 export interface Expected {
   /** The allowed response statuses; more than one where the RFC leaves a choice. */
   readonly status: readonly number[];
-  /** Whether an upstream may get it whole. What is refused never is. */
+  /** Whether the complete request may reach the upstream. A rejected request never does. */
   readonly reaches: boolean;
-  /** The next request on the connection gets its own response, or none; undefined: whichever. */
+  /** Whether the next request on the connection gets a response or a close. Undefined allows either. */
   readonly next: 'answered' | 'closed' | undefined;
 }
 
 export interface Case {
   readonly name: string;
-  /** Where the rule stands: RFC and section. */
+  /** The RFC and section that state the rule. */
   readonly rule: string;
-  /** A character a byte. Of several parts each is sent when the one before it has been read. */
+  /** One character per byte. With several parts, each is sent after the previous one has been read. */
   readonly sent: string | readonly string[];
   readonly expected: Expected;
-  /** The body that the upstream must have heard. */
+  /** The body that the upstream must receive. */
   readonly heard?: string;
 }
 
@@ -30,14 +30,14 @@ export const head = (...lines: readonly string[]): string => `${lines.join('\r\n
 
 export const get = (...fields: readonly string[]): string => head('GET /probe HTTP/1.1', host, ...fields);
 
-/** With `hello` for a body. */
+/** Builds a POST request with the body `hello`. */
 export const post = (...fields: readonly string[]): string =>
   `${head('POST /probe HTTP/1.1', host, ...fields)}hello`;
 
 export const chunked = (body: string): string =>
   head('POST /probe HTTP/1.1', host, 'Transfer-Encoding: chunked') + body;
 
-/** Many rows of one rule and outcome: name and bytes. */
+/** Builds cases that share a rule and an outcome, each from a name and its bytes. */
 export function rows(
   rule: string,
   expected: Expected,

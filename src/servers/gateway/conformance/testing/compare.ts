@@ -30,7 +30,7 @@ for (const [title, rows] of Object.entries(groups)) {
 for (const subject of subjects) await subject.stop();
 await upstream.stop();
 
-/** Whether an upstream got it, else the status. */
+/** Summarises an outcome: whether the request reached the upstream, or else the status. */
 function inShort({ status, heard }: Observed): string {
   const [first] = status;
   return heard.length > 0 ? 'passes it on' : String(first ?? 'closes');

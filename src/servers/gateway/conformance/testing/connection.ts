@@ -4,7 +4,7 @@ import { MessageStream } from '../../../../network/http1/testing/index.ts';
 
 /** The timeout for a subject that neither responds nor closes. */
 const waitMsMax = 5_000;
-/** A client's, by hand. */
+/** A raw client connection. */
 export class Connection {
   readonly socket: Socket;
   readonly answers: MessageStream;
@@ -22,13 +22,13 @@ export class Connection {
       this.isClosed = true;
       this.#wake();
     };
-    // A reset closes as well.
+    // A reset also counts as a close.
     socket.on('error', closed);
     socket.on('end', closed);
     socket.on('close', closed);
   }
 
-  /** `methods`: of the requests that will be sent, the last one again and again. */
+  /** `methods` are those of the requests that will be sent. The last one applies to all further requests. */
   static async open(port: number, methods: readonly string[]): Promise<Connection> {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true });
     await once(socket, 'connect');
@@ -40,7 +40,7 @@ export class Connection {
     return this.answers.messages.slice(0, this.answers.whole).map(({ body }) => body);
   }
 
-  /** Resolves when it holds, or never can: the connection is closed, or nothing comes for too long. */
+  /** Resolves when the condition holds, the connection closes, or the wait times out. */
   async until(holds: () => boolean): Promise<void> {
     let isLate = false;
     const timer = setTimeout(() => {

@@ -31,7 +31,7 @@ export async function startUpstream(): Promise<Subject> {
   };
 }
 
-/** The gateway, and behind it what it passes on. */
+/** Starts the gateway in front of a recording upstream. */
 export async function startGateway(): Promise<Subject> {
   const upstream = await startUpstream();
   const definition = {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Subject } from './probe.ts';
 
-/** As their packages have them, but for keeping connections to the upstream. */
+/** The proxies use their packages' defaults, except that upstream connections are kept alive. */
 const nginx = (folder: string, port: number, upstream: number): string => `
 worker_processes 1; daemon off; master_process off; pid ${folder}/pid; error_log ${folder}/error.log;
 events {}

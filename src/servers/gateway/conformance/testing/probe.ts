@@ -27,8 +27,8 @@ export interface Observed {
 let count = 0;
 
 /**
- * Sends a request by hand and right behind it another one, which must get its own response or none. Of
- * several parts each is sent when the one before it has surely been read.
+ * Sends a raw request and pipelines a second one, which must get its own response or none. With several
+ * parts, each is sent after the previous one has been read.
  */
 export async function probe(subject: Subject, sent: string | readonly string[]): Promise<Observed> {
   const heardBefore = subject.heard.length;
@@ -43,7 +43,7 @@ export async function probe(subject: Subject, sent: string | readonly string[]):
   }
   const following = head(`GET /probe/${marker} HTTP/1.1`, host);
   if (/^Connection: upgrade/im.test(parts.join(''))) {
-    // What comes behind may be of another protocol: a client waits for the response.
+    // Later bytes may belong to another protocol, so a client waits for the response first.
     connection.socket.write(`${parts.at(-1)}`, 'latin1');
     await connection.until(() => connection.answers.whole > 0);
     connection.socket.write(following);
@@ -56,7 +56,7 @@ export async function probe(subject: Subject, sent: string | readonly string[]):
   const final = status.filter((each) => each >= 200);
   const next = isAnswered ? 'answered' : connection.isClosed ? 'closed' : 'waits';
   connection.socket.destroy();
-  // What it has let through has arrived by now.
+  // After this request, everything that the subject forwarded has arrived.
   await ask(subject);
   return {
     status: isAnswered ? final.slice(0, -1) : final,

@@ -5,9 +5,9 @@ import { gatewayProcess } from '../../testing/gateway-process.ts';
 
 /** A fuzzer that sends different traffic through the gateway for each seed. */
 export interface Fuzz {
-  /** Address of what stands behind the gateway. */
+  /** The address of the upstream behind the gateway. */
   readonly upstream: string;
-  /** Throws a `Fault` when something is not as it must be. */
+  /** Runs one case. Throws a `Fault` if a check fails. */
   run(gatewayPort: number, seed: number): Promise<void>;
   stop(): void;
 }
@@ -19,15 +19,15 @@ export class Fault extends Error {
 }
 
 export interface FuzzOptions {
-  /** Of the first case; each further one has the next. */
+  /** The seed of the first case. Each further case increments it. */
   readonly seed: number;
   readonly goesOn: (cases: number) => boolean;
 }
 
-/** Tries one case after the other on a gateway of its own. Resolves to how many there were. */
+/** Runs cases in sequence against a new gateway. Resolves to the number of cases. */
 export async function runFuzz(fuzz: Fuzz, { seed, goesOn }: FuzzOptions): Promise<number> {
   const routes = ['/up', '/probe'].map((prefix) => ({ prefix, service: 'up' }));
-  // What hangs shows to its client, which gives up before the gateway does: a busy machine is no fault.
+  // The client detects hangs. The gateway's timeout is longer, so that a busy machine causes no failure.
   const defaults = { rateLimit: false, timeoutMs: 30_000 } as const;
   const gateway = gatewayProcess(fuzz.upstream, { routes, defaults });
   await gateway.start();
@@ -51,8 +51,8 @@ export async function runFuzz(fuzz: Fuzz, { seed, goesOn }: FuzzOptions): Promis
 }
 
 /**
- * A request of another client goes out on the connection to the upstream that was used last: it must get its
- * own response, whatever came before it there.
+ * Sends another client's request over the most recently used upstream connection. It must get its own
+ * response, whatever that connection carried before.
  */
 export async function expectMarker(port: number, name: string): Promise<void> {
   const client = await Connection.open(port, ['GET']);

@@ -26,9 +26,9 @@ interface ReceivedRequest {
  */
 export class RequestFuzz implements Fuzz {
   readonly #heard: ReceivedRequest[] = [];
-  /** What the upstream could not read: it must never have come that far. */
+  /** Requests that the upstream could not parse, which the gateway should never have forwarded. */
   readonly #unread: string[] = [];
-  /** Of the client before, which left without its responses: they may still be on their way. */
+  /** The requests of the previous client, which disconnected early. They may still be in flight. */
   #leftBehind: readonly Message[] = [];
   readonly #server: Server;
 
@@ -44,7 +44,7 @@ export class RequestFuzz implements Fuzz {
       });
     });
     this.#server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
-      // When a client leaves in the middle of a body, the connection of its request ends there.
+      // When a client disconnects in the middle of a body, the upstream connection ends there too.
       const isCutOff = error.code === 'HPE_INVALID_EOF_STATE' || !error.code?.startsWith('HPE_');
       if (!isCutOff) this.#unread.push(`${error.code}: ${error.message}`);
       socket.destroy();
@@ -81,7 +81,7 @@ export class RequestFuzz implements Fuzz {
       sent.messages.map(({ about }) => String(about.method)),
     );
     await writeInPieces(prng, client.socket, text);
-    // Some leave before they have their responses.
+    // Some clients disconnect before they get their responses.
     const stays = prng.chance(0.9);
     const due = whole.length + (sent.problem === undefined ? 0 : 1);
     if (stays) await client.until(() => finalAnswers(client).length >= due);
@@ -91,7 +91,7 @@ export class RequestFuzz implements Fuzz {
 
     const fault = (what: string): Fault => new Fault(what, { sent: text, answers, heard: this.#heard });
     const unread = this.#unread.splice(0).join(', ');
-    // Node knows some methods only; and a body has partly gone on when something is found wrong in it.
+    // Node supports only some methods, and a body is partly forwarded before an error in it is found.
     const isKnown = sent.messages.every(({ about }) => METHODS.includes(String(about.method)));
     if (unread !== '' && isKnown && sent.problem === undefined) {
       throw fault(`the upstream could not read it: ${unread}`);
@@ -122,7 +122,7 @@ function finalAnswers({ answers }: Connection): Message[] {
   return answers.messages.slice(0, answers.whole).filter(({ about }) => Number(about.status) >= 200);
 }
 
-/** The gateway spells the path plainly, and takes the prefix of the route off. */
+/** Compares a sent and a received request, allowing for path normalisation and prefix stripping. */
 function isSame({ about, body }: Message, heard: ReceivedRequest): boolean {
   const { method, target } = about as { readonly method: string; readonly target: string };
   const [, asked = '', query = ''] = /^([^?]*)(.*)$/s.exec(target) ?? [];

@@ -40,7 +40,7 @@ export class ResponseFuzz implements Fuzz {
   async run(gatewayPort: number, seed: number): Promise<void> {
     const prng = new Prng(seed);
     const text = mutatedMessages(prng, 'answers');
-    // Most are not tried again: that takes its time.
+    // Most requests are POSTs, which are not retried, because retries are slow.
     const method = pick(prng, ['POST', 'POST', 'POST', 'POST', 'POST', 'POST', 'HEAD', 'GET']);
     this.#answer = Buffer.from(text, 'latin1');
     const said = new MessageStream([method]);

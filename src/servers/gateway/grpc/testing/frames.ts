@@ -1,10 +1,10 @@
-/** HTTP/2 by hand (RFC 9113), for what no client would send: on stream 1 unless another is named. */
+/** Raw HTTP/2 frames (RFC 9113), for input that no client library sends. The default stream is 1. */
 export const opening = Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frame(4, 0, 0)]);
 
-/** Before it the other side expects no more than the first 65,535 bytes of a stream. */
+/** The SETTINGS acknowledgement. Until it arrives, the peer accepts only 65,535 bytes per stream. */
 export const settingsTaken = frame(4, 1, 0);
 
-/** The header of a call; more of it follows. */
+/** Builds the HEADERS frame of a call, and leaves the stream open. */
 export function headersFrame(path: string, stream = 1): Buffer {
   const fields = {
     ...{ ':method': 'POST', ':scheme': 'http', ':path': path, ':authority': 'test' },

@@ -30,7 +30,7 @@ export class Stage {
     return instance;
   }
 
-  /** A gateway to these instances of the subject, in turn. Other paths lead nowhere. */
+  /** Starts a gateway that balances round-robin over these instances. It has no other routes. */
   async gateway(
     ports: readonly number[],
     terms: RouteTerms = {},
@@ -66,14 +66,14 @@ export class Stage {
     return gateway;
   }
 
-  /** A typed client of the subject that knows nothing but this address. */
+  /** Creates a typed client of the test service at a fixed address. */
   client(address: string, service = desc): Subject {
     const calls = createCalls({ host, discovery: fixedDiscovery({ it: [instanceAt('it', address)] }) });
     this.later(() => calls.close());
     return createClient(service, calls.transport('it')) as unknown as Subject;
   }
 
-  /** A connection that sends what no typed client would. */
+  /** Opens a raw HTTP/2 session, for requests that a typed client cannot send. */
   session(address: string): http2.ClientHttp2Session {
     const session = http2.connect(address);
     session.on('error', () => {});

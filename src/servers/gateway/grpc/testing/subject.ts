@@ -20,7 +20,7 @@ export const desc = textService('test.Subject', [
   { name: 'Chat', clientStreaming: true, serverStreaming: true },
 ]);
 
-/** As its typed client has them. */
+/** The methods of the test service, as its typed client exposes them. */
 export interface Subject {
   say(request: Text, options?: SubjectOptions): Promise<Text>;
   gather(requests: Texts, options?: SubjectOptions): Promise<Text>;
@@ -55,7 +55,7 @@ export const parrot = {
 /** An instance of the subject behind the gateway. */
 export class Instance {
   readonly grpc: GrpcServer;
-  /** It takes little ahead: then the gateway has to hold back what its client sends. */
+  /** The flow-control window is small, so that the gateway has to apply backpressure to its client. */
   readonly server = http2.createServer({ ...serverOptions, settings: { initialWindowSize: 65_535 } });
   readonly sessions = new Set<http2.ServerHttp2Session>();
   port = 0;
@@ -77,13 +77,13 @@ export class Instance {
     this.port = (this.server.address() as AddressInfo).port;
   }
 
-  /** As a process that dies: its port is closed, its connections are cut. */
+  /** Simulates a crash: closes the port and destroys all connections. */
   kill(): void {
     this.server.close();
     for (const session of this.sessions) session.socket.destroy();
   }
 
-  /** As a service that drains: its port is closed, calls in flight are finished. */
+  /** Simulates a drain: closes the port and finishes the calls in flight. */
   drain(): void {
     this.server.close();
     for (const session of this.sessions) session.close();

@@ -4,13 +4,13 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import type { ServiceProcess } from '../../../../application/service/testing/index.ts';
 import { gatewayProcess } from '../../testing/gateway-process.ts';
 
-/** In MiB, of the process of the gateway alone: `before` the load, and at most `during` it. */
+/** The memory of the gateway process in MiB: `before` the load, and the peak `during` it. */
 export interface MemoryUsage {
   readonly before: number;
   readonly during: number;
 }
 
-/** A gateway as a process of its own, between clients and an upstream in the hands of a test. */
+/** Runs a gateway in its own process, between clients and an upstream that the test controls. */
 export class GatewayMemory {
   readonly #gateway: ServiceProcess;
   readonly #server: Server;
@@ -43,7 +43,7 @@ export class GatewayMemory {
     return memory;
   }
 
-  /** What counts as `before`: after the code of the first requests is there. */
+  /** Records the `before` value, after some requests have loaded the code. */
   async warmUp(): Promise<void> {
     for (let left = 200; left > 0; left--) await this.#gateway.ask('GET', '/status');
     this.#before = this.#read('VmRSS');

@@ -2,16 +2,16 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
 
-/** Opened at the same time. */
+/** The number of WebSockets that are opened concurrently. */
 const atOnce = 100;
 const ask =
   'GET /up/chat HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n' +
   'Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n';
 const accept = 'HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n';
-/** An unmasked text, as it may as well be one of the upstream. */
+/** An unmasked text frame, so that the upstream can send it too. */
 const frame = Buffer.from([0x81, 2, 0x68, 0x69]);
 
-/** WebSockets that say nothing for most of the time; each still works in the end. */
+/** Holds idle WebSockets open, and checks at the end that each still works. */
 export async function idleWebSockets(count: number): Promise<MemoryUsage> {
   const memory = await GatewayMemory.start((socket) => {
     socket.once('data', () => {

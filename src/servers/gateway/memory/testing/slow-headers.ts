@@ -5,8 +5,8 @@ const everyMs = 200;
 const begin = `GET /up HTTP/1.1\r\nHost: a\r\nX-Long: ${'x'.repeat(16 * 1024)}`;
 
 /**
- * Clients whose headers never end: half of what they may be at once, and then a little again and again. Each
- * gets an error response and is disconnected.
+ * Runs clients whose headers never end: each sends half the size limit, then trickles more. Each must get an
+ * error response and be disconnected.
  */
 export async function slowHeaders(count: number): Promise<MemoryUsage> {
   const memory = await GatewayMemory.start((socket) => socket.destroy());

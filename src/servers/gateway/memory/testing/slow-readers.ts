@@ -4,11 +4,11 @@ import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
 
 const part = Buffer.alloc(64 * 1024, 'x');
 
-/** Clients that request a large response, take a little of it each time, and one of them all in the end. */
+/** Runs clients that read a large response in small parts. At the end, one client reads all of it. */
 export async function slowReaders(options: {
   readonly clients: number;
   readonly answerBytes: number;
-  /** How often each client takes a part. */
+  /** The number of parts that each client reads. */
   readonly parts: number;
 }): Promise<MemoryUsage> {
   const { clients, answerBytes, parts } = options;

@@ -4,7 +4,7 @@ import { GatewayMemory, type MemoryUsage } from './gateway-memory.ts';
 
 const part = Buffer.alloc(256 * 1024, 'x');
 
-/** A client that sends as fast as it may, to an upstream that takes so much a second. */
+/** Uploads at full speed to an upstream that reads at a limited rate. */
 export async function slowUpload(options: {
   readonly bodyBytes: number;
   readonly bytesPerS: number;

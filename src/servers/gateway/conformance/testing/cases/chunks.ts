@@ -1,6 +1,6 @@
 import { type Case, chunked, type Expected, identityTokens, refused, rows } from '../case.ts';
 
-/** Bodies and what must be heard of them. */
+/** Builds cases from chunked bodies and the content that the upstream must receive. */
 const heard = (bodies: Readonly<Record<string, readonly [string | readonly string[], string]>>): Case[] =>
   Object.entries(bodies).map(([name, [body, heard]]) => ({
     name,

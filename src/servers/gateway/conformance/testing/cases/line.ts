@@ -12,7 +12,7 @@ import {
 
 const line = (text: string): string => head(text, host);
 
-/** Wherever it is cut, a request is waited for. */
+/** The server must wait for the rest of a request, wherever it is split. */
 const cuts = [
   'G',
   'ET ',
