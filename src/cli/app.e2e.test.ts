@@ -87,7 +87,7 @@ describe('command services', { timeout: 2 * startMs }, () => {
 });
 
 describe('up --watch', { timeout: 2 * startMs }, () => {
-  it('restarts what a file affects without a failed request, unless the file cannot run', async () => {
+  it('restarts affected services without a failed request, unless the new code is broken', async () => {
     project(`words: { module: './words.ts', instances: 2 }, py: { command: 'python3 app.py' }`, {
       'words.ts': service(),
       'word.ts': "export const word = 'one';",

@@ -14,7 +14,7 @@ export interface Builtin {
   readonly yieldsToSystem?: boolean;
   /** Unknown options are arguments, to be passed on to another program. */
   readonly passThrough?: boolean;
-  /** Shown below its help. */
+  /** Examples that are shown below the command's help. */
   readonly examples: readonly (readonly [command: string, meaning: string])[];
   readonly load: () => Promise<RunCommand>;
 }

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { configText, gone, TestFolder, twoServices, waitMs } from './testing/harness.ts';
 import { factsOf } from './up/driver/processes.ts';
 
-/** One running topology for all of these; each leaves everything ready. */
+/** These tests share one running topology. Each must leave all processes ready. */
 let folder: TestFolder;
 beforeAll(async () => {
   folder = new TestFolder(configText(twoServices));
@@ -41,7 +41,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     });
   });
 
-  it('stop drains and stays down, start brings it back', async () => {
+  it('stop drains an instance and keeps it down until start', async () => {
     const { pid } = await folder.row('echo-a-1');
     expect(await folder.run('stop', 'echo-a-1')).toEqual({
       code: 0,
@@ -56,7 +56,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     expect(await folder.row('echo-a-1')).toMatchObject({ state: 'ready', restarts: 1 });
   });
 
-  it('restart goes from instance to instance: one is always ready', async () => {
+  it('restart is rolling: one instance is always ready', async () => {
     const before = await folder.rows();
     let restarting = true;
     const restart = folder.run('restart', 'echo-a').finally(() => {
@@ -77,7 +77,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     }
   });
 
-  it('restart waits until callers know of an instance before it stops the next', async () => {
+  it('restart waits until an instance is registered before it stops the next', async () => {
     const own = new TestFolder(configText("late: { main, port: 0, instances: 2, env: { MODE: 'late' } }"));
     try {
       const up = await own.up(['--verbose']);
@@ -96,7 +96,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     }
   });
 
-  it('restart leaves the others alone when callers cannot know of the first', async () => {
+  it('restart aborts the rollout when the first instance fails to register', async () => {
     const own = new TestFolder(
       configText("lost: { main, port: 0, instances: 2, env: { MODE: 'unlisted' } }"),
     );
@@ -114,7 +114,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     }
   });
 
-  it('restart says before and after that a paused registry lists nothing', async () => {
+  it('restart warns before and after the restart when the registry is paused', async () => {
     const own = new TestFolder(configText("lost: { main, port: 0, env: { MODE: 'unlisted' } }"));
     try {
       await own.up();
@@ -132,7 +132,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     }
   });
 
-  it('restart takes a new process', async () => {
+  it('restart replaces the process, and warns when it is the only instance', async () => {
     const before = await folder.row('echo-b-1');
     const { code, out, err } = await folder.run('restart', 'echo-b');
     const after = await folder.row('echo-b-1');
@@ -142,7 +142,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     expect(after.pid).not.toBe(before.pid);
   });
 
-  it('kill pulls the plug, the registry learns at once, and it is started again', async () => {
+  it('kill ends an instance, which is deregistered immediately and restarted', async () => {
     const { pid, restarts } = await folder.row('echo-a-2');
     const { code, out } = await folder.run('kill', 'echo-a-2');
     expect([code, out]).toEqual([0, `echo-a-2 was killed (pid ${pid}) and is started again.\n`]);
@@ -158,7 +158,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     expect(told).toContain(`holdfast | echo-a-2 is ready again (pid ${after.pid}), `);
   });
 
-  it('pause freezes and resume lets it go on', async () => {
+  it('pause suspends a process and resume continues it', async () => {
     const { pid } = await folder.row('echo-b-1');
     const { code, out } = await folder.run('pause', 'echo-b-1');
     expect([code, out]).toEqual([
@@ -177,7 +177,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     expect(await folder.row('echo-b-1')).toMatchObject({ state: 'ready', pid });
   });
 
-  it('calls explain does not take a caller that is silent for one that does not call', async () => {
+  it('calls explain reports an unresponsive process instead of assuming no calls', async () => {
     const explain = (...more: string[]) => folder.run('calls', 'explain', 'echo-a', ...more);
     expect(await explain()).toEqual({ code: 1, out: '', err: 'No running process calls echo-a.\n' });
     await folder.run('pause', 'echo-b');
@@ -195,7 +195,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     await folder.run('resume', 'echo-b');
   });
 
-  it('calls explain takes an instance for its service, and names the services that there are', async () => {
+  it('calls explain accepts an instance name, and lists services for an unknown name', async () => {
     expect(await folder.run('calls', 'explain', 'echo-a-1')).toEqual({
       code: 1,
       out: '',
@@ -213,7 +213,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     expect(asJson).toMatchObject({ code: 2, out: '[]\n', err: expect.stringMatching(/no service zebra/) });
   });
 
-  it('calls explain knows a service that was started by hand', async () => {
+  it('calls explain recognises a registered service that up did not start', async () => {
     expect(await folder.run('calls', 'explain', 'by-hand')).toEqual({
       code: 1,
       out: '',
@@ -221,14 +221,14 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     });
   });
 
-  it('a paused one can be stopped and started', async () => {
+  it('a paused instance can be stopped and started', async () => {
     await folder.run('pause', 'echo-b');
     expect(await folder.run('stop', 'echo-b')).toMatchObject({ code: 0, out: 'echo-b-1 is stopped.\n' });
     expect(await folder.run('kill', 'echo-b')).toMatchObject({ code: 1, err: 'echo-b-1 does not run.\n' });
     expect(await folder.run('start', 'echo-b')).toMatchObject({ code: 0 });
   });
 
-  it('one that ends by itself is started again', async () => {
+  it('an instance that exits unexpectedly is restarted', async () => {
     const { pid } = await folder.row('echo-b-1');
     process.kill(pid ?? 0, 'SIGTERM');
     await gone([pid ?? 0], waitMs);
@@ -236,7 +236,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     expect((await folder.row('echo-b-1')).pid).not.toBe(pid);
   });
 
-  it('an unknown name gets the nearest one, exit code 2', async () => {
+  it('an unknown name exits with code 2 and suggests the closest match', async () => {
     expect(await folder.run('stop', 'echo-b', 'ech-a')).toEqual({
       code: 2,
       out: '',
@@ -250,7 +250,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     });
   });
 
-  it('logs puts several in order, takes names and a number of lines', async () => {
+  it('logs merges instances in time order, and filters by name and line count', async () => {
     const all = await folder.run('logs');
     expect(all.out).toMatch(/registry \| INFO listening.*\n[\s\S]*echo-a-1 \| INFO listening/);
     const some = await folder.run('logs', 'echo-a', '-n', '2');
@@ -262,7 +262,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     expect(await folder.run('logs', '-n', 'x')).toMatchObject({ code: 2 });
   });
 
-  it('logs -f follows, across a rotation too', async () => {
+  it('logs -f follows a log across a rotation', async () => {
     const file = join(folder.data, 'logs', 'other.log');
     const line = (text: string): string => `${new Date().toISOString()} ${text}\n`;
     writeFileSync(file, line('first'));
@@ -279,7 +279,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     expect(logs.out.match(/first/g)).toHaveLength(1);
   });
 
-  it('the control server wants the key', async () => {
+  it('the control server requires the cluster key and rejects invalid requests', async () => {
     const { port } = JSON.parse(readFileSync(join(folder.data, 'up.json'), 'utf8')) as { port: number };
     const url = `http://127.0.0.1:${port}/v1/processes`;
     expect((await fetch(url)).status).toBe(401);
@@ -300,7 +300,7 @@ describe('commands on a running topology', { timeout: waitMs }, () => {
     }
   });
 
-  it("a system's command gets its arguments and what runs, and gives the exit code", async () => {
+  it("a system's command receives its arguments and context, and sets the exit code", async () => {
     const { code, out } = await folder.run('pair', 'show', 'one', '--two', '-x');
     const { port } = await folder.row('echo-a-1');
     expect(code).toBe(3);

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
 import { startMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
 
-/** What the console shows of three real replicas of a causal store. */
+/** Tests the console's State screen against three real replicas of a causal store. */
 
 let folder: TestFolder;
 let browser: Browser;
@@ -25,7 +25,7 @@ afterAll(async () => {
 });
 
 it(
-  'idle replicas lack nothing, and a key is the same at each',
+  'the State screen shows no lag and the same value at every idle replica',
   async () => {
     const { port } = await folder.row('kvs-1');
     await fetch(`http://127.0.0.1:${port}/kvs/greeting`, {
@@ -44,7 +44,7 @@ it(
 );
 
 it(
-  'one that hangs keeps its place, and says nothing',
+  'the State screen shows a paused replica as not responding until it resumes',
   async () => {
     await folder.run('pause', 'kvs-2');
     await page.getByRole('row', { name: 'kvs-2 – – – not responding' }).waitFor();

@@ -7,7 +7,7 @@ import { EventStream } from './testing/event-stream.ts';
 import { startMs, systemConfigText, TestFolder } from './testing/harness.ts';
 import { findRunning } from './up/driver/control-client.ts';
 
-/** The console as people use it: a real browser, and a real toy store under load behind it. */
+/** Tests the console in a real browser, against a real toy store under load. */
 
 const verdictMs = 90_000;
 const screens = [
@@ -18,9 +18,9 @@ const screens = [
 let folder: TestFolder;
 let browser: Browser;
 let page: Page;
-/** With the token in it. */
+/** The console's URL, including the access token. */
 let address: string;
-/** What the page has complained about: errors, and what its policy has blocked. */
+/** The page's errors, including violations of its content security policy. */
 let complaints: string[];
 
 beforeAll(async () => {
@@ -53,7 +53,7 @@ const go = async (screen: (typeof screens)[number]): Promise<void> => {
 const routesText = (service: string, prefix = '/toystore'): string =>
   `[\n  { "prefix": "${prefix}", "service": "${service}" }\n]\n`;
 
-/** The replica that leads, as it says itself. */
+/** Returns the instance name of the leader, as a replica reports it. */
 async function leader(): Promise<string> {
   const { port } = await folder.row('toystore-order-1');
   const answer = (await (await fetch(`http://127.0.0.1:${port}/leader`)).json()) as {
@@ -88,7 +88,7 @@ async function say(body: string, atMs: number): Promise<void> {
   await send('logs', { resourceLogs: [{ resource: { attributes }, scopeLogs: [{ logRecords }] }] });
 }
 
-/** Resolves when the collector has it. */
+/** Sends telemetry, and resolves when the collector has accepted it. */
 async function send(signal: 'traces' | 'logs', body: object): Promise<void> {
   const { port } = await folder.row('collector');
   const answer = await fetch(`http://127.0.0.1:${port}/v1/${signal}`, {
@@ -100,7 +100,7 @@ async function send(signal: 'traces' | 'logs', body: object): Promise<void> {
 }
 
 it(
-  'forgets the token in its address, and keeps nobody out',
+  'removes the token from the URL, and passes the accessibility check on every screen',
   async () => {
     await page.getByText(/^All \d+ are ready$/).waitFor();
     expect(page.url()).not.toContain('token');
@@ -115,7 +115,7 @@ it(
   verdictMs,
 );
 
-it('offers the drills of the toy store first, and later those that were chosen', async () => {
+it('shows the toy store drills by default, and remembers the selected system', async () => {
   await go('Drills');
   await page.getByRole('button', { name: 'Run leader-storm on toystore' }).waitFor();
   await page.getByRole('button', { name: 'echo', exact: true }).click();
@@ -126,7 +126,7 @@ it('offers the drills of the toy store first, and later those that were chosen',
 });
 
 it(
-  'the leader is killed by hand in the middle of a drill: seen at once, felt as a stall, nothing lost',
+  'shows a manual leader kill during a drill as a stall, and the drill still passes',
   async () => {
     await go('Drills');
     await page.getByRole('button', { name: 'Run slow-link on toystore' }).click();
@@ -166,7 +166,7 @@ it(
   verdictMs,
 );
 
-it('says which drill runs, and how it broke a promise in no more room than there is', async () => {
+it('shows the running drill, and fits a long counterexample within the page width', async () => {
   const found = await findRunning(folder.data);
   if (found.kind !== 'running') throw new Error(`up is ${found.kind}`);
   const { drills } = found.client;
@@ -200,14 +200,14 @@ it('says which drill runs, and how it broke a promise in no more room than there
   await drills.stop();
 });
 
-it('takes an instance out of everybody’s choice, and puts it back', async () => {
+it('ejects and restores an instance from the Instances screen, and audits both', async () => {
   await go('Instances');
   const row = page.getByRole('row', { name: /^toystore-order-1 / });
   await row.getByRole('button', { name: 'Eject' }).click();
   await row.getByText('ejected by an operator').waitFor();
   const notice = page.getByRole('status').filter({ hasText: 'toystore-order-1 is ejected' });
   expect(await notice.innerText()).not.toContain('npx');
-  // The mark of what was done stands where the last minutes end.
+  // The notice of the action must not overlap the time slider.
   const minutes = await page.getByRole('slider', { name: 'Selected time' }).boundingBox();
   const told = await notice.boundingBox();
   expect(told?.x).toBeGreaterThanOrEqual((minutes?.x ?? 0) + (minutes?.width ?? Number.NaN));
@@ -221,7 +221,7 @@ it('takes an instance out of everybody’s choice, and puts it back', async () =
   ]);
 });
 
-it('keeps its menu when a screen cannot show what came', async () => {
+it('keeps the navigation working when a screen cannot render its data', async () => {
   const other = await browser.newPage();
   await other.route(/\/api\/systems/, (route) => route.fulfill({ json: { systems: [null] } }));
   await other.goto(address);
@@ -233,7 +233,7 @@ it('keeps its menu when a screen cannot show what came', async () => {
 });
 
 it(
-  'shows what holds beside a change of the routes that was refused, and why',
+  'shows the active routes next to a rejected config change and its reason',
   async () => {
     await go('Config');
     const inForce = page.getByRole('region', { name: 'Active routes' });
@@ -260,7 +260,7 @@ it(
 );
 
 it(
-  'asks for the counts of the log again and again, but not for those of the past',
+  'polls the log counts in the live view, but not in a frozen view',
   async () => {
     const other = await browser.newPage();
     await other.clock.install();
@@ -271,7 +271,7 @@ it(
       if (counts.test(request.url())) asked += 1;
     });
     await other.goto(new URL('/logs', address).href);
-    // A real click waits for frames, which this clock holds back.
+    // A real click waits for animation frames, which the fake clock blocks.
     const click = (name: string) =>
       Promise.all([
         other.waitForRequest(counts),
@@ -288,7 +288,7 @@ it(
   verdictMs,
 );
 
-it('shows what was said while the log was not followed, once it is again', async () => {
+it('shows the log lines it missed, in time order, when following resumes', async () => {
   await go('Logs');
   await page.getByRole('button', { name: 'Stop following' }).click();
   const atMs = Date.now();
@@ -296,12 +296,12 @@ it('shows what was said while the log was not followed, once it is again', async
   expect(await page.getByText('said meanwhile').count()).toBe(0);
   await page.getByRole('button', { name: 'Follow' }).click();
   await page.getByText('said meanwhile').waitFor();
-  // Not everybody is heard in turn.
+  // Records can arrive out of order.
   await say('said before that', atMs - 1);
   await page.getByText('said before that').waitFor();
   const lines = page.locator('.lines code').filter({ hasText: /^said / });
   expect(await lines.allInnerTexts()).toEqual(['said meanwhile', 'said before that']);
-  // Who pauses after a word goes on with the next one, not with the same.
+  // A pause after a word must not drop the trailing space from the search box.
   const search = page.getByRole('searchbox', { name: 'Search logs' });
   await search.pressSequentially('said ');
   await page.waitForURL(/text=said/);
@@ -310,14 +310,14 @@ it('shows what was said while the log was not followed, once it is again', async
 });
 
 it(
-  'stands open in many tabs, of which those in the background need no connection',
+  'works in eight tabs, because background tabs release their connection',
   async () => {
     const context = await browser.newContext();
     const show = (tab: Page, isHidden: boolean) =>
       tab.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
         document.dispatchEvent(new Event('visibilitychange'));`);
     const tabs: Page[] = [];
-    // A browser has six connections for all of them.
+    // A browser allows six connections per origin across all tabs.
     for (let count = 0; count < 8; count++) {
       const tab = await context.newPage();
       await tab.goto(address);
@@ -334,10 +334,10 @@ it(
 );
 
 it(
-  'says that too many pages are open, and goes on by itself once there is room',
+  'reports too many open pages, and recovers automatically when others close',
   async () => {
     const { origin, search } = new URL(address);
-    // Whoever holds a stream no more may lose it at any time.
+    // The streams are kept referenced, because an unreferenced one may be closed at any time.
     const others: EventStream[] = [];
     for (let event: string | undefined; event !== 'full'; ) {
       const stream = await EventStream.open(`${origin}/api/stream${search}`, '');
@@ -357,7 +357,7 @@ it(
 );
 
 it(
-  'completes a trace that was opened before all of it was told, and leaves an old one alone',
+  'adds late spans to a recent open trace, and does not poll an old trace',
   async () => {
     const trace = 'c';
     const stepOf = (tab: Page, name: string) => tab.getByRole('listitem').filter({ hasText: name });
@@ -371,7 +371,7 @@ it(
     };
     const step = { service: 'echo-b', kind: 2, durationMs: 5, trace };
     await sendSpan({ ...step, name: 'GET first' });
-    // By its clock nothing is old yet.
+    // This tab's clock is behind, so the trace counts as recent.
     const early = await open(-60_000);
     await sendSpan({ ...step, name: 'GET second' });
     await stepOf(early, 'GET second').waitFor();
@@ -389,9 +389,9 @@ it(
 );
 
 it(
-  'lists the requests of people, and on demand those of the platform',
+  'lists application requests, and platform requests only on demand',
   async () => {
-    // As a service does that waits for news of another.
+    // This span resembles a service's long poll of another service.
     await sendSpan({ service: 'echo-b', name: 'GET news', kind: 3, durationMs: 2_000 });
     const { port } = await folder.row('toystore-1');
     for (let count = 0; count < 100; count++) await fetch(`http://127.0.0.1:${port}/products/Tux`);
@@ -411,7 +411,7 @@ it(
   verdictMs,
 );
 
-it('goes back to the moment of the death, when nothing can be done any more', async () => {
+it('hides the action buttons while the time slider shows a past moment', async () => {
   await go('Overview');
   await page
     .getByRole('region', { name: 'Events' })

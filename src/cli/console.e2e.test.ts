@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EventStream } from './testing/event-stream.ts';
 import { configText, startMs, TestFolder, twoServices, waitMs } from './testing/harness.ts';
 
-/** The console of a running topology, from outside. Its page is in console.browser.test.ts. */
+/** Black-box tests of the console's HTTP API. console.browser.test.ts tests its page. */
 
 let folder: TestFolder;
 let address: URL;
@@ -16,7 +16,7 @@ interface HttpReply {
   readonly text: string;
 }
 
-/** As `fetch`, which lets nobody choose Host. */
+/** Replaces `fetch`, which does not allow setting the Host header. */
 function ask(path: string, headers: Record<string, string> = {}, body?: unknown): Promise<HttpReply> {
   return new Promise((resolve, reject) => {
     const sent = request({
@@ -45,8 +45,8 @@ beforeAll(async () => {
 }, startMs);
 afterAll(() => folder.close());
 
-describe('who may ask the console', () => {
-  it('is whoever has the token, once in the address and then in a cookie no script reads', async () => {
+describe('console access control', () => {
+  it('exchanges the token in the URL for an HttpOnly cookie', async () => {
     const entered = await ask(address.pathname + address.search);
     expect(entered.headers['set-cookie']?.[0]).toMatch(/; Path=\/; HttpOnly; SameSite=Strict$/);
     expect((await ask('/api/systems', { cookie })).status).toBe(200);
@@ -54,9 +54,9 @@ describe('who may ask the console', () => {
   });
 
   it.each([
-    ['nobody', {}],
+    ['a request without a token', {}],
     ['a wrong cookie', { cookie: 'holdfast-console-1=x' }],
-  ])('is not %s', async (_, headers) => {
+  ])('returns 401 for %s', async (_, headers) => {
     for (const path of ['/', '/api/systems', '/api/stream', '/?token=wrong']) {
       expect((await ask(path, headers)).status, path).toBe(401);
     }
@@ -64,20 +64,20 @@ describe('who may ask the console', () => {
     expect(page.text).toContain('npx holdfast console');
   });
 
-  it('is no page of another origin, and nobody who calls it by another name', async () => {
+  it('returns 403 for a foreign or missing Origin, or a foreign Host', async () => {
     const body = { action: 'kill', names: ['echo-a-1'] };
     const others = [{ origin: 'http://localhost:1' }, { origin: 'null' }, { host: 'evil.example' }];
     for (const headers of others) {
       expect((await ask('/api/act', { ...asPage(), ...headers }, body)).status).toBe(403);
     }
-    // A form of another page sends no Origin in old browsers.
+    // Old browsers send no Origin with a cross-site form.
     expect((await ask('/api/act', { cookie }, body)).status).toBe(403);
     expect((await folder.row('echo-a-1')).restarts).toBe(0);
   });
 });
 
-describe('what the console does', { timeout: waitMs }, () => {
-  it('tells of an instance that is gone while it is, and writes down who caused it', async () => {
+describe('console actions', { timeout: waitMs }, () => {
+  it('streams the state of a stopped instance, and audits who stopped it', async () => {
     const stream = await EventStream.open(`${address.origin}/api/stream`, cookie);
     await stream.next(/"instance":"echo-a-1"/);
     const acted = ask('/api/act', asPage(), { action: 'stop', names: ['echo-a-1'] });
@@ -93,7 +93,7 @@ describe('what the console does', { timeout: waitMs }, () => {
     ]);
   });
 
-  it('tells what was done in a terminal as what it was, and a death as a death', async () => {
+  it('distinguishes CLI actions from crashes in the event stream', async () => {
     const marks = async (): Promise<string[]> => {
       const stream = await EventStream.open(`${address.origin}/api/stream`, cookie);
       const [, data = ''] = await stream.next(/^data: (.*)\n/m);
@@ -117,7 +117,7 @@ describe('what the console does', { timeout: waitMs }, () => {
     ]);
   });
 
-  it('refuses what there is not, in words', async () => {
+  it('rejects unknown instances, actions, drills and paths with an explanation', async () => {
     const refused = await ask('/api/act', asPage(), { action: 'kill', names: ['echo-c'] });
     expect([refused.status, refused.text]).toEqual([404, expect.stringContaining('Did you mean echo-a?')]);
     expect((await ask('/api/act', asPage(), { action: 'burn', names: [] })).status).toBe(400);
@@ -139,7 +139,7 @@ describe('what the console does', { timeout: waitMs }, () => {
     expect([status, text]).toEqual([400, expect.stringContaining('There is no ')]);
   });
 
-  it('starts a drill, which ends when it is told to stop', async () => {
+  it('starts one drill at a time, and stops it on request', async () => {
     expect((await ask('/api/drill', asPage(), { drill: 'pause', system: 'pair' })).status).toBe(200);
     const second = await ask('/api/drill', asPage(), { drill: 'kill', system: 'pair' });
     expect(second.text).toContain('One drill at a time: pause of pair runs.');

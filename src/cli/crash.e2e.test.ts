@@ -8,7 +8,7 @@ let folder: TestFolder;
 afterEach(() => folder.close());
 
 describe('holdfast up with services that do not get ready', { timeout: 30_000 }, () => {
-  it('names them, with the last words of one that crashes, and does not wait for ever', async () => {
+  it('names them with the last error of a crashed one, and stops waiting after 15 s', async () => {
     const service = (mode: string): string => `{ main, port: 0, env: { MODE: '${mode}' } }`;
     const services = `'echo-a': ${service('crash')}, 'echo-b': ${service('')}, 'echo-c': ${service('slow')}`;
     folder = new TestFolder(configText(services));
@@ -36,7 +36,7 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
     expect(await folder.row('echo-a-1')).toMatchObject({ state: 'stopped', pid: null, problem: null });
   });
 
-  it('shows what to try once the last of them is ready after all', async () => {
+  it('prints the suggested commands once the last service becomes ready', async () => {
     const service = "{ main: new URL('./needy.ts', import.meta.url), port: 0 }";
     folder = new TestFolder(configText(`'echo-a': ${service}`));
     folder.write('needy.ts', "await import('./needed.ts');");
@@ -50,7 +50,7 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
     expect(up.out.match(/service +instance/g)).toHaveLength(1);
   });
 
-  it('says in one line who is only slow, and shows its table once that one is ready', {
+  it('names slow services in one line, and prints the table once they are ready', {
     timeout: 2 * startMs,
   }, async () => {
     const service = "{ main: new URL('./slow.ts', import.meta.url), port: 0 }";

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { configText, TestFolder, waitMs } from './testing/harness.ts';
 
-/** What becomes of the files of a data folder, by other hands than holdfast's. */
+/** Tests the handling of files in the data folder that another program has changed. */
 let folder: TestFolder;
 afterEach(() => folder.close());
 
 const services = "'echo-a': { main, port: 0 }";
 const place = (name: string): string => join(folder.data, name);
 
-/** A folder with data that no `up` runs on. */
+/** Creates a data folder with this file and no running `up`. */
 function stopped(name: string, content: string): void {
   folder = new TestFolder(configText(services));
   mkdirSync(folder.data);
@@ -18,7 +18,7 @@ function stopped(name: string, content: string): void {
 }
 
 describe('up.json', { timeout: waitMs }, () => {
-  it('is mended by the up that runs, whether it was broken or removed', async () => {
+  it('is restored by the running up after it is corrupted or removed', async () => {
     folder = new TestFolder(configText(services));
     const up = await folder.up();
     writeFileSync(place('up.json'), 'x');
@@ -31,7 +31,7 @@ describe('up.json', { timeout: waitMs }, () => {
     expect(await folder.run('down')).toMatchObject({ code: 0, out: expect.stringMatching(/^Stopped 3/) });
   });
 
-  it('that is broken for good is told, and does not keep the next up from starting', async () => {
+  it('is reported when corrupt, and does not prevent the next up from starting', async () => {
     stopped('up.json', '{"id": 7}');
     const { code, err } = await folder.run('ps');
     expect([code, err]).toEqual([
@@ -43,7 +43,7 @@ describe('up.json', { timeout: waitMs }, () => {
     expect((await folder.run('ps')).code).toBe(0);
   });
 
-  it('that cannot be replaced ends up with one sentence', async () => {
+  it('makes up fail with a one-line error when it cannot be replaced', async () => {
     folder = new TestFolder(configText(services));
     mkdirSync(place('up.json'), { recursive: true });
     expect(await folder.run('up')).toMatchObject({
@@ -61,26 +61,26 @@ describe('cluster.key', { timeout: waitMs }, () => {
   const mend = 'remove it, and the next holdfast up makes a new one.\n';
   const rule = 'one line of 1 to 512 printable ASCII characters without spaces';
 
-  it.each(['', 'one\ntwo\n', 'ключ'])('that is no key is refused: %j', async (content) => {
+  it.each(['', 'one\ntwo\n', 'ключ'])('is rejected when its content is invalid: %j', async (content) => {
     stopped('cluster.key', content);
     const { code, out, err } = await folder.run('up');
     expect([code, out, err]).toEqual([1, '', `${place('cluster.key')} holds no key (${rule}): ${mend}`]);
   });
 
-  it('that is a folder is refused', async () => {
+  it('is rejected when it is a directory', async () => {
     folder = new TestFolder(configText(services));
     mkdirSync(place('cluster.key'), { recursive: true });
     expect((await folder.run('up')).err).toBe(`${place('cluster.key')} cannot be read (EISDIR): ${mend}`);
   });
 
-  it('from the environment has to be one too', async () => {
+  it('is also validated when it comes from CLUSTER_KEY', async () => {
     folder = new TestFolder(configText(services));
     const up = folder.start(['up'], { CLUSTER_KEY: 'two words' });
     expect((await up.exit).code).toBe(1);
     expect(up.err).toBe(`CLUSTER_KEY in the environment must be ${rule}: set it so, or unset it.\n`);
   });
 
-  it('that was changed under a running up is told as what it is', async () => {
+  it('is named as the cause when it is changed or removed while up runs', async () => {
     folder = new TestFolder(configText(services));
     const up = await folder.up();
     const stop = `Put the old key back, or stop it with: kill ${up.pid}\n`;
@@ -101,8 +101,8 @@ describe('cluster.key', { timeout: waitMs }, () => {
   });
 });
 
-describe('a log', { timeout: waitMs }, () => {
-  it.runIf(existsSync('/dev/full'))('that cannot be written for a while goes on later', async () => {
+describe("an instance's log file", { timeout: waitMs }, () => {
+  it.runIf(existsSync('/dev/full'))('resumes after a temporary write failure', async () => {
     folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
     mkdirSync(place('logs'), { recursive: true });
     symlinkSync('/dev/full', place('logs/echo-a-1.log'));
@@ -117,7 +117,7 @@ describe('a log', { timeout: waitMs }, () => {
   });
 });
 
-it('shows what a service says without what could change a terminal', { timeout: waitMs }, async () => {
+it("strips control sequences from a service's error output", { timeout: waitMs }, async () => {
   folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'garish' } }"));
   folder.start(['up']);
   await expect.poll(async () => (await folder.run('ps')).out, { timeout: waitMs }).toContain('no disk');

@@ -53,7 +53,7 @@ it('status changes nothing, and migrate applies what is pending', async () => {
   });
 }, 60_000);
 
-it('mistakes are named', async () => {
+it('db explains an unknown command, an unknown service or a missing database', async () => {
   const { folder } = project();
   folder.write('notes.ts', 'export default 1;');
   const failures = [
@@ -67,7 +67,7 @@ it('mistakes are named', async () => {
   }
 }, 60_000);
 
-it('of the examples, it finds the services with a database', async () => {
+it('db migrate finds every example service that has a database', async () => {
   const folder = new TestFolder(systemConfigText(['echo', 'kvs', 'toystore', 'barbershop']));
   onTestFinished(() => folder.close());
   const { code, out, err } = await folder.run('db', 'migrate');

@@ -30,7 +30,7 @@ it('render refuses a shared SQLite database, and never replaces a file written b
   expect(existsSync(join(single.path, 'Dockerfile'))).toBe(true);
 }, 60_000);
 
-it('run starts each process by itself; ps, logs and a read-only console work without up', async () => {
+it('run starts single processes; ps, logs and a read-only console work without up', async () => {
   const server = 'require("http").createServer((_, r) => r.end()).listen(process.env.PORT, "127.0.0.1")';
   const folder = project('', `legacy: { command: ${JSON.stringify(`node -e '${server}'`)} }`);
   folder.write('key', 'a-key-from-a-file\n');

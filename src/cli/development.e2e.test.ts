@@ -55,7 +55,7 @@ function project() {
   return { folder, get };
 }
 
-// Longer than the deadlines, the registry's lease, and the silence after which its streams are dead.
+// The pause exceeds the deadlines, the registry's lease, and the idle timeout of its streams.
 const pauseMs = 8_000;
 
 it('a breakpoint in a transaction trips no deadline, retry or lease', {

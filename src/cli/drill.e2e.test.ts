@@ -6,7 +6,7 @@ import { configText, TestFolder, twoServices, waitMs } from './testing/harness.t
 const testMs = 2 * waitMs;
 let folder: TestFolder;
 
-/** The states of all processes, each once. */
+/** Returns the distinct states of all processes. */
 const states = async () => [...new Set((await folder.rows()).map(({ state }) => state))];
 
 describe('holdfast drill on a running topology', { timeout: testMs }, () => {
@@ -16,7 +16,7 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
   }, waitMs);
   afterAll(() => folder.close());
 
-  it('breaks what has a spare, under load, and ends with a verdict', async () => {
+  it('kills each redundant instance under load, and reports a verdict', async () => {
     const { code, out, err } = await folder.run('drill', 'kill', 'pair', '--json');
     expect([code, err]).toEqual([0, '']);
     const events = out
@@ -38,12 +38,12 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
     expect(report?.checks.map(({ name }) => name)).toEqual(['no-errors', 'satisfied']);
     const file = `${folder.data}/drills/pair-kill`;
     expect(JSON.parse(readFileSync(`${file}.json`, 'utf8'))).toEqual(report);
-    // Whoever hears the verdict finds the report.
+    // The report must be written before the verdict is published.
     expect(statSync(`${file}.html`).mtimeMs).toBeLessThanOrEqual(last?.atMs ?? 0);
     expect(readFileSync(`${file}.html`, 'utf8')).toMatch(/<h1>kill of pair: .*passed[\s\S]*<img/);
   });
 
-  it('fails with the counter-example of whoever was let down, also when the clean-up fails', async () => {
+  it('fails with the counterexample of a violated check, and reports a failed clean-up', async () => {
     const drill = folder.start(['drill', 'rolling-restart'], {
       VERDICT: '<b>1</b> answer is lost',
       LEFT_BEHIND: 'The client stays.',
@@ -59,7 +59,7 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
     expect(page).toContain('&lt;b&gt;1&lt;/b&gt; answer is lost');
   });
 
-  it('does not pass where a promise could not be judged, and says why', async () => {
+  it('fails with the reason when a check cannot be evaluated', async () => {
     const drill = folder.start(['drill', 'rolling-restart'], { NOT_JUDGED: 'Nobody asked for it.' });
     expect((await drill.exit).code).toBe(1);
     expect(drill.out).toMatch(
@@ -74,7 +74,7 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
     });
   });
 
-  it('tells the verdict where its report cannot be written', async () => {
+  it('prints the verdict even when the report cannot be written', async () => {
     const reports = `${folder.data}/drills`;
     rmSync(reports, { recursive: true });
     writeFileSync(reports, '');
@@ -85,7 +85,7 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
     expect(err).toMatch(/^The report cannot be written: /);
   });
 
-  it('is one at a time; killed with -9 it leaves nothing broken', async () => {
+  it('rejects a concurrent drill, and removes all faults when killed with SIGKILL', async () => {
     const drill = folder.start(['drill', 'pause']);
     await drill.sees(/hangs: echo-a-1/);
     await expect.poll(states).toContain('paused');
@@ -101,7 +101,7 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
     );
   });
 
-  it('is stopped by Ctrl-C, or from another terminal, and heals first', async () => {
+  it('removes all faults when stopped by Ctrl-C or drill stop', async () => {
     const interrupted = folder.start(['drill', 'pause'], { LEFT_BEHIND: 'The client stays.' });
     await interrupted.sees(/hangs: echo-a-1/);
     interrupted.child.kill('SIGINT');
@@ -122,7 +122,7 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
     expect((await folder.run('drill', 'stop')).out).toBe('No drill is running.\n');
   });
 
-  it('says what was done by hand meanwhile, and which drills have not run because of it', async () => {
+  it('reports manual actions during a drill, and the drills skipped because of them', async () => {
     const file = folder.write('ejected', '');
     rmSync(file);
     const drill = folder.start(['drill', 'all'], { CHECKS_AFTER: file });
@@ -142,12 +142,12 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
     [['kill', '--cut', 'echo-a-1'], '--cut is for the partition of one system: '],
     [['partition', '--cut', 'echo-a-1,echo-c'], 'pair has no echo-c. '],
     [['partition', '--cut', 'echo-a,echo-b-1'], 'That is all of pair: '],
-  ])('%j is a mistake, exit code 2', async (args, expected) => {
+  ])('exits with code 2 for the invalid arguments %j', async (args, expected) => {
     const { code, err } = await folder.run('drill', ...args);
     expect([code, err.slice(0, expected.length)]).toEqual([2, expected]);
   });
 
-  it('begins only when all are ready', async () => {
+  it('refuses to start unless all instances are ready', async () => {
     await folder.run('stop', 'echo-b');
     expect((await folder.run('drill', 'kill')).err).toBe(
       'A drill begins when all are ready, and echo-b-1 is stopped. See: npx holdfast ps\n',
@@ -162,22 +162,22 @@ describe('holdfast drill', { timeout: testMs }, () => {
   });
   afterAll(() => folder.close());
 
-  it('lists what there is, and for which systems', async () => {
+  it('lists the available drills and the systems they apply to', async () => {
     const { code, out } = await folder.run('drill');
     expect(code).toBe(0);
     expect(out).toMatch(/^kill +pair +kill -9 of one instance after the other/m);
-    // The system keeps no data, and nobody leads.
+    // The system has no persistent data and no leader.
     expect(out).not.toMatch(/disk-full|clock-jump|leader-storm/);
   });
 
   it.each([
     [['kil'], 'There is no drill kil. Did you mean kill? See: npx holdfast drill\n'],
     [['kill', 'pari'], 'There is no system pari. Did you mean pair?\n'],
-  ])('%j is a mistake, exit code 2', async (args, expected) => {
+  ])('exits with code 2 for the invalid arguments %j', async (args, expected) => {
     expect(await folder.run('drill', ...args)).toEqual({ code: 2, out: '', err: expected });
   });
 
-  it('says that nothing runs', async () => {
+  it('reports that no topology is running', async () => {
     const expected = { code: 1, err: 'Nothing runs here. Start it with: npx holdfast up\n' };
     expect(await folder.run('drill', 'kill')).toMatchObject(expected);
     expect(await folder.run('drill', 'stop')).toMatchObject(expected);
@@ -204,13 +204,13 @@ describe('holdfast drill', { timeout: testMs }, () => {
     }
   });
 
-  it('up refuses to be broken where the environment keeps faults out', async () => {
+  it('up rejects --break when HOLDFAST_FAULTS is off', async () => {
     const up = folder.start(['up', '--break', 'lost-write'], { HOLDFAST_FAULTS: 'off' });
     expect((await up.exit).code).toBe(1);
     expect(up.err).toMatch(/^Faults are off here: .* or unset HOLDFAST_FAULTS\.\n$/);
   });
 
-  it('up refuses to be broken in a way that there is not', async () => {
+  it('up rejects an unknown --break value', async () => {
     expect(await folder.run('up', '--break', 'leg')).toMatchObject({
       code: 2,
       err: '--break must be one of lost-write, stale-read, double-write, not "leg".\n',

@@ -4,7 +4,7 @@ import type { UpstreamState } from '../network/calls/index.ts';
 import { startMs, systemConfigText, TestFolder, waitMs } from './testing/harness.ts';
 import { readClusterKey } from './up/driver/data-folder.ts';
 
-/** An operator takes instances out of everybody's balancing, in a real topology: echo with two echo-a. */
+/** Tests manual ejection from load balancing in a real topology: echo with two instances of echo-a. */
 
 let folder: TestFolder;
 let key: string;
@@ -53,7 +53,7 @@ it(
       /echo-a-1 .* gets no new calls: an operator ejected it\n/,
     );
 
-    // The other one is needed now, whatever it is called by.
+    // The last remaining instance cannot be ejected, even through its service name.
     const last = await folder.run('eject', 'echo-a');
     expect(last).toMatchObject({
       code: 1,
@@ -75,7 +75,7 @@ it(
 );
 
 it(
-  'an ejection ends with the process, and of two at once one is refused',
+  'rejects one of two concurrent ejections, and clears an ejection on restart',
   async () => {
     const both = await Promise.all([folder.run('eject', 'echo-a-1'), folder.run('eject', 'echo-a-2')]);
     expect(both.map(({ code }) => code).toSorted()).toEqual([0, 1]);

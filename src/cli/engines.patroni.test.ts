@@ -31,7 +31,7 @@ const service = `
 let folder: TestFolder;
 afterEach(() => folder.close(), 30_000);
 
-/** The processes that work in the data folder, as every engine process does. */
+/** Finds the engine processes by their working directory, which is inside the data folder. */
 function enginePids(): number[] {
   const args = ['/proc', '-maxdepth', '2', '-name', 'cwd', '-lname', `${folder.data}/*`];
   return [...spawnSync('find', args, { encoding: 'utf8' }).stdout.matchAll(/\d+/g)].map(Number);

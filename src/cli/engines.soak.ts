@@ -53,7 +53,7 @@ function promotedAtMs(node: string): number {
 
 it.each(['replica-lag', 'cache-node-down'])('passes the drill %s', { timeout }, passes);
 
-it('loses and doubles no write when the primary is killed five times', { timeout }, async () => {
+it('loses and duplicates no write when the primary is killed five times', { timeout }, async () => {
   await Promise.all([signUp('rater'), signUp('rated', 'employee')]);
   const [rater, rated] = [await signIn('rater'), await signIn('rated')];
   let isOver = false;
@@ -86,7 +86,7 @@ it('loses and doubles no write when the primary is killed five times', { timeout
   try {
     // The drill kills Patroni along with PostgreSQL.
     for (let round = 0; round < 5; round++) await failOver(() => passes('database-failover'));
-    // Once more with PostgreSQL alone.
+    // The last round kills only PostgreSQL.
     await failOver(() => setTimeout(2_000, process.kill(postmasterPid(folder, primary), 'SIGKILL')));
   } finally {
     isOver = true;

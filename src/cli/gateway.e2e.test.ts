@@ -6,7 +6,7 @@ let folder: TestFolder;
 afterEach(() => folder.close());
 
 describe('holdfast gateway', { timeout: waitMs }, () => {
-  it('explains a request by the routes of the topology, and asks the gateway for instances', async () => {
+  it('explain shows the route of a URL, and queries a running gateway for instances', async () => {
     const config = configText(twoServices).replace(
       '  load,',
       "  load,\n  routes: [{ prefix: '/a', service: 'echo-a' }],",
@@ -16,12 +16,12 @@ describe('holdfast gateway', { timeout: waitMs }, () => {
     expect(alone.out).toMatch(/^PUT \/a\/x\?y goes to echo-a as \/x\?y\n {2}by the route \/a\/\*\n/);
     expect(alone.err).toBe('The gateway does not run here: the instances cannot be listed.\n');
     await folder.up();
-    // The fixture that stands for the gateway calls nobody.
+    // The fixture that replaces the gateway has no upstreams.
     const running = await folder.run('gateway', 'explain', '/a');
     expect([running.code, running.err]).toEqual([0, '']);
   });
 
-  it('validates the topology, or a file with the line of each mistake', async () => {
+  it('validate checks the topology or a file, and reports the line of each error', async () => {
     folder = new TestFolder(configText(twoServices));
     expect(await folder.run('gateway', 'validate')).toEqual({
       code: 0,
@@ -40,7 +40,7 @@ describe('holdfast gateway', { timeout: waitMs }, () => {
     expect((await folder.run('gateway', 'explain')).code).toBe(2);
   });
 
-  it('knows the schema that is published', async () => {
+  it('schema prints the same schema as docs/reference/gateway.schema.json', async () => {
     folder = new TestFolder();
     const published = readFileSync(
       new URL('../../docs/reference/gateway.schema.json', import.meta.url),

@@ -28,7 +28,7 @@ function setUp(guide: string): { folder: TestFolder; lines: string[] } {
   return { folder, lines: /\n```\n(npx .*?)\n```/s.exec(example)?.[1]?.split('\n') ?? [] };
 }
 
-/** Understands as much of curl as the guides use. */
+/** Emulates the subset of curl that the guides use. */
 async function curl(command: string, gateway: string, token: string): Promise<string> {
   const [, path] = /localhost:8000([^\s')]*)/.exec(command) ?? [];
   const [, body] = /-d '(.*?)'/.exec(command) ?? [];

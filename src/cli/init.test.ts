@@ -12,7 +12,7 @@ afterEach(() => folder.close());
 const read = (name) => fs.readFileSync(path.join(folder.path, name), 'utf8');
 const files = () => fs.readdirSync(folder.path, { recursive: true }).toSorted();
 
-it('writes nothing when a file is in the way', async () => {
+it('init writes nothing when one of its files already exists', async () => {
   fs.mkdirSync(path.join(folder.path, 'app'));
   folder.write('app/orders.ts', 'mine');
   const { code, err } = await folder.run('init');
@@ -22,7 +22,7 @@ it('writes nothing when a file is in the way', async () => {
   expect(read('app/orders.ts')).toBe('mine');
 });
 
-it('writes a shop of at most 100 lines, with its config, without its saga and types', async () => {
+it('init writes a shop of at most 100 lines, excluding its saga, types and tests', async () => {
   expect((await folder.run('init')).code).toBe(0);
   const sources = files().filter(
     (name) => /\.ts$/.test(name) && !/tables|test|scenario|checkout/.test(name),
@@ -57,7 +57,7 @@ it('suggests the nearest example', async () => {
   });
 });
 
-it('gives way to a system of the same name, and is then holdfast:init', async () => {
+it('a system named init takes precedence, and the command becomes holdfast:init', async () => {
   const command =
     "{ name: 'hello', summary: 'greets', run: async ({ print }) => print('from the system') }";
   folder.write(

@@ -29,7 +29,7 @@ export interface Invocation {
     readonly seeds?: string | undefined;
     readonly workers?: string | undefined;
     readonly generated?: boolean | undefined;
-    /** True if it is given without a URL. */
+    /** True if `--postgres` is given without a URL. */
     readonly postgres?: string | true | undefined;
     readonly warm?: boolean | undefined;
     readonly cut?: string | undefined;

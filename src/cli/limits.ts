@@ -14,7 +14,7 @@ export const limits = {
   /** How often the inspected process moves the shared clock's limit, and how far: less than any timeout. */
   inspectAdvanceMs: 10,
   inspectLeadMs: 40,
-  /** An inspected process that stands still for this long during a shutdown is killed. */
+  /** An inspected process that stays paused for this long during a shutdown is killed. */
   inspectStopMs: 2_000,
   /** File changes this close together are one change for `up --watch`. */
   watchDebounceMs: 100,
@@ -24,11 +24,11 @@ export const limits = {
   drainMaxMs: 12_000,
   /** How long `up` waits for its last log lines to be exported. */
   ownLogsLeaveMaxMs: 500,
-  /** How long `up` waits for everything to be ready before it says what is not. */
+  /** How long `up` waits for all processes to be ready before it reports those that are not. */
   readyWaitMaxMs: 15_000,
-  /** How much longer it waits with its table for those that have only been slow so far. */
+  /** How much longer `up` delays its table for processes that are slow but not failing. */
   slowStartMaxMs: 60_000,
-  /** How many of them it names. */
+  /** The maximum number of slow processes that `up` names. */
   slowNamedMax: 3,
   /** How long a restarted instance waits to be listed by the registry. */
   listedWaitMaxMs: 5000,
@@ -36,7 +36,7 @@ export const limits = {
   watchersHearMs: 200,
   /** How long a command waits for the instances it restarts, all together. */
   restartAllMaxMs: 30 * 60_000,
-  /** How long the others wait for the registry when everything starts. */
+  /** How long the other processes wait for the registry at startup. */
   registryWaitMaxMs: 3000,
   /** How long the collector and the console let the others start first. */
   watchersDelayMaxMs: 5000,
@@ -62,10 +62,10 @@ export const limits = {
   logTailBytesMax: 1024 * 1024,
   logPollMs: 150,
 
-  /** How often a progress bar is drawn at most, and its characters. */
+  /** The minimum interval between redraws of a progress bar, and its width in characters. */
   progressPeriodMs: 100,
   progressWidth: 30,
-  /** Characters that the last column of a table has at least, else its text goes on below the row. */
+  /** The minimum width of a table's last column. With less, its text continues below the row. */
   lastColumnMin: 18,
 
   /** Timeout of a request to the control server, unless the request waits for processes. */
@@ -116,7 +116,7 @@ export const limits = {
   explainTimeoutMs: 3000,
   /** How long `holdfast db` waits for a program to reach `runService`, and how much stderr it shows. */
   databaseStartMs: 20_000,
-  /** For a query of `holdfast logs` to a deployment's collector. */
+  /** Timeout for a query of `holdfast logs` to a deployment's collector. */
   collectorTimeoutMs: 30_000,
   databaseErrorLengthMax: 2000,
   /** A worker of `holdfast simulate` is replaced after this many seeds. */

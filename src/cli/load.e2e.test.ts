@@ -10,7 +10,7 @@ describe('holdfast load on a running topology', { timeout: waitMs }, () => {
   }, waitMs);
   afterAll(() => folder.close());
 
-  it('gives a system its options and what runs, and says how far it is', async () => {
+  it('passes the options and instances to the load generator, and shows progress', async () => {
     const { code, out, err } = await folder.run('load', 'pair');
     const { port } = await folder.row('echo-a-1');
     const { options, instances } = JSON.parse(out) as { options: unknown; instances: unknown[] };
@@ -30,7 +30,7 @@ describe('holdfast load on a running topology', { timeout: waitMs }, () => {
     expect(unknown).toMatchObject({ code: 1, err: expect.stringMatching(/^There is no .* echo-c\./) });
   });
 
-  it('ends with what it has at Ctrl-C', async () => {
+  it('prints the partial results on Ctrl-C', async () => {
     const load = folder.start(['load', 'pair', '--endless']);
     await load.sees(/100 %/);
     load.child.kill('SIGINT');
@@ -45,7 +45,7 @@ describe('holdfast load', { timeout: waitMs }, () => {
   });
   afterAll(() => folder.close());
 
-  it('shows which systems there are, and what options each has', async () => {
+  it('lists the systems and their options in the help', async () => {
     expect((await folder.run('--help')).out).toMatch(/\n {2}load <system> +put a system under load/);
     expect((await folder.run('load')).err).toMatch(
       /Usage: holdfast load <system>.*\n[\s\S]* pair +asks and checks/,
@@ -54,7 +54,7 @@ describe('holdfast load', { timeout: waitMs }, () => {
     expect(out).toMatch(/^Usage: holdfast load pair \[options\]\n[\s\S]* --kill <instance> +kills it\n/);
   });
 
-  it('takes the config before and behind', async () => {
+  it('accepts --config in any position', async () => {
     const elsewhere = new TestFolder();
     const config = ['--config', `${folder.path}/holdfast.config.ts`];
     try {
@@ -77,16 +77,16 @@ describe('holdfast load', { timeout: waitMs }, () => {
       "Unknown option '--kil'. Did you mean --kill? See: npx holdfast load pair --help\n",
     ],
     [['pair', '--kill', ''], 'Kill whom? See: npx holdfast load pair --help\n'],
-  ])('%j is a mistake, exit code 2', async (args, expected) => {
+  ])('exits with code 2 for the invalid arguments %j', async (args, expected) => {
     expect(await folder.run('load', ...args)).toEqual({ code: 2, out: '', err: expected });
   });
 
-  it('says that nothing runs to whoever wants to kill', async () => {
+  it('rejects --kill when no topology is running', async () => {
     const { code, err } = await folder.run('load', 'pair', '--kill', 'echo-a-1');
     expect([code, err]).toEqual([1, 'Nothing runs here. Start it with: npx holdfast up\n']);
   });
 
-  it('says why there is nothing to load', async () => {
+  it('explains a missing or broken config', async () => {
     const broken = new TestFolder('export default {{{');
     const none = new TestFolder();
     try {

@@ -11,7 +11,7 @@ let folder: TestFolder;
 afterEach(() => folder.close());
 
 describe('holdfast --help', { timeout: waitMs }, () => {
-  it('teaches: commands, those of the systems, options, a first tour', async () => {
+  it('lists the commands, system commands, options and examples within 100 columns', async () => {
     folder = new TestFolder(configText(twoServices));
     const { code, out, err } = await folder.run('--help');
     expect([code, err]).toEqual([0, '']);
@@ -32,7 +32,7 @@ describe('holdfast --help', { timeout: waitMs }, () => {
       'await new Promise((resolve) => setTimeout(resolve, 60_000));',
       /takes longer than 2 s to load/,
     ],
-  ])('comes when the config %s', async (_, config, trouble) => {
+  ])('is printed even when the config %s', async (_, config, trouble) => {
     folder = new TestFolder(config);
     const { code, out } = await folder.run('--help');
     expect(code).toBe(0);
@@ -40,7 +40,7 @@ describe('holdfast --help', { timeout: waitMs }, () => {
     expect(out).toMatch(trouble);
   });
 
-  it('tells about one command, and about those of a system', async () => {
+  it('describes a single command, and the commands of a system', async () => {
     folder = new TestFolder(configText(twoServices));
     expect((await folder.run('logs', '--help')).out).toMatch(
       /--follow[\s\S]*Examples:\n {2}npx holdfast logs -f/,
@@ -51,7 +51,7 @@ describe('holdfast --help', { timeout: waitMs }, () => {
     expect((await folder.run('pair', 'show', '--help')).out).toMatch(/^Usage: holdfast pair show <text>\n/);
   });
 
-  it('has a version', async () => {
+  it('prints the version even when the config is broken', async () => {
     folder = new TestFolder('broken');
     expect(await folder.run('--version')).toMatchObject({
       code: 0,
@@ -60,7 +60,7 @@ describe('holdfast --help', { timeout: waitMs }, () => {
   });
 });
 
-describe('a mistake on the command line', { timeout: waitMs }, () => {
+describe('command-line usage errors', { timeout: waitMs }, () => {
   it.each([
     [['pss'], 'There is no command pss. Did you mean ps? See: npx holdfast --help\n'],
     [['pari'], 'There is no command pari. Did you mean pair? See: npx holdfast --help\n'],
@@ -71,7 +71,7 @@ describe('a mistake on the command line', { timeout: waitMs }, () => {
     [['calls'], 'Name the service to explain: npx holdfast calls explain echo-a\n'],
     [['up', '--config'], "Option '--config <file>' argument missing. See: npx holdfast up --help\n"],
     [['pair', 'shwo'], "Unknown command 'shwo'. Did you mean show? See: npx holdfast pair --help\n"],
-  ])('%j names the nearest, exit code 2', async (args, expected) => {
+  ])('exits with code 2 and a hint for %j', async (args, expected) => {
     folder = new TestFolder(configText(twoServices));
     const { code, out, err } = await folder.run(...args);
     expect([code, out, err]).toEqual([2, '', expected]);
@@ -79,7 +79,7 @@ describe('a mistake on the command line', { timeout: waitMs }, () => {
 });
 
 describe('without a running topology', { timeout: waitMs }, () => {
-  it.each(['ps', 'stop x', 'kill x', 'logs'])('%s says so, exit code 1', async (command) => {
+  it.each(['ps', 'stop x', 'kill x', 'logs'])('%s exits with code 1 and a hint', async (command) => {
     folder = new TestFolder(configText(twoServices));
     const { code, out, err } = await folder.run(...command.split(' '));
     expect([code, out]).toEqual([1, '']);
@@ -124,7 +124,7 @@ describe('bin.mjs', () => {
     expect(execFileSync(older, [bin, '--version'], { encoding: 'utf8' })).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 
-  it('knows which names systems cannot have', () => {
+  it('reserves the names of built-in commands that systems cannot override', () => {
     folder = new TestFolder();
     const fixed = builtins.filter(({ yieldsToSystem }) => !yieldsToSystem).map(({ name }) => name);
     expect([...fixed, 'load', 'help'].toSorted()).toEqual(reservedSystems.toSorted());

@@ -21,7 +21,7 @@ const code = await run().catch((error: unknown) => {
 });
 const waitMs = word.text === 'up' ? limits.killWaitMaxMs : undefined;
 await Promise.all([outputs.out.flushed(waitMs), outputs.err.flushed(waitMs)]);
-// A config may have left a timer or a socket open: the command is done all the same.
+// The process exits explicitly, because a config may have left a timer or a socket open.
 process.exit(code);
 
 async function run(): Promise<number> {
@@ -105,7 +105,7 @@ async function unknownCommand(name: string, { topology, trouble }: LoadedSystems
 interface FirstWord {
   readonly text: string | undefined;
   readonly options: WorkspaceOptions;
-  /** An option that is not known stands in front: what follows may belong to it. */
+  /** An unknown option precedes the word, so the word may be that option's value. */
   readonly strange: boolean;
 }
 

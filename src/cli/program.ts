@@ -36,7 +36,7 @@ export function buildProgram(
   configure(program, surroundings);
   addPlaces(program);
   for (const builtin of builtins) {
-    // A system keeps a name that a command has taken since: the command is then `holdfast:<name>`.
+    // If a system has the name of a newer command, it keeps it, and the command becomes `holdfast:<name>`.
     const name = isSystem(builtin.name, systems) ? `${builtinPrefix}${builtin.name}` : builtin.name;
     addBuiltin(program, { ...builtin, name }, surroundings, finish);
   }
@@ -175,7 +175,7 @@ function commandsFirst(command: Command, helper: Help): string {
   return `${sections.join('\n\n')}\n`;
 }
 
-/** A command with its arguments; one of a system as the system describes them. */
+/** Formats a command with its arguments. A system's command uses the system's own description of them. */
 function termOf(command: Command): string {
   const contributed = contributedUsage.get(command);
   if (contributed !== undefined) return `${command.name()} ${contributed}`.trimEnd();

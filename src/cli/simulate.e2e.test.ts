@@ -5,7 +5,7 @@ import { TestFolder } from './testing/harness.ts';
 
 const root = join(import.meta.dirname, '../..');
 
-/** The shop that `init` writes, on free ports. */
+/** Creates the shop project that `init` writes, on free ports. */
 function shop() {
   const folder = new TestFolder();
   onTestFinished(() => folder.close());

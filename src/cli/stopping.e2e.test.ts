@@ -13,7 +13,7 @@ let folder: TestFolder;
 afterEach(() => folder.close());
 
 const stubborn = "'echo-a': { main, port: 0, env: { MODE: 'stubborn' } }, 'echo-b': { main, port: 0 }";
-/** Longer than signals that count as one. */
+/** This is longer than the window in which repeated signals count as one. */
 const pressAgainMs = 60;
 
 describe('stopping', { timeout: waitMs }, () => {
@@ -42,7 +42,7 @@ describe('stopping', { timeout: waitMs }, () => {
     },
   );
 
-  it('down does it from another terminal', async () => {
+  it('down stops all processes from another terminal', async () => {
     folder = new TestFolder(configText(twoServices));
     const up = await folder.up();
     const pids = await folder.pids();
@@ -54,7 +54,7 @@ describe('stopping', { timeout: waitMs }, () => {
     expect(await folder.run('down')).toMatchObject({ code: 0, out: 'Nothing runs here.\n' });
   });
 
-  it('a second Ctrl-C kills at once what does not stop', async () => {
+  it('a second Ctrl-C immediately kills the processes that have not stopped', async () => {
     folder = new TestFolder(configText(stubborn));
     const up = await folder.up();
     const pids = await folder.pids();
@@ -69,7 +69,7 @@ describe('stopping', { timeout: waitMs }, () => {
     expect(up.out).toContain('holdfast | Killing what is left.\n');
   });
 
-  it('stops during the start as well', async () => {
+  it('Ctrl-C during startup stops all processes', async () => {
     folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'slow' } }"));
     const up = folder.start(['up']);
     await up.sees(/echo-a-1 \| INFO listening/);
@@ -82,7 +82,7 @@ describe('stopping', { timeout: waitMs }, () => {
 });
 
 describe('a killed up', { timeout: waitMs }, () => {
-  it('takes everything with it within 2 s: the paused and the stubborn too', async () => {
+  it('ends all children within 2 s, even if they are paused or ignore SIGTERM', async () => {
     const services = `${stubborn}, 'echo-c': { main, port: 0 }`;
     folder = new TestFolder(configText(services));
     const up = await folder.up();
@@ -101,7 +101,7 @@ describe('a killed up', { timeout: waitMs }, () => {
     expect((await folder.run('down')).code).toBe(0);
   });
 
-  it('leaves alone what runs otherwise, and the guard ends with the last', async () => {
+  it('spares unrelated processes, and its guard process exits too', async () => {
     folder = new TestFolder(configText(twoServices));
     const up = await folder.up();
     const pids = await folder.pids();
@@ -112,7 +112,7 @@ describe('a killed up', { timeout: waitMs }, () => {
     expect(runs(process.pid)).toBe(true);
   });
 
-  it('is replaced by the next one, on the same ports, while its children still end', async () => {
+  it('can be replaced on the same ports while its children are still exiting', async () => {
     const [port, other] = await freePorts(2);
     folder = new TestFolder(
       configText(`'echo-a': { main, port: ${port}, env: { MODE: 'deaf' } }, b: { main, port: ${other} }`),
@@ -127,7 +127,7 @@ describe('a killed up', { timeout: waitMs }, () => {
   });
 });
 
-describe('what a service has started itself', { timeout: waitMs }, () => {
+describe("a service's child process", { timeout: waitMs }, () => {
   /** Starts `up` and resolves with the pid of a process that echo-a started. */
   const grandchild = async (): Promise<{ up: Cli; pid: number }> => {
     folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'parent' } }"));
@@ -136,26 +136,26 @@ describe('what a service has started itself', { timeout: waitMs }, () => {
     return { up, pid: Number(/child pid=(\d+)\n/.exec(up.out)?.[1]) };
   };
 
-  it('ends with it', async () => {
+  it('ends when the service exits', async () => {
     const { pid } = await grandchild();
     process.kill((await folder.row('echo-a-1')).pid ?? 0, 'SIGTERM');
     await gone([pid], 2000);
   });
 
-  it('ends with down', async () => {
+  it('ends on holdfast down', async () => {
     const { pid } = await grandchild();
     await folder.run('down');
     await gone([pid], 0);
   });
 
-  it('ends with a killed up', async () => {
+  it('ends when up is killed', async () => {
     const { up, pid } = await grandchild();
     up.child.kill('SIGKILL');
     await gone([pid], 2500);
   });
 });
 
-describe('a lost parent', { timeout: waitMs }, () => {
+describe('the death of a parent process', { timeout: waitMs }, () => {
   const bin = fileURLToPath(new URL('./bin.mjs', import.meta.url));
   const older = ['/usr/bin/node', '/usr/local/bin/node'].find((file) => existsSync(file));
 
@@ -198,7 +198,7 @@ describe('a lost parent', { timeout: waitMs }, () => {
   });
 });
 
-/** The guard of an `up`: its child that is a shell. */
+/** Finds the guard processes of an `up`, which are its shell children. */
 function guardsOf(pid: number): number[] {
   const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').map(Number);
   return children.filter((child) => readFileSync(`/proc/${child}/comm`, 'utf8').trim() === 'sh');

@@ -28,7 +28,7 @@ describe('through the gateway', { timeout: 2 * startMs }, () => {
     expect(await send('GET', '/echo-b/call-echo?msg=hi')).toMatchObject({ service_a: { echo: 'hi' } });
   });
 
-  it('kvs: every replica has a value that one has stored', async () => {
+  it('kvs: a stored value reaches every replica', async () => {
     await warm('/kvs-service/view').toBe(200);
     expect((await folder.run('kvs', 'put', 'toy', '"Tux"')).code).toBe(0);
     for (const replica of ['1', '2', '3']) {

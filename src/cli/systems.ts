@@ -6,7 +6,7 @@ import { findWorkspace, type WorkspaceOptions } from './workspace.ts';
 /** The systems of the config, for their commands. Without a config, or with a broken one, there are none. */
 export interface LoadedSystems {
   readonly topology?: Topology | undefined;
-  /** Why the config could not be read: what `file:line:column` is wrong. */
+  /** Why the config could not be read, with the `file:line:column` of the error. */
   readonly trouble?: string | undefined;
 }
 
@@ -14,7 +14,7 @@ export async function loadSystems(options: WorkspaceOptions, folder: string): Pr
   const { configFile } = findWorkspace(options, folder);
   if (configFile === undefined) return {};
   loadEnvFile(options, folder);
-  // Help must come whatever a config does, also when it never finishes loading.
+  // Help must be printed whatever a config does, even if it never finishes loading.
   let timeout: NodeJS.Timeout | undefined;
   const late = new Promise<LoadedSystems>((resolve) => {
     timeout = setTimeout(() => {

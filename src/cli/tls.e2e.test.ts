@@ -29,7 +29,7 @@ it('certs issues a certificate, renews it with the same CA and hosts, and never 
 });
 
 it('a production topology refuses to expose the cluster key unless the network is trusted', async () => {
-  // An address for documentation, which no machine has: nothing is opened.
+  // No machine has this documentation address (RFC 5737), so no port is opened.
   const { folder } = folderWith(configText(twoServices, "production: true, host: '192.0.2.1',"));
   expect(await folder.run('up')).toMatchObject({ code: 1, err: expect.stringContaining('trustedNetwork') });
   const trusted = folder.start(['up'], { HOLDFAST_TRUSTED_NETWORK: 'true' });

@@ -126,14 +126,14 @@ function statusFrom({ prefix }: Machine, url: string): Promise<string> {
   return new Promise((resolve) => execFile(program, args, (_error, status) => resolve(status)));
 }
 
-it('without TLS the capture shows every secret, so the check below can fail', async () => {
+it('without TLS, a packet capture reveals every secret (control case)', async () => {
   const cluster = await startCluster(false);
   await setTimeout(phaseMs);
   expect((await cluster.finish()).seen).toEqual(['key', 'text', 'token', 'password', 'telemetry']);
   expect(cluster.running[0]?.lines.join()).toContain('The cluster key travels unencrypted');
 });
 
-it('with mutual TLS the systems keep their promises through a rotation of certificates and CA', async () => {
+it('with mutual TLS, all guarantees hold through a rotation of certificates and CA', async () => {
   const cluster = await startCluster(true);
   const { authority, places, outside } = cluster;
   const next = new TestAuthority('second CA');

@@ -8,7 +8,7 @@ let folder: TestFolder;
 afterEach(() => folder.close());
 
 describe('a port that is taken', { timeout: waitMs }, () => {
-  it('names who holds it and what to do', async () => {
+  it('is reported with the owning process and a remedy', async () => {
     const server = createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => server.once('listening', resolve));
     const { port } = server.address() as AddressInfo;
@@ -29,8 +29,8 @@ describe('a port that is taken', { timeout: waitMs }, () => {
 describe('a data folder that cannot be written', { timeout: waitMs }, () => {
   it.each([
     ['below a file', (path: string) => join(path, 'holdfast.config.ts', 'data'), 'ENOTDIR'],
-    ['where nothing can be made', () => '/proc/holdfast', 'ENOENT'],
-  ])('is one sentence: %s', async (_, place, code) => {
+    ['in /proc', () => '/proc/holdfast', 'ENOENT'],
+  ])('is reported in a one-line error: %s', async (_, place, code) => {
     folder = new TestFolder(configText(twoServices));
     const data = place(folder.path);
     const { code: exitCode, out, err } = await folder.run('up', '--data', data);
@@ -43,7 +43,7 @@ describe('a data folder that cannot be written', { timeout: waitMs }, () => {
   });
 });
 
-it('names every port that is taken, and gives the free ones beside', { timeout: waitMs }, async () => {
+it('reports only the taken port among those of a service', { timeout: waitMs }, async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await new Promise((resolve) => server.once('listening', resolve));
   const { port } = server.address() as AddressInfo;
@@ -54,7 +54,7 @@ it('names every port that is taken, and gives the free ones beside', { timeout: 
   expect(err).toContain(`Port ${port} is taken by`);
 });
 
-describe('a config that is wrong', { timeout: waitMs }, () => {
+describe('config errors', { timeout: waitMs }, () => {
   const numbered = configText(twoServices).split('\n');
   const lineOf = (text: string): number => numbered.findIndex((line) => line.includes(text)) + 1;
   const services = lineOf('services:');
@@ -104,17 +104,17 @@ describe('a config that is wrong', { timeout: waitMs }, () => {
       /^holdfast\.config\.ts:3:22 throws: Cannot read properties of undefined \(reading 'x'\)\n$/,
     ],
     [
-      'an import of no file',
+      'an import of a missing file',
       "import x from './none.ts';\nexport default x;\n",
       /^holdfast\.config\.ts:1:15 import '\.\/none\.ts': there is no such file\n$/,
     ],
     [
-      'an import of no package',
+      'an import of a missing package',
       "import { x } from 'hold-fast/topology';\nexport default x;\n",
       /^holdfast\.config\.ts:1:19 import 'hold-fast\/topology': there is no such package: .*\n$/,
     ],
     [
-      'an import of no export',
+      'an import of a missing export',
       "import { join } from 'node:path';\nimport { joi } from 'node:path';\nexport default joi;\n",
       /^holdfast\.config\.ts:2:10 The requested module 'node:path' does not provide an export named 'joi'\n$/,
     ],
@@ -123,15 +123,19 @@ describe('a config that is wrong', { timeout: waitMs }, () => {
       'export const config = {};\n',
       /^holdfast\.config\.ts: has no default export: write .*\n$/,
     ],
-    ['an empty one', 'export default { systems: [] };\n', /^holdfast\.config\.ts has no services: .*\n$/],
-  ])('points at the line: %s', async (_, config, expected) => {
+    [
+      'an empty config',
+      'export default { systems: [] };\n',
+      /^holdfast\.config\.ts has no services: .*\n$/,
+    ],
+  ])('reports the location of %s', async (_, config, expected) => {
     folder = new TestFolder(config);
     const { code, out, err } = await folder.run('up');
     expect(err).toMatch(expected);
     expect([code, out]).toEqual([1, '']);
   });
 
-  it('points into the file of a system, and into one that is thrown in', async () => {
+  it('reports the location of an error in an imported system file', async () => {
     folder = new TestFolder("import echo from './system.ts';\nexport default { systems: [echo] };\n");
     folder.write('system.ts', "export default {\n  name: 'echo',\n  services: { a: { port: -1 } },\n};\n");
     expect((await folder.run('up')).err).toBe(
@@ -146,7 +150,7 @@ describe('a config that is wrong', { timeout: waitMs }, () => {
     expect((await folder.run('up')).err).toBe('system.ts:1:17 Expression expected\n');
   });
 
-  it('says what an import needs in a package of the old kind', async () => {
+  it('explains how to use import in a CommonJS package', async () => {
     folder = new TestFolder("import { join } from 'node:path';\nexport default { systems: [], join };\n");
     folder.write('package.json', '{ "type": "commonjs" }');
     expect((await folder.run('up')).err).toMatch(
@@ -161,7 +165,7 @@ describe('a config that is wrong', { timeout: waitMs }, () => {
     expect(up.err).toBe('A production topology refuses faults: unset HOLDFAST_FAULTS.\n');
   });
 
-  it('says that there is none', async () => {
+  it('reports a missing config file', async () => {
     folder = new TestFolder();
     expect(await folder.run('up')).toMatchObject({
       code: 1,
@@ -174,7 +178,7 @@ describe('a config that is wrong', { timeout: waitMs }, () => {
     });
   });
 
-  it('knows its systems', async () => {
+  it('suggests the closest match for an unknown system', async () => {
     folder = new TestFolder(configText(twoServices));
     const { code, err } = await folder.run('up', 'pai');
     expect([code, err]).toEqual([2, 'There is no system pai. Did you mean pair?\n']);

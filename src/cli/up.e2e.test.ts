@@ -12,7 +12,7 @@ const answerOf = async (
   (await fetch(`http://127.0.0.1:${port}/x`)).json() as never;
 
 describe('holdfast up', { timeout: waitMs }, () => {
-  it('starts everything, registry first, and shows one table with what to try', async () => {
+  it('starts the registry first, then all others, and prints a table and suggestions', async () => {
     folder = new TestFolder(configText(twoServices));
     const up = await folder.up(['--verbose']);
     expect(up.out).toContain('registry | INFO listening');
@@ -28,7 +28,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
     expect(up.out.indexOf('registry | INFO listening')).toBeLessThan(
       up.out.indexOf('echo-a-1 | INFO listening'),
     );
-    // No colours and no cursor tricks without a terminal.
+    // Output to a pipe has no colours or cursor movements.
     expect(up.out).not.toContain('\x1b');
   });
 
@@ -89,7 +89,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
     expect(keys[2]).toBe('given');
   });
 
-  it('lets fresh systems fill themselves, unless told --no-demo, and goes on when that fails', async () => {
+  it('loads demo data unless --no-demo is given, and keeps running if that fails', async () => {
     const demo = `async ({ addressOf, print }) => {
       print('Look at ' + addressOf('echo-b'));
       addressOf('echo-c');
@@ -104,7 +104,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
     expect(empty.out).not.toContain('Look at');
   });
 
-  it('goes on with that at later starts, until it was complete once', {
+  it('retries loading demo data on later starts until it has completed once', {
     timeout: 4 * startMs,
   }, async () => {
     // The first start fails, the second is stopped on the way, the third succeeds.
@@ -128,14 +128,14 @@ describe('holdfast up', { timeout: waitMs }, () => {
     expect(readFileSync(join(folder.path, 'starts'), 'utf8')).toBe('...');
   });
 
-  it('runs only the systems asked for', async () => {
+  it('runs only the systems named on the command line', async () => {
     const other = "systems: [pair, defineSystem({ name: 'other', services: { c: { main, port: 0 } } })],";
     folder = new TestFolder(configText(twoServices, other).replace('  systems: [pair],\n', ''));
     await folder.up(['other']);
     expect((await folder.rows()).map(({ instance }) => instance)).toEqual(['registry', 'c-1', 'gateway']);
   });
 
-  it('passes output on line by line, made safe, and keeps it in a file for each', async () => {
+  it('prefixes the output lines of each process, and writes them to its log file', async () => {
     folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
     const up = await folder.up(['--verbose']);
     await up.sees(/echo-a-1 \| INFO ünïcode x{1000}\n/);
@@ -143,7 +143,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
     expect(file).toMatch(/^\d{4}-\d\d-\d\dT[\d:.]+Z INFO listening port=\d+\n/);
   });
 
-  it('goes on when nobody reads its output any more', async () => {
+  it('keeps supervising after its stdout and stderr are closed', async () => {
     folder = new TestFolder(configText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
     const up = await folder.up();
     const [before] = await folder.pids();
@@ -158,7 +158,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
 });
 
 describe('a second holdfast up', { timeout: waitMs }, () => {
-  it('shows what runs already and leaves it alone', async () => {
+  it('shows the running processes and exits without affecting them', async () => {
     folder = new TestFolder(configText(twoServices));
     const first = await folder.up();
     const pids = await folder.pids();
@@ -172,7 +172,7 @@ describe('a second holdfast up', { timeout: waitMs }, () => {
     expect(await folder.pids()).toEqual(pids);
   });
 
-  it('lets one of two that start together win', async () => {
+  it('lets exactly one run when both start at the same time', async () => {
     folder = new TestFolder(configText("'echo-a': { main, port: 0 }"));
     const both = [folder.start(['up']), folder.start(['up'])];
     const loser = await Promise.race(both.map((cli) => cli.exit.then(() => cli)));
@@ -181,7 +181,7 @@ describe('a second holdfast up', { timeout: waitMs }, () => {
     await winner?.sees(/All 3 are ready/);
   });
 
-  it('runs beside the first with its own data', async () => {
+  it('runs alongside the first when it has its own data folder', async () => {
     folder = new TestFolder(configText("'echo-a': { main, port: 0 }"));
     await folder.up();
     await folder.up(['--data', join(folder.path, 'second')]);

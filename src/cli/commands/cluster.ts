@@ -14,8 +14,8 @@ export interface Cluster {
 }
 
 /**
- * Finds what runs: under the `holdfast up` of the data folder, or else in the registry that
- * `HOLDFAST_REGISTRY` names. Prints why and resolves to undefined if neither responds.
+ * Finds the running processes: through the `holdfast up` of the data folder, or else through the registry
+ * that `HOLDFAST_REGISTRY` names. Prints why and resolves to undefined if neither responds.
  */
 export async function findCluster(invocation: Invocation): Promise<Cluster | undefined> {
   const { options, folder, environment, err } = invocation;

@@ -140,7 +140,7 @@ async function runAll(
     }
   } finally {
     forget();
-    // Also when the next one cannot begin.
+    // The summary is printed even if the next drill cannot start.
     if (options.json !== true && planned.length > 1 && reports.length > 0)
       summarise(invocation, planned, reports);
   }

@@ -4,7 +4,7 @@ import { type ProcessRow, urlOf } from '../../operations/control/index.ts';
 import type { Invocation } from '../invocation.ts';
 import { limits } from '../limits.ts';
 
-/** What a running process says about the services it calls. */
+/** A running process's view of the services that it calls. */
 export interface Explained {
   readonly caller: string;
   readonly upstreams: readonly UpstreamState[];

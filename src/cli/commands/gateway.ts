@@ -77,7 +77,7 @@ async function showInstances(service: string, invocation: Invocation): Promise<v
 
 interface FoundConfig {
   readonly config: GatewayConfig;
-  /** Where it is, as a user reads it. */
+  /** The config's location, formatted for display. */
   readonly from: string;
   /** What the topology puts into the gateway's environment. */
   readonly variables: Readonly<Record<string, string>>;

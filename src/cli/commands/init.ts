@@ -8,7 +8,7 @@ import { addOwnSource } from '../init/source.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { configNames } from '../workspace.ts';
 
-/** A project may have its own of these: they are kept, where any other existing file stops `init`. */
+/** Existing files with these names are kept. Any other existing file stops `init`. */
 const keepable = ['package.json', 'tsconfig.json', '.gitignore', 'Dockerfile', '.dockerignore'];
 
 export const run: RunCommand = async ({ args: [name = '.'], options: { example }, folder, out, err }) => {

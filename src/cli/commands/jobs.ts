@@ -7,7 +7,7 @@ const usage =
   'Use: jobs ls [service [name]], show <service> <id>, retry|cancel <service> <id|all> [name], ' +
   'or run <service> <name> [payload]';
 
-/** The least and the most arguments of each action. */
+/** The minimum and maximum number of arguments of each action. */
 const arities = new Map(
   Object.entries({ ls: [0, 2], show: [2, 2], retry: [2, 3], cancel: [2, 3], run: [2, 3] }),
 );

@@ -2,10 +2,10 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { limits } from '../limits.ts';
 import { Lines } from '../up/driver/lines.ts';
 
-/** A line of a log file, with the time that stands in front of it. */
+/** A line of a log file, with its leading timestamp. */
 export interface LogLine {
   readonly name: string;
-  /** ISO 8601: the order of the texts is that of the times. */
+  /** An ISO 8601 timestamp, so that string order equals time order. */
   readonly stamp: string;
   readonly text: string;
 }
@@ -26,7 +26,7 @@ export class LogReader {
     this.#lines = new Lines((line) => this.#got.push(parsed(name, line)));
   }
 
-  /** The last lines, of the file before the rotation too when this is short. `next` goes on behind them. */
+  /** Returns the last lines, including those of the rotated file if needed. `next` continues after them. */
   tail(count: number): LogLine[] {
     let recent: LogLine[] = [];
     if (this.#open()) {

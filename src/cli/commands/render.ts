@@ -76,7 +76,7 @@ function usageProblem({ args: [target], options }: Invocation): string | undefin
   return undefined;
 }
 
-/** Only a service's own code knows whether it has a database, so each one in doubt is queried. */
+/** Only a service's own code knows whether it has a database, so each candidate service is queried. */
 async function onSqlite({ topology, configFile, dataFolder }: Project, invocation: Invocation) {
   const doubtful = unknownStorage(topology).map(({ instance }) => instance);
   const placed = topology.processes.map((spec, index) => ({ ...spec, port: spec.port || index + 1 }));

@@ -32,7 +32,7 @@ export async function reachServices(
   return { services, request };
 }
 
-/** Reads `path` of the services that have it, which a list under `field` shows, and prints the failures. */
+/** Fetches `path` from each service, keeps the responses with a list under `field`, and prints failures. */
 export async function gather<Status>(
   services: readonly string[],
   request: Request,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { ClientStats } from './client-stats.ts';
 import { limits } from './limits.ts';
 
-it('counts what ended since it was last asked, and in all', () => {
+it('counts operations per sample and in total', () => {
   const tally = new ClientStats(0);
   tally.record({ client: 'a', startMs: 10 }, 30);
   tally.record({ client: 'b', startMs: 10, error: 'no' }, 15);
@@ -12,7 +12,7 @@ it('counts what ended since it was last asked, and in all', () => {
   expect([tally.operations, tally.errors, tally.firstErrors]).toEqual([3, 1, ['b: no']]);
 });
 
-it('a stall lasts from the first failure until the client has what it wants', () => {
+it("measures a stall from a client's first failure to its next success", () => {
   const tally = new ClientStats(0);
   tally.record({ client: 'a', startMs: 100, error: 'refused' }, 110);
   tally.record({ client: 'b', startMs: 100 }, 120);
@@ -24,7 +24,7 @@ it('a stall lasts from the first failure until the client has what it wants', ()
   expect(tally.longestStallMs).toBe(650);
 });
 
-it('counts of what is begun after the end only what failed, and what somebody still waited for', () => {
+it('counts operations after the end only if they fail or end a stall', () => {
   const tally = new ClientStats(0);
   tally.record({ client: 'b', startMs: 800, error: 'no' }, 900);
   tally.end(1_000);
@@ -38,7 +38,7 @@ it('counts of what is begun after the end only what failed, and what somebody st
   expect(tally.firstErrors).toEqual(['b: no', 'a: lost']);
 });
 
-it('keeps the first few errors, each cut short', () => {
+it('keeps only the first few errors, and truncates each', () => {
   const tally = new ClientStats(0);
   for (let count = 0; count < 100; count++) {
     tally.record({ client: `c${count}`, startMs: 0, error: 'x'.repeat(10_000) }, 1);

@@ -25,7 +25,7 @@ export class ClientStats {
   }
 
   record({ client, startMs, error }: ClientOperation, nowMs: number): void {
-    // One that ends a client's wait belongs to the wait.
+    // An operation that ends a client's stall still counts toward that stall.
     if (startMs >= this.#endMs && error === undefined && !this.#waiting.has(client)) return;
     this.operations += 1;
     this.#slowestMs = Math.max(this.#slowestMs, nowMs - startMs);

@@ -11,9 +11,9 @@ export const limits = {
   /** Timeout for a service to elect a leader. */
   leaderWaitMaxMs: 10_000,
   pollMs: 100,
-  /** Between two rounds of a scenario's workload. */
+  /** Pause between two rounds of a scenario's workload. */
   roundPauseMs: 50,
-  /** Until an engine has failed over, or a node has rejoined. */
+  /** Timeout for an engine to fail over, or for a node to rejoin. */
   engineWaitMaxMs: 50_000,
   enginePollMs: 300,
   /** Prepared records must be released within this time after the coordinator and participants are back. */
@@ -38,13 +38,13 @@ export const limits = {
   checksMaxMs: 180_000,
   /** Timeout for the clients to remove their test data. */
   cleanUpMaxMs: 60_000,
-  /** The same for a drill that was stopped, where a user may be waiting for it to end. */
+  /** The clean-up timeout of a stopped drill, which is shorter because a user may be waiting. */
   leaveMaxMs: 30_000,
 
   figuresPeriodMs: 500,
   /** Heartbeat period during the checks, well below the silence after which `up` ends a drill as hung. */
   reminderPeriodMs: 5_000,
-  /** Errors that are shown; all are counted. */
+  /** The number of errors that are shown. All errors are counted. */
   errorsShownMax: 5,
   errorCharactersMax: 300,
   /** Lines shown of a counterexample. */

@@ -9,10 +9,10 @@ const report: DrillReport = {
   figures: [{ atS: 20, forMs: 500, operations: 50, errors: 0, slowestMs: 9 }],
 };
 
-it('ends with the last figures, before the clients checked', () => {
+it('ends the plots at the last sample, before the checks', () => {
   expect(plotsOf(report).map(({ durationS }) => durationS)).toEqual([20, 20]);
 });
 
-it('has a time also where nothing was measured', () => {
+it("uses the drill's duration for the plots when there are no samples", () => {
   expect(plotsOf({ ...report, figures: [] }).map(({ durationS }) => durationS)).toEqual([30, 30]);
 });

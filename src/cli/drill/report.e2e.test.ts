@@ -11,7 +11,7 @@ const report: DrillReport = {
   ...{ checks: [], steps: [], figures: [] },
 };
 
-it.runIf(mayMount)('leaves no older report for one that a full disk does not take', async () => {
+it.runIf(mayMount)('removes the old report when a full disk rejects the new one', async () => {
   const disk = new SmallDisk(1);
   onTestFinished(() => disk.remove());
   const page = await writeReport(disk.folder, report);

@@ -15,7 +15,7 @@ export async function writeReport(dataFolder: string, report: DrillReport): Prom
   const { drawTimeline } = await loadCharts();
   mkdirSync(folder, { recursive: true });
   const pictures = plotsOf(report).map((plot) => {
-    // Each in a document of its own: two drawings in one page would share their ids.
+    // Each chart is a separate document, because two inline SVGs would share their ids.
     const source = Buffer.from(drawTimeline(plot)).toString('base64');
     return `<img alt="${escaped(plot.description)}" src="data:image/svg+xml;base64,${source}">`;
   });

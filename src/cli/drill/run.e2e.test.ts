@@ -8,7 +8,7 @@ import { limits } from './limits.ts';
 import { type DrillOptions, runDrill } from './run.ts';
 import type { DrillTarget } from './target.ts';
 
-/** A drill that breaks nothing, to see what becomes of it when something else goes wrong. */
+/** Uses a drill that injects no faults, to test how the runner handles other failures. */
 
 let control: DrillControl;
 let told: DrillEvent[];
@@ -43,7 +43,7 @@ function optionsWith(
   };
 }
 
-it('lets the next drill be when it notices late that it was stopped', async () => {
+it('does not stop the next drill when it learns late that its own was stopped', async () => {
   const { client } = control;
   const next = Promise.withResolvers<void>();
   const stopLate = async () => {
@@ -64,7 +64,7 @@ it('lets the next drill be when it notices late that it was stopped', async () =
   await client.tell({ type: 'phase', atMs: 1, phase: 'breaking' });
 });
 
-it('is stopped also while its clients have not begun, who leave then', async () => {
+it('can be stopped while its clients are starting, and still cleans them up', async () => {
   const begun = Promise.withResolvers<void>();
   const arrived = Promise.withResolvers<Clients>();
   const start = (): Promise<Clients> => {
@@ -74,7 +74,7 @@ it('is stopped also while its clients have not begun, who leave then', async () 
   const drill = runDrill(optionsWith(start));
   await begun.promise;
   await control.client.stop();
-  // Those who come too late leave as well, with what they have brought along.
+  // Clients that finish starting after the stop must still remove their test data.
   const left = Promise.withResolvers<void>();
   arrived.resolve({
     ...clients,
@@ -85,7 +85,7 @@ it('is stopped also while its clients have not begun, who leave then', async () 
   expect(await drill).toEqual({ kind: 'lost', leftBehind: undefined });
 });
 
-it('has clients leave once when it is stopped, without a check, and says what they left', async () => {
+it('cleans up once when interrupted during the checks, and reports a failed clean-up', async () => {
   const done: string[] = [];
   const isChecking = Promise.withResolvers<void>();
   const start = async (): Promise<Clients> => ({
@@ -108,7 +108,7 @@ it('has clients leave once when it is stopped, without a check, and says what th
   expect(done).toEqual(['stop', 'check', 'clean up']);
 });
 
-it('does not call ready what an operator has ejected', async () => {
+it('does not report a manually ejected instance as ready', async () => {
   processes = [
     { instance: 'shop-1', state: 'ready' },
     { instance: 'shop-2', state: 'ejected' },
@@ -119,7 +119,7 @@ it('does not call ready what an operator has ejected', async () => {
   ]);
 });
 
-it('has so long for each step, however many there are', async () => {
+it('applies the timeout to each step, not to the whole drill', async () => {
   const steps = ['one', 'two', 'three', 'four', 'five'];
   const run = async (drillTarget: DrillTarget): Promise<void> => {
     for (const step of steps) {
@@ -145,7 +145,7 @@ it('has so long for each step, however many there are', async () => {
   await drill;
 });
 
-it('tells what clients felt while it ran, and of their checks only what failed', async () => {
+it('counts operations during the drill, but only failed ones during the checks', async () => {
   const start = async ({ record }: DrillContext): Promise<Clients> => {
     record({ client: 'ada', startMs: performance.now() });
     return {
@@ -153,7 +153,7 @@ it('tells what clients felt while it ran, and of their checks only what failed',
       async stop() {
         for (let count = 0; count < 9; count++) record({ client: 'ada', startMs: performance.now() });
         record({ client: 'ada', startMs: performance.now(), error: 'an order is gone' });
-        // Long enough for figures to come, if there were any.
+        // This is long enough for a sample to be sent, if sampling were still active.
         await pass(2 * limits.figuresPeriodMs);
       },
     };
@@ -168,7 +168,7 @@ it('tells what clients felt while it ran, and of their checks only what failed',
   expect(report?.figures.reduce((sum, { operations }) => sum + operations, 0)).toBe(1);
 });
 
-it('goes on telling `up` that it lives while its clients check', async () => {
+it('keeps sending heartbeats to up while the clients run their checks', async () => {
   const isTold = Promise.withResolvers<void>();
   let count = 0;
   const tell: typeof control.client.tell = (event) => {
@@ -183,7 +183,7 @@ it('goes on telling `up` that it lives while its clients check', async () => {
   expect(await runDrill(optionsWith(start, { ...control.client, tell }))).toMatchObject({ kind: 'judged' });
 }, 30_000);
 
-it('says why its clients could not begin', async () => {
+it('reports why the clients could not start', async () => {
   await runDrill(optionsWith(async () => Promise.reject(new Error('The shop is closed.'))));
   expect(told.at(-1)).toMatchObject({
     type: 'verdict',
@@ -194,7 +194,7 @@ it('says why its clients could not begin', async () => {
   });
 });
 
-it('has a verdict also when somebody has very much to say', async () => {
+it('delivers a verdict even when an error message is 1 MB long', async () => {
   const page = `<html>${'x'.repeat(1_000_000)}`;
   await runDrill(optionsWith(async () => Promise.reject(new Error(page))));
   expect(control.said.at(-1)).toBe('The drill calm of shop is over.');

@@ -23,7 +23,7 @@ export interface DrillOptions {
   readonly context: CommandContext;
   readonly rows: readonly ProcessRow[];
   readonly cut: readonly string[];
-  /** By Ctrl-C. */
+  /** Aborted when the user presses Ctrl-C. */
   readonly interrupted: AbortSignal;
   readonly tell: (event: DrillEvent) => void;
   /** Called before the verdict is published, because a subscriber may read the report at once. */
@@ -73,7 +73,7 @@ class RunningDrill {
   readonly #steps: Step[] = [];
   readonly #figures: (ClientSample & { readonly atS: number })[] = [];
   #clients: Promise<Clients> | undefined;
-  /** Events arrive in their order. */
+  /** Chains the event requests, so that they arrive in order. */
   #told: Promise<unknown> = Promise.resolve();
 
   constructor(options: DrillOptions, stopped: AbortSignal) {
@@ -151,7 +151,7 @@ class RunningDrill {
       ...context,
       record: (operation) => this.#tally.record(operation, performance.now()),
     });
-    // The drill may be stopped while they are leaving.
+    // The drill may be stopped while the clients are cleaning up.
     return {
       stop: once(() => clients.stop()),
       check: () => clients.check(),
@@ -224,10 +224,7 @@ class RunningDrill {
     }
   }
 
-  /**
-   * `ending` is aborted when the drill is stopped, or so long after the last `renew`, with an error that says
-   * so.
-   */
+  /** `ending` is aborted with a descriptive error when the drill stops, or `maxMs` after the last `renew`. */
   #timeLimit(maxMs: number): { readonly ending: AbortSignal; readonly renew: () => void } {
     const late = new AbortController();
     const error = new HoldfastError('deadline_exceeded', `It took longer than ${maxMs / 1_000} s.`);
@@ -282,7 +279,7 @@ class RunningDrill {
 
   /** Records operator actions during the drill, since the system had to withstand them too. */
   async #addStepsByHand(): Promise<void> {
-    // A verdict without them is better than none.
+    // If the events cannot be fetched, the verdict is reported without them.
     const { events } = await this.#options.client.list().catch(() => ({ events: [] }));
     for (const { atMs, kind, text } of events) {
       const atS = (atMs - this.#startedAtMs) / 1000;

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemConfigText, TestFolder } from '../testing/harness.ts';
 
-/** Every drill on every system it is for, three times in a row; and every way to be broken is found out. */
+/** Runs every drill three times on each system, and checks that the drills detect every injected bug. */
 
 let folder: TestFolder;
 afterEach(() => folder.close());

@@ -11,7 +11,7 @@ export interface DrillTargetOptions {
   readonly client: ControlClient;
   readonly context: CommandContext;
   readonly system: ResolvedSystem;
-  /** Of everything that `up` runs. */
+  /** All processes that `up` runs. */
   readonly rows: readonly ProcessRow[];
   /** Instances or services that the user wants to be cut off. */
   readonly cut: readonly string[];
@@ -73,7 +73,7 @@ export class DrillTarget {
     return services.flatMap((name) => spared.find(({ service }) => service === name) ?? []);
   }
 
-  /** What `--cut` names; without it, the victims. */
+  /** Returns the instances that `--cut` names, or by default those of `victims`. */
   async cutOff(): Promise<readonly ProcessRow[]> {
     const { cut } = this.#options;
     if (cut.length === 0) return this.victims();
@@ -108,7 +108,7 @@ export class DrillTarget {
     await this.#options.client.drills.impose(plan);
   }
 
-  /** The same fault in each of the instances. */
+  /** Injects the same fault into each of the instances. */
   async afflict(instances: readonly ProcessRow[], fault: Fault): Promise<void> {
     await this.impose(Object.fromEntries(instances.map(({ instance }) => [instance, [fault]])));
   }
@@ -119,7 +119,7 @@ export class DrillTarget {
     if (!healed) throw new HoldfastError('unavailable', 'Not all are ready again. See: npx holdfast ps');
   }
 
-  /** Rejects when the drill has to end meanwhile. */
+  /** Waits for this time. Rejects if the drill ends meanwhile. */
   async pass(ms: number): Promise<void> {
     await setTimeout(ms, undefined, { signal: this.#options.ending });
   }

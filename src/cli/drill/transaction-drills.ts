@@ -55,8 +55,8 @@ async function kill(drillTarget: DrillTarget, names: readonly string[]): Promise
 }
 
 /**
- * Pauses the last participant, so that the others stay prepared until its prepare times out, and breaks
- * something meanwhile. Throws if a lock from before that is still held 10 s after everything is back.
+ * Pauses the last participant, so that the others stay prepared until its prepare times out, and injects a
+ * fault meanwhile. Throws if a lock from before the fault is still held 10 s after recovery.
  */
 async function interrupt(
   drillTarget: DrillTarget,
@@ -103,7 +103,7 @@ async function within(
   }
 }
 
-/** The age of the oldest lock as each instance last sampled it; NaN for an instance that does not say. */
+/** Returns the age of the oldest lock as each instance last sampled it, or NaN if it reports none. */
 function lockAgesMs(drillTarget: DrillTarget, services: readonly string[]): Promise<number[]> {
   const instances = drillTarget.instances.filter(({ service }) => services.includes(service));
   return Promise.all(

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { limits } from './limits.ts';
 import { shortened } from './verdict.ts';
 
-it('keeps the first lines of what is wrong, and counts the others', () => {
+it('truncates a long counterexample, and counts the omitted lines', () => {
   const lines = Array.from({ length: 10_000 }, (_, index) => `${index} is lost${'.'.repeat(5_000)}`);
   const { counterExample = [] } = shortened({ name: 'kept', counterExample: lines });
   expect(counterExample).toHaveLength(limits.linesShownMax + 1);

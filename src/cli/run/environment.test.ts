@@ -11,7 +11,7 @@ function environmentOf(options: object, given: NodeJS.ProcessEnv, config = {}) {
   return deployedEnvironment(spec, topology, given, false);
 }
 
-it('fills the placeholders from the deployment, whose own variables win', () => {
+it('fills placeholders from the deployment, whose variables override the config', () => {
   const env = { SELF: '{address}', URL: '{postgres}', CACHE: '{redis}', A: 'config', B: 'config' };
   const given = { HOLDFAST_ADVERTISE_HOST: 'fd00::7', HOLDFAST_POSTGRES: 'postgres://db/a', A: 'given' };
   const found = environmentOf({ env, deploy: { env: { B: 'deploy' } } }, given);

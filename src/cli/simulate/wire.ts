@@ -4,7 +4,7 @@ import type { SeedResult } from '../../verification/simulate/index.ts';
 export interface Task {
   readonly configFile: string;
   readonly systems: readonly string[] | undefined;
-  /** The scenario: a file, that of a system, or with neither the generated one. */
+  /** The scenario is a file or that of a system. With neither, it is generated. */
   readonly file?: string | undefined;
   readonly system?: string | undefined;
   /** Generated calls take the place of the scenario's workload and invariant. */

@@ -39,7 +39,7 @@ export async function playSeeds(
           if (hasRoom) failure ??= report.text;
           else if (seed !== null) returned.push(seed);
         }
-        // A worker is replaced now and then, since a package may keep memory of every run.
+        // A worker is replaced periodically, because a package may leak memory on every run.
         seed = hasRoom && hasMore() && played++ < limits.seedsPerWorker ? (returned.pop() ?? next++) : null;
         worker.send(seed as never, () => {});
       });

@@ -24,6 +24,6 @@ it.each<[string, number, string[]]>([
   ['{"a value": "to be copied"}', 10, ['{"a value": "to be copied"}']],
   ['\x1b[31mred and\x1b[0m not', 11, ['\x1b[31mred and\x1b[0m not']],
   ['\x1b[31mred and still red\x1b[0m', 13, ['\x1b[31mred and still', 'red\x1b[0m']],
-])('%j in %d columns', (line, columns, expected) => {
+])('wraps %j to %d columns', (line, columns, expected) => {
   expect(fold(line, columns)).toEqual(expected);
 });

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { limits } from '../limits.ts';
 
-/** A command can be copied only while it stands on one line, and so can JSON. */
+/** Commands and JSON are not wrapped, so that they can be copied. */
 const words = /npx holdfast \S+|\S+/g;
 const json = /^[[{"]/;
 

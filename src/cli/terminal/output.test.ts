@@ -21,18 +21,18 @@ class Reader extends Writable {
 }
 
 describe('Output', () => {
-  it('paints only where colours are shown', () => {
+  it('emits colour codes only when colour is enabled', () => {
     expect(new Output(new Reader(), { colour: true }).paint('31', 'a')).toBe('\x1b[31ma\x1b[0m');
     expect(new Output(new Reader(), { colour: false }).bold('a')).toBe('a');
   });
 
-  it('lets nothing in a line change the terminal', () => {
+  it('strips terminal control sequences other than colours', () => {
     const reader = new Reader();
     new Output(reader, { colour: true }).line('a\x1b[2J\x1b]0;title\x07b\n\x1b[31mc');
     expect(reader.chunks).toEqual(['a]0;titleb\n\x1b[31mc\x1b[0m\n']);
   });
 
-  it('is no wider than a terminal, and as it is for programs', () => {
+  it('wraps lines on a terminal, but not on a pipe', () => {
     const text = 'a line that is longer than this terminal is wide';
     const output = (isTTY: boolean): [Reader, Output] => {
       const reader = Object.assign(new Reader(), { isTTY, columns: 30 });
@@ -53,7 +53,7 @@ describe('Output', () => {
     expect(pipe.chunks).toEqual([`${text}\n`, `a-1 | ${text}\n`]);
   });
 
-  it('survives a reader that left', async () => {
+  it('stops writing without an error after EPIPE', async () => {
     const reader = new Reader();
     const output = new Output(reader, { colour: false, lossy: true });
     output.line('one');
@@ -63,7 +63,7 @@ describe('Output', () => {
     expect(reader.chunks).toEqual(['one\n']);
   });
 
-  it('drops what a slow reader does not take, and says how much', () => {
+  it('drops lines for a stalled reader, and reports how many', () => {
     const reader = new Reader();
     const output = new Output(reader, { colour: false, lossy: true });
     reader.stalled = true;

@@ -39,7 +39,7 @@ export class Output {
     return this.#stream.isTTY === true;
   }
 
-  /** How wide its lines may be. */
+  /** The maximum width of a line. */
   get columns(): number {
     return this.#stream.columns || 80;
   }
@@ -61,7 +61,7 @@ export class Output {
     );
   }
 
-  /** Lines that are copied or that programs read: safe too, but never broken. */
+  /** Prints sanitized lines without wrapping, for text that users copy or programs read. */
   exact(text: string): void {
     const safe = text.split('\n').map((each) => safeLine(each, this.colour));
     this.write(`${safe.join('\n')}\n`);
@@ -94,7 +94,7 @@ export class Output {
   flushed(waitMs?: number): Promise<void> {
     return new Promise((resolve) => {
       if (!this.#open) resolve();
-      // An error calls this back too: `write` never leaves its callback out.
+      // `write` calls the callback on an error too.
       else this.#stream.write('', () => resolve());
       if (waitMs !== undefined) setTimeout(resolve, waitMs).unref();
     });
@@ -108,13 +108,13 @@ export class Output {
     return this.paint('1', text);
   }
 
-  /** `code` is that of an SGR sequence: 31 is red. Without colours the text alone. */
+  /** Colours the text, if colours are enabled. `code` is an SGR code: 31 is red. */
   paint(code: string, text: string): string {
     return this.colour ? `${esc}[${code}m${text}${esc}[0m` : text;
   }
 }
 
-/** Standard output and standard error, with colours where a person looks (https://no-color.org). */
+/** Returns standard output and standard error, with colours on a terminal (https://no-color.org). */
 export function standardOutputs(
   env: NodeJS.ProcessEnv,
   options: { readonly lossy: boolean },

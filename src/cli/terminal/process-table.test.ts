@@ -24,14 +24,14 @@ function table(rows: readonly ProcessRow[], detailed = true): string[] {
   return processTable(new Output(new PassThrough(), { colour: false }), rows, { detailed, wallMs });
 }
 
-it('says nothing of zones and weights where the topology does not', () => {
+it('omits the zone and weight columns when the topology sets neither', () => {
   expect(table([plain])).toEqual([
     'service  instance  pid  port  state  restarts  since',
     'a        a-1         7    80  ready         0    5 s',
   ]);
 });
 
-it('shows zones and weights as soon as one is set, each by itself', () => {
+it('shows the zone or weight column when any instance sets it', () => {
   expect(table([plain, { ...plain, zone: 'cellar' }])).toEqual([
     'service  instance  pid  port  zone    state  restarts  since',
     'a        a-1         7    80  -       ready         0    5 s',
@@ -44,14 +44,14 @@ it('shows zones and weights as soon as one is set, each by itself', () => {
   ]);
 });
 
-it('keeps the table of `up` short', () => {
+it('omits the detail columns from the table of `up`', () => {
   expect(table([{ ...plain, zone: 'cellar', weight: 2 }], false)).toEqual([
     'service  instance  pid  port  state',
     'a        a-1         7    80  ready',
   ]);
 });
 
-it('tells a trouble beside the row also in a narrow terminal', () => {
+it('wraps the problem column on a narrow terminal', () => {
   const terminal = Object.assign(new PassThrough(), { isTTY: true, columns: 80 });
   const output = new Output(terminal, { colour: false });
   const problem = 'exited with code 1, 3 times: no disk for toystore-catalog-1';

@@ -27,7 +27,7 @@ export function processTable(
   const zoned = options.detailed && rows.some(({ zone }) => zone !== null);
   const weighted = options.detailed && rows.some(({ weight }) => weight !== null);
   const columns = [
-    // The instance's name begins with it.
+    // This column can be dropped, because the instance's name starts with the service's.
     { title: 'service', spare: true },
     { title: 'instance' },
     isRegistered ? { title: 'host' } : { title: 'pid', right: true },

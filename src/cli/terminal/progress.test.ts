@@ -19,7 +19,7 @@ class Screen extends Writable {
   }
 }
 
-it('is one line at a terminal, below what is printed, and gone in the end', () => {
+it('draws a progress bar below the output on a terminal, and erases it at the end', () => {
   const screen = new Screen(true);
   const output = new Output(screen, { colour: false });
   const progress = new Progress(output);
@@ -32,7 +32,7 @@ it('is one line at a terminal, below what is printed, and gone in the end', () =
   expect(screen.text.endsWith(`${bar}  \r\x1b[K`)).toBe(true);
 });
 
-it('is a line at each tenth elsewhere', () => {
+it('prints a line every 10 percent when the output is not a terminal', () => {
   const screen = new Screen(false);
   const progress = new Progress(new Output(screen, { colour: false }));
   for (let count = 0; count <= 40; count++) progress.show(count / 100, `${count} of 100`);

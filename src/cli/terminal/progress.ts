@@ -13,7 +13,7 @@ export class Progress {
     this.#output = output;
   }
 
-  /** `share` is from 0 to 1. Called as often as one likes. */
+  /** `share` is from 0 to 1. Redraws are throttled, so this may be called at any rate. */
   show(share: number, text: string): void {
     const percent = `${Math.floor(share * 100)} %`.padStart(5);
     if (!this.#output.terminal) {

@@ -10,7 +10,7 @@ describe('safeLine', () => {
     ['a\x1b[2Jb\x1b[1;1Hc\rd\x07e', true, 'abcde'],
     ['\x1b]0;title\x07x', true, ']0;titlex'],
     ['mm\x9b31m', true, 'mm31m'],
-  ])('%j with colours %s', (text, colour, expected) => {
+  ])('sanitises %j when colour is %s', (text, colour, expected) => {
     expect(safeLine(text, colour)).toBe(expected);
   });
 });

@@ -5,8 +5,8 @@ const reset = `${esc}[0m`;
 const controls = new RegExp(`${esc}\\[[0-9;:]*m|${esc}\\[[0-?]*[ -/]*[@-~]|[^\\P{Cc}\\t]`, 'gu');
 
 /**
- * One line of another program's output, safe to print: its own colours stay where colours are shown,
- * everything else that could move the cursor or change the terminal goes.
+ * Sanitizes one line of another program's output. Its colours are kept if colours are enabled, and all other
+ * control sequences are removed.
  */
 export function safeLine(text: string, colour: boolean): string {
   let coloured = false;

@@ -9,7 +9,7 @@ const rows = [
   [{ text: 'b' }, { text: '12345' }, { text: 'a long note', paint: '31' }],
 ];
 
-it('aligns columns and ends lines without blanks', () => {
+it('aligns columns without trailing whitespace', () => {
   const output = new Output(new PassThrough(), { colour: false });
   expect(tableLines(output, columns, rows)).toEqual([
     'service    pid  note',
@@ -18,7 +18,7 @@ it('aligns columns and ends lines without blanks', () => {
   ]);
 });
 
-it('paints the text, not the blanks around it', () => {
+it('colours the text of a cell, but not its padding', () => {
   const output = new Output(new PassThrough(), { colour: true });
   expect(tableLines(output, columns, rows)[2]).toBe('b        12345  \x1b[31ma long note\x1b[0m');
 });

@@ -14,7 +14,7 @@ export interface Cell {
   readonly paint?: string | undefined;
 }
 
-/** Rows in columns as wide as their widest cell, two blanks between; no lines, so that `awk` reads it too. */
+/** Formats rows in aligned columns, two spaces apart. There are no borders, so that `awk` can read it. */
 export function tableLines(
   output: Output,
   columns: readonly Column[],
@@ -25,7 +25,7 @@ export function tableLines(
     Math.max(title.length, ...rows.map((row) => row[index]?.text.length ?? 0)),
   );
   const spare = columns.findIndex((column) => column.spare);
-  // The last column may go on below itself.
+  // The last column may wrap.
   const needed = [...widths.slice(0, -1), Math.min(widths.at(-1) ?? 0, limits.lastColumnMin)];
   const width = needed.reduce((sum, each) => sum + each + 2, indent.length - 2);
   if (output.terminal && spare >= 0 && width > output.columns) {
@@ -39,7 +39,7 @@ export function tableLines(
         const { text, paint } = cells[index] ?? { text: '' };
         const width = widths[index] ?? 0;
         const padded = right ? text.padStart(width) : text.padEnd(width);
-        // Blanks stay outside the colour: an underline or a background would show them.
+        // The padding is not coloured, because an underline or a background would show it.
         return paint === undefined ? padded : padded.replace(text, () => output.paint(paint, text));
       })
       .join('  ')

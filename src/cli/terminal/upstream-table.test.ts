@@ -38,7 +38,7 @@ const linesOf = (changes: Partial<UpstreamState>): string[] =>
   upstreamLines(plain, 'b-1', { ...upstream, ...changes });
 
 describe('upstreamLines', () => {
-  it('say how a service is called, and what is thought of each instance', () => {
+  it('shows the call policy and the state of each instance', () => {
     const why = '5 failures in a row; the next probe goes in 4.0 s';
     const ejected: EndpointState = { ...endpoint, id: 'a-2', use: 'ejected', why, bad: 5 };
     expect(linesOf({ instances: [endpoint, ejected], p99Ms: 9.5 })).toEqual([
@@ -49,7 +49,7 @@ describe('upstreamLines', () => {
     ]);
   });
 
-  it('show zones and weights where there are any, and calls that wait', () => {
+  it('shows zones, weights and queued calls when there are any', () => {
     const far: EndpointState = { ...endpoint, id: 'a-2', zone: 'far', weight: 3 };
     const [head, titles, first, second] = linesOf({ instances: [endpoint, far], queued: 4 });
     expect(head).toContain('p99 not known yet');
@@ -59,7 +59,7 @@ describe('upstreamLines', () => {
     expect(second).toMatch(/8080 +far +3 +3/);
   });
 
-  it('tell where the latest attempt went, and what stood in the way of others', () => {
+  it('shows the instance of the latest attempt, and why others were skipped', () => {
     const choice = { agoMs: 1_240, instance: 'a-1', attempt: 1, by: 'p2c' } as const;
     const passedOver = [{ instance: 'a-2', why: 'ejected' as const }];
     expect(linesOf({ choices: [{ ...choice, passedOver }, choice] }).at(-1)).toBe(
@@ -70,7 +70,7 @@ describe('upstreamLines', () => {
     );
   });
 
-  it('fit a terminal: without its numbers of least use, and with all of what is thought', () => {
+  it('drops minor columns and wraps the reason to fit a narrow terminal', () => {
     const why = '5 failures in a row; the next probe goes in 4.0 s';
     const ejected: EndpointState = { ...endpoint, id: 'a-2', use: 'ejected', why };
     const linesAt = (columns: number, instances: readonly EndpointState[]): string[] => {
@@ -96,7 +96,7 @@ describe('upstreamLines', () => {
     expect(linesAt(120, [endpoint])[0]).toMatch(/address/);
   });
 
-  it('say why nothing is known', () => {
+  it('explains why no instances are listed', () => {
     expect(linesOf({ instances: [] }).at(-1)).toBe('  No instance is known.');
     const why = 'No registry can be reached at http://127.0.0.1:8500: refused.';
     expect(linesOf({ lookup: 'unreachable', why, instances: [] }).at(-1)).toBe(

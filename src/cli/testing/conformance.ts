@@ -12,9 +12,9 @@ type Operation = Documented['operations'][number];
 type Fields = Record<string, unknown>;
 
 export interface Subject {
-  /** What the document's paths are relative to. */
+  /** The base URL of the document's paths. */
   readonly url: string;
-  /** Each request has one of these, such as the credentials of a user. */
+  /** Each request uses one of these header sets, such as the credentials of a user. */
   readonly headers?: readonly Readonly<Record<string, string>>[];
   /** Fields that exist, such as the name of a product. Generated inputs reuse them by name. */
   readonly known?: readonly object[];
@@ -73,7 +73,7 @@ export async function checkConformance(api: Api, subject: Subject): Promise<Reco
   return statuses;
 }
 
-/** Puts each field where the document says. */
+/** Builds a request, with each field in the location that the OpenAPI document specifies. */
 function requestOf({ path, parameters = [], requestBody }: Operation, given: Fields) {
   const fields = { ...given };
   const query = new URLSearchParams();

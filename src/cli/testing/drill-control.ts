@@ -7,7 +7,7 @@ import { Injector } from '../up/driver/injector.ts';
 
 const key = 'key';
 
-/** The control server's side of drills, without a process to break. */
+/** A control server for drills that supervises no processes. */
 export interface DrillControl {
   readonly key: string;
   readonly port: number;

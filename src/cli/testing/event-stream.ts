@@ -1,4 +1,4 @@
-/** Server-sent events, as text that comes bit by bit. */
+/** Reads server-sent events incrementally, as text. */
 export class EventStream {
   readonly #reader: ReadableStreamDefaultReader<string>;
   #told = '';
@@ -13,7 +13,7 @@ export class EventStream {
     return new EventStream(body.pipeThrough(new TextDecoderStream()).getReader());
   }
 
-  /** Resolves with the first match behind the last one. Rejects when the stream ends before it comes. */
+  /** Resolves with the next match after the previous one. Rejects if the stream ends first. */
   async next(pattern: RegExp): Promise<RegExpExecArray> {
     for (;;) {
       const found = pattern.exec(this.#told);

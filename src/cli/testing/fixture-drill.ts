@@ -3,8 +3,9 @@ import { setTimeout } from 'node:timers/promises';
 import type { Clients, DrillContext } from '../../operations/topology/index.ts';
 
 /**
- * One client that asks whoever answers. At the end it complains of `VERDICT`, or tells why `NOT_JUDGED`, and
- * cannot clean up because of `LEFT_BEHIND`. It complains only once there is a file `CHECKS_AFTER`.
+ * Runs one client that calls any instance that responds. Its check fails with the text of `VERDICT`, or is
+ * not evaluated for the reason in `NOT_JUDGED`. Its clean-up fails with `LEFT_BEHIND`. The check waits until
+ * the file `CHECKS_AFTER` exists.
  */
 export async function startClients({ addressesOf, record }: DrillContext): Promise<Clients> {
   const addresses = addressesOf('echo-a');

@@ -2,7 +2,7 @@ import { setInterval } from 'node:timers/promises';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { SystemLoad } from '../../operations/topology/index.ts';
 
-/** A load that shows what it gets; the exit code is 7 when it was interrupted. */
+/** A load generator that prints its context. It exits with code 7 when interrupted. */
 export const load: SystemLoad = {
   summary: 'asks and checks',
   options: [

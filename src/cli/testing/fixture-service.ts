@@ -30,7 +30,7 @@ const server = createServer((request, response) => {
     response.end(JSON.stringify({ upstreams: [] }));
     return;
   }
-  // As a registry would: somebody has started this one by hand.
+  // Mimics a registry that lists a manually started service.
   if (request.url === '/v1/services/by-hand') {
     response.end(JSON.stringify({ instances: [{ host: '127.0.0.1', port: 8085 }] }));
     return;

@@ -8,7 +8,7 @@ import { expect } from 'vitest';
 import type { ProcessRow } from '../../operations/control/index.ts';
 import { runs } from '../up/driver/processes.ts';
 
-/** Real `holdfast` commands over real processes, in a folder of their own with a config of fixtures. */
+/** Runs real `holdfast` commands and processes in a temporary folder, with a config of fixtures. */
 
 const bin = fileURLToPath(new URL('../bin.mjs', import.meta.url));
 const topology = new URL('../../operations/topology/index.ts', import.meta.url).href;
@@ -16,9 +16,9 @@ const load = new URL('./fixture-load.ts', import.meta.url).href;
 const drill = new URL('./fixture-drill.ts', import.meta.url).href;
 export const fixture = new URL('./fixture-service.ts', import.meta.url).href;
 
-/** Bound of every wait; nothing here takes that long unless it is broken. */
+/** The timeout of every wait, which only a failure reaches. */
 export const waitMs = 20_000;
-/** Of a whole system that starts. */
+/** The timeout for a whole system to start. */
 export const startMs = 60_000;
 
 /**
@@ -51,14 +51,14 @@ export function configText(services: string, rest = ''): string {
   ].join('\n');
 }
 
-/** Some of the systems that come with the platform, on free ports. */
+/** Returns a config for some of the example systems, on free ports. */
 export function systemConfigText(
   names: string | readonly string[],
   rest = 'collector: false, console: false,',
 ): string {
   const all = [names].flat();
   const urls = all.map((name) => new URL(`../../../systems/${name}/system.ts`, import.meta.url).href);
-  // What has one instance unless the topology says more.
+  // This service has one instance unless the topology sets more.
   const more = all.includes('echo') ? "'echo-a': { port: 0, instances: 2 }" : '';
   return `
     import { defineConfig } from '${topology}';
@@ -127,7 +127,7 @@ export class TestFolder {
     return found as ProcessRow;
   }
 
-  /** Pids of all that runs. */
+  /** Returns the pids of all running processes. */
   async pids(): Promise<number[]> {
     return (await this.rows()).flatMap(({ pid }) => pid ?? []);
   }
@@ -169,7 +169,7 @@ export class Cli {
     return this.child.pid ?? 0;
   }
 
-  /** Resolves once its output holds this. */
+  /** Resolves once the command's output matches the pattern. */
   async sees(pattern: RegExp, withinMs = waitMs): Promise<void> {
     const startedMs = performance.now();
     while (!pattern.test(this.out + this.err)) {
@@ -181,7 +181,7 @@ export class Cli {
   }
 }
 
-/** Resolves once none of the processes runs; fails when one does after the time. */
+/** Resolves once all the processes have exited. Fails if any is still running at the timeout. */
 export async function gone(pids: readonly number[], timeoutMs: number): Promise<void> {
   expect(pids.length).toBeGreaterThan(0);
   await expect

@@ -279,7 +279,7 @@ export class Run {
     this.#showWays();
   }
 
-  /** All are ready. */
+  /** Prints the suggested commands, once all processes are ready. */
   #showTries(): void {
     this.#owesTries = false;
     const { out, demo } = this.#options;
@@ -304,7 +304,7 @@ export class Run {
     const specs = this.#fleet.members.map(({ spec }) => spec);
     const { topology, dataFolder, engines } = this.#options;
     return runDemos(topology.systems, {
-      // The engines start empty, whatever has run here without them.
+      // The engines start empty, regardless of earlier runs without them.
       dataFolder: engines ? enginesFolder(dataFolder) : dataFolder,
       clusterKey: this.#clusterKey,
       addressOf(service) {
@@ -317,7 +317,7 @@ export class Run {
     });
   }
 
-  /** What the systems propose; without that a route of the gateway. */
+  /** Returns the commands that the systems suggest, or else one for a route of the gateway. */
   #tries(): string[] {
     const { systems, gateway } = this.#options.topology;
     const specs = this.#fleet.members.map(({ spec }) => spec);

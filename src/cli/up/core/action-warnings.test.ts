@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Action, ProcessRow, ProcessState } from '../../../operations/control/index.ts';
 import { forewarnings } from './action-warnings.ts';
 
-/** `echo-a-1 stopped`, `echo-b-1 ready 0` with a weight. */
+/** Builds a row from a text such as `echo-a-1 stopped`, or `echo-b-1 ready 0` with a weight. */
 function rowOf(text: string): ProcessRow {
   const [instance = '', state = 'ready', weight] = text.split(' ');
   const service = instance.replace(/-\d+$/, '');
@@ -60,11 +60,11 @@ it.each<[readonly string[], readonly string[], readonly string[]]>([
   [['echo-a'], ['registry paused'], [`What starts now is not listed and finds no instance yet: ${paused}`]],
   [['registry', 'echo-a'], ['registry paused'], []],
   [['registry'], ['registry paused'], []],
-])('restart of %j, with %j', (names, changes, expected) => {
+])('gives the expected warnings for a restart of %j with the states %j', (names, changes, expected) => {
   expect(told('restart', names, ...changes)).toEqual(expected);
 });
 
-it('names what keeps the registry from listing', () => {
+it('warns on start when the registry is stopped or failing', () => {
   const [stopped] = told('start', ['echo-a'], 'registry stopped');
   expect(stopped).toMatch(/: the registry is stopped\. Undo it with: npx holdfast start registry$/);
   const [failing] = told('start', ['echo-a'], 'registry backing-off');
@@ -72,7 +72,7 @@ it('names what keeps the registry from listing', () => {
   expect(told('start', ['echo-a'], 'registry starting')).toEqual([]);
 });
 
-it('has nothing to say of other actions', () => {
+it('gives no warning for stop, kill, pause or resume', () => {
   for (const action of ['stop', 'kill', 'pause', 'resume'] as const) {
     expect(told(action, ['echo-b'], 'registry paused')).toEqual([]);
   }

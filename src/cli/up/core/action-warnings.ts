@@ -26,7 +26,7 @@ function lonelyText(row: ProcessRow, rows: readonly ProcessRow[], meant: readonl
   if (role !== 'service' && role !== 'gateway') return [];
   const siblings = rows.filter((other) => other.service === service);
   const serving = siblings.filter(({ state, weight }) => state === 'ready' && weight !== 0);
-  // One that is down and named before it is there by the time this one stops.
+  // An instance that is down and earlier in the list is running again by the time this one stops.
   const isFirst = meant.find((other) => other.service === service) === row;
   if (serving.length !== 1 || serving[0] !== row || !isFirst) return [];
   const who =

@@ -7,14 +7,14 @@ const reason = (lines: readonly string[], error = true): string | undefined => {
   return words.reason();
 };
 
-describe('LastWords', () => {
-  it('gives no control characters', () => {
+describe('CrashOutput', () => {
+  it('strips control characters from the reason', () => {
     expect(reason(['\x1b[31mError: bo\x1b[2Jom\x07', 'at the end'])).toBe('Error: boom');
     expect(reason(['{"level":50,"msg":"bo\\u001b[2Jom"}'])).toBe('boom');
   });
 
   it.each<[string, string[], string | undefined]>([
-    ['nothing', [], undefined],
+    ['empty output', [], undefined],
     [
       'an uncaught error',
       [
@@ -54,8 +54,8 @@ describe('LastWords', () => {
       '2026-02-03 19:19:40 ERROR service=A error="no disk"',
     ],
     ['a JSON log line', ['{"level":50,"msg":"no disk"}', '{"level":30,"msg":"bye"}'], 'no disk'],
-    ['plain words', ['first', 'last', ''], 'last'],
-  ])('%s', (_, lines, expected) => {
+    ['plain text', ['first', 'last', ''], 'last'],
+  ])('extracts the exit reason from %s', (_, lines, expected) => {
     expect(reason(lines)).toBe(expected);
   });
 

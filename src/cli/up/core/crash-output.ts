@@ -30,7 +30,7 @@ export class CrashOutput {
   }
 }
 
-/** A frame, a caret, a part of an inspected error, Node's own footer. */
+/** Matches stack frames, carets, parts of an inspected error, and Node's version footer. */
 const noise =
   /^\s*(?:at .*|[\^~]+|[{}[\]]+[,;]?|\w+: .*,|Node\.js v\S+|file:\/\/\S+:\d+|node:\S+:\d+|\(Use `node .*)$/;
 

@@ -16,8 +16,8 @@ const view = (state: ProcessState, more: Partial<SupervisorView> = {}): Supervis
   ...more,
 });
 
-describe('the sentences about processes', () => {
-  it('who a start waits for: a few by name', () => {
+describe('process status messages', () => {
+  it('names the first three processes that are still starting', () => {
     const rows = ['a-1', 'b-1', 'b-2', 'b-3', 'b-4'].map((instance, index) => ({
       instance,
       state: index === 0 ? ('ready' as const) : ('starting' as const),
@@ -32,7 +32,7 @@ describe('the sentences about processes', () => {
     [crash, 'exited with code 1'],
     [{ ...crash, code: null, signal: 'SIGKILL' }, 'killed by SIGKILL'],
     [{ ...crash, code: null }, 'could not be started'],
-  ])('an end: %j', (exit, expected) => {
+  ])('describes the exit %j', (exit, expected) => {
     expect(exitText(exit)).toBe(expected);
   });
 
@@ -46,7 +46,7 @@ describe('the sentences about processes', () => {
     [view('starting', { lastExit: crash, failures: 3 }), undefined, 'exited with code 1, 3 times'],
     [view('ready', { lastExit: crash, failures: 1 }), 'Error: boom', undefined],
     [view('starting', { lastExit: { ...crash, asked: true } }), 'Error: boom', undefined],
-  ])('a problem: %j', (given, reason, expected) => {
+  ])('describes the problem of a process in the state %j', (given, reason, expected) => {
     expect(problemText(given, reason)).toBe(expected);
   });
 
@@ -68,11 +68,11 @@ describe('the sentences about processes', () => {
     ],
     [{ kind: 'ended', exit: { ...crash, asked: true }, againInMs: 0 }, 'a-1 has stopped and starts again.'],
     [{ kind: 'drain-timeout', afterMs: 12_000 }, 'a-1 did not stop within 12 s: it is killed.'],
-  ])('a report: %j', (report, expected) => {
+  ])('describes the supervisor report %j', (report, expected) => {
     expect(reportText('a-1', report, 'Error: boom')).toBe(expected);
   });
 
-  it('says for each action and state whether it can be done', () => {
+  it('allows or refuses each action according to the process state', () => {
     const states: ProcessState[] = [
       ...['starting', 'ready', 'ejected', 'draining'],
       ...['stopped', 'paused', 'backing-off'],
@@ -103,7 +103,7 @@ describe('the sentences about processes', () => {
     [100, '0.1 s'],
     [12_000, '12 s'],
     [15_260, '15.3 s'],
-  ])('%d ms is %s', (ms, expected) => {
+  ])('formats %d ms as %s', (ms, expected) => {
     expect(duration(ms)).toBe(expected);
   });
 });

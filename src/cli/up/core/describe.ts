@@ -18,7 +18,7 @@ export function problemText(view: SupervisorView, reason: string | undefined): s
   return `${exitText(lastExit)}${failures > 1 ? `, ${failures} times` : ''}${why}`;
 }
 
-/** For a terminal, where there is no button. */
+/** Appends the undo command for a terminal, where the console would show a button. */
 export function withUndo({ text, undo }: Pick<ActResult, 'text' | 'undo'>): string {
   return undo === undefined ? text : `${text} Undo it with: ${undo}`;
 }

@@ -12,6 +12,6 @@ it.each([
   ['curl {registry}/status {echo-a}/health', ['curl localhost:7500/status localhost:9000/health']],
   ['curl -d \'{"msg":1}\' {echo-q}', ['curl -d \'{"msg":1}\' {echo-q}']],
   ['curl {gateway}/echo-a', []],
-])('%s', (line, expected) => {
+])('resolves service placeholders in the suggested command %s', (line, expected) => {
   expect(proposals([line], specs)).toEqual(expected);
 });

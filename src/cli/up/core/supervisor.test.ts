@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { assert } from '../../../foundation/std/index.ts';
 import { Supervisor, type SupervisorEffect, type SupervisorEvent } from './supervisor.ts';
 
-/** One line a step: `<ms> <event> -> <effects> [<state>]`. */
+/** Checks a transcript with one step per line: `<ms> <event> -> <effects> [<state>]`. */
 function transcript(lines: string): void {
   const supervisor = new Supervisor();
   const expected: string[] = [];
@@ -49,8 +49,8 @@ function effectText(effect: SupervisorEffect): string {
   }
 }
 
-describe('the supervisor of one process', () => {
-  it('starts it, and leaves it stopped when asked to', () => {
+describe('Supervisor', () => {
+  it('starts a process, and keeps it stopped after stop', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
@@ -65,7 +65,7 @@ describe('the supervisor of one process', () => {
     `);
   });
 
-  it('starts it again with a pause that doubles up to a second', () => {
+  it('restarts a crashed process with a backoff that doubles up to one second', () => {
     const lines = ['0 start -> no timer, spawn [starting]'];
     for (const pauseMs of [50, 100, 200, 400, 800, 1000, 1000]) {
       lines.push('10 spawned 7 -> [starting]');
@@ -75,7 +75,7 @@ describe('the supervisor of one process', () => {
     transcript(lines.join('\n'));
   });
 
-  it('forgets earlier crashes after five steady seconds', () => {
+  it('resets the backoff after five seconds without a crash', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
@@ -89,7 +89,7 @@ describe('the supervisor of one process', () => {
     `);
   });
 
-  it('starts it again after a kill, without counting it as a crash', () => {
+  it('restarts a killed process without counting a crash', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
@@ -119,7 +119,7 @@ describe('the supervisor of one process', () => {
     `);
   });
 
-  it('lets a paused one go on so that it can drain', () => {
+  it('resumes a paused process on stop, so that it can drain', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
@@ -130,7 +130,7 @@ describe('the supervisor of one process', () => {
     `);
   });
 
-  it('kills what does not drain in time', () => {
+  it('kills a process that does not drain in time', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
@@ -153,7 +153,7 @@ describe('the supervisor of one process', () => {
     `);
   });
 
-  it('starts at once instead of waiting for the backoff', () => {
+  it('skips the backoff on an explicit restart', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
@@ -166,7 +166,7 @@ describe('the supervisor of one process', () => {
     `);
   });
 
-  it('gives one that drains by itself the same time, signals it no second time, and starts it again', () => {
+  it('applies the drain timeout without a signal to a process that drains by itself', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
@@ -181,7 +181,7 @@ describe('the supervisor of one process', () => {
     `);
   });
 
-  it('is ejected for as long as its life says so', () => {
+  it('shows the ejected state until the process reports ready or exits', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
@@ -194,7 +194,7 @@ describe('the supervisor of one process', () => {
     `);
   });
 
-  it('ends at once and for good', () => {
+  it('kills a process on end, and does not restart it', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
@@ -206,7 +206,7 @@ describe('the supervisor of one process', () => {
     `);
   });
 
-  it('knows whether callers can find it: ready, and listed if it ever will be', () => {
+  it('marks a process as discoverable once it is ready and, if it registers, listed', () => {
     const supervisor = new Supervisor();
     const knownAfter = (event: SupervisorEvent): boolean => {
       supervisor.step(event);
@@ -223,7 +223,7 @@ describe('the supervisor of one process', () => {
     expect(knownAfter({ kind: 'said', atMs: 7, state: 'ready' })).toBe(true);
   });
 
-  it('tells how often it was started again and when its state began', () => {
+  it('reports the restart count and the time of the last state change', () => {
     const supervisor = new Supervisor();
     supervisor.step({ kind: 'start', atMs: 5 });
     supervisor.step({ kind: 'spawned', atMs: 6, pid: 7 });
@@ -257,7 +257,7 @@ describe('the supervisor of one process', () => {
   });
 });
 
-/** Plays events as a driver could give them: an exit only of a life, a timer only once it is set. */
+/** Plays only events that a driver could send: an exit needs a live process, and a timer must be set. */
 function keepsInvariants(kinds: readonly string[]): void {
   const supervisor = new Supervisor();
   let alive = false;
@@ -291,7 +291,7 @@ function keepsInvariants(kinds: readonly string[]): void {
       if (alive) give({ kind: 'said', atMs: 0, state: kind });
     } else give({ kind, atMs: 0 } as SupervisorEvent);
   }
-  // Whatever happened, it can be ended.
+  // From any state, `end` must stop the process.
   give({ kind: 'end', atMs: 0 });
   if (alive) {
     alive = false;
@@ -300,7 +300,7 @@ function keepsInvariants(kinds: readonly string[]): void {
   expect(supervisor.view().state).toBe('stopped');
 }
 
-it('believes a process that follows a crash only once it has outlived the crashed one', () => {
+it('reports a process as ready after a crash only once it outlives its predecessor', () => {
   transcript(`
     0 start -> no timer, spawn [starting]
     1 spawned 7 -> [starting]

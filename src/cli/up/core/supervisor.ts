@@ -21,7 +21,7 @@ export type SupervisorEvent = { readonly atMs: number } & (
   | { readonly kind: 'timer' }
 );
 
-/** `end` kills at once and for good; `kill` is kill -9, after which it is started again. */
+/** `end` kills the process permanently. `kill` sends SIGKILL, after which the process is restarted. */
 export type Command = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume' | 'end';
 
 export interface StatusReport {
@@ -51,7 +51,7 @@ export interface Exit {
   readonly pid: number | undefined;
   readonly code: number | null;
   readonly signal: string | null;
-  /** By `stop`, `restart`, `kill` or `end`; otherwise it ended by itself. */
+  /** Whether `stop`, `restart`, `kill` or `end` requested the exit. */
   readonly asked: boolean;
 }
 
@@ -62,7 +62,7 @@ export interface SupervisorView {
   readonly pid: number | undefined;
   /** The process is ready and discoverable: if it registers, the registry has notified its callers. */
   readonly known: boolean;
-  /** How often it was started again. */
+  /** The number of restarts. */
   readonly restarts: number;
   /**
    * Consecutive unrequested exits, none after a steady run. 0 means that the process is not crash-looping.

@@ -88,7 +88,7 @@ async function started(
   // The previous incarnation may still be draining. Its exit is not the result of this action.
   await member.until(({ pid }) => pid !== pidBefore && pid !== undefined, stopMaxMs);
   await member.until(({ state }) => state !== 'starting', limits.readyWaitMaxMs);
-  // It may end meanwhile, which settles it as well.
+  // The wait also ends if the process exits meanwhile.
   await member.until(({ state, known }) => known || state !== 'ready', limits.listedWaitMaxMs);
   const { state, pid, known } = member.view;
   if (state !== 'ready') return interrupted(member);

@@ -27,11 +27,11 @@ export interface ControlClient {
 export type Found =
   | { readonly kind: 'running'; readonly client: ControlClient; readonly list: ProcessList }
   | { readonly kind: 'nothing' }
-  /** It was killed; what it ran has ended with it. */
+  /** `up` was killed, and its processes have ended with it. */
   | { readonly kind: 'dead'; readonly record: RunRecord }
   /** The process of `up` is alive but does not respond. */
   | { readonly kind: 'silent'; readonly record: RunRecord }
-  /** Its key is not known here. `why` is one sentence. */
+  /** The cluster key of this `up` is not available. `why` is one sentence. */
   | { readonly kind: 'locked'; readonly record: RunRecord; readonly why: string }
   /** The state is unknown: the run file is corrupt, and no `up` repairs it. */
   | { readonly kind: 'unreadable'; readonly error: unknown };
@@ -49,7 +49,7 @@ export async function findRunning(folder: string): Promise<Found> {
       const { record } = found;
       if (!isAlive(record)) return { kind: 'dead', record };
       if (record.port !== undefined) return askAt(folder, record, record.port);
-      // It has the folder and does not listen yet.
+      // `up` has claimed the folder, but is not listening yet.
       if (waitedMs > limits.claimSettleMaxMs) return { kind: 'silent', record };
     }
     await new Promise((resolve) => setTimeout(resolve, limits.portPollMs));
@@ -83,5 +83,5 @@ function clientOf(record: RunRecord, port: number, key: string): ControlClient {
   };
 }
 
-/** Three drains, one after the other. */
+/** The timeout of `down` allows for three consecutive drains. */
 const downWaitMs = 3 * limits.drainMaxMs + limits.controlAnswerMaxMs;

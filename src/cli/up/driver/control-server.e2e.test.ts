@@ -46,7 +46,7 @@ const ask = (): Promise<Response> =>
   });
 
 describe('the control server', () => {
-  it('answers however many connections without a key there are', async () => {
+  it('serves an authenticated request despite a flood of unauthenticated connections', async () => {
     for (let count = 0; count < limits.controlStrangersMax; count++) await stranger();
     for (let count = 0; count < 3; count++) expect(await (await ask()).json()).toEqual(list);
     for (let count = 0; count < limits.controlConnectionsMax; count++) await stranger();
@@ -57,7 +57,7 @@ describe('the control server', () => {
     expect(open).toBeLessThanOrEqual(limits.controlStrangersMax);
   });
 
-  it('closes a connection that asks nothing soon after its time', { timeout: 10_000 }, async () => {
+  it('closes a silent connection after the request timeout', { timeout: 10_000 }, async () => {
     const socket = await stranger();
     const openedMs = performance.now();
     socket.resume();

@@ -24,7 +24,7 @@ export interface Controlled {
   /** Resolves when everything has stopped. */
   down(): Promise<DownResponse>;
   readonly drills: Drills;
-  /** What runs here, and how it can be drilled. */
+  /** Lists the running systems and their drills. */
   systems(): SystemList;
   /** Resolves when the drill has begun. Throws `failed_precondition` when it cannot. */
   startDrill(request: DrillRequest): Promise<object>;

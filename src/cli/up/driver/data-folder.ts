@@ -45,19 +45,19 @@ export function unwritable(path: string, error: unknown): HoldfastError {
   return new HoldfastError('failed_precondition', message, { cause: error });
 }
 
-/** Like mkdir -p. Node's own never returns where a folder that is there refuses names with ENOENT (/proc). */
+/** Works like mkdir -p. Node's version loops forever if an existing folder returns ENOENT, as /proc does. */
 function makeFolder(path: string): void {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return;
   if (!existsSync(dirname(path))) makeFolder(dirname(path));
   try {
     mkdirSync(path);
   } catch (error) {
-    // Another may have made it meanwhile.
+    // Another process may have created it meanwhile.
     if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw error;
   }
 }
 
-/** The key of the folder; undefined when none was made yet. Throws one sentence when it cannot be used. */
+/** Returns the folder's key, or undefined if it has none yet. Throws if the key is unusable. */
 export function readClusterKey(path: string): string | undefined {
   const file = clusterKeyFile(path);
   let key: string;

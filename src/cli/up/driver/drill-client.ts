@@ -24,7 +24,7 @@ export interface DrillClient {
    */
   hold(request: DrillRequest): Promise<AbortSignal>;
   tell(event: DrillEvent): Promise<unknown>;
-  /** As `holdfast kill` and the others do it; refused once the drill is over. */
+  /** Applies an action, as `holdfast kill` and similar commands do. It is rejected once the drill is over. */
   act(request: ActRequest): Promise<ActResponse>;
   /** Replaces all active faults with this plan. */
   impose(plan: FaultPlan): Promise<unknown>;

@@ -4,7 +4,8 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { DrillRequest } from '../../../operations/control/index.ts';
 import { Lines } from './lines.ts';
 
-// By way of the package root: the compiled package has this file in dist, and the executable in src.
+// The path goes through the package root, because the compiled package has this file in dist and the
+// executable in src.
 const bin = fileURLToPath(new URL('../../../../src/cli/bin.mjs', import.meta.url));
 /** Excludes names that the command line would parse as an option, or could not pass. */
 const namePattern = /^[a-z][a-z0-9-]*$/;
@@ -39,7 +40,7 @@ export async function startDrill(
     const complaints = new Lines((line) => {
       complaint ||= line;
     });
-    // Its first line says that it has begun. The others come through the control server.
+    // The child's first line reports that the drill has begun. Later events come through the control server.
     child.stdout.once('data', () => {
       resolve({});
       child.stdout.resume();

@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 afterEach(() => control.close());
 
-/** In the place of the first one. */
+/** Replaces the control server with one that has these options. */
 async function restart(options: Parameters<typeof startDrillControl>[0]): Promise<void> {
   control.close();
   control = await startDrillControl(options);
@@ -28,7 +28,7 @@ async function follow(): Promise<AsyncIterator<string>> {
   return createInterface(answer)[Symbol.asyncIterator]();
 }
 
-it('passes on what a drill says, to those who come late as well, also that it was abandoned', async () => {
+it('streams drill events to early and late subscribers, including the abandonment', async () => {
   const { client } = control;
   const early = await follow();
   const lost = await client.hold(request);
@@ -51,9 +51,9 @@ it('passes on what a drill says, to those who come late as well, also that it wa
   await expect(client.impose({})).rejects.toThrow('No drill is running: it was stopped.');
 });
 
-it('does not say that all is healed when it is not', async () => {
+it('reports healed: false when the instances do not recover', async () => {
   const fleet = new Fleet([], {} as never);
-  // Nothing comes back once everything has to end.
+  // A draining fleet never restarts its processes.
   await fleet.drain();
   await restart({ fleet });
   const { client, said } = control;
@@ -75,7 +75,7 @@ it('ends a drill whose process hangs', async () => {
   await client.hold(request);
 });
 
-it('refuses a second one, and any where nothing may be broken', async () => {
+it('rejects a second drill, and any drill when faults are not allowed', async () => {
   await control.client.hold(request);
   await expect(control.client.hold(request)).rejects.toThrow(/^One drill at a time: kill of shop runs\. /);
   await restart({ refusal: 'Not here.' });

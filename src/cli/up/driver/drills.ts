@@ -55,7 +55,7 @@ export class Drills {
     return this.#options.refusal;
   }
 
-  /** Throws `failed_precondition` when none can begin now. */
+  /** Throws `failed_precondition` if no drill can start now. */
   check(): void {
     const why = this.refusal ?? this.#hindrance();
     if (why !== undefined) throw new HoldfastError('failed_precondition', why);
@@ -86,7 +86,7 @@ export class Drills {
     this.#publish(event);
   }
 
-  /** Sends all events of the present drill, or else of the last one, and then what comes. */
+  /** Replays the events of the current or last drill, then streams new ones. */
   follow(response: ServerResponse): void {
     openLines(response);
     for (const line of this.#events) response.write(line);

@@ -21,7 +21,7 @@ export class Ejector {
     this.#clusterKey = clusterKey;
   }
 
-  /** `all`: everything that `up` runs. */
+  /** `all` holds every process that `up` runs. */
   act(chosen: readonly Member[], action: Ejection, all: readonly Member[]): Promise<readonly ActResult[]> {
     const done = this.#work.then(async () => {
       const results: ActResult[] = [];

@@ -15,7 +15,7 @@ import { Member, type MemberSurroundings } from './member.ts';
  */
 export const stopOrder = ['gateway', 'service', 'engine', 'registry', 'collector', 'console'] as const;
 
-/** All processes of one `up`, in the order they are written. */
+/** All processes of one `up`, in config order. */
 export class Fleet {
   readonly members: readonly Member[];
   #ending = false;
@@ -41,7 +41,7 @@ export class Fleet {
     }));
   }
 
-  /** The members that names of services and instances mean, each once. Throws `not_found` on any other. */
+  /** Resolves service and instance names to distinct members. Throws `not_found` for an unknown name. */
   named(names: readonly string[]): Member[] {
     const found = new Set<Member>();
     for (const name of names) {
@@ -79,10 +79,10 @@ export class Fleet {
     await this.settled(limits.readyWaitMaxMs - (performance.now() - startedMs));
   }
 
-  /** Resolves when all are ready, or were not within the time. */
+  /** Resolves when all processes are ready, or at the timeout. */
   async settled(waitMs: number): Promise<void> {
     const endMs = performance.now() + waitMs;
-    // A process that crashes right after its start has said "ready" first.
+    // A process may report ready and crash right afterwards.
     while (!this.#ending && (await settled(this.members, endMs - performance.now()))) {
       const newestMs = Math.max(...this.members.map(({ view }) => view.sinceMs));
       const holdMs = Math.min(newestMs + limits.readyHoldMs, endMs) - performance.now();
@@ -92,8 +92,8 @@ export class Fleet {
   }
 
   /**
-   * Lets everything run that was paused or stopped. Resolves to whether all were ready within the time; what
-   * an operator has ejected stays so.
+   * Resumes or starts every paused or stopped process. Resolves to whether all became ready in time. Manually
+   * ejected instances stay ejected.
    */
   async revive(): Promise<boolean> {
     if (this.#ending) return false;
@@ -122,7 +122,7 @@ export class Fleet {
     return this.members.filter(({ spec }) => spec.role === role);
   }
 
-  /** Kills everything at once. Resolves to how many there were, also when one of them does not die. */
+  /** Kills all processes immediately. Resolves to their number, even if one does not exit. */
   async end(): Promise<number> {
     this.#ending = true;
     const alive = this.members.filter(({ view }) => view.pid !== undefined);

@@ -57,7 +57,7 @@ export class Guard {
   #started = 0;
 
   start(): void {
-    // No shell and no process groups there; Windows services end by their channel alone.
+    // Windows has no shell or process groups for this. There, services exit when their IPC channel closes.
     if (process.platform === 'win32' || ++this.#started > limits.guardsMax) return;
     const shell = spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
     shell.on('error', () => {});

@@ -26,19 +26,19 @@ afterEach(async () => {
 
 const inForce = () => hosts.map(({ faults }) => faults.list().map(({ fault }) => fault));
 
-it('lets those faults be in force that were asked for last, and no others', async () => {
+it('replaces all active faults with the latest plan', async () => {
   const full = { kind: 'disk', full: true } as const;
   const late = { kind: 'clock', offsetMs: 5 } as const;
   await injector.impose({ 'service-1': [full, late] }, members);
   expect(inForce()).toEqual([[full, late], []]);
   await injector.impose({ 'service-2': [late] }, members);
   expect(inForce()).toEqual([[], [late]]);
-  // Also when they are asked for at the same time.
+  // The last plan also wins when plans are imposed concurrently.
   await Promise.all([injector.impose({ 'service-1': [full] }, members), injector.impose({}, [])]);
   expect(inForce()).toEqual([[], []]);
 });
 
-it('says who does not hear of a fault; who is gone has none', async () => {
+it('fails to inject a fault into a stopped instance, but can clear its faults', async () => {
   const plan = { 'service-1': [{ kind: 'disk', full: true }] } as const;
   await injector.impose(plan, members);
   await services[0]?.drain();

@@ -9,7 +9,7 @@ const path = '/_holdfast/faults';
 /** Injects faults into the services of a topology, and removes them. */
 export class Injector {
   readonly #clusterKey: string;
-  /** Those that may have faults. One that was started anew has none. */
+  /** The members that may have active faults. A restarted process has none. */
   #afflicted: ReadonlySet<Member> = new Set();
   #work: Promise<unknown> = Promise.resolve();
 

@@ -11,7 +11,7 @@ const cut = (chunks: readonly (string | Buffer)[]): string[] => {
 };
 
 describe('Lines', () => {
-  it('joins what chunks tear apart, also inside a character', () => {
+  it('reassembles lines split across chunks, even inside a UTF-8 character', () => {
     const smile = Buffer.from('a🎈b\n');
     expect(cut(['on', 'e\ntw', 'o\r\n\n', smile.subarray(0, 3), smile.subarray(3), 'end'])).toEqual([
       'one',
@@ -22,7 +22,7 @@ describe('Lines', () => {
     ]);
   });
 
-  it('cuts a line that never ends, and goes on with the next', () => {
+  it('truncates an overlong line, and continues with the next', () => {
     const long = 'x'.repeat(limits.lineBytesMax);
     expect(cut([long, long, long, 'y\nnext\n'])).toEqual([`${long} ... (cut)`, 'next']);
     expect(cut([`${long}yy\nnext\n`])).toEqual([`${long} ... (cut)`, 'next']);

@@ -28,7 +28,7 @@ export class Lines {
     this.#rest = text;
   }
 
-  /** The stream has ended: what is left is a line too. */
+  /** Emits any remaining bytes as the last line, when the stream ends. */
   end(): void {
     const rest = this.#rest + this.#decoder.end();
     this.#rest = '';

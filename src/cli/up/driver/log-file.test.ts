@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-it('writes lines with their time, and goes on in a file that is there', () => {
+it('appends timestamped lines to an existing file', () => {
   const file = join(folder, 'a.log');
   for (const line of ['one', 'two']) {
     const log = new LogFile(file, (error) => expect.fail(String(error)));
@@ -25,7 +25,7 @@ it('writes lines with their time, and goes on in a file that is there', () => {
   );
 });
 
-it('keeps at most two files of the bound', () => {
+it('rotates the file at the size limit', () => {
   const file = join(folder, 'a.log');
   const log = new LogFile(file, (error) => expect.fail(String(error)));
   const line = 'x'.repeat(1024 * 1024);
@@ -46,7 +46,7 @@ it('reports once that it cannot be written', () => {
   expect(failures).toHaveLength(1);
 });
 
-it.runIf(existsSync('/dev/full'))('goes on after a full disk, and tells how many lines are missing', () => {
+it.runIf(existsSync('/dev/full'))('resumes after a full disk, and notes the lost lines', () => {
   const file = join(folder, 'a.log');
   symlinkSync('/dev/full', file);
   const failures: unknown[] = [];
@@ -65,20 +65,20 @@ it.runIf(existsSync('/dev/full'))('goes on after a full disk, and tells how many
   );
 });
 
-it.skipIf(process.platform === 'win32')('writes no line in part where only a part has room', () => {
+it.skipIf(process.platform === 'win32')('writes no partial line when space runs out', () => {
   const file = join(folder, 'a.log');
   const module = new URL('./log-file.ts', import.meta.url).href;
   const code = `
     import { LogFile } from '${module}';
     const log = new LogFile('${file}', (error) => console.log(error.code));
     for (let count = 0; count < 100; count++) log.append(0, ['x'.repeat(100)]);`;
-  // A bound on the file's size does what a full disk does: it takes a part, then nothing.
+  // A file size limit acts like a full disk: one write is partial, and later ones fail.
   const shell = `trap '' XFSZ; ulimit -f 2; exec "$0" --input-type=module -e "$1"`;
   expect(execFileSync('sh', ['-c', shell, process.execPath, code], { encoding: 'utf8' })).toBe('EFBIG\n');
   expect(readFileSync(file, 'utf8')).toMatch(/^(\S+ x{100}\n){5,}$/);
 });
 
-it('goes on in a new file when somebody removed its own', () => {
+it('recreates the log file after it is removed', () => {
   const file = join(folder, 'a.log');
   const log = new LogFile(file, (error) => expect.fail(String(error)));
   log.append(0, ['one']);

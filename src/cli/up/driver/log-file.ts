@@ -23,7 +23,7 @@ export class LogFile {
   #size = 0;
   /** Lines lost since the last one that was written. */
   #lost = 0;
-  /** When the file was last tried, or seen to be in its place. */
+  /** When the file was last retried, or checked to still exist. */
   #lookedMs = Number.NEGATIVE_INFINITY;
 
   /** `failed` is called once each time that lines begin to be lost. */
@@ -68,7 +68,7 @@ export class LogFile {
       renameSync(this.#file, `${this.#file}.1`);
       fd = this.#open();
     }
-    // A nearly full disk takes a part, and refuses the rest.
+    // On a nearly full disk, a write may be partial and the next one fail.
     for (let written = 0; written < bytes.length; ) written += writeSync(fd, bytes, written);
     this.#size += bytes.length;
   }
@@ -90,14 +90,14 @@ export class LogFile {
     else this.close();
   }
 
-  /** Takes back what was written of the last lines, and opens the file anew the next time. */
+  /** Truncates a partial write, and closes the file so that the next write reopens it. */
   #undo(): void {
     try {
       if (this.#fd !== undefined && fstatSync(this.#fd).size > this.#size) {
         ftruncateSync(this.#fd, this.#size);
       }
     } catch {
-      // Then a torn line stays: nothing else can be done about it.
+      // If truncation fails too, the partial line has to stay.
     }
     this.close();
   }

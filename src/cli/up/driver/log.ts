@@ -28,7 +28,7 @@ export class Log {
     this.#output.write(shown.map((line) => this.#output.beside(prefix, line)).join(''));
   }
 
-  /** A line of `up` itself. `about`: the instance that it speaks of. */
+  /** Logs a line of `up` itself. `about` is the instance that the line concerns. */
   own(text: string, about?: About, level: 'info' | 'warn' = 'info'): void {
     this.lines(ownName, [text]);
     this.#ownLogs.tell(level, text, about);

@@ -223,15 +223,15 @@ export class Member {
 }
 
 /**
- * Each leads a process group: what it started itself must not outlive it and hold its port. The group keeps
- * the dead leader's id to itself as long as it has members (POSIX 4.14), so that no other is hit.
+ * Each child leads a process group, so that its descendants cannot outlive it and hold its port. The dead
+ * leader's id is not reused while the group has members (POSIX 4.14), so no other process gets the signal.
  */
 function signalGroup(leaderPid: number, signal: NodeJS.Signals): void {
   if (process.platform === 'win32') return;
   try {
     process.kill(-leaderPid, signal);
   } catch {
-    // It was alone in its group.
+    // The group has no members left.
   }
 }
 

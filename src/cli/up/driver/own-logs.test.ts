@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { OtlpSink } from '../../../application/service/testing/index.ts';
 import { OwnLogs } from './own-logs.ts';
 
-it('puts what up says of an instance among the lines of that, also what it said before', async () => {
+it('exports the lines of up about an instance as that instance, even before open', async () => {
   const sink = await OtlpSink.start();
   const logs = new OwnLogs();
   logs.tell('info', 'Starting a-1, a-2.');

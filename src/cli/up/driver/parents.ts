@@ -23,7 +23,7 @@ export function watchParents(env: NodeJS.ProcessEnv, lost: () => void): () => vo
 /** Set by bin.mjs in the process it starts on the pinned Node. */
 export const launcherVariable = 'HOLDFAST_LAUNCHER';
 
-/** Whether a package manager's script or bin.mjs stands above, and passes signals on. */
+/** Whether `up` was started by a package manager's script or by bin.mjs, which forward signals. */
 export function underLauncher(env: NodeJS.ProcessEnv): boolean {
   return env.npm_lifecycle_event !== undefined || env[launcherVariable] === String(process.ppid);
 }

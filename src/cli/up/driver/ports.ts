@@ -7,14 +7,14 @@ import { portOwner } from './processes.ts';
 export interface WantedPort {
   readonly service: string;
   readonly instance: string;
-  /** 0: any free one. */
+  /** The port, or 0 for any free one. */
   readonly port: number;
 }
 
 export type PortsOutcome =
   /** The port of each instance, in order. */
   | { readonly ok: true; readonly ports: readonly number[] }
-  /** One sentence for each port that cannot be had. */
+  /** One message for each unavailable port. */
   | { readonly ok: false; readonly lines: readonly string[] };
 
 /**
@@ -52,7 +52,7 @@ interface Tried {
 async function tryAll(host: string, wanted: readonly WantedPort[]): Promise<(WantedPort & Tried)[]> {
   const servers: Server[] = [];
   const tried: (WantedPort & Tried)[] = [];
-  // The fixed ones first, so that no free one takes their place.
+  // Fixed ports are tried first, so that they are not handed out as free ones.
   for (const free of [false, true]) {
     const group = wanted.filter(({ port }) => (port === 0) === free);
     tried.push(
@@ -95,7 +95,7 @@ async function describe({ service, port, failure }: WantedPort & Tried, config?:
   return `Port ${port} is taken by ${name} (${what}). Stop it, or ${way}.`;
 }
 
-/** One line: an argument may hold several. */
+/** Shortens a command line to one line, since an argument may contain line breaks. */
 function shorten(text: string): string {
   const line = safeLine(text, false);
   return line.length > 120 ? `${line.slice(0, 117)}...` : line;

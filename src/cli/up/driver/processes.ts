@@ -5,7 +5,9 @@ import { promisify } from 'node:util';
 /** Information about another process: from /proc on Linux, and from system tools elsewhere. */
 export interface ProcessFacts {
   readonly parentPid: number;
-  /** Clock ticks from boot to the start: with the pid it names one process for ever (until a reboot). */
+  /**
+   * The start time in clock ticks since boot. With the pid, it identifies a process until the next reboot.
+   */
   readonly startTicks: string;
   readonly state: string;
 }
@@ -22,7 +24,7 @@ export function factsOf(pid: number): ProcessFacts | undefined {
   }
 }
 
-/** Whether a process runs, and is the one that started then. A zombie has ended. */
+/** Whether a process with this pid and start time is running. A zombie counts as ended. */
 export function runs(pid: number, startTicks?: string | undefined): boolean {
   const facts = factsOf(pid);
   if (facts !== undefined) {
@@ -50,9 +52,9 @@ export function commandLineOf(pid: number): string | undefined {
 
 export interface PortOwner {
   readonly pid: number;
-  /** `node`. */
+  /** The program's name, such as `node`. */
   readonly name: string;
-  /** `node server.js`, as far as it is known. */
+  /** The command line if it is known, such as `node server.js`. */
   readonly commandLine: string | undefined;
 }
 
@@ -124,7 +126,7 @@ async function lsofPortOwner(port: number): Promise<PortOwner | undefined> {
   }
 }
 
-/** The process and those above it, nearest first, at most `countMax`; without /proc only the parent. */
+/** Lists up to `countMax` ancestor processes, nearest first. Without /proc, only the parent is known. */
 export function ancestors(countMax: number): { readonly pid: number; readonly commandLine: string }[] {
   const found: { pid: number; commandLine: string }[] = [];
   let pid = process.ppid;

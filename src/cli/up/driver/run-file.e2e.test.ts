@@ -24,13 +24,13 @@ const record = (id: string, pid = process.pid): RunRecord => ({
   startedAt: '2026-01-01T00:00:00Z',
   config: 'c',
 });
-/** No process has it: pids end at 2^22. */
+/** No process has this pid, because pids end at 2^22. */
 const deadPid = 2 ** 22 + 1;
 const claim = (id: string) => claimFolder(folder, record(id), () => Promise.resolve(true));
 const written = (): unknown => JSON.parse(readFileSync(runFileOf(folder), 'utf8'));
 
 describe('claimFolder', () => {
-  it('gives the folder to one, and to the next once that one is dead', async () => {
+  it('grants the folder to one owner, and to the next once that owner is dead', async () => {
     expect(await claim('a')).toEqual({ ok: true, replaced: undefined });
     expect(await claim('b')).toEqual({ ok: false, holder: record('a') });
     writeFileSync(runFileOf(folder), JSON.stringify(record('a', deadPid)));
@@ -55,7 +55,7 @@ describe('claimFolder', () => {
     expect(readdirSync(folder)).toEqual(['up.json']);
   });
 
-  it('waits for the holder to mend a broken record', async () => {
+  it('waits for the owner to repair a corrupt record', async () => {
     await claim('a');
     writeFileSync(runFileOf(folder), '{"id":');
     const claimed = claim('b');
@@ -63,14 +63,14 @@ describe('claimFolder', () => {
     expect(await claimed).toEqual({ ok: false, holder: record('a') });
   });
 
-  it('takes the place of a broken record that nobody mends', async () => {
+  it('replaces a corrupt record that no owner repairs', async () => {
     writeFileSync(runFileOf(folder), 'x');
     expect(await claim('a')).toEqual({ ok: true, replaced: undefined });
   });
 });
 
 describe('writeRunRecord', () => {
-  it('writes what was changed, broken or removed, and leaves the record of another alone', async () => {
+  it('rewrites its own changed, corrupt or missing record, but not that of another', async () => {
     await claim('a');
     const steps = [
       () => {},
@@ -88,7 +88,7 @@ describe('writeRunRecord', () => {
     expect(readdirSync(folder)).toEqual(['up.json']);
   });
 
-  it('leaves no draft behind when it fails', async () => {
+  it('leaves no temporary file behind when it fails', async () => {
     mkdirSync(runFileOf(folder));
     expect(() => writeRunRecord(folder, record('a'))).toThrow();
     expect(readdirSync(folder)).toEqual(['up.json']);

@@ -23,7 +23,7 @@ export interface RunRecord {
 }
 
 export type Claim =
-  /** `replaced`: the one that was killed, whose processes may still be ending. */
+  /** `replaced` is the record of a killed `up`, whose processes may still be exiting. */
   | { readonly ok: true; readonly replaced: RunRecord | undefined }
   | { readonly ok: false; readonly holder: RunRecord };
 
@@ -53,7 +53,7 @@ export async function claimFolder(
 ): Promise<Claim> {
   const startedMs = performance.now();
   let replaced: RunRecord | undefined;
-  // Each turn wins, finds a living holder, waits for a broken record, or removes a dead one.
+  // Each iteration claims the folder, finds a live owner, waits for a corrupt record, or removes a stale one.
   for (;;) {
     if (create(folder, record)) return { ok: true, replaced };
     const found = readRunFile(folder);
@@ -105,7 +105,7 @@ export function releaseFolder(folder: string, id: string): void {
   try {
     unlinkSync(runFileOf(folder));
   } catch {
-    // The next one finds that this process is gone.
+    // The next `up` detects that this process has exited.
   }
 }
 
@@ -115,7 +115,7 @@ function setAside(folder: string, deadId: string | undefined, ownId: string): bo
   try {
     renameSync(runFileOf(folder), aside);
   } catch (error) {
-    // Another was faster.
+    // Another `up` removed the record first.
     if (codeOf(error) === 'ENOENT') return false;
     throw error;
   }

@@ -14,7 +14,7 @@ const preload = new URL(`./preload${extname(import.meta.url)}`, import.meta.url)
 export class Inspection {
   /** The processes to run. A named service has one instance, so that every request reaches the debugger. */
   readonly specs: readonly ProcessSpec[];
-  /** Tells the user where to attach. */
+  /** The message that tells the user where to attach a debugger. */
   readonly text: string;
   readonly #target: ProcessSpec;
   readonly #address: string;

@@ -29,7 +29,7 @@ export class Watcher {
   readonly #isStopping: () => boolean;
   readonly #services: ReadonlyMap<string, readonly Member[]>;
   readonly #sources = new Map<string, Sources>();
-  /** By folder: editors replace a file when they save it, which ends a watch on the file itself. */
+  /** Folders are watched, because editors replace a file on save, which ends a watch on the file itself. */
   readonly #watches = new Map<string, FSWatcher>();
   #changed = new Set<string>();
   #debounce: NodeJS.Timeout | undefined;
