@@ -29,8 +29,8 @@ afterEach(async () => {
 const until = (check: () => void, timeout = 10_000): Promise<void> =>
   vi.waitFor(check, { timeout, interval: 10 });
 
-describe('a client', () => {
-  it('announces, follows every state, and withdraws', async () => {
+describe('registry client', () => {
+  it('registers an instance, publishes each state change, and deregisters it', async () => {
     const registry = await startRegistry();
     const watcher = startClient([registry.address]);
     const announcer = startClient([registry.address], { watch: 'other' });
@@ -47,7 +47,7 @@ describe('a client', () => {
     expect(announcer.eventTypes()).toEqual(expect.arrayContaining(['registered', 'withdrawn']));
   });
 
-  it('shares one stream among those who watch the same service', async () => {
+  it('shares one stream among watchers of the same service', async () => {
     const registry = await startRegistry();
     const watcher = startClient([registry.address]);
     await until(() => expect(watcher.shown).toBe(''));
@@ -67,7 +67,7 @@ describe('a client', () => {
     expect(watcher.shown).toBe('a-1 a-2');
   });
 
-  it('says unreachable when there is no registry, and knows as soon as there is one', async () => {
+  it('reports unreachable without a registry, and recovers when one starts', async () => {
     const gone = await startRegistry();
     const { port } = gone;
     await gone.stop();
@@ -83,7 +83,7 @@ describe('a client', () => {
     await new Promise((resolve) => announcement.withdraw(resolve));
   });
 
-  it('gives up withdrawing after a second', async () => {
+  it('gives up deregistering after one second', async () => {
     const registry = await startRegistry();
     const client = startClient([registry.address]);
     const announcement = client.client.announce(instance('a-1'), 'a');
@@ -94,7 +94,7 @@ describe('a client', () => {
     expect(host.clock.nowMs() - startedMs).toBeLessThan(1500);
   });
 
-  it('is told once, and what to do, when its key is refused', async () => {
+  it('reports a rejected cluster key once, with a remedy', async () => {
     const registry = await startRegistry({ key: 'right' });
     const wrong = startClient([registry.address], { key: 'wrong' });
     wrong.client.announce(instance('a-1'), 'a');
@@ -114,12 +114,12 @@ describe('a client', () => {
     ]);
   });
 
-  it('hears that another process took its id', async () => {
+  it('emits superseded when a newer process registers its id', async () => {
     const registry = await startRegistry();
     const first = startClient([registry.address]);
     first.client.announce({ ...instance('a-1', 1111), incarnation: newIncarnation(host) }, 'a');
     await until(() => expect(first.shown).toBe('a-1'));
-    // Incarnations tell milliseconds apart.
+    // Incarnations have a resolution of one millisecond.
     const startMs = host.clock.wallMs();
     await until(() => expect(host.clock.wallMs()).toBeGreaterThan(startMs + 1));
     const second = startClient([registry.address]);
@@ -137,7 +137,7 @@ describe('a client', () => {
     expect(() => startClient(addresses)).toThrow(message);
   });
 
-  it('refuses names that cannot be, and anything after it was closed', async () => {
+  it('rejects invalid names, and any use after close', async () => {
     const registry = await startRegistry();
     const { client } = startClient([registry.address]);
     expect(() => client.discovery.watch('No Name', () => {})).toThrow(/service name "No Name" must be/);
@@ -149,16 +149,16 @@ describe('a client', () => {
   });
 });
 
-describe('a registry that is no registry', () => {
+describe('registry client against a server that is not a registry', () => {
   it.each([
-    ['answers 404', 'HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n', /it responded with 404/],
-    ['answers nonsense', 'what?\r\n\r\n', /Expected HTTP|Parse Error|invalid/i],
+    ['responds with 404', 'HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n', /it responded with 404/],
+    ['sends invalid HTTP', 'what?\r\n\r\n', /Expected HTTP|Parse Error|invalid/i],
     [
-      'streams nonsense',
+      'streams a malformed event',
       'HTTP/1.1 200 OK\r\ncontent-type: text/event-stream\r\n\r\nevent: snapshot\ndata: {\n\n',
       /malformed event/,
     ],
-  ])('%s', async (_, answer, why) => {
+  ])('reports unreachable when the server %s', async (_, answer, why) => {
     const server = net.createServer((socket) => {
       socket.on('error', () => {});
       socket.once('data', () => socket.write(answer));

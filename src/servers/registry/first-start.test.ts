@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ServiceProcess } from '../../application/service/testing/index.ts';
 
-it('has left its compiled code for others by the time it listens', async () => {
+it('the registry flushes its compile cache before it listens', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-compiled-'));
   const registry = new ServiceProcess('src/servers/registry/main.ts', {
     env: { NODE_COMPILE_CACHE: folder },

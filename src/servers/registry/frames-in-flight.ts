@@ -1,6 +1,6 @@
 import { encodeFrame, formatPosition, type WatchFrame } from '../../network/registry/index.ts';
 
-/** A frame as it goes to every watcher that gets it. */
+/** An encoded frame, shared by all watchers that receive it. */
 export interface EncodedFrame {
   readonly key: string;
   readonly bytes: Buffer;
@@ -41,7 +41,9 @@ export class FramesInFlight {
   }
 }
 
-/** Frames of the same key are equal: a position stands for one list, and for the change that led there. */
+/**
+ * Frames with the same key are equal, because a position identifies one state and the change that led to it.
+ */
 function keyOf(frame: WatchFrame, service: string | undefined): string {
   const key = `${frame.type} ${formatPosition(frame.position)}`;
   return frame.type === 'snapshot' ? `${key} ${frame.warming} ${service ?? ''}` : key;

@@ -3,8 +3,8 @@ import { runService } from '../../application/service/index.ts';
 import { faultsAllowedBy, nodeHost } from '../../foundation/host/node/index.ts';
 import { registryService } from './service.ts';
 
-// `up` starts the others once this is ready. At the very first start they find most of their code compiled
-// then, and do not all write the same files as they end.
+// `up` starts the other processes once this one is ready. On the first start they then find most of their
+// code in the compile cache, and do not all write the same files when they exit.
 flushCompileCache();
 
 await runService(registryService(), {

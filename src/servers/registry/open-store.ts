@@ -19,7 +19,7 @@ export interface StoreSettings {
 
 export interface OpenedStore {
   readonly store: RegistryStore;
-  /** Where the store keeps classic registrations too; otherwise they are kept apart. */
+  /** Set if the store also keeps classic registrations. Otherwise they are stored separately. */
   readonly enrolments: Enrolments | undefined;
 }
 

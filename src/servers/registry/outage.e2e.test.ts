@@ -10,7 +10,7 @@ function startClient(...args: ConstructorParameters<typeof ClientUnderTest>): Cl
   return client;
 }
 
-// At the end of all: the tests wait at the same time.
+// The clients are closed after all tests, because the tests run concurrently.
 afterAll(async () => {
   await Promise.all(clients.splice(0).map(({ client }) => client.close()));
 });
@@ -23,8 +23,8 @@ async function listed(registry: RegistryUnderTest): Promise<readonly string[]> {
   return body.instances.map(({ id }: { id: string }) => id).sort();
 }
 
-describe('when the registry goes away', { timeout: 60_000, concurrent: true }, () => {
-  it('and comes back without its memory, nobody notices', async () => {
+describe('a registry outage', { timeout: 60_000, concurrent: true }, () => {
+  it("does not change a watcher's view when the registry restarts empty", async () => {
     const first = await RegistryUnderTest.start();
     for (const id of ['a-1', 'a-2']) {
       startClient([first.address], { watch: 'other' }).client.announce(instance(id), 'a');
@@ -36,16 +36,16 @@ describe('when the registry goes away', { timeout: 60_000, concurrent: true }, (
     await until(() => expect(watcher.eventTypes()).toContain('watch-lost'));
     const second = await RegistryUnderTest.start({ port: first.port });
     await until(async () => expect(await listed(second)).toEqual(['a-1', 'a-2']));
-    // Past its warming, which is when a view drops what was not confirmed.
+    // Waits for the end of the warm-up, when a view drops unconfirmed instances.
     await until(async () => expect((await second.ask('GET', '/v1/services')).body.warming).toBe(false));
     expect(watcher.history.slice(changesBefore)).toEqual([]);
-    // And its stream is alive.
+    // The watch stream still delivers changes.
     await second.put('a-3');
     await until(() => expect(watcher.shown).toBe('a-1 a-2 a-3'));
     await second.stop();
   });
 
-  it('a process that dies meanwhile is forgotten once the registry has settled', async () => {
+  it('drops an instance that died during it, once the new registry has warmed up', async () => {
     const first = await RegistryUnderTest.start();
     const [dying, living] = ['a-1', 'a-2'].map((id) => {
       const owner = startClient([first.address], { watch: 'other' });
@@ -63,7 +63,7 @@ describe('when the registry goes away', { timeout: 60_000, concurrent: true }, (
     await second.stop();
   });
 
-  it('another one takes over', async () => {
+  it('makes clients fail over to a second registry', async () => {
     const first = await RegistryUnderTest.start();
     const second = await RegistryUnderTest.start();
     const both = [first.address, second.address];
@@ -84,7 +84,7 @@ describe('when the registry goes away', { timeout: 60_000, concurrent: true }, (
 });
 
 describe('a hundred watchers', { timeout: 60_000, concurrent: true }, () => {
-  it('all see each change, and all come back when the registry does', async () => {
+  it('all see each change, and all reconnect after a registry restart', async () => {
     const first = await RegistryUnderTest.start();
     const watchers = Array.from({ length: 100 }, () => startClient([first.address]));
     await until(() => expect(watchers.every(({ shown }) => shown === '')).toBe(true));

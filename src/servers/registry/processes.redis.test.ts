@@ -6,7 +6,7 @@ import { ClientUnderTest, instance } from './testing/client-under-test.ts';
 import { connectToRedis, ownPrefix, redisUrl, removeKeys } from './testing/redis-under-test.ts';
 import { RawWatch } from './testing/registry-under-test.ts';
 
-// On the Redis at 127.0.0.1:6379, under keys of their own.
+// These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
 const main = path.join(import.meta.dirname, 'main.ts');
 const processes: RegistryProcess[] = [];
 const clients: ClientUnderTest[] = [];
@@ -28,7 +28,7 @@ afterEach(async () => {
   await removeKeys(prefix);
 });
 
-/** A registry as it is run: its own process. */
+/** A registry in its own process, as in production. */
 class RegistryProcess {
   readonly #process: ChildProcess;
   readonly port: number;
@@ -97,7 +97,7 @@ function startClient(registries: readonly RegistryProcess[], watch = 'a'): Clien
 }
 
 describe('two registries on one Redis', { timeout: 60_000 }, () => {
-  it('list the same, and a stream goes on at the other one, and after restarts', async () => {
+  it('let a watch resume at the other registry, and after both have restarted', async () => {
     const [one, two] = await Promise.all([RegistryProcess.start(), RegistryProcess.start()]);
     const watch = one.watch();
     const elsewhere = two.watch();
@@ -123,7 +123,7 @@ describe('two registries on one Redis', { timeout: 60_000 }, () => {
     expect(names(again)).not.toContain('snapshot');
   });
 
-  it('serve a client of both that does not notice when one dies, nor when both are restarted', async () => {
+  it("keep a client's view stable when one dies and when both restart", async () => {
     const both = await Promise.all([RegistryProcess.start(), RegistryProcess.start()]);
     const [one, two] = both;
     const owner = startClient(both, 'other');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RegistryUnderTest } from './testing/registry-under-test.ts';
 
-describe('the environment', { timeout: 60_000 }, () => {
+describe("the registry's Redis settings", { timeout: 60_000 }, () => {
   it.each([
     ['http://secret@127.0.0.1', {}, /^REDIS_URL must be an address such as redis:/],
     ['redis://user:secret@127.0.0.1:6379/first', {}, /^REDIS_URL must be an address such as redis:/],
@@ -11,7 +11,7 @@ describe('the environment', { timeout: 60_000 }, () => {
       { HOLDFAST_REDIS_PREFIX: 'with space' },
       /^HOLDFAST_REDIS_PREFIX must be printable ASCII/,
     ],
-  ])('is refused in one sentence that tells no password: %s', async (REDIS_URL, more, sentence) => {
+  ])('are rejected without leaking the password: %s', async (REDIS_URL, more, sentence) => {
     const error = await RegistryUnderTest.start({ variables: { REDIS_URL, ...more } }).catch(
       (thrown) => thrown,
     );
@@ -19,7 +19,7 @@ describe('the environment', { timeout: 60_000 }, () => {
     expect(error.message).not.toMatch(/sec(%)?ret/);
   });
 
-  it('may name a Redis that is not there: the registry says so, answers 503 and never hangs', async () => {
+  it('may name an unreachable Redis: the registry logs a warning and returns 503', async () => {
     const registry = await RegistryUnderTest.start({
       variables: { REDIS_URL: 'redis://user:secret@127.0.0.1:1/2' },
     });

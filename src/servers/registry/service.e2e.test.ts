@@ -37,14 +37,14 @@ function expectError(
 }
 
 describe('the registry', () => {
-  it('says that it runs', async () => {
+  it('responds to GET /status', async () => {
     expect(await registry.ask('GET', '/status')).toEqual({
       status: 200,
       body: { message: `Service discovery running at http://127.0.0.1:${registry.port} is alive!` },
     });
   });
 
-  it('registers, renews without a revision, changes, lists and removes', async () => {
+  it('registers, renews, updates, lists and removes; a renewal keeps the revision', async () => {
     expect(await registry.put('a-1')).toEqual({ status: 200, body: { revision: 1, leaseMs: 6000 } });
     expect((await registry.put('a-1')).body).toEqual({ revision: 1, leaseMs: 6000 });
     expect((await registry.put('a-1', { state: 'draining', leaseMs: 1000 })).body).toEqual({
@@ -68,7 +68,7 @@ describe('the registry', () => {
     expect((await registry.ask('GET', '/v1/services/b')).body.instances).toEqual([]);
   });
 
-  it('lists services of any name', async () => {
+  it('lists a service named constructor', async () => {
     await registry.put('c-1', {}, 'constructor');
     expect(await registry.ask('GET', '/v1/services')).toEqual({
       status: 200,
@@ -76,7 +76,7 @@ describe('the registry', () => {
     });
   });
 
-  it('refuses an instance that is longer than its bound, and takes the longest in plain text', async () => {
+  it('rejects an instance over the size limit, but accepts maximal ASCII metadata', async () => {
     const entries = (character: string) =>
       Object.fromEntries(
         Array.from({ length: 32 }, (_, n) => [`${n}`.padEnd(64, 'k'), character.repeat(200)]),
@@ -105,7 +105,7 @@ describe('the registry', () => {
 
   it.each([
     ['no body', 'PUT', '/v1/services/a/instances/a-1', undefined, /The body is not an instance: /],
-    ['no JSON', 'PUT', '/v1/services/a/instances/a-1', '{', /The body is not JSON/],
+    ['invalid JSON', 'PUT', '/v1/services/a/instances/a-1', '{', /The body is not JSON/],
     ['an array', 'PUT', '/v1/services/a/instances/a-1', [], /expected object/],
     ['a port of 0', 'PUT', '/v1/services/a/instances/a-1', instance('', { port: 0 }), /port: /],
     ['a state unknown', 'PUT', '/v1/services/a/instances/a-1', instance('', { state: 'up' }), /state: /],
@@ -128,22 +128,22 @@ describe('the registry', () => {
       undefined,
       /service name \["a","b"\]/,
     ],
-  ])('says what is wrong: %s', async (_, method, path, body, text) => {
+  ])('returns 400 with an explanation: %s', async (_, method, path, body, text) => {
     expectError(await registry.ask(method, path, body), 400, 'invalid_argument', text);
     expect((await registry.ask('GET', '/v1/services')).body).toMatchObject({ revision: 0, services: {} });
   });
 
-  it('refuses a body over its bound', async () => {
+  it('returns 413 for a body over the limit', async () => {
     const answer = await registry.put('a-1', { metadata: { k: 'x'.repeat(20_000) } });
     expectError(answer, 413, 'out_of_range', /16384 bytes/);
   });
 
-  it('knows what it does not have', async () => {
+  it('returns 404 for an unknown path and 405 for a wrong method', async () => {
     expectError(await registry.ask('GET', '/nothing'), 404, 'not_found', /nothing at GET \/nothing/);
     expectError(await registry.ask('POST', '/v1/services'), 405, 'unimplemented', /only GET/);
   });
 
-  it('says how many leases are held back, and for how long', async () => {
+  it('reports self-preservation when all leases expire together', async () => {
     await Promise.all(['a-1', 'a-2', 'a-3', 'a-4'].map((id) => registry.put(id, { leaseMs: 1000 })));
     const held = async () => (await registry.ask('GET', '/v1/services')).body.held;
     await vi.waitFor(

@@ -22,7 +22,7 @@ import { listOf, putInto, removeFrom } from './store-calls.ts';
 import { WatchStreams } from './watch-streams.ts';
 
 export interface RegistryServiceOptions extends StoreSettings {
-  /** How long a watcher may take for what it was sent. */
+  /** How long a watcher may take to read what it was sent. */
   readonly watcherTakeMs?: number | undefined;
 }
 

@@ -13,7 +13,7 @@ interface Unread {
 export class WatchStream {
   readonly #response: ServerResponse;
   readonly #frames: FramesInFlight;
-  /** In the order in which they were sent, which is that in which they are taken. */
+  /** The unread frames, in send order, which is also the order in which they are read. */
   #unread: Unread[] = [];
   /** Excludes the initial frames, which have to get through whatever their size. */
   #queuedBytes = 0;
@@ -39,7 +39,7 @@ export class WatchStream {
     startEventStream(this.#response);
   }
 
-  /** `isLastOfBeginning`: what a stream starts with ends with this frame at the latest. */
+  /** `isLastOfBeginning`: the stream's initial frames end with this one at the latest. */
   write(frame: EncodedFrame, nowMs: number, isLastOfBeginning: boolean): void {
     this.begin();
     const unread = { frame, sinceMs: nowMs, isBeginning: !this.#hasBegun };

@@ -69,11 +69,11 @@ export class WatchStreams {
       throw storeUnavailable(refused);
     }
     stream.begin();
-    // Cut off while it began.
+    // The stream was disconnected while it started.
     if (!this.#watches.has(watch)) watch.unwatch();
   }
 
-  /** Ends every stream where it is; the watchers resume elsewhere or later. No new one is opened. */
+  /** Ends all streams, whose watchers resume elsewhere or later, and accepts no new ones. */
   close(): void {
     this.#isClosing = true;
     for (const { stream } of this.#watches) stream.end();
@@ -107,7 +107,7 @@ export class WatchStreams {
     }
   }
 
-  /** Keep-alives come to every stream, so that each is looked at every `limits.keepAliveMs`. */
+  /** Every stream gets keep-alives, so each is checked every `limits.keepAliveMs`. */
   #slowness(stream: WatchStream, nowMs: number): string | undefined {
     if (stream.isOverfull) return 'it left too much unread';
     const unreadMs = nowMs - (stream.unreadSinceMs ?? nowMs);

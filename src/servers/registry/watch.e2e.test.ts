@@ -25,7 +25,7 @@ const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout:
 const names = (events: readonly RawEvent[]): string[] => events.map(({ event }) => event);
 
 describe('a watch stream', () => {
-  it('begins with a snapshot, then carries each change, and says when the registry has settled', async () => {
+  it('sends a snapshot, then each change, then settled when the warm-up ends', async () => {
     await start({ warmingMs: 1500 });
     await registry.put('a-1');
     const raw = watch('/v1/watch?service=a');
@@ -56,7 +56,7 @@ describe('a watch stream', () => {
     expect(raw.lastEventId).toMatch(/^[0-9a-f]{12}-4$/);
   });
 
-  it('of all services carries everything', async () => {
+  it('carries the changes of all services when no service is named', async () => {
     await start();
     const raw = watch();
     await until(() => expect(names(raw.events)).toEqual(['snapshot']));
@@ -65,7 +65,7 @@ describe('a watch stream', () => {
     await until(() => expect(raw.events.slice(1).map(({ data }) => data.service)).toEqual(['a', 'b']));
   });
 
-  it('moves its position forward while nothing of its service happens', async () => {
+  it('advances its event id on changes to other services', async () => {
     await start();
     const raw = watch('/v1/watch?service=quiet');
     await until(() => expect(names(raw.events)).toEqual(['snapshot']));
@@ -75,8 +75,8 @@ describe('a watch stream', () => {
   });
 });
 
-describe('resuming', () => {
-  it('misses and repeats nothing, wherever the stream broke', async () => {
+describe('resuming a watch', () => {
+  it('misses and repeats no change, wherever the stream broke', async () => {
     const seed = Math.floor(Math.random() * 2 ** 32);
     const prng = new Prng(seed);
     await start();
@@ -102,7 +102,7 @@ describe('resuming', () => {
     );
   });
 
-  it('gets a long list of what it missed, though that is more than may lie unread', async () => {
+  it('replays a backlog that is larger than the unread-bytes limit', async () => {
     await start({ warmingMs: 0 });
     const metadata = Object.fromEntries(Array.from({ length: 32 }, (_, n) => [`k${n}`, 'x'.repeat(256)]));
     const before = watch();
@@ -116,7 +116,7 @@ describe('resuming', () => {
     );
   });
 
-  it('gets a snapshot when what was missed is no longer held, and after a restart', async () => {
+  it('gets a snapshot when the history is too short or the registry has restarted', async () => {
     await start({ historyMax: 10 });
     const before = watch();
     await until(() => expect(names(before.events)).toEqual(['snapshot']));
@@ -133,14 +133,14 @@ describe('resuming', () => {
     expect(restarted.events[0]?.data).toEqual({ revision: 0, warming: true, instances: [] });
   });
 
-  it.each(['', 'nonsense', 'a-b', '1', `${'a'.repeat(50)}-1`])('from %j is from the start', async (id) => {
+  it.each(['', 'nonsense', 'a-b', '1', `${'a'.repeat(50)}-1`])('starts anew for id %j', async (id) => {
     await start();
     const raw = watch('/v1/watch', id);
     await until(() => expect(names(raw.events)).toEqual(['snapshot']));
   });
 });
 
-/** Instances of 10 KB. */
+/** Registers instances of 10 KB each. */
 async function fill(count: number): Promise<void> {
   const metadata = Object.fromEntries(
     Array.from({ length: 32 }, (_, n) => [`${n}`.padEnd(64, 'k'), 'x'.repeat(256)]),
@@ -148,7 +148,7 @@ async function fill(count: number): Promise<void> {
   for (let n = 0; n < count; n++) await registry.put(`a-${n}`, { metadata, leaseMs: 60_000 });
 }
 
-/** Connections that ask for watch streams, see that an answer begins, and read no further. */
+/** Opens connections that request watch streams, and stop reading once the response begins. */
 async function idlers(count: number, requests = 1): Promise<readonly Socket[]> {
   let received = 0;
   const sockets = Array.from({ length: count }, () => {
@@ -166,7 +166,7 @@ async function idlers(count: number, requests = 1): Promise<readonly Socket[]> {
 }
 
 describe('watchers', () => {
-  it('that do not read are cut off; the others notice nothing, and they find their way back', async () => {
+  it('are disconnected when they stop reading, without affecting others, and can resume', async () => {
     await start();
     const slow = watch();
     const quick = watch();
@@ -190,7 +190,7 @@ describe('watchers', () => {
     await until(() => expect(resumed.events.at(-1)?.data.revision).toBe(revision));
   });
 
-  it('that do not take their snapshot share its memory', async () => {
+  it('share the memory of an unread snapshot', async () => {
     await start({ warmingMs: 0 });
     await fill(400);
     const beforeBytes = process.memoryUsage.rss();
@@ -200,7 +200,7 @@ describe('watchers', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it('that leave too much unread together are cut off, the furthest behind first', async () => {
+  it('are disconnected, furthest behind first, when the total backlog is too large', async () => {
     await start({ warmingMs: 0 });
     await fill(700);
     const all: Socket[] = [];
@@ -219,7 +219,7 @@ describe('watchers', () => {
     for (const socket of all) socket.destroy();
   });
 
-  it('that do not take their snapshot in time are cut off, with all they asked for', async () => {
+  it('are disconnected with their pipelined streams if they read a snapshot too slowly', async () => {
     await start({ warmingMs: 0, watcherTakeMs: 500 });
     await fill(700);
     const reading = watch();
@@ -231,7 +231,7 @@ describe('watchers', () => {
     expect(reading.closed).toBe(false);
   });
 
-  it('are let go politely when the registry stops, and it does not wait for them', async () => {
+  it('are closed when the registry stops, without delaying the shutdown', async () => {
     await start();
     const raws = Array.from({ length: 10 }, () => watch());
     await until(() => expect(raws.every((raw) => raw.events.length === 1)).toBe(true));

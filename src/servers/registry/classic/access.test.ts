@@ -4,8 +4,8 @@ import { KeylessAccess } from './access.ts';
 const lab = (allow?: string, listensOn = '127.0.0.1') =>
   new KeylessAccess({ auth: 'lab', allow, listensOn });
 
-describe('who may be registered without a key', () => {
-  it('is nobody outside the lab, whatever is on the list', () => {
+describe('registration without a cluster key', () => {
+  it('is denied outside lab mode, even for hosts in REGISTER_ALLOW', () => {
     const access = new KeylessAccess({
       auth: undefined,
       allow: '10.0.0.0/8,localhost',
@@ -16,7 +16,7 @@ describe('who may be registered without a key', () => {
   });
 
   it.each(['127.0.0.1', '127.200.3.4', '::1', '::ffff:7f00:1', 'localhost'])(
-    'is %s in the lab: this machine',
+    'is allowed in lab mode for the loopback host %s',
     (host) => {
       expect(lab().isLab).toBe(true);
       expect(lab().mayRegister(host)).toBe(true);
@@ -36,11 +36,11 @@ describe('who may be registered without a key', () => {
     'localhost.',
     'x.localhost',
     '127.0.0.1.example',
-  ])('is not %s', (host) => {
+  ])('is denied in lab mode for the non-loopback host %s', (host) => {
     expect(lab().mayRegister(host)).toBe(false);
   });
 
-  it('is who is on the list: names, addresses and networks', () => {
+  it('is allowed for the names, addresses and CIDRs in REGISTER_ALLOW', () => {
     const access = lab(' 10.1.0.0/16, 192.168.7.9 ,Chat.Example,[2001:db8::1],fd00::/8,, ');
     const allowed = ['10.1.2.3', '::ffff:a01:203', '192.168.7.9', 'chat.example', '2001:db8::1', 'fd12::1'];
     for (const host of [...allowed, '127.0.0.1']) expect(access.mayRegister(host), host).toBe(true);
@@ -64,11 +64,11 @@ describe('who may be registered without a key', () => {
     '10.0.0.0/',
     '*',
     '127.0.0.1:80',
-  ])('cannot be %j', (entry) => {
+  ])('rejects the invalid REGISTER_ALLOW entry %j', (entry) => {
     expect(() => lab(`localhost,${entry}`)).toThrow(/^REGISTER_ALLOW must be hosts, addresses and CIDRs/);
   });
 
-  it('is a bounded list', () => {
+  it('limits REGISTER_ALLOW to 256 entries', () => {
     const hosts = Array.from({ length: 257 }, (_, index) => `h${index}`);
     expect(() => lab(hosts.join(','))).toThrow('REGISTER_ALLOW may have 256 entries, not 257.');
     expect(lab(hosts.slice(1).join(',')).mayRegister('h256')).toBe(true);
@@ -76,11 +76,11 @@ describe('who may be registered without a key', () => {
 });
 
 describe('AUTH', () => {
-  it.each(['lab', ' LAB '])('%j is the lab', (auth) => {
+  it.each(['lab', ' LAB '])('enables lab mode for the value %j', (auth) => {
     expect(new KeylessAccess({ auth, allow: undefined, listensOn: 'localhost' }).isLab).toBe(true);
   });
 
-  it('is nothing else', () => {
+  it('leaves lab mode off when blank, and rejects any other value', () => {
     for (const auth of [undefined, '', ' ']) {
       expect(new KeylessAccess({ auth, allow: undefined, listensOn: '127.0.0.1' }).isLab).toBe(false);
     }
@@ -89,13 +89,13 @@ describe('AUTH', () => {
     );
   });
 
-  it.each(['0.0.0.0', '::', '192.168.1.5', 'registry.example'])('lab is refused on %s', (listensOn) => {
+  it.each(['0.0.0.0', '::', '192.168.1.5', 'registry.example'])('rejects lab mode on %s', (listensOn) => {
     expect(() => lab(undefined, listensOn)).toThrow(/^AUTH=lab is for this machine alone, and HOST=/);
-    // Without it, that is none of this form's business.
+    // Without lab mode, the listen address is not checked.
     expect(new KeylessAccess({ auth: '', allow: undefined, listensOn }).isLab).toBe(false);
   });
 
-  it.each(['127.0.0.1', '::1', 'localhost', '127.8.8.8'])('lab is possible on %s', (listensOn) => {
+  it.each(['127.0.0.1', '::1', 'localhost', '127.8.8.8'])('allows lab mode on %s', (listensOn) => {
     expect(lab(undefined, listensOn).isLab).toBe(true);
   });
 });

@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
 export interface AccessOptions {
   /** `AUTH`: `lab` or nothing. */
   readonly auth: string | undefined;
-  /** `REGISTER_ALLOW`: hosts, addresses and CIDRs, with commas between. */
+  /** `REGISTER_ALLOW`: a comma-separated list of hosts, addresses and CIDRs. */
   readonly allow: string | undefined;
   /** The address that the registry listens on. */
   readonly listensOn: string;
@@ -22,7 +22,9 @@ export class KeylessAccess {
   readonly #names = new Set<string>();
   readonly #addresses = new BlockList();
 
-  /** Throws `invalid_argument` for a variable that is wrong, `failed_precondition` for a lab in the open. */
+  /**
+   * Throws `invalid_argument` for an invalid variable, and `failed_precondition` for lab mode off loopback.
+   */
   constructor({ auth, allow, listensOn }: AccessOptions) {
     this.isLab = parseAuth(auth);
     const entries = (allow ?? '').split(',').map((entry) => entry.trim());
@@ -41,7 +43,7 @@ export class KeylessAccess {
     }
   }
 
-  /** `host` in its canonical spelling. */
+  /** `host` must be in canonical form. */
   mayRegister(host: string): boolean {
     if (!this.isLab) return false;
     return isLoopbackHost(host) || this.#names.has(host) || contains(this.#addresses, host);

@@ -30,15 +30,18 @@ export type RegisterOutcome =
   | { readonly result: 'registered' }
   /** `enrolmentsMax` are enrolled already. */
   | { readonly result: 'full' }
-  /** The list has no room for it, or does not take it; nothing has changed. */
+  /** The store is full or rejects the instance. Nothing has changed. */
   | { readonly result: 'refused'; readonly why: string }
-  /** The list cannot be written for now. */
+  /** The store is temporarily unavailable. */
   | { readonly result: 'unavailable'; readonly why: string }
   | StorageFailure;
 
 interface Enrolled {
   readonly enrolment: Enrolment;
-  /** What it is listed by, or is to be next. Undefined: a new one, unless another registry lists it. */
+  /**
+   * The incarnation of its current or next listing. If undefined, a new one is created, unless another
+   * registry lists it.
+   */
   incarnation: string | undefined;
   standing: 'listed' | 'unlisted' | 'refused';
 }
@@ -57,7 +60,7 @@ export class ClassicRegistry {
   readonly #refreshMs: number;
   readonly #probing: Probing;
   readonly #enrolled = new Map<string, Enrolled>();
-  /** Registering, ending and reading again never see each other half done. */
+  /** Serialises registrations, removals and refreshes, so that none sees another half done. */
   readonly #changes = new OneAtATime(limits.changesWaitingMax);
   readonly #takeBacks: TakeBacks;
   #refreshTimer: Timer | undefined;
@@ -81,7 +84,7 @@ export class ClassicRegistry {
     });
   }
 
-  /** Goes on with what is enrolled: each is listed once a probe has reached it. */
+  /** Resumes probing the stored enrolments. Each is listed once a probe succeeds. */
   static async start(options: ClassicRegistryOptions): Promise<ClassicRegistry> {
     const classic = new ClassicRegistry(options);
     await classic.#refresh();
@@ -96,18 +99,18 @@ export class ClassicRegistry {
     return this.#probing.held;
   }
 
-  /** Listed at once, and probed from now on. */
+  /** Lists the instance immediately, and starts probing it. */
   async register(registration: Registration): Promise<RegisterOutcome> {
     const registered = this.#changes.run(() => this.#register(registration));
     return (await registered) ?? { result: 'failed', noRoom: false, why: 'too many registrations wait' };
   }
 
   /**
-   * Ends the probing of an instance that is about to be removed, so that it does not come back by itself.
-   * While it is listed only by the incarnation it is listed by, otherwise by any. Returns whether it did.
+   * Stops probing an instance that is about to be removed, so that a probe does not list it again. If it is
+   * listed, the incarnation must match. Returns whether probing was stopped.
    */
   async end(service: string, id: string, incarnation: string): Promise<boolean | StorageFailure> {
-    // Another registry may have taken it a moment ago.
+    // Another registry may have enrolled it a moment ago.
     if (!this.#enrolled.has(id) && !mayBeClassic(service, id)) return false;
     const ended = this.#changes.run(() => this.#end(service, id, incarnation));
     return (await ended) ?? { result: 'failed', noRoom: false, why: 'too many changes wait' };
@@ -182,21 +185,21 @@ export class ClassicRegistry {
   async #renew(enrolled: Enrolled): Promise<void> {
     if (enrolled.incarnation === undefined && !(await this.#chooseIncarnation(enrolled))) return;
     const outcome = await this.#put(enrolled);
-    // A store that cannot be used for now reports that itself; the next success tries again.
+    // An unavailable store reports that itself. The next successful probe retries.
     if (outcome.result === 'unavailable' || !this.#isCurrent(enrolled)) return;
     if (outcome.result === 'listed' || adopt(enrolled, outcome)) this.#stands(enrolled, 'listed');
     else if (outcome.result === 'fenced' && outcome.by !== undefined) {
       await this.#giveUp(enrolled, refusal(outcome));
     } else {
-      // Removed through another registry, or no room: the next success tries again, if it is still enrolled.
+      // It was removed through another registry, or the store is full. The next successful probe retries.
       enrolled.incarnation = undefined;
       this.#stands(enrolled, 'refused', refusal(outcome));
     }
   }
 
   /**
-   * For an instance that is not listed: false when it is not to be listed after all. Another registry may
-   * have ended it a moment ago, and it must not come back; or it may have listed it.
+   * Chooses the incarnation for an unlisted instance. Returns false if it must not be listed: another
+   * registry may just have removed it. If another registry has listed it, that incarnation is used.
    */
   async #chooseIncarnation(enrolled: Enrolled): Promise<boolean> {
     const { enrolment } = enrolled;
@@ -224,7 +227,7 @@ export class ClassicRegistry {
     else this.#log.info('listed again', { ...fields, incarnation: enrolled.incarnation });
   }
 
-  /** Renews and lists nothing: what failed must not come back while another registry took it off the list. */
+  /** Neither renews nor lists, because a failing instance that another registry unlisted must not return. */
   #onHeld(id: string): void {
     const enrolled = this.#enrolled.get(id);
     if (enrolled?.standing !== 'listed' || enrolled.incarnation === undefined) return;
@@ -322,7 +325,7 @@ export class ClassicRegistry {
   }
 }
 
-/** Takes over the incarnation that another registry has listed the same instance by. */
+/** Adopts the incarnation under which another registry has listed the same instance. */
 function adopt(enrolled: Enrolled, outcome: PutOutcome): boolean {
   if (outcome.result !== 'fenced' || outcome.by === undefined) return false;
   if (!isProbed(outcome.by, enrolled.enrolment)) return false;

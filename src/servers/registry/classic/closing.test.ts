@@ -8,7 +8,7 @@ import { MemoryEnrolments } from './memory-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 import { ProbedServer } from './testing/classic-under-test.ts';
 
-/** They take their time over a removal. */
+/** An enrolment store whose removals block until the test releases them. */
 class SlowEnrolments extends MemoryEnrolments {
   readonly asked = Promise.withResolvers<void>();
   readonly answer = Promise.withResolvers<void>();
@@ -20,7 +20,7 @@ class SlowEnrolments extends MemoryEnrolments {
   }
 }
 
-it('does not end before what it gives up is given up for good', async () => {
+it('ClassicRegistry.close waits for a pending enrolment removal', async () => {
   const store = new EmbeddedStore({ host, warmingMs: 0 });
   const enrolments = new SlowEnrolments();
   const log = createLogger({ format: 'text', level: 'info', write: () => {} });
@@ -28,7 +28,7 @@ it('does not end before what it gives up is given up for good', async () => {
   const server = await ProbedServer.start();
   const { service, id, ...given } = parseRegistration({ host: server.host, type: 'authen' });
   expect(await classic.register({ service, id, ...given })).toEqual({ result: 'registered' });
-  // Of a later start than anything here, so that it is left to that process.
+  // This incarnation is newer than any other, so the classic registry yields the id to it.
   const incarnation = 'zzzzzzzzz-00000000';
   const instance = { id, incarnation, host: '127.0.0.1', port: 9, state: 'ready', weight: 1 } as const;
   await new Promise<PutOutcome>((done) => store.put({ service, instance, leaseMs: 60_000 }, done));

@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import type { Disk, DiskFailure, DiskFile, DiskOutcome, Done } from '../../../foundation/host/index.ts';
 import { limits } from './limits.ts';
 
-/** A failed operation of the disk, within this folder only: leaves turn it into an outcome. */
+/** A failed disk operation. It stays within this folder: the implementations convert it to an outcome. */
 export class DiskError extends Error {
   readonly kind: DiskFailure['kind'];
 
@@ -25,7 +25,7 @@ export class DurableFile {
     this.path = join(folder, name);
   }
 
-  /** The first `bytesMax` bytes and one more, if there are; undefined when there is no file. */
+  /** Reads up to `bytesMax + 1` bytes. Returns undefined if there is no file. */
   async read(bytesMax: number): Promise<Uint8Array | undefined> {
     const file = await this.#openIfThere();
     if (file === undefined) return undefined;
@@ -70,7 +70,7 @@ export class DurableFile {
     throw new DiskError(opened.failure);
   }
 
-  /** A file left over is removed first: a sync that failed on it would say nothing about the new bytes. */
+  /** A leftover file is removed first, because after a failed sync on it, later syncs prove nothing. */
   async #writeAside(path: string, bytes: Uint8Array): Promise<void> {
     const removed = await outcomeOf<void>((done) => this.#disk.remove(path, done));
     if (!removed.ok && removed.failure.kind !== 'not-found') throw new DiskError(removed.failure);
@@ -83,7 +83,7 @@ export class DurableFile {
     }
   }
 
-  /** With the names of the folders above it, which may be as new as it is. */
+  /** Creates the folder and syncs its ancestors, which may be new as well. */
   async #makeFolder(): Promise<void> {
     if (this.#folderIsMade) return;
     await settled<void>((done) => this.#disk.makeDirectory(this.#folder, done));
@@ -92,7 +92,7 @@ export class DurableFile {
       const above = dirname(folder);
       if (above === folder) break;
       const synced = await outcomeOf<void>((done) => this.#disk.syncDirectory(above, done));
-      // A folder that we may not even read got no new name from us.
+      // This process cannot have created an entry in a folder that it may not read.
       if (!synced.ok && synced.failure.kind === 'denied') break;
       if (!synced.ok) throw new DiskError(synced.failure);
       folder = above;

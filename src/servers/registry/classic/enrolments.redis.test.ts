@@ -12,7 +12,7 @@ import { RedisEnrolments } from './redis-enrolments.ts';
 import { enrolment, enrolmentsAcceptance, fillsUp, kept } from './testing/enrolments-acceptance.ts';
 import { RedisBetween } from './testing/redis-between.ts';
 
-// On the Redis at 127.0.0.1:6379, under keys of its own.
+// These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
 const settle = <T>(result: Promise<T>): Promise<T> => result;
 const nothingLost = () => expect.unreachable('Redis loses nothing here');
 let tests: Awaited<ReturnType<typeof connectToRedis>>;
@@ -60,7 +60,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     return new RedisEnrolments(store, (putBack) => lost.push(putBack));
   }
 
-  /** One that reaches Redis by a way that can be broken. */
+  /** Opens a store that reaches Redis through a fault-injecting proxy. */
   async function openThrough(): Promise<readonly [RedisEnrolments, RedisBetween]> {
     between = await RedisBetween.start(redisPort);
     return [await open(between.url), between];
@@ -69,11 +69,11 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
   const idsKept = async (enrolments: RedisEnrolments): Promise<readonly number[]> =>
     (await kept({ enrolments, settle })).map(({ port }) => port);
 
-  it('have a bound', async () => {
+  it('are limited to enrolmentsMax', async () => {
     await fillsUp({ enrolments: await open(), settle });
   });
 
-  it('have one bound for all registries, also when they add at the same time', async () => {
+  it('share one limit across registries that add concurrently', async () => {
     const both = [await open(), await open()];
     const { enrolmentsMax } = limits;
     const outcomes = await Promise.all(
@@ -84,7 +84,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     for (const enrolments of both) expect(await idsKept(enrolments)).toHaveLength(enrolmentsMax);
   });
 
-  it('are seen by every registry at once, and removed through any', async () => {
+  it('are immediately visible and removable at every registry', async () => {
     const [one, other] = [await open(), await open()];
     await one.add(enrolment(1));
     expect(await kept({ enrolments: other, settle })).toEqual([enrolment(1)]);
@@ -94,7 +94,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     expect(await idsKept(other)).toEqual([]);
   });
 
-  it('say in time that Redis does not answer, and whether it may have been done', async () => {
+  it('time out when Redis does not respond, and report that the outcome is unknown', async () => {
     const [enrolments, way] = await openThrough();
     await enrolments.add(enrolment(1));
     way.loseAnswers();
@@ -106,7 +106,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
       why: expect.stringMatching(/^Redis at 127\.0\.0\.1:\d+ did not respond within 800 ms \(it may have/),
     });
     expect(performance.now() - startMs).toBeLessThan(limits.storeCommandMs + 1_000);
-    // From then on nothing is even sent.
+    // After the timeout, further commands fail without being sent.
     for (const outcome of await Promise.all([
       enrolments.add(enrolment(3)),
       enrolments.remove(enrolment(1)),
@@ -124,7 +124,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     await vi.waitFor(async () => expect(await idsKept(enrolments)).toEqual([1, 2]), { timeout: 15_000 });
   });
 
-  it('fail at once, and change nothing, where Redis was never there', async () => {
+  it('fail immediately when Redis refuses connections', async () => {
     prefix = ownPrefix();
     const address = redisAddress('redis://127.0.0.1:1', prefix);
     const store = new RedisStore({ host, address });
@@ -140,7 +140,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     expect(await enrolments.list()).toMatchObject({ result: 'failed' });
   });
 
-  it('are put back by the first registry that asks when Redis has lost them', async () => {
+  it('are restored by the first registry that notices that Redis has lost them', async () => {
     const [one, other] = [await open(), await open()];
     await one.add(enrolment(1));
     await one.add(enrolment(2));
@@ -150,13 +150,13 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     expect(await other.add(enrolment(3))).toEqual({ result: 'added' });
     expect(await idsKept(one)).toEqual([1, 3]);
     expect(lost).toEqual([1]);
-    // One that was removed since stays away, whoever still remembers it.
+    // A removed enrolment is not restored, even by a registry that still remembers it.
     await tests.del(`${prefix}enrolments`);
     expect(await other.remove(enrolment(1))).toEqual({ result: 'removed' });
     expect(await idsKept(one)).toEqual([3]);
   });
 
-  it('that somebody damaged are not read, and said to be damaged', async () => {
+  it('are reported as damaged when an entry in Redis is invalid', async () => {
     const enrolments = await open();
     await enrolments.add(enrolment(1));
     const damaged = JSON.stringify({ ...enrolment(2), host: 'http://evil.example' });

@@ -23,7 +23,7 @@ enrolmentsAcceptance('in a file', async () => {
   return { enrolments: await reopen(), reopen, settle, close };
 });
 
-/** Lets virtual time run until a result is there. */
+/** Advances virtual time until the promise settles. */
 function settleIn(simulation: Simulation): <T>(result: Promise<T>) => Promise<T> {
   return async (result) => {
     let ended = false;
@@ -32,7 +32,7 @@ function settleIn(simulation: Simulation): <T>(result: Promise<T>) => Promise<T>
     };
     result.then(end, end);
     for (let round = 0; round < 100_000; round++) {
-      // What awaits a completion goes on between two milliseconds.
+      // Promise continuations run between two virtual milliseconds.
       await new Promise(setImmediate);
       if (ended) return result;
       simulation.runFor(1);
@@ -55,15 +55,15 @@ enrolmentsAcceptance('in a file of a simulated disk', async () => {
 });
 
 describe('enrolments in memory', () => {
-  it('have a bound', async () => {
+  it('are limited to enrolmentsMax', async () => {
     await fillsUp({ enrolments: new MemoryEnrolments(), settle });
   });
 });
 
-describe('enrolments in a file, whose disk fails and whose power is cut', () => {
+describe('file enrolments under disk failures and power cuts', () => {
   const seeds = Array.from({ length: 25 }, (_, index) => index + 1);
 
-  it.each(seeds)('keep what was acknowledged and nothing else (seed %i)', async (seed) => {
+  it.each(seeds)('keep exactly the acknowledged changes (seed %i)', async (seed) => {
     const prng = new Prng(seed);
     const disk = { ...calm.disk, writeFailureChance: 0.05, syncFailureChance: 0.05 };
     const simulation = createSimulation({ seed, profile: { ...calm, disk } });
@@ -71,7 +71,9 @@ describe('enrolments in a file, whose disk fails and whose power is cut', () => 
     const simulated = simulation.host('registry');
     const open = () => run(FileEnrolments.open(simulated, '/data', noDamage));
     let enrolments = await open();
-    /** What may be there: exactly one state after an acknowledgement, more after a failure that says so. */
+    /**
+     * The allowed states: one after an acknowledgement, and several after a failure with an unknown outcome.
+     */
     let possible = [new Map<string, string>()];
     let failed = 0;
     for (let step = 0; step < 40; step++) {
@@ -102,7 +104,7 @@ describe('enrolments in a file, whose disk fails and whose power is cut', () => 
     expect(failed).toBeGreaterThan(0);
   });
 
-  it('says that there is no room, and leaves nothing behind', async () => {
+  it('report a full disk, and leave no temporary file behind', async () => {
     const simulation = createSimulation({ seed: 1 });
     const run = settleIn(simulation);
     const simulated = simulation.host('registry');
@@ -125,7 +127,7 @@ describe('enrolments in a file, whose disk fails and whose power is cut', () => 
   });
 });
 
-describe('a damaged file of enrolments', () => {
+describe('a corrupt enrolments file', () => {
   const withFolder = async (play: (folder: string, file: string) => Promise<void>): Promise<void> => {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-enrolments-'));
     try {
@@ -135,7 +137,7 @@ describe('a damaged file of enrolments', () => {
     }
   };
 
-  it('is noticed whichever byte has changed, set aside and reported with its name', async () => {
+  it('is detected after any bit flip, quarantined, and reported by name', async () => {
     await withFolder(async (folder, file) => {
       const first = await FileEnrolments.open(host, folder, noDamage);
       await first.add(enrolment(1));
@@ -157,7 +159,7 @@ describe('a damaged file of enrolments', () => {
   });
 
   it.each([
-    ['cut', (whole: Buffer) => whole.subarray(0, whole.length / 2)],
+    ['truncated', (whole: Buffer) => whole.subarray(0, whole.length / 2)],
     ['empty', () => Buffer.alloc(0)],
     ['zeros', (whole: Buffer) => Buffer.alloc(whole.length)],
     [
@@ -166,7 +168,7 @@ describe('a damaged file of enrolments', () => {
     ],
     ['too long', (whole: Buffer) => Buffer.concat([whole, Buffer.alloc(2 * 1024 * 1024, ' ')])],
     ['other JSON', () => Buffer.from('{"version":1}')],
-  ])('is noticed when it is %s; registering goes on', async (_, damage) => {
+  ])('is detected when it is %s, and registration continues', async (_, damage) => {
     await withFolder(async (folder, file) => {
       const first = await FileEnrolments.open(host, folder, noDamage);
       await first.add(enrolment(1));
@@ -180,7 +182,7 @@ describe('a damaged file of enrolments', () => {
     });
   });
 
-  it('that cannot even be read keeps the registry from starting', async () => {
+  it('prevents the registry from starting when it cannot be read', async () => {
     await withFolder(async (folder) => {
       const notFolder = join(folder, 'file');
       writeFileSync(notFolder, '');

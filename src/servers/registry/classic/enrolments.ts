@@ -1,13 +1,13 @@
 /** An instance that was registered in the classic form: it holds no lease and is probed instead. */
 export interface Enrolment {
   readonly service: string;
-  /** Made of service, host and port, so unique by itself. */
+  /** Derived from service, host and port, and therefore unique. */
   readonly id: string;
   readonly host: string;
   readonly port: number;
   /**
-   * New with each registration: what is removed late must not take a later registration with it. The first
-   * incarnation that the instance is listed by.
+   * New for each registration, so that a late removal cannot remove a later registration. It is also the
+   * first incarnation under which the instance is listed.
    */
   readonly incarnation: string;
 }
@@ -17,14 +17,14 @@ export interface Enrolment {
  * method rejects or throws, and concurrent changes take effect one after another.
  */
 export interface Enrolments {
-  /** All of them, in any order. */
+  /** Lists all enrolments, in any order. */
   list(): Promise<KeptOutcome>;
   /**
-   * Keeps one, in the place of one with the same id. `added` means durable; after any other result the one
-   * before is still there. (Where that could not be brought back, or is not known, `failed` says so.)
+   * Stores an enrolment, replacing one with the same id. `added` means durable. After any other result the
+   * previous one remains, unless `failed` says that it could not be restored or the outcome is unknown.
    */
   add(enrolment: Enrolment): Promise<AddOutcome>;
-  /** Gives one up, durably; one of the same id and another incarnation is left alone. */
+  /** Durably removes an enrolment, unless the stored one has another incarnation. */
   remove(enrolment: Pick<Enrolment, 'id' | 'incarnation'>): Promise<RemovalOutcome>;
 }
 

@@ -24,7 +24,7 @@ export class FileEnrolments implements Enrolments {
   readonly #file: DurableFile;
   readonly #changes = new OneAtATime(limits.changesWaitingMax);
   #byId: ReadonlyMap<string, Enrolment>;
-  /** The file may say something else than we do: a change reached it and is not known to be durable. */
+  /** The file may differ from memory, because a change was written but is not known to be durable. */
   #isUnsure = false;
 
   private constructor(file: DurableFile, enrolments: readonly Enrolment[]) {
@@ -33,8 +33,8 @@ export class FileEnrolments implements Enrolments {
   }
 
   /**
-   * Reads what was kept. A damaged file is set aside under another name and reported with it. Throws
-   * `failed_precondition` when the file cannot be read, or cannot be set aside.
+   * Reads the stored enrolments. A corrupt file is renamed, and reported with its new name. Throws
+   * `failed_precondition` if the file cannot be read or renamed.
    */
   static async open(
     host: Pick<Host, 'clock' | 'disk'>,

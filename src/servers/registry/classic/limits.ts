@@ -1,8 +1,8 @@
 /** Bounds of classic registration; those of the probes themselves are the registry's. */
 export const limits = {
-  /** Where a registration names no port: that of http. */
+  /** The port of a registration that names none, which is the HTTP default. */
   portDefault: 80,
-  /** A longer one is shortened by a hash: the registry takes ids of 128 characters. */
+  /** A longer id is shortened with a hash, because the registry accepts at most 128 characters. */
   idCharsMax: 128,
   /** Hosts, addresses and CIDRs of REGISTER_ALLOW. */
   allowedMax: 256,
@@ -20,10 +20,12 @@ export const limits = {
    * How often enrolments are read again: where several registries share them, each learns of the others'.
    */
   refreshMs: 5_000,
-  /** Refused registrations that may be kept all the same and wait to be taken back: the oldest goes first. */
+  /**
+   * Rejected registrations that may have been stored anyway and await rollback. The oldest is evicted first.
+   */
   takeBacksMax: 256,
 
-  /** 1000 enrolments of the longest names fit. */
+  /** Large enough for 1000 enrolments with the longest names. */
   enrolmentsFileBytesMax: 1024 * 1024,
   /** Folders above the data folder whose names are made durable along with it. */
   foldersAboveMax: 32,

@@ -1,7 +1,7 @@
 import { limits } from '../../../network/registry/index.ts';
 import type { AddOutcome, Enrolment, Enrolments, KeptOutcome, RemovalOutcome } from './enrolments.ts';
 
-/** Enrolments that end with the process. */
+/** Keeps enrolments in memory, so they are lost when the process exits. */
 export class MemoryEnrolments implements Enrolments {
   readonly #byId = new Map<string, Enrolment>();
 

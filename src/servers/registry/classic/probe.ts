@@ -28,7 +28,7 @@ export function probe(
   });
   const givenUp = new AbortController();
   const end = (): void => {
-    // How the connection ends says nothing any more.
+    // An error on closing no longer affects the result.
     client.destroy().catch(() => {});
   };
   ask(client, givenUp.signal).then((outcome) => {

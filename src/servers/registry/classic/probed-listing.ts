@@ -11,7 +11,7 @@ import { probePath } from './probe.ts';
 /** The metadata key of a probed instance. Its value says where the instance is probed. */
 const probedKey = 'probed';
 
-/** Lists it, or renews its lease. */
+/** Lists a probed instance, or renews its lease. */
 export function putProbed(
   store: RegistryStore,
   { service, id, host, port }: Enrolment,
@@ -24,7 +24,7 @@ export function putProbed(
   return promise;
 }
 
-/** The list cannot be read for now. */
+/** The result when the store is temporarily unreadable. */
 export const unknown = Symbol('unknown');
 
 /** Returns the listing with this id, whichever registry created it. */

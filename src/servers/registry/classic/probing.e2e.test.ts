@@ -8,10 +8,10 @@ import { enrolmentsFileName } from './file-enrolments.ts';
 import { listed, ProbedServer, register, startRegistry } from './testing/classic-under-test.ts';
 import { onStage } from './testing/on-stage.ts';
 
-/** Two failures, a backoff and a busy machine. */
+/** The timeout allows for two failed probes, a backoff and a busy machine. */
 const patience = { timeout: 15_000, interval: 20 };
 
-/** One registry and what it probes; each test has its own, so that they can all wait at the same time. */
+/** A registry and the servers that it probes. Each test has its own, so that tests can run concurrently. */
 class Stage {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-classic-'));
   readonly #servers: ProbedServer[] = [];
@@ -27,7 +27,7 @@ class Stage {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** A server, registered as the service of that name. */
+  /** Starts a server and registers it under this service name. */
   async registered(service: string): Promise<ProbedServer> {
     const server = await ProbedServer.start();
     this.#servers.push(server);
@@ -68,7 +68,7 @@ const on = onStage(async () => {
 
 describe('probing', { timeout: 60_000, concurrent: true }, () => {
   it(
-    'keeps who answers with any 2xx, and takes the others off the list until they do',
+    'keeps instances that respond with 2xx, and unlists the others until they recover',
     on(async (stage) => {
       const fine = await stage.registered('fine');
       const dead = await stage.registered('dead');
@@ -76,7 +76,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
       const hanging = await stage.registered('hanging');
       const moved = await stage.registered('moved');
       const endless = await stage.registered('endless');
-      // So that those to come are no mass failure.
+      // These healthy instances keep the failures below from triggering self-preservation.
       for (let count = 0; count < 4; count++) await stage.registered('others');
       const fineBefore = await stage.listed('fine');
       fine.answer = (response) => response.writeHead(204).end();
@@ -111,7 +111,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
   );
 
   it(
-    'reads no more of an answer than it has to',
+    'stops reading an endless probe response, and keeps the instance listed',
     on(async (stage) => {
       const talkative = await stage.registered('talkative');
       let ended = 0;
@@ -131,7 +131,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
   );
 
   it(
-    'ends with DELETE: it does not come back by itself, not after a restart either',
+    'stops after DELETE, and does not resume after a registry restart',
     on(async (stage) => {
       const server = await stage.registered('chat');
       await vi.waitFor(() => expect(server.requests.length).toBeGreaterThan(0), patience);
@@ -145,7 +145,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
       expect((await stage.removeListed('chat')).body).toMatchObject({ removed: true });
       const asked = server.requests.length;
       const witness = await stage.registered('witness');
-      // It would have been asked several times by now.
+      // The deleted instance would have been probed several times by now.
       await vi.waitFor(() => expect(witness.requests.length).toBeGreaterThan(3), patience);
       expect(server.requests.length).toBe(asked);
       expect(await stage.isListed('chat')).toBe(false);
@@ -153,14 +153,14 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
       await stage.start();
       await stage.until('witness', true);
       expect(await stage.isListed('chat')).toBe(false);
-      // And it may register again.
+      // The instance can register again.
       await register(stage.registry, { host: server.host, type: 'chat' });
       expect(await stage.isListed('chat')).toBe(true);
     }),
   );
 
   it(
-    'ends with DELETE also while it is not listed',
+    'stops after DELETE even while the instance is unlisted',
     on(async (stage) => {
       const server = await stage.registered('chat');
       const [{ id }] = await stage.listed('chat');
@@ -174,7 +174,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
   );
 
   it(
-    'goes on after a restart of the registry, with those that live',
+    'resumes after a registry restart, and lists only the live instances',
     on(async (stage) => {
       await stage.registered('authen');
       const dead = await stage.registered('chat');
@@ -190,7 +190,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
   );
 
   it(
-    'reports a damaged file with its name, sets it aside and goes on',
+    'reports and quarantines a corrupt enrolments file, and keeps running',
     on(async (stage) => {
       await stage.registered('authen');
       await stage.registry.stop();
@@ -208,11 +208,11 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
   );
 
   it(
-    'leaves an id to the process that announces itself by it',
+    'stops when a process registers the same id with a lease',
     on(async (stage) => {
       await stage.registered('authen');
       const [{ id }] = await stage.listed('authen');
-      // Of a later start than anything here.
+      // This incarnation is newer than any other.
       const incarnation = 'zzzzzzzzz-00000000';
       const body = { incarnation, host: '127.0.0.1', port: 9, state: 'ready' };
       expect((await stage.registry.ask('PUT', `/v1/services/authen/instances/${id}`, body)).status).toBe(
@@ -227,7 +227,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
   );
 
   it(
-    'holds a mass failure: they stay listed, and everybody can see it',
+    'keeps instances listed when most fail together, and reports the self-preservation',
     on(async (stage) => {
       const services = ['a', 'b', 'c', 'd', 'e'];
       const servers = new Map<string, ProbedServer>();

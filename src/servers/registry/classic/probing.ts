@@ -12,7 +12,7 @@ import { probe } from './probe.ts';
 /** Receives the results of probing an instance. */
 export interface ProbingListener {
   onAlive(id: string): void;
-  /** It fails and stays listed for now. */
+  /** Called when an instance fails its probe but stays listed for now. */
   onHeld(id: string): void;
   onUnlist(id: string, failures: number, why: string): void;
   onForget(id: string, failingMs: number, why: string): void;

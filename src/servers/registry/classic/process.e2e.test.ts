@@ -7,7 +7,7 @@ const patience = { timeout: 20_000, interval: 20 };
 
 describe('a registry process', { timeout: 90_000, concurrent: true }, () => {
   it(
-    'that is killed knows after its restart what was registered',
+    'restores its classic registrations after SIGKILL and a restart',
     onProcesses(async (stage) => {
       const env = { AUTH: 'lab', HOLDFAST_DATA: join(stage.folder, 'data') };
       const before = stage.spawn(env);
@@ -22,7 +22,7 @@ describe('a registry process', { timeout: 90_000, concurrent: true }, () => {
   );
 
   it(
-    'does not start as a lab that others can reach, and says why in one line',
+    'refuses to start in lab mode on a public address, with a one-line error',
     onProcesses(async (stage) => {
       const registry = stage.spawn({ AUTH: 'lab', HOST: '0.0.0.0' });
       const [code] = await once(registry.child, 'exit');

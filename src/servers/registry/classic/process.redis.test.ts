@@ -12,13 +12,13 @@ async function unregister(registry: SpawnedRegistry, service: string): Promise<v
   expect(await registry.ask('DELETE', path)).toMatchObject({ status: 200, body: { removed: true } });
 }
 
-/** `more` probes of it have come. */
+/** Waits until the server has received `more` further probes. */
 function probed(server: ProbedServer, more: number): Promise<void> {
   const before = server.requests.length;
   return vi.waitFor(() => expect(server.requests.length).toBeGreaterThanOrEqual(before + more), patience);
 }
 
-/** When the lease of an instance runs out, in the time of the leases; 0 without one. */
+/** Returns the expiry time of an instance's lease on the lease clock, or 0 if it has none. */
 async function leaseEnd(env: Record<string, string>, service: string, { host }: ProbedServer) {
   const redis = await connectToRedis();
   const end = await redis.zScore(`${env.HOLDFAST_REDIS_PREFIX}leases`, `${service}/${service}@${host}`);
@@ -26,7 +26,7 @@ async function leaseEnd(env: Record<string, string>, service: string, { host }: 
   return end ?? 0;
 }
 
-// On the Redis at 127.0.0.1:6379, under keys of their own.
+// These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
 describe('registry processes on one Redis', { timeout: 90_000, concurrent: true }, () => {
   const shared = (play: (stage: ProcessStage, env: Record<string, string>) => Promise<void>) =>
     onProcesses(async (stage) => {
@@ -40,7 +40,7 @@ describe('registry processes on one Redis', { timeout: 90_000, concurrent: true 
     });
 
   it(
-    'go on probing what was registered at one that is killed, until it is unregistered at another',
+    'keep probing the instances of a killed registry until they are deregistered',
     shared(async (stage, env) => {
       const [one, two] = [stage.spawn(env), stage.spawn(env)];
       await Promise.all([one.address(), two.address()]);
@@ -51,7 +51,7 @@ describe('registry processes on one Redis', { timeout: 90_000, concurrent: true 
       await one.kill();
       const endBefore = await leaseEnd(env, 'chat', chat);
       expect(endBefore).toBeGreaterThan(0);
-      // Nobody but the other can renew it now.
+      // Only the second registry can renew the lease now.
       await vi.waitFor(
         async () => expect(await leaseEnd(env, 'chat', chat)).toBeGreaterThan(endBefore),
         patience,
@@ -74,7 +74,7 @@ describe('registry processes on one Redis', { timeout: 90_000, concurrent: true 
   );
 
   it(
-    'end the probing everywhere when one is told to that has not heard of it yet',
+    'all stop probing when an instance is deregistered at a registry that has not seen it yet',
     shared(async (stage, env) => {
       const [one, two] = [stage.spawn(env), stage.spawn(env)];
       await Promise.all([one.address(), two.address()]);

@@ -17,13 +17,13 @@ import type {
 } from './enrolments.ts';
 import { enrolmentShape } from './enrolments-text.ts';
 
-/** A hash: ids to enrolments as JSON, and one field without a name, so that it is there even when empty. */
+/** A Redis hash from ids to JSON enrolments. A field with an empty name keeps it in existence when empty. */
 const key = 'enrolments';
 
 /** Every script but `begin` returns this, and changes nothing, if the Redis hash is missing. */
 const absent = "if redis.call('EXISTS', KEYS[1]) == 0 then return 'lost' end";
 
-/** ARGV: id, the enrolment, how many there may be. */
+/** ARGV: id, the enrolment, the maximum number of enrolments. */
 const add = redisScript(`${absent}
 local isNew = redis.call('HEXISTS', KEYS[1], ARGV[1]) == 0
 if isNew and redis.call('HLEN', KEYS[1]) > tonumber(ARGV[3]) then return 'full' end
@@ -52,7 +52,7 @@ return 'begun'`);
 export class RedisEnrolments implements Enrolments {
   readonly #store: Pick<RedisStore, 'run'>;
   readonly #onLost: (putBack: number) => void;
-  /** What Redis is known to have had last. */
+  /** The last known content of the Redis hash. */
   #seen: ReadonlyMap<string, Enrolment> = new Map();
 
   /** `onLost` receives the number of restored enrolments, if there were any. */
@@ -108,7 +108,7 @@ function encode({ service, id, host, port, incarnation }: Enrolment): string {
   return JSON.stringify({ service, id, host, port, incarnation });
 }
 
-/** What is wrong with it, if anything: it says where passwords are sent. */
+/** Returns the enrolments, or an error text. They are validated, since they decide where passwords go. */
 function decode(answer: unknown): readonly Enrolment[] | string {
   const texts = z.array(z.string()).safeParse(answer);
   if (!texts.success) return explain(texts.error);

@@ -10,7 +10,7 @@ import { ProbedServer } from './testing/classic-under-test.ts';
 import { kept } from './testing/enrolments-acceptance.ts';
 import { RedisBetween } from './testing/redis-between.ts';
 
-// On the Redis at 127.0.0.1:6379, under keys of its own.
+// These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
 const patience = { timeout: 20_000, interval: 20 };
 const log = createLogger({ format: 'text', level: 'info', write: () => {} });
 const nothingLost = () => expect.unreachable('Redis loses nothing here');
@@ -44,8 +44,8 @@ afterEach(async () => {
 const keptElsewhere = async (): Promise<readonly string[]> =>
   (await kept({ enrolments: elsewhere, settle: (result) => result })).map(({ id }) => id);
 
-describe('a registration whose answer is lost on the way from Redis', { timeout: 60_000 }, () => {
-  it('is refused and taken back, and may be made again', async () => {
+describe('a registration whose Redis response is lost', { timeout: 60_000 }, () => {
+  it('is rejected and rolled back, and can be retried', async () => {
     const registration = parseRegistration({ host: server.host, type: 'authen' });
     way.loseAnswers();
     const refused = await classic.register(registration);

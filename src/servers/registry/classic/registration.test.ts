@@ -4,7 +4,7 @@ import { parseRegistration } from './registration.ts';
 
 const parse = (host: unknown, type: unknown = 'authen') => parseRegistration({ host, type });
 
-describe('what a registration names', () => {
+describe('parseRegistration', () => {
   it.each([
     ['127.0.0.1:8200', '127.0.0.1', 8200],
     ['127.0.0.1', '127.0.0.1', 80],
@@ -17,12 +17,12 @@ describe('what a registration names', () => {
     ['::ffff:127.0.0.1', '::ffff:7f00:1', 80],
     ['chat_1.internal.example:00443', 'chat_1.internal.example', 443],
     ['10.0.0.7:65535', '10.0.0.7', 65_535],
-    // Other spellings of an address are that address, so that no list can be walked around.
+    // Alternative notations are canonicalised, so that they cannot bypass an allowlist.
     ['127.1:1', '127.0.0.1', 1],
     ['0x7f000001', '127.0.0.1', 80],
     ['2852039166:80', '169.254.169.254', 80],
     ['0251.0376.0251.0376', '169.254.169.254', 80],
-  ])('%s is host %s, port %i', (text, host, port) => {
+  ])('parses %s as host %s, port %i', (text, host, port) => {
     expect(parse(text)).toMatchObject({ sentHost: text, host, port, id: `authen@${host}:${port}` });
   });
 
@@ -56,13 +56,13 @@ describe('what a registration names', () => {
     `${'a'.repeat(64)}.example`,
     'a.'.repeat(200),
     'x'.repeat(10_000),
-  ])('%j is no host', (text) => {
+  ])('rejects the invalid host %j', (text) => {
     expect(() => parse(text)).toThrow(
       /^The host ".{1,100} is not possible: it must be a name or an address/,
     );
   });
 
-  it.each(['0.0.0.0', '0:80', '[::]:80', '::', '0x0', '::ffff:0.0.0.0'])('%s is nobody', (text) => {
+  it.each(['0.0.0.0', '0:80', '[::]:80', '::', '0x0', '::ffff:0.0.0.0'])('rejects host %s', (text) => {
     expect(() => parse(text)).toThrow(/stands for every address of a machine/);
   });
 
@@ -77,12 +77,12 @@ describe('what a registration names', () => {
     ['chat-service', 'chat-service'],
     ['kvs-1', 'kvs-1'],
     ['a'.repeat(63), 'a'.repeat(63)],
-  ])('%s is the service %s', (type, service) => {
+  ])('maps the type %s to the service %s', (type, service) => {
     expect(parse('127.0.0.1', type)).toMatchObject({ sentType: type, service });
   });
 
   it.each(['two words', 'a/b', '-a', 'a_b', 'a.b', 'été', 'a'.repeat(64), '../x', ' authen', '\u212A'])(
-    '%j is no service type',
+    'rejects the invalid service type %j',
     (type) => {
       expect(() => parse('127.0.0.1', type)).toThrow(/^The service type ".* is not possible: it must be/);
     },
@@ -104,11 +104,11 @@ describe('what a registration names', () => {
     { host: '127.0.0.1', type: null },
     { host: ['127.0.0.1'], type: 'authen' },
     { host: { name: 'x' }, type: 'authen' },
-  ])('%j lacks something', (body) => {
+  ])('rejects the incomplete body %j', (body) => {
     expect(() => parseRegistration(body)).toThrow(/^Host and service type are required\.$/);
   });
 
-  it('is always what the registry takes, with an id that is the same again', () => {
+  it("produces a stable id and values that pass the registry's validation", () => {
     const longest = `${'a'.repeat(63)}.${'b'.repeat(63)}.${'c'.repeat(63)}.${'d'.repeat(61)}`;
     for (const text of [`${longest}:65535`, '[2001:db8::1]:8200', 'a_b.c:1']) {
       for (const type of ['x'.repeat(63), 'chatService']) {

@@ -36,7 +36,7 @@ function isText(value: unknown): value is string {
 /** `authen`, `Authen`, `authenService` and `AUTHENSERVICE` are one service: authen. */
 function parseType(type: string): string {
   const name = type.toLowerCase().replace(/(?<=[a-z0-9])service$/, '');
-  // Some other letters have a lower case that is a plain one.
+  // The ASCII check comes first, because some non-ASCII letters have an ASCII lower case.
   if (/^[A-Za-z0-9-]+$/.test(type) && serviceName.safeParse(name).success) return name;
   throw invalid(
     `The service type ${quoted(type)} is not possible: it must be 1 to 63 letters, digits and hyphens, ` +

@@ -27,10 +27,10 @@ const isEmpty = async (): Promise<void> => {
   expect((await registry.ask('GET', '/v1/services')).body).toMatchObject({ revision: 0, services: {} });
 };
 
-describe('POST /register in the lab', () => {
+describe('POST /register in lab mode', () => {
   beforeEach(() => start({ AUTH: 'lab', REGISTER_ALLOW: '10.9.0.0/16, chat.example' }));
 
-  it('lists an instance at once, and answers as the contract has it', async () => {
+  it('lists the instance immediately, and returns the legacy response', async () => {
     expect(await register(registry, { host: server.host, type: 'authenService' })).toEqual({
       status: 200,
       body: { message: `Service registered: ${server.host} as authenService` },
@@ -52,7 +52,7 @@ describe('POST /register in the lab', () => {
   });
 
   it.each(['text/plain', 'application/x-www-form-urlencoded', 'application/json; charset=x'])(
-    'reads the body as JSON when it is said to be %s',
+    'parses the body as JSON when its content type is %s',
     async (type) => {
       const body = { host: server.host, type: 'chat', more: 1 };
       expect((await register(registry, body, { 'content-type': type })).status).toBe(200);
@@ -60,7 +60,7 @@ describe('POST /register in the lab', () => {
     },
   );
 
-  it('takes nothing from a web page', async () => {
+  it('rejects a request with an Origin header', async () => {
     for (const origin of ['http://evil.example', 'null', 'http://127.0.0.1:8500']) {
       const answer = await register(registry, { host: server.host, type: 'authen' }, { origin });
       expect(answer).toEqual({ status: 401, body: { detail: expect.stringMatching(/web page/) } });
@@ -68,7 +68,7 @@ describe('POST /register in the lab', () => {
     await isEmpty();
   });
 
-  it('takes the same again as a fresh start of one instance', async () => {
+  it('treats a repeated registration as a new incarnation of the same instance', async () => {
     await register(registry, { host: server.host, type: 'authen' });
     const [before] = await listed(registry, 'authen');
     const same = `127.1:${server.port}`;
@@ -81,7 +81,7 @@ describe('POST /register in the lab', () => {
     expect(after[0].incarnation).not.toBe(before.incarnation);
   });
 
-  it('takes many at the same time', async () => {
+  it('accepts 60 concurrent registrations', async () => {
     const ports = Array.from({ length: 60 }, (_, index) => 20_001 + index);
     const answers = await Promise.all(
       ports.map((port) => register(registry, { host: `127.0.0.1:${port}`, type: 'kvs' })),
@@ -98,15 +98,20 @@ describe('POST /register in the lab', () => {
     ['no host', { type: 'authen' }],
     ['an empty host', { host: '', type: 'authen' }],
     ['a number', { host: 8200, type: 'authen' }],
-  ])('says what is required: %s', async (_, body) => {
+  ])('returns 400 for a missing host or type: %s', async (_, body) => {
     const detail = 'Host and service type are required.';
     expect(await register(registry, body)).toEqual({ status: 400, body: { detail } });
     await isEmpty();
   });
 
   it.each([
-    ['no JSON', '{', 400, /^The body is not JSON: /],
-    ['no UTF-8', Buffer.from([0x22, 0xff, 0x22]).toString('latin1'), 400, /Host and service type|not JSON/],
+    ['invalid JSON', '{', 400, /^The body is not JSON: /],
+    [
+      'bad UTF-8',
+      Buffer.from([0x22, 0xff, 0x22]).toString('latin1'),
+      400,
+      /Host and service type|not JSON/,
+    ],
     ['a prototype', '{"__proto__":{"host":"127.0.0.1","type":"a"}}', 400, /key that is not accepted/],
     ['a huge body', JSON.stringify({ host: 'x'.repeat(20_000), type: 'a' }), 413, /16384 bytes/],
     [
@@ -115,10 +120,10 @@ describe('POST /register in the lab', () => {
       400,
       /^The host "x{80}\.\.\." is not possible/,
     ],
-    ['no host name', { host: 'http://127.0.0.1:8200', type: 'a' }, 400, /^The host .* is not possible/],
-    ['no service', { host: '127.0.0.1', type: '../a' }, 400, /^The service type .* is not possible/],
-    ['nobody', { host: '0.0.0.0:80', type: 'a' }, 400, /every address of a machine/],
-  ])('says what is wrong: %s', async (_, body, status, text) => {
+    ['an invalid host', { host: 'http://127.0.0.1:8200', type: 'a' }, 400, /^The host .* is not possible/],
+    ['an invalid type', { host: '127.0.0.1', type: '../a' }, 400, /^The service type .* is not possible/],
+    ['a wildcard address', { host: '0.0.0.0:80', type: 'a' }, 400, /every address of a machine/],
+  ])('rejects an invalid body with an explanation: %s', async (_, body, status, text) => {
     expect(await register(registry, body)).toEqual({
       status,
       body: { detail: expect.stringMatching(text) },
@@ -138,7 +143,7 @@ describe('POST /register in the lab', () => {
     '192.168.1.1:8200',
     'localhost.example',
     '127.0.0.1.example',
-  ])('refuses %s: it is neither of this machine nor on the list', async (name) => {
+  ])('rejects %s, which is neither loopback nor in REGISTER_ALLOW', async (name) => {
     const detail = expect.stringMatching(
       /^Without the cluster key only hosts of this machine .*REGISTER_ALLOW/,
     );
@@ -150,25 +155,25 @@ describe('POST /register in the lab', () => {
   });
 
   it.each(['10.9.1.1:8200', 'Chat.Example', '[::1]:9', 'localhost:9', '127.9.9.9:9'])(
-    'lets %s in',
+    'accepts the host %s without a key',
     async (name) => {
       expect((await register(registry, { host: name, type: 'authen' })).status).toBe(200);
     },
   );
 
-  it('warns loudly, and says that nothing outlives it', async () => {
+  it('warns about lab mode, and logs that registrations are not persisted', async () => {
     const log = registry.logged.join('');
     expect(log).toMatch(/WARN .*AUTH=lab: ANY CLIENT .*passwords/);
     expect(log).toMatch(/INFO "?classic registrations are lost with a restart"? set=HOLDFAST_DATA/);
   });
 
-  it('is a POST', async () => {
+  it('returns 405 for GET', async () => {
     expect((await registry.ask('GET', '/register')).status).toBe(405);
   });
 });
 
-describe('POST /register outside the lab', () => {
-  it('needs the cluster key, in the form of its row, and then takes any host', async () => {
+describe('POST /register outside lab mode', () => {
+  it('requires the cluster key, and accepts any host with it', async () => {
     await start({ CLUSTER_KEY: 'k3y', REGISTER_ALLOW: '127.0.0.1' });
     const body = { host: server.host, type: 'authen' };
     for (const headers of [{}, { 'x-holdfast-key': 'wrong' }, { 'x-holdfast-key': '' }]) {
@@ -190,7 +195,7 @@ describe('POST /register outside the lab', () => {
     expect(log).not.toContain('AUTH=lab');
   });
 
-  it('is open to nobody without a key', async () => {
+  it('rejects every request when the registry has no cluster key', async () => {
     await start({ REGISTER_ALLOW: '127.0.0.1' });
     for (const headers of [{}, withKey]) {
       const answer = await register(registry, { host: server.host, type: 'authen' }, headers as never);
@@ -203,8 +208,8 @@ describe('POST /register outside the lab', () => {
   });
 });
 
-describe('the key in the lab', () => {
-  it('opens what the list does not', async () => {
+describe('the cluster key in lab mode', () => {
+  it('allows registering a host that is not in REGISTER_ALLOW', async () => {
     await start({ AUTH: 'lab', CLUSTER_KEY: 'k3y' });
     const body = { host: '192.0.2.1', type: 'authen' };
     expect((await register(registry, body)).status).toBe(401);
@@ -214,7 +219,7 @@ describe('the key in the lab', () => {
   });
 });
 
-describe('a registry that would be unsafe', () => {
+describe('a registry with unsafe or invalid settings', () => {
   beforeEach(() => start({}));
 
   it.each([
@@ -230,7 +235,7 @@ describe('a registry that would be unsafe', () => {
 });
 
 describe('a full disk', () => {
-  it('refuses the registration with 507, and nothing is half done', async () => {
+  it('rejects a registration with 507, and changes nothing', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-classic-'));
     try {
       await start({ AUTH: 'lab', HOLDFAST_DATA: folder });
@@ -246,7 +251,7 @@ describe('a full disk', () => {
       }
       expect(await listed(registry, 'chat')).toEqual([]);
       expect(await listed(registry, 'authen')).toEqual(before);
-      // Nor is a removal that could not be kept.
+      // A removal that cannot be persisted changes nothing either.
       const path = `/v1/services/authen/instances/${before[0].id}?incarnation=${before[0].incarnation}`;
       expect((await registry.ask('DELETE', path)).status).toBe(503);
       expect(await listed(registry, 'authen')).toEqual(before);
@@ -260,8 +265,8 @@ describe('a full disk', () => {
   });
 });
 
-describe('the bound', () => {
-  it('is 1000 instances: one more is refused with 429, one of them may register again', async () => {
+describe('the classic registration limit', () => {
+  it('returns 429 beyond 1000 instances, but lets an existing one register again', async () => {
     await start({ CLUSTER_KEY: 'k3y' });
     const one = (index: number) =>
       register(registry, { host: `127.0.0.1:${10_000 + index}`, type: 'many' }, withKey);

@@ -15,9 +15,9 @@ import { MemoryEnrolments } from './memory-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 
 /**
- * Adds `POST /register {host, type}`, and goes on probing what was registered so before a restart.
- * `enrolments` are kept in the process's data folder unless given, and in memory when it has none. Throws a
- * HoldfastError for an environment that is wrong or unsafe.
+ * Adds `POST /register {host, type}`, and resumes probing the instances registered before a restart. Unless
+ * `enrolments` is given, they are stored in the data folder, or in memory if there is none. Throws a
+ * HoldfastError for an invalid or unsafe environment.
  */
 export async function addClassicRegistration(
   app: FastifyInstance,
@@ -49,7 +49,7 @@ export async function addClassicRegistration(
   return { endProbing, held: () => classic.held };
 }
 
-/** What the registry's other routes need to know of it. */
+/** What the registry's other routes need from classic registration. */
 export interface ClassicForm {
   readonly endProbing: EndProbing;
   /** Set during self-preservation, while most instances fail their probes together and stay listed. */
@@ -86,14 +86,14 @@ function addRoute(
     '/register',
     {
       onSend: errorsAsDetail,
-      // Outside the lab nothing is even read without the key.
+      // Outside lab mode, the body is not even read without the key.
       onRequest: async function (request, reply) {
         if (await hasKey(context, this, request, reply)) withKey.add(request);
         else if (!access.isLab) throw keyRequired(context);
       },
     },
     async (request, reply) => {
-      // A page that someone on this machine looks at could send this too; browsers say so in Origin.
+      // A web page in a local browser could send this request too. Browsers reveal that by sending Origin.
       const isFromPage = request.headers.origin !== undefined;
       if (!withKey.has(request) && isFromPage) throw fromPage();
       const registration = parseRegistration(request.body);

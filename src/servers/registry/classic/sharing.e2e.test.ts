@@ -10,7 +10,7 @@ import { onStage } from './testing/on-stage.ts';
 
 const patience = { timeout: 20_000, interval: 20 };
 
-/** Two registries with one store and one set of enrolments between them. */
+/** Two registries that share one store and one set of enrolments. */
 class Stage {
   readonly changes: string[] = [];
   readonly store = new EmbeddedStore({
@@ -65,16 +65,16 @@ const on = onStage(async () => {
   return stage;
 });
 
-describe('two registries that share what they know', { timeout: 60_000, concurrent: true }, () => {
+describe('two registries with shared storage', { timeout: 60_000, concurrent: true }, () => {
   it(
-    'list an instance by one incarnation, and each keeps it listed without the other',
+    'list an instance under one incarnation, and either keeps it listed alone',
     on(async (stage) => {
       await stage.register();
       const incarnation = await stage.incarnationListed();
       await vi.waitFor(() => expect(stage.server.requests.length).toBeGreaterThan(1), patience);
       await stage.first.close();
       const asked = stage.server.requests.length;
-      // The other reads the enrolments again all the time.
+      // The second registry reloads the enrolments periodically.
       await vi.waitFor(() => expect(stage.server.requests.length).toBeGreaterThan(asked + 1), patience);
       expect(await stage.incarnationListed()).toBe(incarnation);
       expect(stage.changes).toEqual(['put']);
@@ -87,7 +87,7 @@ describe('two registries that share what they know', { timeout: 60_000, concurre
   );
 
   it(
-    'both end the probing when one of them is told to',
+    'both stop probing an instance that is deregistered at one of them',
     on(async (stage) => {
       await stage.register();
       await stage.server.die();
@@ -99,7 +99,7 @@ describe('two registries that share what they know', { timeout: 60_000, concurre
       expect(await stage.first.end('authen', id, 'another')).toBe(false);
       expect(await stage.first.end('authen', id, incarnation)).toBe(true);
       await new Promise((resolve) => stage.store.remove({ service: 'authen', id, incarnation }, resolve));
-      // By the time that both have probed another one for a while, it would be back.
+      // After this many probes of another instance, the removed one would have been listed again.
       const witness = await ProbedServer.start();
       try {
         await stage.first.register(parseRegistration({ host: witness.host, type: 'witness' }));

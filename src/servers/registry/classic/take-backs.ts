@@ -11,7 +11,7 @@ export class TakeBacks {
     this.#enrolments = enrolments;
   }
 
-  /** `before`: what was kept in its place. Where there is one, either of them says the same. */
+  /** `before` is the enrolment that it would have replaced. If there is one, both are equivalent. */
   add(enrolment: Enrolment, before: Enrolment | undefined): void {
     if (before !== undefined) return;
     this.#waiting.set(enrolment.incarnation, enrolment);
@@ -19,7 +19,7 @@ export class TakeBacks {
     if (this.#waiting.size > limits.takeBacksMax && oldest !== undefined) this.#waiting.delete(oldest);
   }
 
-  /** Up to the first that still cannot be removed. */
+  /** Removes the pending enrolments in order, and stops at the first failure. */
   async removeAll(): Promise<void> {
     for (const enrolment of [...this.#waiting.values()]) {
       const removed = await this.#enrolments.remove(enrolment);

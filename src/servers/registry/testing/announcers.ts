@@ -8,7 +8,7 @@ import {
 } from '../../../network/registry/index.ts';
 import { instanceAt, service, stateAt } from './steps.ts';
 
-/** Long enough for a machine that is too busy to renew on time: this is not about leases. */
+/** The lease is long, so that it survives a busy machine. These tests are not about lease expiry. */
 const leaseMs = 30_000;
 
 interface Member {
@@ -16,7 +16,7 @@ interface Member {
   announcement: Announcement | undefined;
 }
 
-/** A thread of announcers: those who watch, and are busy with it, do not keep them from renewing. */
+/** The instances run in their own thread, so that busy watchers do not delay their lease renewals. */
 const host = nodeHost({ faultsAllowed: false });
 const { address } = workerData as { readonly address: string };
 const members = new Map<number, Member>();
@@ -29,7 +29,7 @@ parentPort?.on('message', ({ number, step }: { readonly number: number; readonly
   else member.announcement?.setState(state);
 });
 
-/** Each has a client and so a connection of its own, as a process has. */
+/** Each instance has its own client and connection, like a real process. */
 function start(number: number, step: number): Member {
   const client = createRegistryClient({
     ...{ host, registries: [address] },

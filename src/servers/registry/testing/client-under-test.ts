@@ -11,7 +11,7 @@ export function instance(id: string, port = 8080): Instance {
   return { id, incarnation: newIncarnation(host), host: '127.0.0.1', port, state: 'ready', weight: 1 };
 }
 
-/** A client that remembers what it was told. */
+/** A registry client that records its views and events. */
 export class ClientUnderTest {
   readonly client: RegistryClient;
   readonly events: RegistryEvent[] = [];

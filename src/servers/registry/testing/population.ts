@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import { firstStep, stateAt } from './steps.ts';
 import { Watcher } from './watcher.ts';
 
-/** Many instances and those who watch them. */
+/** A large set of instances and their watchers. */
 export class Population {
   readonly #address: string;
   readonly #announcers: Worker;
@@ -44,14 +44,14 @@ export class Population {
     for (let number = first; number < end; number++) this.#set(number, (this.#steps[number] ?? 0) + 1);
   }
 
-  /** Each instance takes as many steps as it is away from being ready, in this life or the next. */
+  /** Advances each instance until it is ready, in this incarnation or the next. */
   advanceToReady(): void {
     this.#steps.forEach((step, number) => {
       for (let next = step; stateAt(next) !== 'ready'; next++) this.#set(number, next + 1);
     });
   }
 
-  /** How many watchers do not show every instance as it is now. */
+  /** The number of watchers whose view differs from the real state. */
   get wrongWatchers(): number {
     return this.#watchers.filter(({ isRight }) => !isRight).length;
   }

@@ -7,12 +7,12 @@ import { host } from './registry-under-test.ts';
 export const redisPort = 6379;
 export const redisUrl = `redis://127.0.0.1:${redisPort}`;
 
-/** What the keys of one test begin with. */
+/** Returns a unique key prefix for one test. */
 export function ownPrefix(): string {
   return `holdfast:test:${randomBytes(6).toString('hex')}:`;
 }
 
-/** A client of the tests' own. Rejects, saying what to do, when there is no Redis. */
+/** Opens a Redis client for the test itself. Rejects with advice if there is no Redis. */
 export async function connectToRedis() {
   const client = createClient({ url: redisUrl, socket: { reconnectStrategy: false } });
   client.on('error', () => {});
@@ -23,7 +23,7 @@ export async function connectToRedis() {
   return client;
 }
 
-/** Takes a test's keys away again. */
+/** Deletes a test's keys. */
 export async function removeKeys(prefix: string): Promise<void> {
   const client = await connectToRedis();
   const keys: string[] = [];
@@ -32,7 +32,7 @@ export async function removeKeys(prefix: string): Promise<void> {
   client.destroy();
 }
 
-/** A store as a registry has it, at once or after its wait for a Redis that is away. */
+/** Opens a store as the registry does, including its wait for an unavailable Redis. */
 export async function openStore(prefix: string, url = redisUrl): Promise<RedisStore> {
   const store = new RedisStore({ host, address: redisAddress(url, prefix), warmingMs: 0 });
   await store.begun();

@@ -19,7 +19,7 @@ export class RegistryProcess {
     return `http://127.0.0.1:${this.#port}`;
   }
 
-  /** Resolves when it is ready; the port stays what it was. */
+  /** Restarts the registry on the same port, and resolves when it is ready. */
   async startAgain(): Promise<void> {
     const child = spawn(process.execPath, [main], {
       env: { PATH: process.env.PATH, PORT: String(this.#port), LOG_LEVEL: 'warn' },
@@ -35,7 +35,7 @@ export class RegistryProcess {
     });
   }
 
-  /** With -9: it gets no chance to say or to keep anything. */
+  /** Sends SIGKILL, so that the registry cannot notify clients or save state. */
   async kill(): Promise<void> {
     const child = this.#child;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;

@@ -96,7 +96,7 @@ export interface RawEvent {
   readonly data: any;
 }
 
-/** A watch stream as anybody sees it who speaks HTTP. Keep-alives are left out of `events`. */
+/** A watch stream read with a plain HTTP client. `events` omits keep-alives. */
 export class RawWatch {
   readonly events: RawEvent[] = [];
   lastEventId: string;

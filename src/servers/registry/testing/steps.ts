@@ -1,6 +1,6 @@
 import type { Instance, InstanceState } from '../../../network/calls/index.ts';
 
-/** What an instance goes through, life after life. Each step has a number of its own, so none is mistaken. */
+/** The states that each incarnation goes through. Steps are numbered uniquely across incarnations. */
 const states: readonly (InstanceState | 'gone')[] = ['starting', 'ready', 'draining', 'gone'];
 
 export const service = 'many';
@@ -11,12 +11,12 @@ export function stateAt(step: number): InstanceState | 'gone' {
   return states[step % states.length] as InstanceState | 'gone';
 }
 
-/** The step in which the life of `step` ends. */
+/** Returns the last step of the incarnation that `step` belongs to. */
 export function endOf(step: number): number {
   return step - (step % states.length) + states.indexOf('gone');
 }
 
-/** An instance at a step at which it is there. A new life has a new weight and says its number. */
+/** Returns the instance at a step where it is registered. Its weight encodes the incarnation's number. */
 export function instanceAt(step: number, number: number, incarnation: string): Instance {
   const life = Math.floor(step / states.length);
   const state = stateAt(step);

@@ -6,14 +6,13 @@ export interface Scale {
   readonly instances: number;
   readonly watchers: number;
   readonly kills: number;
-  /** For every watcher to show everything as it is. */
+  /** The timeout for all watchers to converge on the real state. */
   readonly exactMsMax: number;
 }
 
 /**
- * Instances come, change and go, with the registry there and with it killed. Whenever it is there, every
- * watcher comes to show each change that was made; on no way there it shows an instance too few, an earlier
- * state, or anything twice.
+ * Registers, changes and removes instances while the registry runs and while it is killed. Whenever it runs,
+ * every watcher must converge. Meanwhile none may miss an instance, regress, or show a duplicate.
  */
 export async function surviveKills({ instances, watchers, kills, exactMsMax }: Scale): Promise<void> {
   const registry = await RegistryProcess.start();
@@ -31,20 +30,20 @@ export async function surviveKills({ instances, watchers, kills, exactMsMax }: S
     await exact();
     const some = Math.ceil(instances / 40);
     for (let kill = 0; kill < kills; kill++) {
-      // A whole life more for some; others are about to go.
+      // Some instances go through a whole incarnation, and others are about to leave.
       for (let step = 0; step < 4; step++) {
         population.advance(0, some);
         if (step === 0) population.advance(some, 2 * some);
         await exact();
       }
       await registry.kill();
-      // While it is away, some change, some say goodbye and some are new.
+      // While the registry is down, some instances change, some deregister and some are new.
       population.advance(0, 3 * some);
       population.add(some);
       await registry.startAgain();
       population.advance(3 * some, 5 * some);
       await exact();
-      // Those that went come back, and all the others change: all are ready when the next kill comes.
+      // Departed instances return and all others change, so that all are ready at the next kill.
       population.advanceToReady();
       await exact();
     }

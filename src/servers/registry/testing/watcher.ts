@@ -3,10 +3,10 @@ import { createRegistryClient, type RegistryClient } from '../../../network/regi
 import { host } from './registry-under-test.ts';
 import { endOf, service, stateAt, stepOf } from './steps.ts';
 
-/** Holds each view against the one before it and against what the instances really do. */
+/** Checks each view against the previous one and against the real state of the instances. */
 export class Watcher {
   readonly client: RegistryClient;
-  /** What it was shown and never should have been. */
+  /** The violations found in the views. */
   readonly faults: string[] = [];
   /** The step at which each instance now is. */
   readonly #real: readonly number[];
@@ -42,7 +42,7 @@ export class Watcher {
     if (news === 0 && before.length > 0) this.faults.push('a view showed nothing new');
   }
 
-  /** How many changes it is. */
+  /** Checks the change of one instance, and returns the number of changes it counts as. */
   #judgeChange(old: Instance | undefined, instance: Instance): 0 | 1 {
     const step = stepOf(instance);
     const before = old === undefined ? -1 : stepOf(old);

@@ -30,7 +30,7 @@ export function register(
   return registry.ask('POST', '/register', body, headers);
 }
 
-/** A small server that is probed: it behaves as its `answer` says at the time. */
+/** A minimal probe target. Its current `answer` handles each request. */
 export class ProbedServer {
   readonly requests: http.IncomingMessage[] = [];
   answer: (response: http.ServerResponse) => void = (response) => response.writeHead(202).end('{}');
@@ -47,7 +47,7 @@ export class ProbedServer {
     return `127.0.0.1:${this.port}`;
   }
 
-  /** On the port it had before, if any. */
+  /** Listens on the previous port, if there was one. */
   async listen(): Promise<void> {
     const server = http.createServer((request, response) => {
       this.requests.push(request);

@@ -3,13 +3,13 @@ import { limits } from '../../../../network/registry/index.ts';
 import type { Enrolment, Enrolments } from '../enrolments.ts';
 import { type Closable, onStage } from './on-stage.ts';
 
-/** Where the suite plays. */
+/** The fixture that the acceptance suite runs against. */
 export interface EnrolmentsStage extends Closable {
-  /** Empty at first. */
+  /** The store under test, which is initially empty. */
   readonly enrolments: Enrolments;
-  /** The same again after the process that used them has ended; left out when they end with it. */
+  /** Reopens the store as after a restart. It is omitted for a store that is not persistent. */
   readonly reopen?: () => Promise<Enrolments>;
-  /** Waits for a result; what drives a world of virtual time does so here. */
+  /** Waits for a result. A simulated fixture advances virtual time here. */
   settle<T>(result: Promise<T>): Promise<T>;
 }
 
@@ -18,13 +18,13 @@ export function enrolment(port: number, incarnation = 'i1'): Enrolment {
   return { service: 'authen', id: `authen@${host}:${port}`, host, port, incarnation };
 }
 
-/** What every leaf of the port Enrolments does as long as nothing fails. */
+/** The behaviour that every implementation of Enrolments must have in the absence of failures. */
 export function enrolmentsAcceptance(name: string, make: () => Promise<EnrolmentsStage>): void {
   const on = onStage(make);
 
   describe(`Enrolments: ${name}`, () => {
     it(
-      'keep what was added, one of each id',
+      'keeps one enrolment per id, the latest one added',
       on(async (stage) => {
         const { enrolments, settle } = stage;
         expect(await kept(stage)).toEqual([]);
@@ -36,7 +36,7 @@ export function enrolmentsAcceptance(name: string, make: () => Promise<Enrolment
     );
 
     it(
-      'remove what is there, and no later registration with it',
+      'removes an enrolment only if its incarnation matches',
       on(async (stage) => {
         const { enrolments, settle } = stage;
         await settle(enrolments.add(enrolment(1)));
@@ -51,7 +51,7 @@ export function enrolmentsAcceptance(name: string, make: () => Promise<Enrolment
     );
 
     it(
-      'take changes at the same time one after the other',
+      'applies concurrent changes in order',
       on(async (stage) => {
         const { enrolments, settle } = stage;
         const ports = Array.from({ length: 20 }, (_, index) => index + 1);
@@ -64,7 +64,7 @@ export function enrolmentsAcceptance(name: string, make: () => Promise<Enrolment
     );
 
     it(
-      'keep them over a restart, as long as they promise to',
+      'keeps enrolments across a restart, if the store is persistent',
       on(async (stage) => {
         const { enrolments, settle, reopen } = stage;
         await settle(enrolments.add(enrolment(1)));
@@ -77,7 +77,7 @@ export function enrolmentsAcceptance(name: string, make: () => Promise<Enrolment
   });
 }
 
-/** The bound of the port; apart, as a leaf on a disk takes its time for a thousand. */
+/** Checks the enrolment limit. It is separate because a thousand writes to a disk are slow. */
 export async function fillsUp({ enrolments, settle }: EnrolmentsStage): Promise<void> {
   for (let port = 1; port <= limits.enrolmentsMax; port++) {
     expect(await settle(enrolments.add(enrolment(port)))).toEqual({ result: 'added' });
@@ -88,7 +88,7 @@ export async function fillsUp({ enrolments, settle }: EnrolmentsStage): Promise<
   expect(await settle(enrolments.add(enrolment(5000)))).toEqual({ result: 'added' });
 }
 
-/** Sorted by port. */
+/** Lists the enrolments, sorted by port. */
 export async function kept({ enrolments, settle }: EnrolmentsStage): Promise<readonly Enrolment[]> {
   const outcome = await settle(enrolments.list());
   if (outcome.result === 'failed') throw new Error(outcome.why);

@@ -1,9 +1,9 @@
-/** Where a test plays. */
+/** A test fixture that must be closed. */
 export interface Closable {
   close?(): void | Promise<void>;
 }
 
-/** Makes tests that play on a stage of their own each, which is closed however they end. */
+/** Wraps tests so that each gets a fresh fixture, which is closed however the test ends. */
 export function onStage<Stage extends Closable>(
   make: () => Stage | Promise<Stage>,
 ): (play: (stage: Stage) => Promise<void>) => () => Promise<void> {

@@ -6,7 +6,7 @@ import { ProbedServer } from './classic-under-test.ts';
 import { onStage } from './on-stage.ts';
 import { SpawnedRegistry } from './spawned-registry.ts';
 
-/** Processes of one test: each has its own, so that they can all wait at the same time. */
+/** The processes of one test. Each test has its own, so that tests can run concurrently. */
 export class ProcessStage {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-classic-'));
   readonly #registries: SpawnedRegistry[] = [];
@@ -18,7 +18,7 @@ export class ProcessStage {
     return registry;
   }
 
-  /** A server, registered at a registry. */
+  /** Starts a server and registers it at the registry. */
   async registered(registry: SpawnedRegistry, type: string): Promise<ProbedServer> {
     const server = await ProbedServer.start();
     this.#servers.push(server);

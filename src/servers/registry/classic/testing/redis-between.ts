@@ -1,6 +1,6 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
-/** A way to a Redis that can be cut or made silent, one direction at a time; Redis itself stays as it is. */
+/** A TCP proxy to Redis that can drop traffic in either direction. Redis itself is unaffected. */
 export class RedisBetween {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
@@ -13,7 +13,7 @@ export class RedisBetween {
     this.#server = createServer((client) => this.#join(client));
   }
 
-  /** To the Redis at this port of 127.0.0.1. */
+  /** Starts a proxy to the Redis at this port of 127.0.0.1. */
   static async start(port: number): Promise<RedisBetween> {
     const between = new RedisBetween(port);
     await new Promise<void>((resolve) => between.#server.listen(0, '127.0.0.1', resolve));
@@ -24,17 +24,17 @@ export class RedisBetween {
     return `redis://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** What is asked arrives, and what is answered is lost. */
+  /** Forwards requests, and drops responses. */
   loseAnswers(): void {
     this.#answers = false;
   }
 
-  /** Nothing arrives any more, and nobody is told. */
+  /** Drops all traffic without closing the connections. */
   silence(): void {
     this.#asks = false;
   }
 
-  /** New connections work again; those that lost something are gone. */
+  /** Lets new connections work again, and closes those that lost data. */
   heal(): void {
     this.#answers = true;
     this.#asks = true;

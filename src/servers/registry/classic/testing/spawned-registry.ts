@@ -5,12 +5,12 @@ import { expect, vi } from 'vitest';
 
 const main = join(import.meta.dirname, '..', '..', 'main.ts');
 
-/** A registry as it is run, which can be killed. */
+/** A registry in its own process, which can be killed. */
 export class SpawnedRegistry {
   readonly child: ChildProcess;
   output = '';
 
-  /** On a free port, in exactly this environment. */
+  /** Starts the registry on a free port, with exactly this environment. */
   constructor(env: Record<string, string>) {
     const { PATH } = process.env;
     this.child = spawn(process.execPath, [main], {
@@ -24,7 +24,7 @@ export class SpawnedRegistry {
     }
   }
 
-  /** Once it listens. */
+  /** Resolves to the address once the registry listens. */
   async address(): Promise<string> {
     const listening = () => expect(this.output).toMatch(/listening .*address=http:\S+/);
     await vi.waitFor(listening, { timeout: 15_000, interval: 20 });
@@ -39,13 +39,13 @@ export class SpawnedRegistry {
     return { status: answer.status, body: await answer.json() };
   }
 
-  /** What is listed of a service: id and incarnation. */
+  /** Lists the id and incarnation of each instance of a service. */
   async listed(service: string): Promise<readonly { readonly id: string; readonly incarnation: string }[]> {
     const { body } = await this.ask('GET', `/v1/services/${service}`);
     return (body as { instances: { id: string; incarnation: string }[] }).instances;
   }
 
-  /** With -9: it gets no chance to say or to keep anything. */
+  /** Sends SIGKILL, so that the registry cannot notify clients or save state. */
   async kill(): Promise<void> {
     const { child } = this;
     if (child.exitCode !== null || child.signalCode !== null) return;
