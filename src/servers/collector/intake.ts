@@ -13,10 +13,10 @@ import type { Thread } from './thread.ts';
 
 /** Counters for one signal since the process started. */
 export interface Tally {
-  /** Bodies of requests, as they came. */
+  /** The total size of the request bodies as received. */
   bytes: number;
   stored: number;
-  /** Records, by what was wrong with them. */
+  /** Rejected records, by reason. */
   readonly refused: Partial<Record<Reason, number>>;
   /** Malformed requests. */
   badRequests: number;
@@ -108,7 +108,7 @@ export class Intake {
     const tally = this.tallies[signal];
     tally.bytes += body.length;
     try {
-      // A copy to give away: Node shares the memory of small ones, and the forwarder needs it as well.
+      // A copy is transferred, because Node pools small buffers and the forwarder needs the original.
       const given = new Uint8Array(body);
       const stored = await this.#store.ask<Stored>(
         { kind: 'store', parcel: { ...parcel, body: given }, key, nowMs: this.#clock.wallMs() },

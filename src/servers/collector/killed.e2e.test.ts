@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { ServiceProcess } from '../../application/service/testing/index.ts';
 import { logs } from './testing/messages.ts';
 
-it('what was acknowledged is there after kill -9, and what was not may be sent again', async () => {
+it('keeps all acknowledged log records after SIGKILL', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-collector-'));
   const collector = new ServiceProcess('src/servers/collector/main.ts', { env: { HOLDFAST_DATA: folder } });
   const protobuf = { 'content-type': 'application/x-protobuf' };
@@ -23,7 +23,7 @@ it('what was acknowledged is there after kill -9, and what was not may be sent a
           .catch(() => undefined);
         if (answer?.status === 200) acknowledged += 1;
         else isDead = true;
-        // In the middle of what the others send.
+        // The kill hits while the other senders have requests in flight.
         if (acknowledged === 50) void collector.kill();
       }
     });

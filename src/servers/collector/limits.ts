@@ -8,7 +8,7 @@ export const limits = {
   recordsMax: 50_000,
   /** Text that one request becomes, in rows and search words: two and a half times the largest body. */
   expandedCharsMax: 40 * 1024 * 1024,
-  /** What a non-empty histogram bucket counts as: two bounds, a count, and the time to format them. */
+  /** The cost charged per non-empty histogram bucket: two bounds, a count, and the time to format them. */
   bucketChars: 128,
   /** Heap of the writing thread, far above what it needs. By default V8 lets more garbage pile up. */
   storeHeap: { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 12 },
@@ -20,7 +20,7 @@ export const limits = {
   retryAfterMs: 1_000,
   /** Remembered Idempotency-Keys, which cover a few minutes of a fleet's requests. */
   keysKnownMax: 10_000,
-  /** Requests that are stored in one transaction, as they expand, or `recordsMax`; the last may exceed it. */
+  /** A transaction ends at this expanded size, or at `recordsMax`. Its last request may exceed the limit. */
   transactionBytesMax: 8 * 1024 * 1024,
 
   /** How far a time may lie ahead of the collector's clock, and how far behind. */
@@ -34,36 +34,36 @@ export const limits = {
   bucketsMax: 16_384,
   /** Characters of a body, or of all attributes, that are indexed for search. */
   searchableCharsMax: 8 * 1024,
-  /** Fields of log records that are remembered, so that they are read once. */
+  /** The size of the cache of decoded log attributes. */
   knownFieldsMax: 10_000,
   knownFieldBytesMax: 256,
   /** A source or series with a longer description is remembered by its hash. */
   knownKeyCharsMax: 512,
 
-  /** A file holds what came in this time, */
+  /** The period that one file covers. */
   sliceMs: 3_600_000,
-  /** unless it grows to this share of the disk budget before, or of a disk that has less. */
+  /** A file is rotated earlier at this share of the disk budget, or of the disk if that is smaller. */
   sliceShare: 1 / 8,
-  /** Instances, each start of one counted, that a file knows; an id has twelve bits for them. */
+  /** Distinct sources per file, where each restart counts as a new one. An id has twelve bits for them. */
   sourcesMax: 4_095,
   seriesMax: 100_000,
   /** A file at that limit is rotated after this time, which bounds how long a new source is rejected. */
   crowdedSliceMs: 5 * 60_000,
-  /** Room below the budget for what one transaction may add, its journal included. */
+  /** Headroom below the budget for what one transaction may add, including its journal. */
   headroomBytes: 96 * 1024 * 1024,
   /** How long to wait for a file lock, which a thread holds while it recovers the file after a crash. */
   busyMs: 5_000,
   /** Logs are counted in steps of this length. */
   countStepMs: 10_000,
 
-  /** Words and phrases of a search. SQLite nests those that must not be there, 256 levels deep at most. */
+  /** Words and phrases per search. Exclusions are nested, and SQLite allows at most 256 levels. */
   termsMax: 100,
-  /** Of a query. */
+  /** The maximum page size of a query. */
   pageMax: 1_000,
   pageCharsMax: 4 * 1024 * 1024,
   tracesMax: 200,
   spansPerTraceMax: 10_000,
-  /** Fields and events of a trace; the spans beyond are left out, as are those that are too many. */
+  /** The total size of a trace's fields and events. Spans beyond this or the span limit are omitted. */
   traceCharsMax: 32 * 1024 * 1024,
   countStepsMax: 120,
   seriesStepsMax: 1_500,
@@ -82,13 +82,13 @@ export const limits = {
   tailUnreadBytesMax: 4 * 1024 * 1024,
   keepAliveMs: 5_000,
 
-  /** What waits to be forwarded; the oldest is dropped for the newest. */
+  /** The size of the forwarding queue. When it is full, the oldest request is dropped. */
   forwardBytesMax: 32 * 1024 * 1024,
   forwardAtOnce: 4,
   forwardTimeoutMs: 10_000,
   forwardBackoffMs: 500,
   forwardBackoffMaxMs: 30_000,
-  /** For what still waits when the collector stops. */
+  /** The time allowed to flush the forwarding queue at shutdown. */
   forwardLastMs: 1_500,
 
   /** How often the host name of an optional destination is looked up. */

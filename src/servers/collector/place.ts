@@ -9,7 +9,7 @@ import { makeFolder } from './store/folder.ts';
 /** A telemetry folder that this collector holds exclusively. */
 export interface Place {
   readonly folder: string;
-  /** Once nothing is written there any more. */
+  /** Releases the folder. Call it after the last write. */
   leave(): Promise<void>;
 }
 

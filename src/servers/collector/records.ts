@@ -20,14 +20,14 @@ export interface LogRecord {
   readonly body: string;
   /** As JSON. */
   readonly fields: string;
-  /** What a search finds it by, beside its body. */
+  /** The record's search terms besides its body. */
   readonly words: string;
 }
 
 export interface SpanRecord {
   readonly source: Source;
   readonly startMs: number;
-  /** Since the Unix epoch. */
+  /** The start time in microseconds since the Unix epoch. */
   readonly startUs: number;
   readonly durationUs: number;
   readonly isError: boolean;
@@ -51,9 +51,9 @@ export interface Series {
   readonly source: Source;
   readonly name: string;
   readonly unit: string;
-  /** counter: only grows. total: a sum that may fall. */
+  /** A `counter` is monotonic. A `total` is a sum that may decrease. */
   readonly kind: SeriesKind;
-  /** Each point says what was added since the one before, not since the start. */
+  /** Whether each point is the increase since the previous one, rather than since the start. */
   readonly isDelta: boolean;
   /** Attributes as JSON, in the order of their names. */
   readonly fields: string;
@@ -64,11 +64,11 @@ export interface PointRecord {
   readonly timeMs: number;
   /** The start time of the count, or 0 if it is not given. */
   readonly startMs: number;
-  /** The value; of a histogram the sum. */
+  /** The point's value, or the sum of a histogram. */
   readonly value: number;
-  /** Of a histogram: measurements. */
+  /** The number of measurements in a histogram. */
   readonly count: number;
-  /** Of a histogram: `[[lower, upper, count], ...]` as JSON, without empty ones; null is no bound. */
+  /** A histogram's non-empty buckets as JSON: `[[lower, upper, count], ...]`. A null bound is infinite. */
   readonly buckets: string | null;
 }
 

@@ -2,7 +2,7 @@ import { limits } from './limits.ts';
 
 const crowdedMinutes = limits.crowdedSliceMs / 60_000;
 
-/** Why single records are refused, while the rest of their request is taken. */
+/** The reasons for rejecting single records while the rest of their request is accepted. */
 export const reasons = {
   future: `more than ${limits.aheadMs / 60_000} minutes ahead of the collector's clock`,
   ancient: `more than ${limits.behindMs / 3_600_000} hours old`,

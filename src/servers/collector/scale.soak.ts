@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { measureScale } from './testing/scale.ts';
 
-/** On a machine that has much else to do. */
+/** The timeout allows for a busy machine. */
 const timeout = 45 * 60_000;
 
 it('five million log records: none is lost, and each search takes less than a second', {

@@ -26,7 +26,7 @@ it('queries need the cluster key', async () => {
   }
 });
 
-it('tells its metrics from the first moment on, also where there is no folder yet', async () => {
+it('serves /metrics right after a start with a new data folder', async () => {
   const folder = path.join(mkdtempSync(path.join(tmpdir(), 'holdfast-collector-')), 'new');
   const fresh = await startCollector({ HOLDFAST_DATA: folder });
   expect((await fresh.get('/metrics')).status).toBe(200);
@@ -34,7 +34,7 @@ it('tells its metrics from the first moment on, also where there is no folder ye
   rmSync(path.dirname(folder), { recursive: true });
 });
 
-it('a second one does not start on the same folder', async () => {
+it('refuses to start a second collector on the same folder', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-collector-'));
   const env = { HOLDFAST_DATA: folder };
   const first = await startCollector(env);
@@ -58,13 +58,13 @@ it.each([
   ['/v1/traces?error=maybe', 'error is one of true, false'],
   ['/v1/metrics/x?stepMs=1000&from=1d', 'These are over 1500 steps'],
   ['/v1/metrics/x?quantile=99', 'quantile is a share such as 0.99'],
-])('%s is refused', async (target, message) => {
+])('returns 400 for the invalid query %s', async (target, message) => {
   const { status, body } = await collector.get(target);
   expect(status).toBe(400);
   expect(body).toMatchObject({ error: { message: expect.stringContaining(message) } });
 });
 
-it('finds traces by every respect, and shows one as a whole', async () => {
+it('filters traces by each criterion, and returns all spans of a trace', async () => {
   const now = Date.now();
   const traceId = Buffer.alloc(16, 7);
   const span = (id: number, parent: number, name: string, startMs: number, durationMs: number) => ({
@@ -79,9 +79,9 @@ it('finds traces by every respect, and shows one as a whole', async () => {
   const failed = { ...span(3, 2, 'take stock', 4, 2), status: { code: 2, message: 'none left' } };
   const stock = { 'service.name': 'stock', 'service.instance.id': 'stock-1' };
   await collector.send('traces', traces([span(2, 1, 'call stock', 2, 10), span(1, 0, 'GET /buy', 0, 20)]));
-  // Sent again, as after an answer that was lost.
+  // The span is sent twice, as after a lost response.
   for (const _ of [1, 2]) await collector.send('traces', traces([failed], stock));
-  // A call that no request asked for.
+  // This is a background call, outside any served request.
   const own = { ...span(9, 0, 'other', 0, 1), traceId: Buffer.alloc(16, 9), kind: 3 };
   await collector.send('traces', traces([own]));
 
@@ -117,7 +117,7 @@ it('finds traces by every respect, and shows one as a whole', async () => {
   ]);
   expect((await collector.get(`/v1/traces/${'a'.repeat(32)}`)).status).toBe(404);
 
-  // A step that failed was made good; here whoever asked got nothing.
+  // The first trace recovered from its failed span. In this one the root span fails.
   const inVain = { ...span(8, 0, 'GET /buy', 0, 1), traceId: Buffer.alloc(16, 8), status: { code: 2 } };
   await collector.send('traces', traces([inVain]));
   const { body } = await collector.get('/v1/traces?failed=true');
@@ -144,7 +144,7 @@ it('skips no trace from page to page', async () => {
   expect(pages).toEqual(['da', 'cb', 'a']);
 });
 
-it('tells who has sent something', async () => {
+it('lists the instances that have sent telemetry', async () => {
   await collector.send('logs', logs([{ timeMs: Date.now(), body: 'hello' }]));
   const { instances } = (await collector.get('/v1/instances')).body;
   expect(instances).toContainEqual({
@@ -156,7 +156,7 @@ it('tells who has sent something', async () => {
   });
 });
 
-it('counts on /metrics what came in and what became of it', async () => {
+it('counts received, stored and rejected telemetry on /metrics', async () => {
   const own = await startCollector();
   try {
     const ancient = { timeMs: Date.now() - 25 * 3_600_000, body: 'old' };
@@ -180,7 +180,7 @@ it('counts on /metrics what came in and what became of it', async () => {
   }
 });
 
-it('a live tail gets what fits as it comes in', async () => {
+it('streams matching log records to a live tail', async () => {
   const tail = await fetch(`${collector.address}/v1/logs/tail?text=wanted&level=error`, {
     headers: { 'x-holdfast-key': clusterKey },
   });
@@ -196,7 +196,7 @@ it('a live tail gets what fits as it comes in', async () => {
   await reader.cancel();
 });
 
-it('whoever does not read its tail is ended, and nobody waits for it', async () => {
+it('disconnects a live tail that does not read, without blocking ingestion', async () => {
   const slow = await RawConnection.open(Number(new URL(collector.address).port));
   slow.write(`GET /v1/logs/tail HTTP/1.1\r\nhost: x\r\nx-holdfast-key: ${clusterKey}\r\n\r\n`);
   slow.socket.pause();

@@ -16,7 +16,7 @@ import { TailStreams } from './tail/streams.ts';
 import { Thread } from './thread.ts';
 
 export interface CollectorOptions {
-  /** Bytes of requests that wait to be stored; for tests, as is the next. */
+  /** Overrides the size of the intake queue. This option and the next are for tests. */
   readonly waitingBytesMax?: number | undefined;
   readonly requestTimeoutMs?: number | undefined;
 }

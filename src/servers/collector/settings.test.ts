@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { collectorSettings } from './settings.ts';
 
-it('has a budget of 2 GB and three days by default, and passes nothing on', () => {
+it('defaults to 2 GB, three days of retention, and no forwarding', () => {
   const usual = {
     bytesMax: 2 * 1024 ** 3,
     ageMaxMs: 72 * 3_600_000,
@@ -12,7 +12,7 @@ it('has a budget of 2 GB and three days by default, and passes nothing on', () =
   expect(collectorSettings({ TELEMETRY_HOURS: ' ', OTEL_FORWARD_ENDPOINT: '' })).toEqual(usual);
 });
 
-it('reads headers as OpenTelemetry writes them', () => {
+it('parses forwarding headers in the OpenTelemetry format', () => {
   const { forward } = collectorSettings({
     OTEL_FORWARD_ENDPOINT: 'https://telemetry.example/otlp',
     OTEL_FORWARD_HEADERS: 'authorization=Basic%20abc==, tenant = a',
@@ -23,7 +23,7 @@ it('reads headers as OpenTelemetry writes them', () => {
   });
 });
 
-it('says everything that is wrong', () => {
+it('reports all invalid settings in one error', () => {
   const variables = {
     TELEMETRY_DISK_MB: '10',
     TELEMETRY_HOURS: 'a week',
@@ -38,7 +38,7 @@ it('says everything that is wrong', () => {
   );
 });
 
-it('takes no password in an address, and does not repeat it', () => {
+it('rejects a password in the forwarding URL without echoing it', () => {
   const variables = { OTEL_FORWARD_ENDPOINT: 'https://ada:secret@telemetry.example' };
   expect(() => collectorSettings(variables)).toThrow(
     /^OTEL_FORWARD_ENDPOINT must have no user and password in it\. (?!.*secret)/,

@@ -3,10 +3,10 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import { type ShippingSettings, shippingSettings } from './shipping/settings.ts';
 
 export interface CollectorSettings {
-  /** What telemetry may take on the disk. */
+  /** The disk budget for telemetry. */
   readonly bytesMax: number;
   readonly ageMaxMs: number;
-  /** Undefined when nothing is passed on. */
+  /** Undefined if forwarding is off. */
   readonly forward: ForwardSettings | undefined;
   readonly shipping: readonly ShippingSettings[];
 }
@@ -39,7 +39,7 @@ export function collectorSettings(variables: Variables): CollectorSettings {
     const form = 'must be an address such as http://collector:4318';
     problems.push(`OTEL_FORWARD_ENDPOINT ${form}, not ${JSON.stringify(endpoint)}.`);
   } else if (/^[^/]*\/\/[^/?#]*@/.test(endpoint)) {
-    // fetch takes no such address, and what is wrong with an address is logged with it.
+    // fetch rejects a URL with credentials, and would include them in the logged error.
     const instead = 'OTEL_FORWARD_HEADERS=authorization=Basic%20...';
     problems.push(`OTEL_FORWARD_ENDPOINT must have no user and password in it. Say instead: ${instead}`);
   }
@@ -53,7 +53,7 @@ export function collectorSettings(variables: Variables): CollectorSettings {
   return { bytesMax, ageMaxMs, forward, shipping };
 }
 
-/** As `OTEL_EXPORTER_OTLP_HEADERS` has them: `name=value`, escaped as in addresses, with commas between. */
+/** Parses the format of `OTEL_EXPORTER_OTLP_HEADERS`: comma-separated, percent-encoded `name=value` pairs. */
 function headersIn(text: string): Record<string, string> | undefined {
   const headers: Record<string, string> = {};
   for (const part of text.split(',')) {

@@ -11,11 +11,11 @@ export interface StatusResponse {
     readonly bytes: number;
     readonly bytesMax: number;
     readonly files: number;
-    /** Since when there is telemetry. */
+    /** The start of the oldest stored telemetry. */
     readonly oldestMs: number | undefined;
     /** Files that were removed. */
     readonly dropped: Readonly<Record<DropReason, number>>;
-    /** Files that were given up. */
+    /** The number of files abandoned as corrupt. */
     readonly damaged: number;
   };
   readonly signals: Readonly<Record<Signal, Tally>>;
@@ -40,12 +40,12 @@ export class Status {
     else this.#damaged += 1;
   }
 
-  /** Files that were removed, by the reason, and those that were given up. */
+  /** The number of removed files by reason, and the number of corrupt ones. */
   get lost(): Readonly<Record<DropReason | 'damaged', number>> {
     return { ...this.#dropped, damaged: this.#damaged };
   }
 
-  /** On the disk. */
+  /** The disk space in use. */
   get bytes(): number {
     return this.#bytesOf(slicesIn(this.#place.folder));
   }

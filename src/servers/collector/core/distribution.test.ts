@@ -19,29 +19,29 @@ function quantiles(some: Distribution, ...shares: number[]): (number | undefined
   return shares.map((share) => mixture.quantile(share));
 }
 
-it('a quantile lies evenly within its bucket', () => {
+it('interpolates a quantile linearly within its bucket', () => {
   expect(quantiles(of([none, 10, 50], [10, 20, 50]), 0.25, 0.5, 0.75, 1)).toEqual([5, 10, 15, 20]);
 });
 
-it('the last bucket has no end: its beginning is told', () => {
+it('returns the lower bound for a quantile in the unbounded last bucket', () => {
   expect(quantiles(of([none, 10, 1], [10, endless, 9]), 0.99)).toEqual([10]);
   expect(quantiles(of([none, endless, 9]), 0.99)).toEqual([undefined]);
   expect(quantiles(of(), 0.5)).toEqual([undefined]);
 });
 
-it('what was measured in between is the difference', () => {
+it('subtracts two histogram states, and detects a reset between them', () => {
   const later = of([none, 10, 5], [10, 20, 3], [20, endless, 1]);
   expect(subtract(later, of([none, 10, 5], [20, endless, 1]))).toMatchObject({
     count: 3,
     buckets: [{ count: 0 }, { count: 3 }, { count: 0 }],
   });
   expect(subtract(later, of([none, 10, 10]))).toBeUndefined();
-  // As many as before, and others: it began again.
+  // A bucket's count has fallen, so the histogram was reset.
   expect(subtract(later, of([none, 10, 6]))).toBeUndefined();
   expect(subtract(later, of([40, 50, 1]))?.count).toBe(8);
 });
 
-it('an exponential histogram may halve its resolution in between', () => {
+it('subtracts exponential histograms whose resolution has halved', () => {
   const fine = of([1, Math.SQRT2, 2], [Math.SQRT2, 2, 3], [4, 4 * Math.SQRT2, 1]);
   expect(subtract(of([1, 2, 9], [4, 8, 1]), fine)).toMatchObject({ buckets: [{ count: 4 }, { count: 0 }] });
 });

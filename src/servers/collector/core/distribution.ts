@@ -43,7 +43,7 @@ function middleOf({ lower, upper }: Bucket): number {
 export class Mixture {
   count = 0;
   sum = 0;
-  /** By upper bound. */
+  /** The buckets, keyed by upper bound. */
   readonly #buckets = new Map<number, { lower: number; count: number }>();
 
   add({ count, sum, buckets }: Distribution, share: number): void {
@@ -70,7 +70,7 @@ export class Mixture {
     const buckets = [...this.#buckets].toSorted(([a], [b]) => a - b);
     let rank = share * buckets.reduce((total, [, { count }]) => total + count, 0);
     for (const [index, [upper, { lower, count }]] of buckets.entries()) {
-      // Shares do not add up exactly: the last one holds whatever is left.
+      // Because of rounding, the shares may not add up exactly, so the last bucket takes the remainder.
       if (rank > count && index < buckets.length - 1) {
         rank -= count;
         continue;

@@ -10,17 +10,17 @@ function growth(points: readonly Point[], sinceMs = 100): Growth<number>[] {
 
 it.each<[string, readonly Point[], readonly Point[]]>([
   [
-    'counts on',
+    'increases',
     [
       [200, 50, 7],
       [300, 50, 9],
     ],
     [[200, 300, 2]],
   ],
-  ['began before what is looked at: the first point only says where it stands', [[200, 50, 7]], []],
-  ['began within it: all of the first point counts', [[200, 120, 7]], [[120, 200, 7]]],
+  ['started before the range: its first point is only a baseline', [[200, 50, 7]], []],
+  ['started within the range: its first point counts in full', [[200, 120, 7]], [[120, 200, 7]]],
   [
-    'does not say when it began',
+    'has no start time',
     [
       [200, 0, 7],
       [300, 0, 9],
@@ -28,7 +28,7 @@ it.each<[string, readonly Point[], readonly Point[]]>([
     [[200, 300, 2]],
   ],
   [
-    'began again, and says so',
+    'was reset, with a new start time',
     [
       [200, 50, 7],
       [300, 260, 9],
@@ -36,7 +36,7 @@ it.each<[string, readonly Point[], readonly Point[]]>([
     [[260, 300, 9]],
   ],
   [
-    'began again, and says nothing',
+    'was reset, without a start time',
     [
       [200, 0, 7],
       [300, 0, 3],
@@ -44,7 +44,7 @@ it.each<[string, readonly Point[], readonly Point[]]>([
     [[200, 300, 3]],
   ],
   [
-    'fell with the same start: it did begin again',
+    'decreased with the same start time, which is a reset',
     [
       [200, 50, 7],
       [300, 50, 3],
@@ -59,6 +59,6 @@ it.each<[string, readonly Point[], readonly Point[]]>([
     ],
     [[200, 300, 0]],
   ],
-])('a series that %s', (_, points, expected) => {
+])('computes the increase of a series that %s', (_, points, expected) => {
   expect(growth(points)).toEqual(expected.map(([fromMs, toMs, value]) => ({ fromMs, toMs, value })));
 });

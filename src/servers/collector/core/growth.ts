@@ -18,13 +18,10 @@ export interface Growth<Value> {
 }
 
 /**
- * Of points in the order of their times:
- * - counted since the same start, and not fewer: the difference to the point before;
- * - another start, or fewer: it began again. All of it was added since that start, or since the point before;
- * - the first one: all of it since its start, when that lies at or after `sinceMs`; otherwise it only says
- *   where the next one begins.
- *
- * `minus` returns undefined when the earlier value is no part of the later one.
+ * Yields the increases of time-ordered points. With the same start time and no decrease, the increase is the
+ * difference from the previous point. Another start time or a decrease is a reset: the whole value was added
+ * since that start, or since the previous point. The first point counts in full if its start is at or after
+ * `sinceMs`, and is otherwise only a baseline. `minus` returns undefined for a decrease.
  */
 export function* growthOf<Value>(
   readings: Iterable<Reading<Value>>,

@@ -10,7 +10,7 @@ function spread(steps: Steps, fromMs: number, toMs: number): Record<number, numb
   return shares;
 }
 
-it('a time is shared out among the steps that it touches', () => {
+it('spreads an interval proportionally over the steps that it overlaps', () => {
   const steps = new Steps(1_000, 1_035, 10);
   expect(steps).toMatchObject({ startMs: 1_000, endMs: 1_040, timesMs: [1_000, 1_010, 1_020, 1_030] });
   expect(spread(steps, 1_005, 1_025)).toEqual({ 0: 0.25, 1: 0.5, 2: 0.25 });
@@ -21,11 +21,11 @@ it('a time is shared out among the steps that it touches', () => {
   expect(spread(steps, 900, 950)).toEqual({});
 });
 
-it('the same steps are told whenever they are asked for', () => {
+it('aligns step boundaries to multiples of the step length', () => {
   expect(new Steps(1_003, 1_041, 10).timesMs).toEqual([1_000, 1_010, 1_020, 1_030, 1_040]);
 });
 
-it('nothing is lost or told twice inside', () => {
+it('gives shares that sum to 1 for any interval inside the range', () => {
   const time = fc.integer({ min: 0, max: 1_000 });
   fc.assert(
     fc.property(time, time, fc.integer({ min: 1, max: 300 }), (a, b, stepMs) => {

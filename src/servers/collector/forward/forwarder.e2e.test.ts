@@ -14,7 +14,7 @@ afterEach(async () => {
   for (const close of closers.splice(0)) await close();
 });
 
-/** Another OTLP backend, which answers as it is told: once each, the last for ever. */
+/** Starts an OTLP backend that returns these statuses in order, and then repeats the last. */
 async function backend(...statuses: readonly number[]) {
   const left = [...statuses];
   const asked: {
@@ -23,7 +23,7 @@ async function backend(...statuses: readonly number[]) {
     readonly body: string;
   }[] = [];
   const server = createServer(async (request: IncomingMessage, response: ServerResponse) => {
-    // Whoever gives up on the way has sent nothing.
+    // An aborted request counts as an empty body.
     const body = Buffer.concat(await request.toArray().catch(() => [])).toString('latin1');
     asked.push({ url: request.url ?? '', headers: request.headers, body });
     response.writeHead((left.length > 1 ? left.shift() : left[0]) ?? 200).end();
@@ -40,7 +40,7 @@ function forwarder(endpoint: string): Forwarder {
 
 const parcel = (body: Uint8Array) => ({ signal: 'logs' as const, isJson: false, isGzipped: false, body });
 
-it('passes on what is taken as it came, and nothing else', async () => {
+it('forwards accepted requests unchanged, and does not forward rejected ones', async () => {
   const { endpoint, asked } = await backend(200);
   const env = { OTEL_FORWARD_ENDPOINT: endpoint, OTEL_FORWARD_HEADERS: 'api-key=a%20secret' };
   const collector = await startCollector(env);
@@ -59,7 +59,7 @@ it('passes on what is taken as it came, and nothing else', async () => {
     .toEqual({ sent: 1, dropped: 0, refused: 0, waitingBytes: 0 });
 });
 
-it('comes again where OTLP says so, and not where it does not', async () => {
+it('retries a forward after 503 and 429, but not after 400', async () => {
   const { endpoint, asked } = await backend(503, 429, 400, 200);
   const subject = forwarder(endpoint);
   subject.offer(parcel(Buffer.from('a')));
@@ -70,7 +70,7 @@ it('comes again where OTLP says so, and not where it does not', async () => {
   await subject.close();
 });
 
-it('holds no more than it may for a backend that is away, and counts the rest', async () => {
+it('bounds its queue while the backend is down, and counts the dropped requests', async () => {
   const { endpoint } = await backend(503);
   const subject = forwarder(endpoint);
   const body = Buffer.alloc(limits.forwardBytesMax / 8);

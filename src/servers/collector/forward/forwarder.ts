@@ -11,7 +11,7 @@ export interface ForwarderOptions extends ForwardSettings {
   readonly log: Logger;
 }
 
-/** Requests, since the start of the process. */
+/** Request counts since the process started. */
 export interface ForwardTally {
   sent: number;
   /** Evicted by newer requests, because the backend was down or too slow. */
@@ -51,7 +51,7 @@ export class Forwarder {
     this.#send();
   }
 
-  /** Gives what still waits a last chance. */
+  /** Makes a last attempt to send the queued requests. */
   async close(): Promise<void> {
     this.#goOn();
     const { promise, resolve } = Promise.withResolvers<void>();

@@ -9,7 +9,7 @@ export type StoredBucket = readonly [lower: number | null, upper: number | null,
 
 /** Converts both kinds of histogram to one form: non-empty buckets with explicit bounds. */
 
-/** Undefined when bounds and counts do not belong together. */
+/** Returns undefined if the bounds and counts are inconsistent. */
 export function explicitBuckets({
   explicitBounds: bounds,
   bucketCounts: counts,

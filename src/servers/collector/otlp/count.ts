@@ -16,7 +16,7 @@ export const recordLists = new Set(['spans', 'log_records', 'logRecords', 'data_
  * as one, as do eight bytes of a list of fixed-width numbers and two bytes of a list of varints.
  */
 export function valuesInProtobuf(reader: Reader, schema: DescMessage, max: number, budget: Budget): number {
-  // Those that the reader is in. A list instead of a recursion: they may be nested as deep as they like.
+  // The stack of enclosing messages. Recursion is avoided, because the nesting depth is unbounded.
   const messages = [{ schema, end: reader.len }];
   let count = 0;
   for (let inner = messages.at(-1); inner !== undefined && count <= max; inner = messages.at(-1)) {
@@ -43,7 +43,9 @@ export function valuesInProtobuf(reader: Reader, schema: DescMessage, max: numbe
   return count;
 }
 
-/** The codec goes by the schema, whatever the tag says: it would read other messages than were counted. */
+/**
+ * The codec follows the schema and ignores the wire type, so it could decode messages that were not counted.
+ */
 function checkWireType(field: DescField, wireType: WireType): void {
   const isPacked = field.fieldKind === 'list' && wireType === WireType.LengthDelimited;
   if (isPacked || wireType === wireTypeOf(field)) return;

@@ -22,7 +22,7 @@ const point = { ...time, attributes: attributes(fields) };
 const histogram = { ...point, count: 3n, sum: 7, bucketCounts: [1n, 2n], explicitBounds: [2] };
 const exponential = { ...point, count: 3n, sum: 7, scale: 2, positive: { offset: 1, bucketCounts: [3n] } };
 
-/** Requests that have something of everything. */
+/** Valid requests that use every kind of field. */
 const requests: readonly (readonly [Signal, Uint8Array])[] = [
   ['logs', logs([{ timeMs: nowMs, body: 'a line', fields, traceId: 'ab'.repeat(16) }])],
   [
@@ -60,7 +60,7 @@ const requests: readonly (readonly [Signal, Uint8Array])[] = [
   ],
 ];
 
-it.each(requests)('whatever is broken in a request of %s, it is refused or stored', (signal, whole) => {
+it.each(requests)('either stores or cleanly rejects a corrupted %s request', (signal, whole) => {
   const place = fc.nat({ max: whole.length - 1 });
   const changes = fc.array(fc.tuple(place, fc.nat({ max: 255 })), { maxLength: 6 });
   fc.assert(
@@ -78,7 +78,7 @@ it.each(requests)('whatever is broken in a request of %s, it is refused or store
   );
 });
 
-it('and what was stored of it can be asked for', () => {
+it('can query everything that was stored from corrupted requests', () => {
   const { archive } = store;
   const who = { services: [], instances: [], fields: [] };
   const range = { fromMs: nowMs - 86_400_000, toMs: nowMs + 3_600_000 };
@@ -108,14 +108,14 @@ const part = (field: number, ...inner: readonly Uint8Array[]): Uint8Array =>
   new BinaryWriter().tag(field, WireType.LengthDelimited).bytes(Buffer.concat(inner)).finish();
 const many = (count: number, each: Uint8Array | string): Buffer =>
   Buffer.alloc(each.length * count, each as string);
-/** One record, span or metric of one resource. */
+/** Wraps one record, span or metric in a request with one resource. */
 const one = (...inner: readonly Uint8Array[]) => part(1, part(2, part(2, ...inner)));
 
 it.each<[Signal, Uint8Array]>([
   ['logs', part(1, part(2, many(limits.recordsMax + 1, part(2))))],
   ['traces', part(1, part(2, many(limits.recordsMax + 1, part(2))))],
   ['metrics', one(part(5, many(limits.recordsMax + 1, part(1))))],
-])('of %s, no more are taken than a request may bring', (signal, body) => {
+])('rejects a %s request with too many records', (signal, body) => {
   expect(() => decode({ signal, isJson: false }, body, nowMs)).toThrow('it may have 50000 records');
 });
 
@@ -124,7 +124,7 @@ const names = { logs: 'Logs', traces: 'Spans', metrics: 'Metrics' };
 const lists = { logs: 'logRecords', traces: 'spans', metrics: 'metrics' };
 
 it.each<Signal>(['logs', 'traces', 'metrics'])(
-  'a request of %s that would become too many objects is refused before it is read',
+  'rejects a %s request with too many values before decoding it',
   (signal) => {
     const refusal = 'it may have 500000 attributes, values and the like';
     const attributes = many(limits.valuesMax, part(attribute[signal]));
@@ -142,13 +142,13 @@ it.each<Signal>(['logs', 'traces', 'metrics'])(
 
 it.each<[string, Signal, Uint8Array]>([
   ['numbers in a list', 'metrics', part(10, part(1, part(8, part(2, many(limits.valuesMax * 8, '1')))))],
-  // dropped_attributes_count, of which the last one counts.
-  ['a field that is there again and again', 'traces', many(limits.valuesMax * 8, Buffer.of(10 * 8, 0))],
-])('%s: that costs less than objects, but is counted', (_, signal, inside) => {
+  // This field is dropped_attributes_count, whose last occurrence wins.
+  ['repeats of a scalar field', 'traces', many(limits.valuesMax * 8, Buffer.of(10 * 8, 0))],
+])('counts %s against the value limit', (_, signal, inside) => {
   expect(() => decode({ signal, isJson: false }, one(inside), nowMs)).toThrow('it may have');
 });
 
-it('a long text counts for nothing, whatever is in it', () => {
+it('does not count JSON punctuation inside a string against the value limit', () => {
   const body = '"},{[\\'.repeat(300_000);
   const value = { stringValue: body };
   const records = [{ body: value }, { body: { stringValue: 'the last' } }];
@@ -158,8 +158,8 @@ it('a long text counts for nothing, whatever is in it', () => {
   expect([taken.map((record) => record.body), refused.total]).toEqual([['the last'], 1]);
 });
 
-it('what is said to be no message, and would be read as one, is refused', () => {
-  // A link's tag with the wire type of a number, then its length: outside of it what follows is a text.
+it('rejects a message field that is tagged with the wrong wire type', () => {
+  // A link's tag with the varint wire type, then its length. Read as tagged, what follows is a string.
   const inside = part(4, many(limits.valuesMax, part(2)));
   const length = new BinaryWriter().uint32(inside.length).finish();
   const body = one(Buffer.of(13 * 8 + WireType.Varint), length, inside);
@@ -168,7 +168,7 @@ it('what is said to be no message, and would be read as one, is refused', () => 
   );
 });
 
-it('a histogram of more buckets than can be kept is refused', () => {
+it('rejects a histogram with too many buckets, and stores the other points', () => {
   const bucketCounts = new Array<bigint>(limits.bucketsMax + 1).fill(1n);
   const large = { ...exponential, positive: { offset: 1, bucketCounts } };
   const data = { aggregationTemporality: 2, dataPoints: [large, exponential] };

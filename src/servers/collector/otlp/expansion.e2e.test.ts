@@ -19,7 +19,7 @@ it.each(expandingRequests(Date.now()))('responds 413 to %s in %s', async (_what,
   expect([status, bytes.toString()]).toEqual([413, expect.stringMatching(/it may have \d+/)]);
 });
 
-it('has stored none of them, and still takes a large ordinary request', async () => {
+it('stores none of the rejected requests, and still accepts a large ordinary one', async () => {
   expect((await collector.get('/v1/logs')).body.records).toEqual([]);
   const line = { timeMs: Date.now(), body: 'word '.repeat(100), fields: { path: '/a'.repeat(100) } };
   const { status, bytes } = await collector.send('logs', logs(Array(10_000).fill(line)));

@@ -8,7 +8,7 @@ import { Exporter, Meter, readTelemetryEnvironment } from '../../../foundation/t
 import { decode, signals, unpack } from './decode.ts';
 import { failureOf, successOf } from './responses.ts';
 
-/** The exporter of services against the collector's decoder, which uses the generated OTLP schemas. */
+/** Tests the services' exporter against the collector's decoder, which uses the generated OTLP schemas. */
 
 const nowMs = Date.now();
 const trace = { traceId: 'ab'.repeat(16), spanId: 'cd'.repeat(8) };

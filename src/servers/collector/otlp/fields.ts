@@ -5,11 +5,11 @@ import type { Reader } from './reader.ts';
 import { AnyValueSchema } from './schema.ts';
 import { boundedJson, type Plain, plainOf, textOf } from './values.ts';
 
-/** What a field of a log record is stored as. */
+/** The stored form of a log attribute. */
 export interface Field {
-  /** `"name":value`, a part of an object in JSON. */
+  /** The attribute as a JSON object member: `"name":value`. */
   readonly json: string;
-  /** What a search finds it by. */
+  /** The attribute's search terms. */
   readonly words: string;
 }
 
@@ -25,7 +25,7 @@ export function fieldOf(name: string, value: Plain): Field {
 /** Most attributes recur across records, so they are cached by their bytes. */
 const known = new Map<string, Field>();
 
-/** A KeyValue. */
+/** Reads an OTLP KeyValue. */
 export function readField(reader: Reader): Field {
   const end = reader.enter();
   if (end - reader.pos > limits.knownFieldBytesMax) return readNewField(reader, end);
@@ -53,7 +53,7 @@ function readNewField(reader: Reader, end: number): Field {
   return fieldOf(name, value);
 }
 
-/** An AnyValue. */
+/** Reads an OTLP AnyValue. */
 export function readValue(reader: Reader): Plain {
   const end = reader.enter();
   const start = reader.pos;
@@ -61,7 +61,7 @@ export function readValue(reader: Reader): Plain {
   const [field] = reader.tag();
   const text = field === 1 ? reader.text() : '';
   if (field === 1 && reader.pos === end) return text;
-  // Everything but a text.
+  // Every type other than a string is decoded here.
   reader.pos = start;
   return plainOf(fromBinary(AnyValueSchema, reader.part(end), { readUnknownFields: false }));
 }
@@ -69,8 +69,8 @@ export function readValue(reader: Reader): Plain {
 const hashes = Buffer.alloc(8);
 
 /**
- * One word that stands for a field with its value, so that looking for `http.route` = `/orders` is looking
- * for a word, and finds no `/orders/:id`. 64 bits: two fields with the same word are not to be expected.
+ * Hashes an attribute's name and value into one search term, so that `http.route` = `/orders` is an exact
+ * match and does not find `/orders/:id`. With 64 bits, collisions are negligible.
  */
 export function fieldWord(name: string, text: string): string {
   const field = `${name}\0${text}`;

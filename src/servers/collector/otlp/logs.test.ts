@@ -18,7 +18,7 @@ function read(record: MessageInitShape<typeof LogRecordSchema>, scope = '') {
 
 const text = (value: string) => ({ value: { case: 'stringValue' as const, value } });
 
-it('reads every kind of value, also when it was there before', () => {
+it('decodes every kind of attribute value, both fresh and from the cache', () => {
   const value = (some: object) => ({ value: some }) as ReturnType<typeof text>;
   const list = {
     values: [text('a'), value({ case: 'doubleValue', value: 0.5 }), { value: { case: undefined } }],
@@ -60,7 +60,7 @@ it('reads every kind of value, also when it was there before', () => {
   }
 });
 
-it('takes the time when it was seen, and the level by its name, when there is nothing better', () => {
+it('falls back to the observed time and the severity text', () => {
   const seen = { observedTimeUnixNano: nanoseconds(nowMs - 5) + 999_999n, severityText: 'WARN' };
   expect(read(seen)).toMatchObject({ timeMs: nowMs - 5, level: 4 });
   expect(read({ ...seen, timeUnixNano: nanoseconds(nowMs - 9), severityNumber: 17 })).toMatchObject({
@@ -69,7 +69,7 @@ it('takes the time when it was seen, and the level by its name, when there is no
   });
 });
 
-it('finds out whose records are also when that stands behind them, and keeps what is no UTF-8', () => {
+it('reads a resource that follows its records, and replaces invalid UTF-8', () => {
   const part = (message: MessageInitShape<typeof ResourceLogsSchema>) =>
     Buffer.from(toBinary(ResourceLogsSchema, create(ResourceLogsSchema, message)));
   const line = part({ scopeLogs: [{ logRecords: [{ body: text('a?b') }] }] });
@@ -79,7 +79,7 @@ it('finds out whose records are also when that stands behind them, and keeps wha
   expect(records).toMatchObject([{ source: { service: 'shop' }, body: 'a\ufffdb' }]);
 });
 
-it('refuses a field that says it is longer than there is room for: the rest is of others', () => {
+it('rejects a field whose length extends beyond its enclosing message', () => {
   const lines = [{ timeMs: nowMs, body: 'mine', fields: { a: 'b' } }];
   const body = Buffer.from(logs([...lines, { timeMs: nowMs, body: 'the secret of somebody else' }]));
   const name = body.indexOf(Buffer.from([10, 1, 97]));

@@ -93,7 +93,7 @@ function readLog(
   }
   if (scope !== undefined) fields.push(scope);
   budget.addChars(fields.reduce((chars, { json }) => chars + json.length, body.length));
-  // When it happened, else when it was seen, else now (OTLP, LogRecord.time_unix_nano).
+  // The event time, or else the observed time, or else now (OTLP, LogRecord.time_unix_nano).
   const timeMs = happenedMs || seenMs || nowMs;
   const wrong = untimely(timeMs, nowMs);
   if (wrong !== undefined) return wrong;
@@ -115,7 +115,7 @@ function wordsOf(fields: readonly Field[], traceId: Buffer | null): string {
   return words.slice(0, limits.searchableCharsMax);
 }
 
-/** Severities are 1 to 24, four for each level. Without a number the name counts. */
+/** Severity numbers are 1 to 24, four per level. Without a number, the severity text decides. */
 function levelOf(number: number, name: string): number {
   if (number >= 1 && number <= 24) return Math.ceil(number / 4);
   return Math.max(0, levels.indexOf(name.toLowerCase() as Level));

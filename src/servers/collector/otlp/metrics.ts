@@ -29,7 +29,7 @@ export function readPoints(
     for (const metric of scopeMetrics.flatMap(({ metrics }) => metrics)) {
       const common = seriesOf(metric, source);
       for (const { point, measured } of pointsOf(metric)) {
-        // "Nothing was measured": a gap, which needs no point.
+        // This flag marks a gap, for which no point is stored.
         if ((point.flags & DataPointFlags.NO_RECORDED_VALUE_MASK) !== 0) continue;
         const timeMs = msOf(point.timeUnixNano);
         const wrong = typeof measured === 'string' ? measured : untimely(timeMs, nowMs);
@@ -76,7 +76,7 @@ interface SentPoint {
     readonly startTimeUnixNano: bigint;
     readonly flags: number;
   };
-  /** Or why it cannot be stored. */
+  /** The point's value, or the reason why it cannot be stored. */
   readonly measured: Measured | Reason;
 }
 
@@ -93,7 +93,7 @@ function pointsOf({ data }: Metric): SentPoint[] {
         measured: exponentialOf(point),
       }));
     case 'summary':
-      // Its quantiles are of one process and cannot be joined with others: what can be is kept.
+      // A summary's quantiles cannot be aggregated across processes, so only its count and sum are kept.
       return data.value.dataPoints.map((point) => ({
         point,
         measured: { ...totalsOf(point), buckets: '[]' },

@@ -44,7 +44,7 @@ function example(changes: object = {}): string {
   return JSON.stringify({ resourceLogs: [{ resource, scopeLogs, madeUp: 1 }] });
 }
 
-it('takes JSON as the specification has it', async () => {
+it('accepts the JSON example of the OTLP specification', async () => {
   expect(await collector.send('logs', example(), json)).toMatchObject({ status: 200, body: {} });
   const { body } = await collector.get('/v1/logs?service=my.service');
   expect(body.records).toMatchObject([
@@ -63,7 +63,7 @@ it('takes JSON as the specification has it', async () => {
   ]);
 });
 
-it('stores a request once that comes again with its key, as its sender had no answer', async () => {
+it('deduplicates a request that is retried with the same Idempotency-Key', async () => {
   const body = example({ body: { stringValue: 'repeated' } });
   const sent = (key: string) => collector.send('logs', body, { ...json, 'idempotency-key': key });
   const answers = [...(await Promise.all([sent('a'), sent('a')])), await sent('a'), await sent('b')];
@@ -71,7 +71,7 @@ it('stores a request once that comes again with its key, as its sender had no an
   expect((await collector.get('/v1/logs/counts?text=repeated')).body.total).toBe(2);
 });
 
-it('takes another body or signal under a known key for another request', async () => {
+it('does not deduplicate a different body or signal under a reused key', async () => {
   const headers = { 'idempotency-key': 'reused' };
   const bodyOf = (body: string) => logs([{ timeMs: Date.now(), body }]);
   for (const text of ['reused one', 'reused two']) await collector.send('logs', bodyOf(text), headers);
@@ -81,7 +81,7 @@ it('takes another body or signal under a known key for another request', async (
   expect((await collector.get('/v1/logs/counts?text=reused')).body.total).toBe(3);
 });
 
-it('knows a key again, however long it is', async () => {
+it('deduplicates with a 1000-character Idempotency-Key', async () => {
   const body = logs([{ timeMs: Date.now(), body: 'lengthy' }]);
   const headers = { 'idempotency-key': 'k'.repeat(1_000) };
   await collector.send('logs', body, headers);
@@ -89,7 +89,7 @@ it('knows a key again, however long it is', async () => {
   expect((await collector.get('/v1/logs/counts?text=lengthy')).body.total).toBe(1);
 });
 
-it('takes protobuf, packed or not, and answers in kind', async () => {
+it('accepts plain and gzipped protobuf, and responds in protobuf', async () => {
   const body = logs([{ timeMs: Date.now(), body: 'packed' }]);
   for (const [sent, headers] of [
     [body, {}],
@@ -103,11 +103,11 @@ it('takes protobuf, packed or not, and answers in kind', async () => {
     ]);
   }
   expect((await collector.get('/v1/logs/counts?text=packed')).body.total).toBe(2);
-  // Nothing in it is nothing wrong.
+  // An empty request is valid.
   expect((await collector.send('metrics', '')).status).toBe(200);
 });
 
-it('says what it refuses of a request, and stores the rest', async () => {
+it('reports rejected records as a partial success, and stores the rest', async () => {
   const now = Date.now();
   const lines = [now, now + hourMs, now - 25 * hourMs].map((timeMs) => ({ timeMs, body: 'partly' }));
   const { status, bytes } = await collector.send('logs', logs(lines));
@@ -135,7 +135,7 @@ it('says what it refuses of a request, and stores the rest', async () => {
   });
 });
 
-it('says when it is busy, and when to come again', async () => {
+it('returns 429 with Retry-After when the intake queue is full', async () => {
   const busy = await startCollector({}, { waitingBytesMax: 0 });
   try {
     const { status, headers, bytes } = await busy.send('traces', traces([]));
@@ -147,7 +147,7 @@ it('says when it is busy, and when to come again', async () => {
   }
 });
 
-it('counts what has come of a body before the rest is there, however small its pieces are', async () => {
+it('counts a partially received body against the queue limit', async () => {
   const small = await startCollector({}, { waitingBytesMax: 10_000 });
   const head = 'POST /v1/logs HTTP/1.1\r\nhost: x\r\ncontent-type: application/x-protobuf\r\n';
   const port = Number(new URL(small.address).port);
@@ -175,7 +175,7 @@ it('counts what has come of a body before the rest is there, however small its p
   }
 });
 
-it('gives the room of a request that does not go on to others', async () => {
+it('times out a stalled request, and frees its queue capacity', async () => {
   const small = await startCollector({}, { waitingBytesMax: 100_000, requestTimeoutMs: 500 });
   const stalled = await RawConnection.open(Number(new URL(small.address).port));
   try {
@@ -196,7 +196,7 @@ it.each([
   ['::ffff:127.0.0.1', 200],
   ['10.1.2.3', 401],
   ['::ffff:10.1.2.3', 401],
-])('from %s without the key: %i', async (remoteAddress, status) => {
+])('responds to a keyless request from %s with %i', async (remoteAddress, status) => {
   const app = fastify();
   app.get('/', { onRequest: unlessLocal((_request, reply) => void reply.code(401).send()) }, () => 'fine');
   expect((await app.inject({ url: '/', remoteAddress })).statusCode).toBe(status);
@@ -207,11 +207,11 @@ const deep = `${'{"arrayValue":{"values":['.repeat(20_000)}{}${']}}'.repeat(20_0
 
 it.each<[string, string | Uint8Array, Record<string, string>, number, string]>([
   ['garbage', 'garbage', {}, 400, 'The body is not valid protobuf of ExportLogsServiceRequest'],
-  ['no JSON', '{"resourceLogs":', json, 400, 'The body is not valid JSON of ExportLogsServiceRequest'],
+  ['bad JSON', '{"resourceLogs":', json, 400, 'The body is not valid JSON of ExportLogsServiceRequest'],
   ['a wrong type', example({ attributes: 5 }), json, 400, 'attributes'],
   ['a wrong id', example({ traceId: 'xyz' }), json, 400, 'traceId must be 32 hex digits'],
-  ['no UTF-8', Buffer.from([0x22, 0xff, 0x22]), json, 400, 'not valid UTF-8'],
-  ['half a character', example({ body: { stringValue: '\ud800' } }), json, 400, 'not valid JSON'],
+  ['invalid UTF-8', Buffer.from([0x22, 0xff, 0x22]), json, 400, 'not valid UTF-8'],
+  ['a lone surrogate', example({ body: { stringValue: '\ud800' } }), json, 400, 'not valid JSON'],
   [
     'endless nesting',
     `{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":${deep}}]}]}]}`,
@@ -219,11 +219,11 @@ it.each<[string, string | Uint8Array, Record<string, string>, number, string]>([
     400,
     'not valid JSON',
   ],
-  ['no gzip', 'garbage', { 'content-encoding': 'gzip' }, 400, 'The body is not valid gzip'],
+  ['invalid gzip', 'garbage', { 'content-encoding': 'gzip' }, 400, 'The body is not valid gzip'],
   ['a zip bomb', bomb, { 'content-encoding': 'gzip' }, 413, 'unpacked it may have 16777216 bytes'],
-  ['too much', Buffer.alloc(limits.bodyBytesMax + 1), {}, 413, 'The body is too large'],
-  ['another packing', 'x', { 'content-encoding': 'br' }, 415, 'compressed with gzip'],
-  ['another type', 'x', { 'content-type': 'text/plain' }, 415, 'Send OTLP as application/x-protobuf'],
+  ['an oversized body', Buffer.alloc(limits.bodyBytesMax + 1), {}, 413, 'The body is too large'],
+  ['an unknown encoding', 'x', { 'content-encoding': 'br' }, 415, 'compressed with gzip'],
+  ['an unknown type', 'x', { 'content-type': 'text/plain' }, 415, 'Send OTLP as application/x-protobuf'],
 ])('refuses %s', async (_, body, headers, status, message) => {
   const answer = await collector.send('logs', body, headers);
   expect(answer.status).toBe(status);

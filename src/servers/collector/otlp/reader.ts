@@ -12,7 +12,7 @@ export class Reader extends BinaryReader {
     this.#bytes = bytes;
   }
 
-  /** Goes past the length of a part, and returns where it ends. */
+  /** Reads the length prefix of a part, and returns the part's end offset. */
   enter(): number {
     const length = this.uint32();
     if (this.pos + length > this.len) throw new RangeError('premature EOF');
@@ -39,7 +39,7 @@ export class Reader extends BinaryReader {
     }
   }
 
-  /** The bytes of the rest of a part; they are shared. */
+  /** Returns the rest of a part as a view, without copying. */
   part(end: number): Buffer {
     const part = this.#bytes.subarray(this.pos, end);
     this.pos = end;
@@ -58,7 +58,7 @@ export class Reader extends BinaryReader {
     return text;
   }
 
-  /** Nanoseconds since 1970, in whole milliseconds. */
+  /** Reads a timestamp in nanoseconds since 1970, and returns it in whole milliseconds. */
   timeMs(): number {
     const nanoseconds = this.#bytes.readBigUInt64LE(this.pos);
     this.pos += 8;

@@ -13,7 +13,7 @@ export const contentTypes = { json: 'application/json', protobuf: 'application/x
 /** Returns the body of a success response, in the encoding of the request. */
 export function successOf(signal: Signal, isJson: boolean, { refused, message }: Stored): string | Buffer {
   const rejected = BigInt(refused.reduce((total, [, count]) => total + count, 0));
-  // Unset when all was taken: clients take anything else for a partial success.
+  // The field is unset if all records were accepted, because clients treat any value as a partial success.
   const partly = <Some extends object>(some: Some) =>
     rejected === 0n ? {} : { partialSuccess: { ...some, errorMessage: message } };
   switch (signal) {

@@ -36,7 +36,7 @@ function readSpan(span: Span, scope: string, source: Source, nowMs: number, budg
   const wrong = untimely(startMs, nowMs);
   if (wrong !== undefined) return wrong;
   if (span.endTimeUnixNano < span.startTimeUnixNano) return 'backwards';
-  // Found out before half a million of them become a text.
+  // This is checked first, to avoid serialising up to half a million events and links.
   if ((span.events.length + span.links.length) * eventCharsMin > limits.recordCharsMax) return 'too-large';
   const named = fieldsOf(span.attributes);
   if (scope !== '') named['otel.scope.name'] = scope;
@@ -64,7 +64,7 @@ function readSpan(span: Span, scope: string, source: Source, nowMs: number, budg
   };
 }
 
-/** Of an event or a link as JSON, with nothing in it. */
+/** The JSON length of an empty event or link. */
 const eventCharsMin = '{"name":"","timeMs":0,"fields":{}}'.length;
 
 function eventsOf({ events, links }: Span): string {

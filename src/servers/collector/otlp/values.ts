@@ -3,7 +3,7 @@ import type { Source } from '../records.ts';
 import type { Budget } from './budget.ts';
 import type { AnyValue, KeyValue, Resource } from './schema.ts';
 
-/** A value of an attribute as JSON has it. */
+/** An attribute value in its JSON form. */
 export type Plain = string | number | boolean | null | readonly Plain[] | Fields;
 export type Fields = { [name: string]: Plain };
 

@@ -10,7 +10,7 @@ import { isMeant } from './log-filter.ts';
 
 export type Row = Readonly<Record<string, string | number | Uint8Array | null>>;
 
-/** All slices there are, opened for reading. */
+/** Read access to all slices. */
 export class Archive {
   readonly #folder: string;
   readonly #onDamaged: (startMs: number, error: string) => void;
@@ -67,7 +67,7 @@ export class ReadableSlice {
   readonly #statements = new Map<string, StatementSync>();
   readonly #sources = new Map<number, Source>();
 
-  /** Undefined while it is being made, and when it is of another version. */
+  /** Returns undefined if the slice is still being created, or has another schema version. */
   static open(folder: string, startMs: number): ReadableSlice | undefined {
     const slice = new ReadableSlice(fileOf(folder, startMs), startMs);
     const [version] = slice.all('PRAGMA user_version');
@@ -119,7 +119,7 @@ export class ReadableSlice {
     }
   }
 
-  /** As many as the program has texts of statements. */
+  /** The cache is bounded by the number of distinct SQL texts in the program. */
   #prepared(sql: string): StatementSync {
     const statement = this.#statements.get(sql) ?? this.#database.prepare(sql);
     this.#statements.set(sql, statement);
@@ -127,7 +127,7 @@ export class ReadableSlice {
   }
 }
 
-/** Numbers are bound as floating-point: SQLite would divide them so, and not use them to narrow a search. */
+/** Numbers would be bound as floats, for which SQLite uses float division and does not narrow the search. */
 function exact(value: SQLInputValue): SQLInputValue {
   return typeof value === 'number' && Number.isInteger(value) ? BigInt(value) : value;
 }

@@ -13,7 +13,7 @@ export interface GroupResult {
   readonly measures: Readonly<Record<string, readonly (number | null)[]>>;
 }
 
-/** Series that are shown as one. */
+/** A group of series that are aggregated into one. */
 export class Group {
   readonly #values: readonly string[];
   readonly #steps: Steps;
@@ -21,7 +21,7 @@ export class Group {
   /** The last value of each series in each step. */
   readonly #last: number[][] = [];
   #firstMs = Number.POSITIVE_INFINITY;
-  /** Of each series its last point, and how far that is from the one before, if there is one. */
+  /** For each series, the time of its last point and the gap from the previous one, if any. */
   readonly #ends: { readonly lastMs: number; readonly gapMs: number | undefined }[] = [];
 
   /** `values`: what its series have in common, one for each name in `by`. */
@@ -30,7 +30,7 @@ export class Group {
     this.#steps = steps;
   }
 
-  /** Of a series that counts up. */
+  /** Adds the increases of a cumulative series. */
   addGrowth(growth: Iterable<Growth<Distribution>>, readings: readonly Reading<unknown>[]): void {
     this.#note(readings);
     for (const { fromMs, toMs, value } of growth) {
@@ -107,7 +107,7 @@ export class Group {
     return untilMs;
   }
 
-  /** Returns how far its points are apart. */
+  /** Records where a series ends, and returns the interval between its points. */
   #note(readings: readonly Reading<unknown>[]): number {
     const lastMs = readings.at(-1)?.timeMs ?? 0;
     const before = readings.at(-2);

@@ -7,7 +7,7 @@ export interface KnownInstance {
   readonly instance: string;
   /** Attributes of its latest start. */
   readonly resource: unknown;
-  /** When the collector first and last got something of it. */
+  /** When the collector first and last received telemetry from the instance. */
   readonly firstMs: number;
   readonly lastMs: number;
 }
@@ -19,7 +19,7 @@ export function findInstances(archive: Archive, sinceMs: number): KnownInstance[
     for (const row of rows) {
       const { service, instance } = row;
       const key = JSON.stringify([service, instance]);
-      // The latest come first.
+      // The slices are read latest first.
       const known = found.get(key);
       found.set(key, {
         service: String(service),

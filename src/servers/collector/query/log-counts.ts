@@ -13,7 +13,9 @@ export interface LogCountQuery extends LogFilter {
   readonly toMs: number;
 }
 
-/** Records by time, level and origin. Whole steps are counted, so that the edges may hold a little more. */
+/**
+ * Record counts by time, level and origin. Whole steps are counted, so the edges may include extra records.
+ */
 export interface LogCounts {
   readonly total: number;
   readonly stepMs: number;

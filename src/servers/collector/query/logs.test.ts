@@ -21,7 +21,7 @@ function found(query: Partial<LogQuery>): string[] {
   return findLogs(store.archive, logQuery(query)).records.map(({ body }) => body);
 }
 
-it('finds records by every respect, the latest first', () => {
+it('filters log records by each criterion, latest first', () => {
   const fields = { 'http.route': '/orders', code: 503 };
   store.take(
     'logs',
@@ -57,7 +57,7 @@ it('finds records by every respect, the latest first', () => {
   ]);
 });
 
-it('counts by time, level and origin; a choice leaves the others of its list to be chosen', () => {
+it('counts logs by time, level and source, without filtering a facet by itself', () => {
   const line = (timeMs: number, severity: number): Line => ({ timeMs, body: 'a word', severity });
   store.take('logs', logs([line(nowMs, 9), line(nowMs + 9_999, 9), line(nowMs + 10_000, 17)]), nowMs);
   store.take('logs', logs([line(nowMs, 17)], till), nowMs);
@@ -84,7 +84,7 @@ it('counts by time, level and origin; a choice leaves the others of its list to 
   }
 });
 
-/** Records that come in any order, over hours, from several services. */
+/** Generates out-of-order records from several services, spread over hours. */
 const someLogs = fc.array(
   fc.record({
     ms: fc.integer({ min: 0, max: 6 * 3_600_000 }),
@@ -95,7 +95,7 @@ const someLogs = fc.array(
   { maxLength: 40 },
 );
 
-it('pages hold everything that fits once, in order, and counts agree', () => {
+it('pages through each matching record once, in order, and agrees with the counts', () => {
   fc.assert(
     fc.property(
       fc.array(someLogs, { maxLength: 4 }),
@@ -114,7 +114,7 @@ it('pages hold everything that fits once, in order, and counts agree', () => {
               const timeMs = nowMs + ms;
               const body = `${word} #${hour}.${index}`;
               const who = { ...shop, 'service.name': service };
-              // What comes in hours apart is in different files.
+              // Batches that arrive hours apart go into different files.
               own.take('logs', logs([{ timeMs, body, severity }], who), nowMs + (6 + hour) * 3_600_000);
               const record = { timeMs, level: Math.ceil(severity / 4), body, words: '', fields: '{}' };
               const source = { service, instance: 'shop-1', resource: '{}' };

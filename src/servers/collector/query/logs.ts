@@ -8,10 +8,10 @@ import { matchOf } from './words.ts';
 
 export interface LogQuery extends LogFilter {
   readonly fromMs: number;
-  /** Records from here on are left out. */
+  /** The exclusive end of the time range. */
   readonly toMs: number;
   readonly limit: number;
-  /** Where the page before ended: only what comes after it. */
+  /** The cursor from the previous page. Only later positions are returned. */
   readonly after?: LogPlace | undefined;
 }
 
@@ -42,7 +42,7 @@ export interface LogPage {
 interface Found {
   readonly place: LogPlace;
   readonly timeMs: number;
-  /** Of its body and fields. */
+  /** The size of the record's body and fields. */
   readonly chars: number;
   readonly record: FoundLog;
 }
@@ -103,7 +103,7 @@ function searchSlice(
   return found;
 }
 
-/** Where the next page begins in a slice, as an id that is not part of it. */
+/** Returns the exclusive upper id bound of the next page in a slice. */
 function endBefore(after: LogPlace | undefined, { startMs, epochMs }: ReadableSlice): number {
   if (after === undefined) return Number.MAX_SAFE_INTEGER;
   if (after.sliceMs === startMs) return after.id;

@@ -17,7 +17,7 @@ export function originCondition(slice: ReadableSlice, filter: OriginFilter): Ori
   if (sources?.length === 0) return undefined;
   const { marks, perPlace } = idParts;
   const marked = filter.levels.map((level) => levels.indexOf(level));
-  // Numbers of our own: nothing that a user wrote gets into the text.
+  // Only internal numbers are interpolated into the SQL, never user input.
   return (column) => {
     const from =
       sources === undefined ? '' : ` AND ${column} % ${perPlace} / ${marks} IN (${sources.join()})`;

@@ -9,7 +9,7 @@ export class QueryString {
   readonly #given: Readonly<Record<string, unknown>>;
   readonly #nowMs: number;
 
-  /** `given`: texts, or lists of them where a name comes several times. */
+  /** The values of `given` are strings, or lists of strings for repeated parameters. */
   constructor(given: unknown, known: readonly string[], nowMs: number) {
     this.#given = given as Readonly<Record<string, unknown>>;
     this.#nowMs = nowMs;
@@ -25,13 +25,13 @@ export class QueryString {
     throw invalid(`${name} may be given once.`);
   }
 
-  /** All that is given by the name. */
+  /** Returns all values of a parameter. */
   each(name: string): readonly string[] {
     const value = this.#given[name];
     return value === undefined || value === '' ? [] : ([value].flat() as string[]);
   }
 
-  /** The same, also with commas between. */
+  /** Returns all values of a parameter, each split at commas. */
   list(name: string): readonly string[] {
     return this.each(name).flatMap((value) => value.split(',').filter((part) => part !== ''));
   }
@@ -52,7 +52,7 @@ export class QueryString {
     throw invalid(`${name} is a number from ${min} to ${max}, not ${JSON.stringify(text.slice(0, 80))}.`);
   }
 
-  /** `name=value` each. */
+  /** The `field` parameters, each parsed from `name=value`. */
   get fields(): readonly (readonly [string, string])[] {
     return this.each('field').map((text) => {
       const at = text.indexOf('=');
@@ -85,7 +85,7 @@ const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_60
 const defaultRangeMs = 15 * 60_000;
 const rangeMsMax = 400 * 86_400_000;
 
-/** The step of a chart, and whether there would be too many. */
+/** Returns the step of a chart. Throws if there would be too many steps. */
 export function stepOf(query: QueryString, fromMs: number, toMs: number): number {
   const usual = Math.max(5_000, Math.ceil((toMs - fromMs) / 180 / 5_000) * 5_000);
   const stepMs = Math.round(query.number('stepMs', 1_000, 86_400_000, usual));

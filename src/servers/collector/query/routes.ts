@@ -45,7 +45,7 @@ export function addQueries(app: FastifyInstance, options: QueryOptions): void {
 
 interface QueryContext {
   readonly internal: { readonly onRequest: onRequestHookHandler };
-  /** `known`: the parameters that there are. */
+  /** `known` lists the allowed parameter names. */
   read(request: FastifyRequest, known: readonly string[]): QueryString;
   ask<Name extends QueryName>(name: Name, query: Query<Name>): Promise<Result<Name>>;
 }

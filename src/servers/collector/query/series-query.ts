@@ -10,7 +10,7 @@ export interface SeriesQuery {
   readonly by: readonly string[];
   /** From 0 to 1, for histograms. */
   readonly quantiles: readonly number[];
-  /** How the last values of several series become one; for gauges and totals. */
+  /** How the values of several gauge or total series are aggregated. */
   readonly combine: Combine;
 }
 

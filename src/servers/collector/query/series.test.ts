@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => store.remove());
 
-/** Seconds after `nowMs`. */
+/** Returns the OTLP timestamp that is this many seconds after `nowMs`. */
 const at = (seconds: number): bigint => nanoseconds(nowMs + seconds * 1_000);
 
 function counter(
@@ -57,7 +57,7 @@ function take(...some: readonly Metric[]): void {
   expect(store.take('metrics', metrics(some), nowMs)).toBe('');
 }
 
-it('a counter has a rate, also over a restart of its process', () => {
+it('computes the rate of a counter across a process restart', () => {
   take(counter(10, 100), counter(20, 300), counter(30, 50, { since: 25 }), counter(40, 60, { since: 25 }));
   expect(ask()).toEqual({
     name: 'requests',
@@ -70,7 +70,7 @@ it('a counter has a rate, also over a restart of its process', () => {
   });
 });
 
-it('a step is told once all that go on have told of it; who has ended holds nobody up', () => {
+it('shows a step once all live series have reported it, and ignores ended series', () => {
   const from = (instance: string, ...seconds: readonly number[]): void => {
     const who = { ...shop, 'service.instance.id': instance };
     const points = seconds.map((second) => counter(second, second * 10));
@@ -86,9 +86,9 @@ it('a step is told once all that go on have told of it; who has ended holds nobo
   expect(rate()).toEqual([30, expect.closeTo(29), 20, null]);
 });
 
-it('long steps leave points out, and nothing of what was counted', () => {
+it('preserves the rate of a counter when long steps thin out its points', () => {
   const points = Array.from({ length: 40 }, (_, second) =>
-    // Its process started again at 17 s, in the middle of a step.
+    // The process restarted at 17 s, in the middle of a step.
     second < 17 ? counter(second, second * 10) : counter(second, (second - 17) * 10, { since: 17 }),
   );
   take(...points);
@@ -96,14 +96,14 @@ it('long steps leave points out, and nothing of what was counted', () => {
   expect(group?.measures.rate).toEqual([expect.closeTo(9.5, 0), null]);
 });
 
-it('points that say what was added have the same rates', () => {
+it('computes the same rates from delta points', () => {
   const delta = (seconds: number, value: number) =>
     counter(seconds, value, { since: seconds - 10, delta: true });
   take(delta(10, 100), delta(20, 200), delta(30, 50), delta(40, 10));
   expect(ask().groups[0]?.measures.rate).toEqual([10, 20, 5, 1]);
 });
 
-it('series are joined by what is asked for, across files', () => {
+it('groups and filters series by attribute across files', () => {
   const route = (name: string) => ({ fields: { 'http.route': name } });
   const second = { ...shop, 'service.instance.id': 'shop-2' };
   for (const [hour, seconds] of [10, 20, 30].entries()) {
@@ -127,7 +127,7 @@ it('series are joined by what is asked for, across files', () => {
   expect(rates({ services: ['nobody'] })).toEqual([]);
 });
 
-it('a histogram has rate, mean and quantiles, whichever kind it is', () => {
+it('computes rate, mean and quantiles for explicit and exponential histograms', () => {
   const common = { startTimeUnixNano: at(0), sum: 300, count: 100n };
   const explicit = { ...common, explicitBounds: [2, 4], bucketCounts: [0n, 100n, 0n] };
   // Scale 0: the bucket at offset 1 holds what is above 2 and up to 4.
@@ -162,7 +162,7 @@ it('a histogram has rate, mean and quantiles, whichever kind it is', () => {
   }
 });
 
-it('a histogram may count further than a number does exactly', () => {
+it('accepts a histogram count above the safe integer range', () => {
   const count = 2n ** 60n;
   const point = { timeUnixNano: at(10), startTimeUnixNano: at(0), count, bucketCounts: [count] };
   const value = { aggregationTemporality: CUMULATIVE, dataPoints: [point] };
@@ -192,6 +192,6 @@ it('a gauge holds its value until the next one is overdue', () => {
   expect(value('min')).toEqual([1, 1, 1, null, null]);
 });
 
-it('what was never measured has no kind', () => {
+it('returns no kind and no groups for an unknown metric', () => {
   expect(ask({ name: 'nothing' })).toMatchObject({ kind: undefined, groups: [] });
 });

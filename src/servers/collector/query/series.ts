@@ -13,7 +13,7 @@ import type { SeriesQuery } from './series-query.ts';
 export interface SeriesResult {
   readonly name: string;
   readonly unit: string;
-  /** Undefined when nothing of that name was measured. */
+  /** Undefined if there is no metric with that name. */
   readonly kind: SeriesKind | undefined;
   readonly stepMs: number;
   /** Start of each step. */
@@ -42,7 +42,7 @@ export function findSeries(archive: Archive, query: SeriesQuery): SeriesResult {
     const advice = 'request less time, longer steps or fewer series';
     throw new HoldfastError('invalid_argument', `These are over ${limits.pointsMax} points: ${advice}.`);
   };
-  // The oldest first: a series goes on from slice to slice.
+  // Slices are read oldest first, because a series continues from one to the next.
   for (const some of [...archive.ask((slice) => linesIn(slice, query, steps, counted))].toReversed()) {
     for (const [key, line] of some) {
       const known = lines.get(key);
@@ -54,7 +54,7 @@ export function findSeries(archive: Archive, query: SeriesQuery): SeriesResult {
   const groups = new Map<string, Group>();
   let isCut = false;
   for (const line of lines.values()) {
-    // Two programs may call different things by one name: the first kind counts.
+    // Two programs may use one name for different kinds of metric. The first kind wins.
     if (line.kind !== first?.kind) continue;
     const key = JSON.stringify(line.values);
     let group = groups.get(key);
@@ -141,7 +141,7 @@ function readingsOf(
 ): Reading<Distribution>[] {
   const gapMs = limits.pointGapMs;
   const range = [series, series, startMs - gapMs, startMs, startMs, series, endMs, endMs + gapMs, endMs];
-  // Quarters begin where steps do: none holds the point before as well.
+  // Quarter steps are aligned with steps, so that none also contains the preceding point.
   const isThinned = !isDelta && stepMs % 4 === 0;
   const rows = isThinned
     ? slice.all(`${latestOfEach} ${within} GROUP BY time / ?, start ORDER BY at`, ...range, stepMs / 4)

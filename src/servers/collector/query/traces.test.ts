@@ -13,7 +13,7 @@ const all = {
   ...{ durationMinMs: 0, durationMaxMs: 1e9, onlyErrors: false, onlyServed: false, onlyFailed: false },
 };
 
-it('answers no more of a trace than it can hold, and counts all of it', () => {
+it('truncates a trace at the size limit, but counts all of its spans', () => {
   const traceId = Buffer.alloc(16, 7);
   const value = { value: { case: 'stringValue' as const, value: 'x'.repeat(250_000) } };
   const span = (id: number) => ({
@@ -32,7 +32,7 @@ it('answers no more of a trace than it can hold, and counts all of it', () => {
   expect(summary?.spans).toBe(count);
 });
 
-it('lists the traces that began last first, however late their steps are', () => {
+it('orders traces by start time, latest first, regardless of later spans', () => {
   const span = (trace: number, id: number, afterMs: number) => ({
     traceId: Buffer.alloc(16, trace),
     spanId: Buffer.alloc(8, id),
@@ -43,7 +43,7 @@ it('lists the traces that began last first, however late their steps are', () =>
   expect(findTraces(store.archive, all).traces.map(({ startMs }) => startMs - nowMs)).toEqual([100, 0]);
 });
 
-it('pages through traces of one millisecond, and from slice to slice', () => {
+it('pages through traces of the same millisecond across slices', () => {
   const span = (trace: number) => ({
     traceId: Buffer.alloc(16, trace),
     spanId: Buffer.alloc(8, 1),

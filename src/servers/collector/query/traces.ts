@@ -10,11 +10,11 @@ export interface TraceQuery {
   readonly fromMs: number;
   readonly toMs: number;
   readonly limit: number;
-  /** Where the page before ended. */
+  /** The cursor from the previous page. */
   readonly after?: SpanPlace | undefined;
   readonly services: readonly string[];
   readonly instances: readonly string[];
-  /** Part of a span's name, in any case. */
+  /** A case-insensitive substring of a span's name. */
   readonly name: string;
   readonly fields: readonly (readonly [name: string, value: string])[];
   readonly durationMinMs: number;
@@ -40,7 +40,7 @@ export interface TraceSummary {
   readonly traceId: string;
   readonly startMs: number;
   readonly durationMs: number;
-  /** The span that has no parent; the earliest when that one is not there. */
+  /** The service of the root span, or of the earliest span if the root is missing. */
   readonly service: string;
   readonly name: string;
   readonly spans: number;
@@ -57,7 +57,7 @@ export interface FoundSpan {
   readonly instance: string;
   readonly name: string;
   readonly kind: (typeof spanKinds)[number];
-  /** With fractions, to a microsecond. */
+  /** The start time, with microsecond precision. */
   readonly startMs: number;
   readonly durationMs: number;
   readonly isError: boolean;
@@ -68,7 +68,7 @@ export interface FoundSpan {
 }
 
 const servedKinds = [spanKinds.indexOf('server'), spanKinds.indexOf('consumer')];
-/** Whether a trace has a span like that. */
+/** Builds an SQL condition that a trace has a span matching `condition`. */
 const having = (condition: string): string =>
   `SELECT 1 FROM (SELECT id, parent, kind FROM spans WHERE trace = ? LIMIT ${limits.spansPerTraceMax})
     WHERE ${condition} LIMIT 1`;
@@ -89,7 +89,7 @@ export function findTraces(archive: Archive, query: TraceQuery): TracePage {
     }
     if (next !== undefined) break;
   }
-  // Those whose steps fit last have not always begun last.
+  // The order of the matching spans may differ from the order in which their traces began.
   const traces = [...found]
     .map((traceId) => summaryOf(traceId, spansOf(archive, Buffer.from(traceId, 'hex'), outline)))
     .toSorted((a, b) => b.startMs - a.startMs);
@@ -118,7 +118,7 @@ function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, pl
     ...[query.durationMinMs * 1_000, query.durationMaxMs * 1_000, query.name],
   );
   const found = new Map<string, SpanPlace>();
-  // Each is looked at once, however many spans it has.
+  // Each trace is checked once, however many spans it has.
   const unfit = new Set<string>();
   for (const { id: rowId, trace, fields: json } of rows) {
     if (!hasFields(String(json), query.fields)) continue;

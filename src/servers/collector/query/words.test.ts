@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { matches, matchOf, termsOf } from './words.ts';
 
-/** What the full-text search finds, and what a live tail would tell: the same. */
+/** Returns whether the search matches, and checks that the full-text index and the live tail agree. */
 function found(search: string, text: string): boolean {
   const database = new DatabaseSync(':memory:');
   try {
@@ -39,11 +39,11 @@ it.each([
   ['!!! "" -', 'anything', true],
   ['', 'anything', true],
   ['"never closed', 'never closed', true],
-])('%s is looked for in %s', (search, text, expected) => {
+])('evaluates the search %s against %s', (search, text, expected) => {
   expect(found(search, text)).toBe(expected);
 });
 
-it('whatever is typed is understood, and both search alike', () => {
+it('matches any search text the same way in the index and in the live tail', () => {
   const part = fc.constantFrom(
     ...['a', 'B', 'é', 'ab', '7', ' ', '"', '-', '*', '(', ':', '^', '+', '_', "'", '\0', 'ß', 'İ', '中'],
   );
@@ -65,11 +65,11 @@ function isPossible(search: string): boolean {
   }
 }
 
-it('something has to be there', () => {
+it('rejects a search that has only exclusions', () => {
   expect(() => termsOf('-retry')).toThrow('The search needs at least one term without "-"');
 });
 
-it('as many words as are allowed are found, whatever they say; more are refused', () => {
+it('accepts a search with the maximum number of terms, and rejects more', () => {
   const unwanted = (count: number): string => `a${' -b'.repeat(count)}`;
   expect(found(unwanted(limits.termsMax - 1), 'a c')).toBe(true);
   expect(() => termsOf(unwanted(300))).toThrow('Look for 100 words at most');

@@ -42,7 +42,7 @@ export function matchOf(terms: readonly Term[]): string | undefined {
   return `(${wanted.join(' AND ')})${unwanted.join('')}`;
 }
 
-/** Whether one of the texts has each of them, as the full-text search would find it. */
+/** Whether the texts satisfy all terms, by the same rules as the full-text search. */
 export function matches(terms: readonly Term[], texts: readonly string[]): boolean {
   if (terms.length === 0) return true;
   const words = texts.map((text) => ` ${wordsIn(text).join(' ')} `);
@@ -52,7 +52,7 @@ export function matches(terms: readonly Term[], texts: readonly string[]): boole
   });
 }
 
-/** As the tokenizer `unicode61` splits and folds them. */
+/** Splits and folds words as SQLite's `unicode61` tokenizer does. */
 function wordsIn(text: string): readonly string[] {
   const folded = text
     .normalize('NFD')

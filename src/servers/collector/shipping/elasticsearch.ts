@@ -52,7 +52,7 @@ async function prepare(destination: Destination, log: Logger): Promise<void> {
   const install = async (path: string, body: object): Promise<boolean> => {
     let reply = await destination.request('GET', path);
     if (reply.status === 404) reply = await destination.request('PUT', path, JSON.stringify(body));
-    // 409: another collector was first.
+    // 409 means that another collector created it first.
     if (reply.status < 300 || reply.status === 409) return true;
     if (reply.status >= 500 || reply.status === 401 || reply.status === 429) requireSuccess(reply);
     // Credentials that may only write are enough for shipping.

@@ -33,9 +33,9 @@ const Saved = z.object({
  */
 export class Shipper {
   readonly kind: ShippingSettings['kind'];
-  /** Records, since the start of the process. */
+  /** Record counts since the process started. */
   readonly tally = { shipped: 0, rejected: 0 };
-  /** Why it cannot ship at the moment. */
+  /** The error that currently prevents shipping. */
   error: string | undefined;
   readonly #url: string;
   readonly #parts: ShipperParts;
@@ -62,7 +62,7 @@ export class Shipper {
     this.#running = settings.isOptional ? this.#waitForHost().then(() => this.#run()) : this.#run();
   }
 
-  /** The time since it last had shipped everything. */
+  /** The time since the shipper last caught up. */
   get lagMs(): number {
     return Math.max(0, Math.round(this.#parts.host.clock.wallMs() - this.#caughtUpMs));
   }
@@ -131,7 +131,8 @@ export class Shipper {
         else if (outcome.kind === 'delayed') {
           again.push(document);
           delay = outcome.why;
-          // Labels are the only fields that an index may have no room for, and the message has them as text.
+          // Only labels can exceed an index's field limit, so they are dropped. The message still has them as
+          // text.
         } else if (document.labels !== undefined) again.push({ ...document, labels: undefined });
         else this.#reject(outcome.why);
       }

@@ -104,7 +104,7 @@ it.each([
   },
 );
 
-it('gives Logstash each line under one id: old files, late lines, resends and kill -9', async () => {
+it('ships each line to Logstash under one id, despite old files, resends and SIGKILL', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-collector-'));
   const attempts = [];
   let isDown = false;
@@ -129,7 +129,7 @@ it('gives Logstash each line under one id: old files, late lines, resends and ki
 
   await send(await plain.start(), logs(lines('old')), 'a');
   await plain.stop();
-  // The release before had neither table.
+  // The previous release had neither table.
   const slice = new DatabaseSync(fileOf(folder, slicesIn(folder)[0]));
   slice.exec('DROP TABLE log_order; DROP TABLE log_requests');
   slice.close();

@@ -10,7 +10,7 @@ const startMs = Date.UTC(2026, 1, 3, 12);
 const hourMs = 3_600_000;
 const text = 'x'.repeat(1_000);
 
-it.runIf(mayMount)('on a full disk the oldest makes room; when nothing is left to drop, it says so', () => {
+it.runIf(mayMount)('drops the oldest slices on a full disk, and fails if that is not enough', () => {
   const disk = new SmallDisk(8);
   const store = new StoreUnderTest({ folder: path.join(disk.folder, 'telemetry') });
   const take = (hour: number, count = 700): void => {
@@ -30,7 +30,7 @@ it.runIf(mayMount)('on a full disk the oldest makes room; when nothing is left t
       endMs: startMs + hourMs,
     });
 
-    // More than the disk holds, whatever is dropped for it.
+    // This request exceeds the disk even after all old slices are dropped.
     expect(() => take(12, 8_000)).toThrow('The collector cannot write to its disk');
     take(13);
     expect(latest()).toBe('13');
@@ -40,7 +40,7 @@ it.runIf(mayMount)('on a full disk the oldest makes room; when nothing is left t
   }
 });
 
-it.runIf(mayMount)('one hour that brings more than the disk holds loses its oldest part', () => {
+it.runIf(mayMount)('drops the oldest data when a single hour exceeds the disk', () => {
   const disk = new SmallDisk(16);
   const store = new StoreUnderTest({ folder: path.join(disk.folder, 'telemetry') });
   try {

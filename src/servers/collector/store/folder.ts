@@ -1,12 +1,12 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statfsSync, statSync, truncateSync } from 'node:fs';
 import path from 'node:path';
 
-/** The slices of a folder: `<start in ms>.sqlite`, with what SQLite lays beside them. */
+/** Matches a slice's files: `<start in ms>.sqlite` and SQLite's auxiliary files. */
 
 const slicePattern = /^(\d{13})\.sqlite(-wal|-shm)?$/;
 
 export function makeFolder(folder: string): void {
-  // Logs may say anything: they are for their owner alone.
+  // Logs may contain secrets, so only the owner can read the folder.
   mkdirSync(folder, { recursive: true, mode: 0o700 });
 }
 
@@ -23,7 +23,7 @@ export function slicesIn(folder: string): number[] {
   return starts.toSorted((a, b) => a - b);
 }
 
-/** On the disk, its journal included. */
+/** Returns a slice's size on disk, including its journal. */
 export function bytesOf(folder: string, startMs: number): number {
   const file = fileOf(folder, startMs);
   let bytes = 0;
@@ -33,7 +33,7 @@ export function bytesOf(folder: string, startMs: number): number {
   return bytes;
 }
 
-/** On the disk that the folder is on. */
+/** Returns the free space of the disk that holds the folder. */
 export function freeBytesBeside(folder: string): number {
   const { bavail, bsize } = statfsSync(folder);
   return bavail * bsize;
@@ -45,7 +45,7 @@ export function freeBytesBeside(folder: string): number {
  */
 export function removeSlice(folder: string, startMs: number): void {
   const file = fileOf(folder, startMs);
-  // The index of the journal is left whole: readers have it in their memory.
+  // The WAL index is not truncated, because readers have it memory-mapped.
   for (const each of [`${file}-wal`, file]) {
     if (existsSync(each)) truncateSync(each);
   }

@@ -8,16 +8,16 @@ import { limits } from '../limits.ts';
  *     28 milliseconds since the slice's first possible time | 10 order within | 12 source | 3 mark
  */
 export const idParts = {
-  /** Ids of one millisecond; `id / perMs` is the time. */
+  /** The number of ids per millisecond. `id / perMs` is the time. */
   perMs: 2 ** 25,
-  /** Ids of one place in the order; `id % perPlace` is the origin: source and mark. */
+  /** The number of ids per sequence position. `id % perPlace` is the origin: source and mark. */
   perPlace: 2 ** 15,
   marks: 8,
 } as const;
 
 const placesPerMs = idParts.perMs / idParts.perPlace;
 
-/** The time that ids of a slice count from; `aheadMs` because clocks are put back. */
+/** Returns the time that a slice's ids count from. It allows `aheadMs` for a clock that is set back. */
 export function epochOf(startMs: number): number {
   return startMs - limits.behindMs - limits.aheadMs;
 }
@@ -49,12 +49,12 @@ export class Places {
   #ms = -1;
   #place = 0;
 
-  /** `latestBetween`: the highest id that is taken from `low` on, below `high`. */
+  /** `latestBetween` returns the highest used id from `low` up to, but excluding, `high`. */
   constructor(latestBetween: (low: number, high: number) => number | null) {
     this.#latestBetween = latestBetween;
   }
 
-  /** `ms`: since the slice's epoch, no less than the time before. */
+  /** `ms` counts from the slice's epoch, and must not decrease between calls. */
   next(ms: number, origin: number): number {
     if (ms > this.#ms) this.#enter(ms);
     while (this.#place === placesPerMs) this.#enter(this.#ms + 1);

@@ -17,7 +17,7 @@ export class Slice {
   readonly #epochMs: number;
   readonly #database: DatabaseSync;
   readonly #statements: Statements;
-  /** Ids that were given, by what they stand for. */
+  /** Caches the assigned ids by the key that they identify. */
   readonly #sources = new Map<string, number>();
   readonly #series = new Map<string, number>();
   /** The most recently used source: a request has many records from few sources. */
@@ -26,7 +26,7 @@ export class Slice {
   /** The sources with records in the current transaction. */
   readonly #active = new Set<number>();
 
-  /** Opens it, or begins it. Throws when the file is damaged or of another version. */
+  /** Opens or creates the slice. Throws if the file is corrupt or has another schema version. */
   constructor(folder: string, startMs: number) {
     this.startMs = startMs;
     this.#folder = folder;
@@ -64,7 +64,7 @@ export class Slice {
       return refused;
     } catch (error) {
       if (this.#database.isTransaction) this.#database.exec('ROLLBACK');
-      // Ids that were given in between are free again.
+      // The ids assigned in the rolled-back transaction are free again.
       this.#sources.clear();
       this.#series.clear();
       this.#recent = undefined;
@@ -78,7 +78,7 @@ export class Slice {
 
   #prepareFile(): void {
     const database = this.#database;
-    // Larger pages than usual: fewer of them to write twice, into the journal and from there.
+    // Large pages mean fewer pages to write twice, first to the journal and then to the file.
     database.exec('PRAGMA page_size = 8192; PRAGMA journal_mode = WAL;');
     database.exec('PRAGMA synchronous = NORMAL; PRAGMA cache_size = -32000;');
     const version = database.prepare('PRAGMA user_version').get()?.user_version;
@@ -112,7 +112,7 @@ export class Slice {
     return refusals;
   }
 
-  /** Sorted by time: the text index writes a part of its own whenever ids go back. */
+  /** Inserts in time order, because the full-text index starts a new segment whenever ids decrease. */
   #insertLogs(logs: readonly (readonly [LogRecord, number])[]): void {
     const { log, logText, logCount } = this.#statements;
     const places = this.#places('latestLog');
@@ -220,7 +220,7 @@ const statements = {
   span: `INSERT INTO spans
     (id, trace, span, parent, name, kind, start_us, duration_us, status, fields, events)
     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
-  // Sent again, it is the same point.
+  // A resent point replaces the stored one.
   point: `INSERT OR REPLACE INTO points (series, time, start, value, count, buckets)
     VALUES (?, ?, ?, ?, ?, ?)`,
 } as const;

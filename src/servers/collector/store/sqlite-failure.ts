@@ -1,4 +1,4 @@
-/** What is wrong when SQLite throws; undefined for any other error, and for mistakes in a statement. */
+/** The category of a SQLite failure. Other errors, including SQL mistakes, have none. */
 export type SqliteFailure = 'damaged' | 'full' | 'away';
 
 /** https://sqlite.org/rescode.html */

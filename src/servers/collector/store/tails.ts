@@ -14,13 +14,13 @@ export class Tails {
     this.#tell = tell;
   }
 
-  /** Without a filter it ends. */
+  /** Sets a tail's filter, or removes the tail if the filter is undefined. */
   set(tail: number, filter: LogFilter | undefined): void {
     if (filter === undefined) this.#tests.delete(tail);
     else this.#tests.set(tail, logTest(filter));
   }
 
-  /** The latest of those that fit, in the order of their times. */
+  /** Sends each tail the latest matching records, in time order. */
   offer(logs: readonly LogRecord[]): void {
     for (const [tail, fits] of this.#tests) {
       const fitting = logs.filter(fits).toSorted((a, b) => a.timeMs - b.timeMs);

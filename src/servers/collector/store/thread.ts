@@ -30,7 +30,7 @@ export interface Stored {
 
 export type StoreNotice =
   | WriterEvent
-  /** `left`: records that fit as well, and were too many. */
+  /** `left` counts the matching records that were omitted because of the limit. */
   | {
       readonly type: 'tail';
       readonly tail: number;

@@ -27,7 +27,7 @@ function bodies(limit = 100): string[] {
   return findLogs(store.archive, logQuery({ limit })).records.map(({ body }) => body);
 }
 
-it('each hour has a file of its own, and those that are too old are dropped', () => {
+it('writes one file per hour, and drops files beyond the retention period', () => {
   begin({ ageMaxMs: 2 * hourMs });
   for (let hour = 0; hour < 5; hour++) {
     const timeMs = nowMs + hour * hourMs;
@@ -37,7 +37,7 @@ it('each hour has a file of its own, and those that are too old are dropped', ()
   expect(store.events).toEqual([{ type: 'dropped', why: 'age', startMs: nowMs, endMs: nowMs + hourMs }]);
 });
 
-it('a file goes on after a restart, and what it knew is known', () => {
+it('continues the current file after a restart', () => {
   begin();
   store.take('logs', logs([{ timeMs: nowMs, body: 'first' }]), nowMs);
   store.stop();
@@ -46,7 +46,7 @@ it('a file goes on after a restart, and what it knew is known', () => {
   expect(bodies()).toEqual(['second', 'first']);
 });
 
-it('the disk budget is held, whatever comes in', () => {
+it('stays within the disk budget by dropping the oldest files', () => {
   const bytesMax = 6 * 1024 * 1024;
   begin({ bytesMax, headroomBytes: bytesMax / 4 });
   const text = 'x'.repeat(1_000);
@@ -66,7 +66,7 @@ it('the disk budget is held, whatever comes in', () => {
   expect(bodies(1)[0]).toMatch(/^39 199 /);
 });
 
-it('a file that is locked for a moment, as when it is recovered after a crash, is waited for', async () => {
+it('waits for a briefly locked file, as during crash recovery', async () => {
   begin();
   store.take('logs', logs([{ timeMs: nowMs, body: 'there' }]), nowMs);
   store.stop();
@@ -75,7 +75,7 @@ it('a file that is locked for a moment, as when it is recovered after a crash, i
      const database = new (require('node:sqlite').DatabaseSync)(workerData);
      database.exec('PRAGMA locking_mode = EXCLUSIVE; BEGIN IMMEDIATE; DELETE FROM spans; COMMIT');
      parentPort.postMessage('locked');
-     // Whoever asks blocks its thread: it could not say that it does.
+     // The lock is released by a timer, because the querying thread blocks and cannot signal.
      setTimeout(() => database.close(), 300);`,
     { eval: true, workerData: fileOf(store.folder, nowMs) },
   );
@@ -83,7 +83,7 @@ it('a file that is locked for a moment, as when it is recovered after a crash, i
   expect(bodies()).toEqual(['there']);
 });
 
-it('a damaged file is left alone, and another one begun', () => {
+it('skips a corrupt file and starts a new one', () => {
   begin();
   store.take('logs', logs([{ timeMs: nowMs, body: 'lost' }]), nowMs);
   store.stop();
@@ -94,7 +94,7 @@ it('a damaged file is left alone, and another one begun', () => {
   expect(store.damaged).toEqual([nowMs]);
 });
 
-it('a clock that is put back begins another file', () => {
+it('starts a new file when the clock is set back', () => {
   begin();
   store.take('logs', logs([{ timeMs: nowMs, body: 'later' }]), nowMs);
   const earlierMs = nowMs - 40 * hourMs;
@@ -102,7 +102,7 @@ it('a clock that is put back begins another file', () => {
   expect(bodies()).toEqual(['later', 'earlier']);
 });
 
-it('more records than a millisecond has places for keep their order', () => {
+it('keeps the order of more records than one millisecond has ids for', () => {
   begin();
   const lines = Array.from({ length: 2_500 }, (_, index) => ({ timeMs: nowMs, body: `number ${index}` }));
   store.take('logs', logs(lines), nowMs);
@@ -111,7 +111,7 @@ it('more records than a millisecond has places for keep their order', () => {
   expect(countLogs(store.archive, logQuery({ fromMs: nowMs, toMs: nowMs + 1 })).total).toBe(2_501);
 });
 
-it('who or what tells too much of itself is refused, and the name of a service is cut', () => {
+it('rejects an oversized metric name or resource, and truncates a service name', () => {
   begin();
   const long = 'x'.repeat(limits.recordCharsMax);
   const refusal = 'Not stored: 1 over 262144 characters.';
@@ -126,7 +126,7 @@ it('who or what tells too much of itself is refused, and the name of a service i
   expect(found?.service).toHaveLength(limits.nameCharsMax);
 });
 
-it('records of more instances than a file can tell apart are refused, and the rest is stored', () => {
+it('rejects records beyond the source limit of a file, and stores the rest', () => {
   begin();
   const from = (id: number): Batch => {
     const source = { service: 'shop', instance: `shop-${id}`, resource: '{}' };
@@ -147,13 +147,13 @@ it('records of more instances than a file can tell apart are refused, and the re
       nowMs,
     );
   expect(refused().map(({ total }) => total)).toEqual([...new Array(limits.sourcesMax).fill(0), 1]);
-  // Also when it has to look up whom it knows.
+  // The limit also holds after a restart, when the known sources must be read from the file.
   store.stop();
   expect(store.write([from(limits.sourcesMax)], nowMs)[0]?.message).toBe(
     'Not stored: 1 from more than 4095 instances within 5 minutes.',
   );
   expect(store.write([from(0)], nowMs)[0]?.message).toBe('');
-  // One program that makes up names silences no newcomer for an hour.
+  // The full file is rotated early, so that one sender of random names cannot block new sources for an hour.
   const laterMs = nowMs + limits.crowdedSliceMs;
   expect(store.write([from(limits.sourcesMax)], laterMs)[0]?.message).toBe('');
   expect(slicesIn(store.folder)).toEqual([nowMs, laterMs]);

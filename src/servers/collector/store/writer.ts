@@ -8,7 +8,7 @@ import { sqliteFailure } from './sqlite-failure.ts';
 
 export interface WriterOptions {
   readonly folder: string;
-  /** What all slices together may take on the disk. */
+  /** The disk budget of all slices together. */
   readonly bytesMax: number;
   readonly ageMaxMs: number;
   /** `limits.headroomBytes` by default. */
@@ -16,7 +16,7 @@ export interface WriterOptions {
 }
 
 export type WriterEvent =
-  /** A slice was removed. `endMs`: nothing of it came in later. */
+  /** A slice was removed. All of its records arrived before `endMs`. */
   | { readonly type: 'dropped'; readonly why: DropReason; readonly startMs: number; readonly endMs: number }
   /** A slice cannot be written to any more; another one was begun. */
   | { readonly type: 'damaged'; readonly startMs: number; readonly error: string };
@@ -79,7 +79,7 @@ export class Writer {
     this.#closed.set(slice.startMs, bytesOf(this.#options.folder, slice.startMs));
   }
 
-  /** The slice that is written to; begins one when there is none. */
+  /** Returns the current slice, and creates one if there is none. */
   #open(nowMs: number): Slice {
     if (this.#slice !== undefined) return this.#slice;
     const { folder } = this.#options;
@@ -95,7 +95,7 @@ export class Writer {
     return this.#slice;
   }
 
-  /** The latest slice goes on after a restart, if it can. */
+  /** Continues the latest slice after a restart, if possible. */
   #resume(nowMs: number): void {
     const [startMs, bytes = 0] = [...this.#closed].at(-1) ?? [];
     if (startMs === undefined || !this.#suits(startMs, bytes, nowMs)) return;
@@ -113,13 +113,13 @@ export class Writer {
     return isItsTime && bytes < this.#roomBytes * limits.sliceShare;
   }
 
-  /** For all slices together. A disk may have less than the budget: it is not to be filled by one of them. */
+  /** The space available to all slices. On a disk smaller than the budget, one slice must not fill it. */
   get #roomBytes(): number {
     const { folder, bytesMax } = this.#options;
     return Math.min(bytesMax, this.#bytes + freeBytesBeside(folder));
   }
 
-  /** Of all slices. */
+  /** The total size of all slices. */
   get #bytes(): number {
     let bytes = this.#slice?.bytes ?? 0;
     for (const closed of this.#closed.values()) bytes += closed;
@@ -141,13 +141,13 @@ export class Writer {
     }
   }
 
-  /** When the next one was begun. */
+  /** The oldest slice ends where the next one starts. */
   #endOfOldest(nowMs: number): number {
     const [, second = this.#slice?.startMs ?? nowMs] = this.#closed.keys();
     return second;
   }
 
-  /** False when only the present slice is left. */
+  /** Returns false if only the current slice is left. */
   #dropOldest(why: DropReason, nowMs: number): boolean {
     const [startMs] = this.#closed.keys();
     if (startMs === undefined) return false;

@@ -36,7 +36,7 @@ export class TailStreams {
     this.#open.set(tail, response);
     response.on('close', () => this.#drop(tail));
     void this.#store.ask({ kind: 'tail', tail, filter }).then(() => {
-      // From here on it misses nothing: a client that waits for the header may begin.
+      // The subscription is active now, so a client that has seen the headers misses no record.
       if (!this.#open.has(tail)) return;
       startEventStream(response);
     });
@@ -54,7 +54,7 @@ export class TailStreams {
     response.write(formatEvent('records', { records, left }));
   }
 
-  /** Ends them all; no new one is opened by then. */
+  /** Ends all tails. No new ones are opened by this time. */
   close(): void {
     for (const [tail, response] of this.#open) this.#end(tail, response, 'The collector stops.');
     this.#keepAlive?.cancel();

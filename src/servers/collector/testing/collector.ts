@@ -10,20 +10,20 @@ export interface CollectorResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly bytes: Buffer;
-  /** When it is JSON. */
+  /** The parsed body, if the response is JSON. */
   readonly body: Readonly<Record<string, unknown>>;
 }
 
 export interface CollectorUnderTest {
   readonly address: string;
   readonly logged: readonly string[];
-  /** OTLP, as protobuf unless the headers say otherwise. */
+  /** Sends an OTLP request, as protobuf unless the headers say otherwise. */
   send(
     signal: string,
     body: Uint8Array | string,
     headers?: Readonly<Record<string, string>>,
   ): Promise<CollectorResponse>;
-  /** A query, with the cluster key. */
+  /** Sends a query with the cluster key. */
   get(target: string): Promise<CollectorResponse>;
   stop(): Promise<void>;
 }

@@ -6,21 +6,21 @@ import { ServiceProcess } from '../../../application/service/testing/index.ts';
 import { Prng } from '../../../foundation/std/index.ts';
 import { type Line, logs, nanoseconds } from './messages.ts';
 
-/** What a collector did with many log records, a multiple of 500, sent as fast as it took them. */
+/** The results of sending many log records, a multiple of 500, as fast as the collector accepts them. */
 export interface ScaleFigures {
   readonly records: number;
   readonly perS: number;
-  /** Processor time of the collector for each record, all its threads. */
+  /** The collector's CPU time per record, across all threads. */
   readonly cpuUs: number;
-  /** Until a request of 500 records was answered, which is when they are in the file. */
+  /** The latency of a request of 500 records, which includes writing them to the file. */
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly bytesPerRecord: number;
-  /** Requests that had to come again. */
+  /** The number of requests that were shed and retried. */
   readonly refused: number;
-  /** Acknowledged, and not found after kill -9. */
+  /** The number of acknowledged records that were missing after SIGKILL. */
   readonly lost: number;
-  /** From its start after that to its first answer. */
+  /** The time from the restart to the first response. */
   readonly reopenedMs: number;
   readonly searches: readonly SearchFigures[];
 }
@@ -28,14 +28,14 @@ export interface ScaleFigures {
 export interface SearchFigures {
   readonly what: string;
   readonly found: number;
-  /** The first 100 records. */
+  /** The latency of a query for the first 100 records. */
   readonly pageMs: number;
-  /** Their number, histogram and facets. */
+  /** The latency of a query for the count, histogram and facets. */
   readonly countsMs: number;
 }
 
 const recordsPerRequest = 500;
-/** Requests that are made before, so that making them takes nothing off the collector; each is sent often. */
+/** Requests are built in advance and reused, so that building them takes no CPU from the collector. */
 const differentRequests = 400;
 const connections = 4;
 const rounds = 3;

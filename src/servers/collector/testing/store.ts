@@ -27,7 +27,7 @@ export class StoreUnderTest {
     };
   }
 
-  /** As a request would, at that time. Returns what was refused, as one sentence. */
+  /** Stores a request as if it arrived at `nowMs`. Returns the rejection message, if any. */
   take(signal: Signal, body: Uint8Array, nowMs: number): string {
     const batch = decode({ signal, isJson: false }, body, nowMs);
     const [beyond] = this.write([batch], nowMs);
@@ -39,7 +39,7 @@ export class StoreUnderTest {
     return this.#writer.write(batches, nowMs);
   }
 
-  /** Whoever writes next opens it again. */
+  /** Closes the writer. The next write reopens it. */
   stop(): void {
     this.#writer?.close();
     this.#writer = undefined;
@@ -52,7 +52,7 @@ export class StoreUnderTest {
   }
 }
 
-/** All logs there are, but for what is said. */
+/** Builds a query that matches all logs, with these overrides. */
 export function logQuery(query: Partial<LogQuery> = {}): LogQuery {
   return {
     text: '',
