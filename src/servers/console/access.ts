@@ -5,7 +5,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 
 export interface AccessOptions {
   readonly token: string;
-  /** Where the console listens: a name it may be called by, besides those of this machine. */
+  /** The listen address, which is accepted as Host in addition to the loopback names. */
   readonly host: string;
   /** Cookies are not scoped by port, so each console on a host needs its own. */
   readonly port: number | undefined;
@@ -82,5 +82,5 @@ From any terminal, <code>npx holdfast console</code> prints it again.</p>
 </html>
 `;
 
-/** Equal lengths, whatever is sent. */
+/** Hashing gives equal lengths for the comparison, whatever the input. */
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();

@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
 export interface AuditEntry {
   /** `kill toystore-order-3` */
   readonly action: string;
-  /** One sentence, or why it was refused. */
+  /** The result in one sentence, or the reason for a refusal. */
   readonly outcome: string;
   /** The client's address. */
   readonly from: string;

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { must } from '../../foundation/std/index.ts';
 import { type Watched, watchSynthetic } from './testing/watched.ts';
 
-/** The map and the charts, with more services than a window has room for. */
+/** Tests the map and the charts with more services than fit into the window. */
 
 const services = 48;
 const timeout = 30_000;
@@ -32,7 +32,7 @@ async function openMap(): Promise<void> {
   expect([await isInView(0), await isInView(services - 1)]).toEqual([true, false]);
 }
 
-it('the map shows everybody on demand, and keeps the chosen one in view', { timeout }, async () => {
+it('the map fits all services on demand, and keeps the selection in view', { timeout }, async () => {
   const { page } = watched;
   await openMap();
   await page.getByRole('button', { name: 'Fit View' }).click();
@@ -46,7 +46,7 @@ it('the map shows everybody on demand, and keeps the chosen one in view', { time
   expect((await boxOf(services - 1).boundingBox())?.y).toBeLessThan(drawer.y);
 });
 
-it('the map follows the keyboard', { timeout }, async () => {
+it('the map scrolls to the service with the keyboard focus', { timeout }, async () => {
   const { page } = watched;
   await openMap();
   await page.getByRole('button', { name: 'Zoom In' }).focus();
@@ -57,10 +57,10 @@ it('the map follows the keyboard', { timeout }, async () => {
   await soon(() => isInView(services - 1)).toBe(true);
 });
 
-it('charts follow the pointer together, and the colours of the page', { timeout }, async () => {
+it('charts share one cursor, and follow the colour scheme', { timeout }, async () => {
   const { page } = watched;
   await watched.go('/');
-  /** Whether the first has the colour that the style sheet now gives to what is below a line. */
+  /** Whether the first chart contains the current fill colour of the style sheet. */
   const isFilled = () =>
     page.evaluate<boolean>(`{
       const canvas = document.querySelector('.chart canvas');

@@ -6,7 +6,7 @@ import { nodeHost } from '../../foundation/host/node/index.ts';
 import { DrillFeed } from './drill-feed.ts';
 import { UpPlatform } from './platform.ts';
 
-it('asks again when the connection breaks, and no more once it is closed', async () => {
+it('the drill feed reconnects after a broken connection, but not after close', async () => {
   const server = createServer((_, response) => response.flushHeaders()).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

@@ -27,7 +27,7 @@ export class DrillFeed {
 
   follow(): void {
     const { platform, clock } = this.#options;
-    // All of the last drill comes again with each connection.
+    // Each new connection replays all events of the last drill.
     let isFirst = true;
     this.#end = platform.followDrills(
       (event) => {

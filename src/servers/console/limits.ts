@@ -12,7 +12,7 @@ export const limits = {
   /** Metrics older than this many periods are no longer shown as current. */
   figuresPeriodsMax: 4,
   controlTimeoutMs: 3_000,
-  /** Restarts go one after the other. */
+  /** The timeout of an action, which is long because restarts are sequential. */
   actTimeoutMs: 120_000,
   drillStopTimeoutMs: 40_000,
   /** Delay before the console resubscribes to drills after `up` has closed the connection. */
@@ -39,6 +39,6 @@ export const limits = {
 
   /** A request from the APIs screen, unless its operation states a timeout. */
   sendTimeoutMs: 30_000,
-  /** The rest of its response is cut off. */
+  /** The response to such a request is truncated at this size. */
   sendResponseBytesMax: 256 * 1024,
 } as const;

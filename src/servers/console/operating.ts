@@ -5,7 +5,7 @@ import { readOnlyText } from './deployed.ts';
 import { limits } from './limits.ts';
 
 export interface OperatingParts {
-  /** The services that have a metric whose name begins like this. */
+  /** Lists the services that have a metric with this name prefix. */
   servicesWith(metric: string): Iterable<string>;
   processesOf(service: string): readonly ProcessRow[];
   readonly clusterKey: string | undefined;

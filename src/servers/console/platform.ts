@@ -21,7 +21,7 @@ export type Platform = Pick<UpPlatform, keyof UpPlatform>;
 // An import would also load Node's own WebSocket and fetch client.
 const { request } = process.getBuiltinModule('node:http');
 
-/** The `holdfast up` that this console belongs to. Everything rejects with one sentence when it is gone. */
+/** The client of this console's `holdfast up`. All methods reject with a short message if it has exited. */
 export class UpPlatform {
   readonly #control: Control;
 
@@ -41,7 +41,7 @@ export class UpPlatform {
     return this.#ask(paths.act, body, limits.actTimeoutMs);
   }
 
-  /** Resolves once it has begun. */
+  /** Resolves once the drill has started. */
   startDrill(body: DrillRequest): Promise<object> {
     return this.#ask(paths.drillStart, body, limits.actTimeoutMs);
   }

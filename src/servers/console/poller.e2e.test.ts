@@ -15,7 +15,7 @@ afterEach(() => {
   }
 });
 
-/** Answers everything with the same. Resolves to its port. */
+/** Starts a server with the same response for every path. Resolves to its port. */
 async function startAnswering(text: () => string): Promise<number> {
   const server = createServer((_, response) => response.end(text())).listen(0, '127.0.0.1');
   servers.push(server);
@@ -27,7 +27,7 @@ it.each([
   ['its page', '<!doctype html>'],
   ['JSON of its own', '{"hello":"world"}'],
   ['metrics of its own', 'http_requests_total 17'],
-])('nothing but its state is known of a program that answers everything with %s', async (_, text) => {
+])('shows only the state of a third-party program that always returns %s', async (_, text) => {
   const port = await startAnswering(() => text);
   const list: ProcessList = {
     ...{ id: '', pid: 1, startedAt: '', config: '', draining: false, console: null, events: [] },
@@ -39,7 +39,7 @@ it.each([
     ],
   };
   const control = { port: await startAnswering(() => JSON.stringify(list)), key: '' };
-  // Figures are what was done between two looks.
+  // Rates need two scrapes.
   const heardTwice = Promise.withResolvers<void>();
   let heard = 0;
   let first: Tables | undefined;
@@ -58,6 +58,6 @@ it.each([
   poller.close();
   expect(first?.instances['shop-1']?.isSilent).toBe(false);
   expect(poller.tables.instances['shop-1']).toMatchObject({ state: 'ready', traffic: null });
-  // Its callers would say more, if there were any.
+  // The rate could only come from callers, and there are none.
   expect(poller.tables.services.shop?.perS).toBeNull();
 });

@@ -19,7 +19,7 @@ import type { Delta, Mark, Past, Tables } from './wire.ts';
 export interface GathererOptions {
   readonly platform: Platform;
   readonly clock: Clock;
-  /** For the services; undefined where they have none. */
+  /** The key for requests to the services, or undefined if they have none. */
   readonly clusterKey: string | undefined;
   readonly changed: (delta: Delta) => void;
   readonly platformThere: (isThere: boolean) => void;
@@ -70,7 +70,7 @@ export class Poller {
     return this.#tables;
   }
 
-  /** When the tables were put together. */
+  /** When the tables were last built. */
   get askedAtMs(): number {
     return this.#askedAtMs;
   }
@@ -79,7 +79,7 @@ export class Poller {
     return this.#isThere;
   }
 
-  /** Undefined until something is known. */
+  /** Returns the history, or undefined before the first poll. */
   past(): Past | undefined {
     return this.#history.past();
   }
@@ -94,7 +94,7 @@ export class Poller {
     return row && urlOf(row);
   }
 
-  /** What a drill has done to the system shows in every chart. */
+  /** Records a drill's faults as annotations for all charts. */
   heardOfDrill(event: DrillEvent): void {
     if (event.type === 'broken' || event.type === 'healed')
       this.#mark({ atMs: event.atMs, kind: event.type, text: event.text });

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { listReports } from './reports.ts';
 
-it('lists reports, the latest first, whatever else is in their folder', () => {
+it('lists drill reports latest first, and ignores other files', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-reports-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const texts = {

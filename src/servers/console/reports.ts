@@ -21,7 +21,7 @@ export function listReports(folder: string | undefined): readonly ReportSummary[
         if (typeof startedAt !== 'string') return [];
         return [{ drill, system, startedAt, ok, operations, errors, longestStallMs }];
       } catch {
-        // Half written, or not ours.
+        // The file is partly written, or is not a report.
         return [];
       }
     })

@@ -11,7 +11,7 @@ it.each([
   const { browser, go, close } = await watchSynthetic(services, each);
   onTestFinished(close);
   const devtools = await browser.newBrowserCDPSession();
-  /** Of all processes of the browser. */
+  /** Returns the total CPU time of all browser processes. */
   const busyS = async (): Promise<number> => {
     const { processInfo } = await devtools.send('SystemInfo.getProcessInfo');
     return processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0);

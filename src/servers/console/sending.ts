@@ -25,7 +25,7 @@ export interface FormRequest {
   readonly headers?: Readonly<Record<string, string>> | undefined;
 }
 
-/** What the instance has responded. */
+/** The instance's response. */
 export interface FormResponse {
   readonly instance: string;
   readonly status: number;

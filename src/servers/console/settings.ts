@@ -7,11 +7,11 @@ export interface Control {
 }
 
 export interface ConsoleSettings {
-  /** What every request needs. Never log it. */
+  /** The access token that every request needs. Never log it. */
   readonly token: string;
   /** The control server of `holdfast up`; undefined in a deployment, where the console is read-only. */
   readonly control: Control | undefined;
-  /** Where drills leave their reports; undefined: nowhere. */
+  /** The folder of the drill reports, or undefined if there is none. */
   readonly reports: string | undefined;
 }
 

@@ -5,7 +5,7 @@ import fastify from 'fastify';
 import { expect, it } from 'vitest';
 import { addTelemetry } from './telemetry.ts';
 
-it('asks the collector what it was asked, without the token of the console', async () => {
+it('proxies queries to the collector without the console token', async () => {
   const asked: string[] = [];
   const collector = createServer(({ url = '' }, response) => {
     asked.push(url);
@@ -29,7 +29,7 @@ it('asks the collector what it was asked, without the token of the console', asy
   collector.closeAllConnections();
 });
 
-it('leaves the collector alone when the page has left before it answered', async () => {
+it('closes the collector tail when the page disconnects before the response', async () => {
   const collector = createServer().listen(0, '127.0.0.1');
   await once(collector, 'listening');
   const { port } = collector.address() as AddressInfo;
@@ -50,7 +50,7 @@ it('leaves the collector alone when the page has left before it answered', async
   collector.close();
 });
 
-it('tells the page that the tail has begun before anybody says anything', async () => {
+it('sends the headers of a live tail before the first log record', async () => {
   const collector = createServer((_, response) => response.flushHeaders()).listen(0, '127.0.0.1');
   await once(collector, 'listening');
   const { port } = collector.address() as AddressInfo;

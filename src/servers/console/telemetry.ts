@@ -13,7 +13,7 @@ export interface TelemetryOptions {
 /** The queries that a page may run. The cluster key would allow more. */
 const question = /^(logs|logs\/counts|traces|traces\/[0-9a-f]{32}|metrics|metrics\/[\w.]+)$/;
 
-/** Without the console's own token, which the collector does not know. */
+/** Returns the query string without the console's token, which the collector does not accept. */
 function queryIn(url: string): string {
   const [, query = ''] = /\?(.*)$/.exec(url) ?? [];
   const parts = query.split('&').filter((part) => part !== '' && !part.startsWith('token='));

@@ -3,7 +3,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { KeyVersion } from '../../storage/causal-store/index.ts';
 import type { InstanceClient, InstanceResponses } from './instance-client.ts';
 
-/** What each replica of a causal store has under a key; null where it knows of no write to it. */
+/** Each replica's version of a key in a causal store, or null if it has seen no write to that key. */
 export interface KeyVersions {
   readonly replicas: InstanceResponses<VersionResponse>;
 }

@@ -20,7 +20,7 @@ export type TableName = keyof Tables;
 
 export interface Delta {
   readonly atMs: number;
-  /** New and changed rows, whole. */
+  /** The complete content of new and changed rows. */
   readonly set: { readonly [Name in TableName]?: Tables[Name] };
   /** Keys of rows that are gone. */
   readonly gone: { readonly [Name in TableName]?: readonly string[] };
@@ -28,7 +28,7 @@ export interface Delta {
 
 /** Events of the stream, by their names. */
 export interface StreamEvents {
-  /** All there is, at the beginning. */
+  /** The full state, which is sent first. */
   readonly tables: { readonly atMs: number; readonly tables: Tables };
   readonly delta: Delta;
   /** Events of the current or last drill. With `isAll` they replace all earlier ones. */

@@ -32,7 +32,7 @@ export function isEmpty({ set, gone }: Delta): boolean {
   return Object.keys(set).length === 0 && Object.keys(gone).length === 0;
 }
 
-/** Rows are small and written the same way each time. */
+/** Rows are small and always serialise in the same order, so their JSON can be compared. */
 function isSame(row: unknown, before: unknown): boolean {
   return row === before || (before !== undefined && JSON.stringify(row) === JSON.stringify(before));
 }

@@ -10,7 +10,7 @@ const tables = (state: string, cpu: number, perS: number): Tables => ({
   services: { a: { service: 'a', perS } as ServiceRow },
 });
 
-/** All states that a replay goes through. */
+/** Returns all states that a replay of the history goes through. */
 function replayed(history: History): (readonly [number, Tables])[] {
   const past = history.past();
   if (past === undefined) return [];
@@ -20,7 +20,7 @@ function replayed(history: History): (readonly [number, Tables])[] {
   return moments;
 }
 
-it('keeps every figure of services, every change of state, and few figures of instances', () => {
+it('keeps all service metrics and state changes, but samples instance metrics', () => {
   const history = new History();
   for (let second = 0; second < 12; second++)
     history.add(second * 1_000, tables(second === 7 ? 'starting' : 'ready', second, second));
@@ -32,7 +32,7 @@ it('keeps every figure of services, every change of state, and few figures of in
   expect(moments[8]?.[1].instances['a-1']?.state).toBe('ready');
 });
 
-it('forgets what is too old, and begins with what was true then', () => {
+it('drops history beyond the retention period, and keeps the state at the cutoff', () => {
   const history = new History();
   const stepMs = 60_000;
   for (let atMs = 0; atMs <= 2 * limits.historyMs; atMs += stepMs)
@@ -43,7 +43,7 @@ it('forgets what is too old, and begins with what was true then', () => {
   expect(second?.[0]).toBe(limits.historyMs);
 });
 
-it('a row that is gone is gone in the replay', () => {
+it('replays the removal of a row', () => {
   const history = new History();
   history.add(0, tables('ready', 0, 1));
   history.add(1_000, noTables);

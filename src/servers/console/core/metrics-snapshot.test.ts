@@ -3,7 +3,7 @@ import { must } from '../../../foundation/std/index.ts';
 import { Mixture } from '../../collector/core/distribution.ts';
 import { activityBetween, type MetricsSnapshot, parseSnapshot } from './metrics-snapshot.ts';
 
-/** What a service with `slow` answers above 10 ms and `quick` ones below says of itself. */
+/** The metrics text of a service with `quick` responses below 10 ms and `slow` ones above. */
 const text = (quick: number, slow: number, more = ''): string => `
 # HELP http_server_request_duration_seconds Requests.
 http_server_request_duration_seconds_bucket{http_route="/a\\"b",le="0.01"} ${quick}
@@ -34,7 +34,7 @@ ${more}`;
 const toldBy = (quick: number, slow: number, atMs: number): MetricsSnapshot =>
   must(parseSnapshot(text(quick, slow), atMs), 'metrics');
 
-it('reads counters over all of their series, and what the protocols tell', () => {
+it('sums counters across their series, and parses the protocol metrics', () => {
   const told = toldBy(90, 5, 1_000);
   expect(told).toMatchObject({
     errors: 5,
@@ -47,7 +47,7 @@ it('reads counters over all of their series, and what the protocols tell', () =>
   expect(told.calls.get('b')).toMatchObject({ errors: 5, durations: { count: 91 } });
 });
 
-it('tells what was done in between, with quantiles of that time alone', () => {
+it('computes the activity and quantiles of the interval between two snapshots', () => {
   const done = activityBetween(toldBy(90, 5, 1_000), toldBy(100, 5, 3_000));
   expect(done).toMatchObject({ forMs: 2_000, errors: 0, cpuS: 0, durations: { count: 10 } });
   expect(done?.calls.get('b')).toMatchObject({ errors: 0, durations: { count: 10 } });
@@ -56,6 +56,6 @@ it('tells what was done in between, with quantiles of that time alone', () => {
   expect(durations.quantile(0.99)).toBeLessThan(0.01);
 });
 
-it('knows nothing of a time in which the process began anew', () => {
+it('returns no activity for an interval in which the process restarted', () => {
   expect(activityBetween(toldBy(90, 5, 1_000), toldBy(3, 0, 2_000))).toBeUndefined();
 });

@@ -17,7 +17,7 @@ export interface MetricsSnapshot extends RequestStats {
   readonly calls: ReadonlyMap<string, RequestStats>;
   readonly shed: number;
   readonly cpuS: number;
-  /** By the service that was called. */
+  /** Retry counts, by upstream service. */
   readonly retries: ReadonlyMap<string, number>;
   readonly memoryBytes: number | null;
   readonly loopDelayMs: number | null;

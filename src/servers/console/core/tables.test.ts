@@ -50,7 +50,7 @@ const upstream = (service: string, instances: EndpointState[]): UpstreamState =>
   choices: [],
 });
 
-/** Of two seconds: each service was called 40 times, took up to 50 ms, and failed four times. */
+/** Two seconds of activity: each service was called 40 times, took up to 50 ms, and failed four times. */
 function doneBy(services: readonly string[]): Activity {
   const none = { durations: { count: 0, sum: 0, buckets: [] }, errors: 0 };
   const buckets = [{ lower: 0, upper: 0.05, count: 40 }];
@@ -70,7 +70,7 @@ const look = (upstreams: UpstreamState[], more: Partial<Scrape> = {}): Scrape =>
   ...more,
 });
 
-it('says why callers leave an instance alone, and when they try it again', () => {
+it('shows why callers have ejected an instance, and when they probe it next', () => {
   const ejected = endpoint('b-2', {
     ...{ use: 'ejected', breaker: 'open', nextProbeInMs: 4_210, good: 0, bad: 1 },
     why: '5 failures in a row; the next probe goes in 4.2 s',
@@ -81,14 +81,14 @@ it('says why callers leave an instance alone, and when they try it again', () =>
   expect(instances['b-2']?.doubts).toEqual([
     { caller: 'a-1', use: 'ejected', breaker: 'open', why: '5 failures in a row', probeAtMs: 5_000 },
   ]);
-  // Of the same time as what services tell of themselves, whatever the callers' balancers remember.
+  // Edge metrics cover the same interval as service metrics, regardless of the balancers' own statistics.
   expect(edges['a>b']).toMatchObject({ perS: 20, errorsPerS: 2, p99Ms: 49.5, retriesLeft: 12 });
-  // Without metrics of its own a service is what its callers see.
+  // A service without metrics shows the traffic that its callers observe.
   expect(services.b).toMatchObject({ perS: 20, errorsPerS: 2, p99Ms: 49.5, p50Ms: null });
   expect(services.a?.perS).toBe(0);
 });
 
-it('counts calls of single instances by their own names to their service', () => {
+it('attributes calls to named instances to their service', () => {
   const looks = new Map([
     ['a-1', look([upstream('b-1', [endpoint('b-1')]), upstream('b-2', [endpoint('b-2')])])],
   ]);
@@ -101,17 +101,17 @@ it.each([
   ['old', look([], { atMs: 999 }), row('a-1')],
   ['from its former process', look([], { pid: 2 }), row('a-1')],
   ['from before it was paused', look([]), row('a-1', { state: 'paused' })],
-])('takes nothing from a look that is %s', (_, seen, process) => {
+])('ignores a scrape that is %s', (_, seen, process) => {
   expect(tablesOf([process], new Map([['a-1', seen]]), 1_000).instances['a-1']?.isSilent).toBe(true);
 });
 
-it('keeps the lines of a caller that is gone for a moment', () => {
+it('keeps the edges of a caller that is restarting', () => {
   const looks = new Map([['a-1', look([upstream('b', [endpoint('b-1')])])]]);
   const { edges } = tablesOf([row('a-1', { pid: null, state: 'starting' }), row('b-1')], looks, 0);
   expect(edges['a>b']).toMatchObject({ perS: 0, retriesLeft: null });
 });
 
-it('counts among all requests none of those to servers that serve the platform alone', () => {
+it('excludes requests to platform servers from the total', () => {
   const registry = row('registry', { role: 'registry' });
   const looks = new Map([['a-1', look([upstream('b', [endpoint('b-1')])])]]);
   for (const name of ['registry', 'b-1']) {

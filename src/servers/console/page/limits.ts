@@ -5,12 +5,12 @@ export const limits = {
    * Interval of full snapshots, which are also kept at each state change. Service metrics are always kept.
    */
   momentStepMs: 5_000,
-  /** What charts show at most, and at least. */
+  /** The longest and the shortest time range of a chart. */
   chartMs: 5 * 60_000,
   chartMinMs: 60_000,
-  /** What the charts of a drill show at least. */
+  /** The shortest time range of a drill's charts. */
   courseMinMs: 15_000,
-  /** The map is made no smaller than this to fit its room. */
+  /** The minimum zoom when the map is fitted to its container. */
   legibleZoomMin: 0.7,
   /** Data older than this is marked as stale. */
   oldMs: 5_000,
@@ -28,6 +28,6 @@ export const limits = {
   searchPauseMs: 250,
   /** The period over which the reads of a database are counted. */
   databaseReadsMs: 10_000,
-  /** The lag of a replica is highlighted from this on. */
+  /** A replica's lag is highlighted at or above this value. */
   databaseLagMs: 1_000,
 } as const;

@@ -8,12 +8,12 @@ import {
   type SystemList,
 } from '../../../operations/control/index.ts';
 
-/** A topology of any size in one process: what `up` and instances answer, with figures that change. */
+/** Simulates `up` and any number of instances in one process, with changing metrics. */
 export class SyntheticTopology {
   readonly controlPort: number;
   readonly #servers: readonly Server[];
 
-  /** Each service calls two others, and nobody in a circle. */
+  /** Each service calls two others, without cycles. */
   static async start(services: number, instancesEach: number): Promise<SyntheticTopology> {
     const startedMs = performance.now();
     const listening = await Promise.all(

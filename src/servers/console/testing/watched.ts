@@ -11,7 +11,7 @@ const token = 'a-token-for-this-test';
 export interface Watched {
   readonly browser: Browser;
   readonly page: Page;
-  /** Resolves when the screen at the path knows of all instances. */
+  /** Navigates to the path, and resolves when the screen has loaded all instances. */
   go(path: string): Promise<void>;
   close(): Promise<void>;
 }

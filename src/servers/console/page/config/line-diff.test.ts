@@ -12,11 +12,11 @@ it.each([
   ['a\nb', 'a\nb\nc', ['1 a', '2 b', '3+c']],
   ['a\nb\nc\nd', 'b\nd', ['-a', '1 b', '-c', '2 d']],
   ['a', 'a\na', ['1 a', '2+a']],
-])('from %j to %j', (earlier, later, expected) => {
+])('computes the line diff from %j to %j', (earlier, later, expected) => {
   expect(shown(earlier, later)).toEqual(expected);
 });
 
-it('holds both texts, line by line', () => {
+it('produces a diff from which both texts can be reconstructed', () => {
   const text = fc.array(fc.constantFrom('a', 'b', '', '}'), { maxLength: 12 }).map((all) => all.join('\n'));
   fc.assert(
     fc.property(text, text, (earlier, later) => {

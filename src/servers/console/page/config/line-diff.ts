@@ -3,14 +3,14 @@ export interface DiffLine {
   /** was: only in the earlier one; is: only in the later one. */
   readonly kind: 'same' | 'was' | 'is';
   readonly text: string;
-  /** In the later text, from 1; undefined where it is not there. */
+  /** The line number in the later text, from 1, or undefined for a removed line. */
   readonly number: number | undefined;
 }
 
 /** With more differing lines than this in each text, all count as replaced: such a diff is unreadable. */
 const comparedMax = 1_000;
 
-/** What turns one text into another: the fewest lines taken out and put in (longest common subsequence). */
+/** Computes a minimal line diff, using the longest common subsequence. */
 export function lineDiff(earlier: string, later: string): DiffLine[] {
   const [was, is] = [earlier.split('\n'), later.split('\n')];
   let start = 0;
@@ -35,7 +35,7 @@ export function lineDiff(earlier: string, later: string): DiffLine[] {
 function changesBetween(was: readonly string[], is: readonly string[]): DiffLine['kind'][] {
   if (Math.max(was.length, is.length) > comparedMax)
     return [...was.map(() => 'was' as const), ...is.map(() => 'is' as const)];
-  /** How many lines the rests of both have in common, from each place on. */
+  /** The length of the longest common subsequence of each pair of suffixes. */
   const common = Array.from({ length: was.length + 1 }, () => new Uint16Array(is.length + 1));
   const at = (a: number, b: number): number => common[a]?.[b] ?? 0;
   for (let a = was.length - 1; a >= 0; a--) {

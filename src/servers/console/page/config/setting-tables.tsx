@@ -10,9 +10,9 @@ const groups: readonly (readonly [name: keyof Settings, title: string])[] = [
 /** A setting of all instances of a service. */
 interface Row {
   readonly name: string;
-  /** One where all have the same, else one an instance. */
+  /** One value if all instances agree, and otherwise one per instance. */
   readonly values: readonly string[];
-  /** Undefined where only the service knows. */
+  /** The default value, or undefined if only the service knows it. */
   readonly byDefault: string | undefined;
 }
 

@@ -14,7 +14,7 @@ const phases: readonly (readonly [Phase, string])[] = [
 
 interface ProgressProps {
   readonly course: DrillProgress;
-  /** What else was done or happened meanwhile, by hand for example. */
+  /** Other events during the drill, such as manual actions. */
   readonly others: readonly Mark[];
 }
 

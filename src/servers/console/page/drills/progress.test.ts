@@ -4,7 +4,7 @@ import { progressOf } from './progress.ts';
 
 const begun: DrillEvent = { type: 'begun', atMs: 0, drill: 'kill', system: 'shop' };
 
-it('knows of no wait where nobody got an answer: it is none of 0 ms', () => {
+it('shows no latency, rather than 0 ms, for a sample without operations', () => {
   const figures = { type: 'figures', forMs: 500, errors: 0 } as const;
   const course = progressOf([
     begun,
@@ -15,7 +15,7 @@ it('knows of no wait where nobody got an answer: it is none of 0 ms', () => {
   expect(course?.slowestMs).toEqual([12, null, 700]);
 });
 
-it('shows no time on its charts in which the clients only check', () => {
+it('excludes the checking phase from the drill charts', () => {
   const figures = { type: 'figures', forMs: 500, operations: 9, errors: 0, slowestMs: 1 } as const;
   const course = progressOf([
     begun,
@@ -26,7 +26,7 @@ it('shows no time on its charts in which the clients only check', () => {
   expect(course).toMatchObject({ lastMs: 50_000, chartedToMs: 20_000 });
 });
 
-it.each([true, false])('tells of a drill that was stopped whether all is healed: %s', (healed) => {
+it.each([true, false])('shows whether a stopped drill was healed: %s', (healed) => {
   const course = progressOf([begun, { type: 'abandoned', atMs: 1, healed }]);
   expect(course).toMatchObject({ isOver: true, report: undefined, isLeftBroken: !healed });
 });

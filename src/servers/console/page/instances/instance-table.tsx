@@ -108,7 +108,9 @@ const isNewsOf =
   ({ use }: CallerConcern): boolean =>
     state === 'ready' || use !== 'not-ready';
 
-/** `gateway ejected it: 5 failures in a row; probe in 4 s`: one line for all callers that say the same. */
+/**
+ * Returns one line per distinct concern of callers: `gateway ejected it: 5 failures in a row; probe in 4 s`.
+ */
 function doubtTexts(doubts: readonly CallerConcern[], atMs: number): string[] {
   const alike = Map.groupBy(doubts, (doubt) => opinionIn(doubt, atMs));
   return [...alike].map(([opinion, by]) => `${by.map(({ caller }) => caller).join(', ')} ${opinion}`);

@@ -19,7 +19,7 @@ export async function act(action: Action, name: string): Promise<void> {
   });
 }
 
-/** Runs it; a failure becomes the notice. */
+/** Runs the work, and shows a failure as the notice. */
 export async function tellOutcome(work: () => Promise<void>): Promise<void> {
   try {
     await work();

@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from 'react';
 
-/** One value that many parts of the page show. */
+/** An observable value that several components share. */
 export interface Cell<Value> {
   get(): Value;
   set(value: Value): void;

@@ -15,7 +15,7 @@ let moments: Now[] = [];
 /** Service metrics for charts, one entry per update. */
 let figures: ServicesAt[] = [];
 
-/** The moment that is shown; undefined: now. */
+/** The selected time, or undefined for the live view. */
 export const shownMs = cell<number | undefined>(undefined);
 
 export function remember({ atMs, tables }: Now): void {

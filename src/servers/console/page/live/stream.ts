@@ -25,7 +25,7 @@ export function connect(isSeen: Cell<boolean>): void {
   look();
 }
 
-/** The browser connects again by itself. */
+/** EventSource reconnects automatically. */
 function open(): EventSource {
   const source = new EventSource('/api/stream');
   const on = <Name extends keyof StreamEvents>(
@@ -45,7 +45,7 @@ function open(): EventSource {
   });
   on('drill', ({ isAll, events }) => drillEvents.set(isAll ? events : [...drillEvents.get(), ...events]));
   on('platform', ({ isThere }) => connection.set(isThere ? 'live' : 'alone'));
-  // A stream that has said why it ends does not end for another reason.
+  // Once the server has given a reason for ending the stream, the error that follows must not replace it.
   let isTurnedAway = false;
   on('full', () => {
     isTurnedAway = true;

@@ -28,7 +28,7 @@ const keyed = (record: FoundLog): Line => ({ ...record, key: String(++count) });
 const latestFirst = (lines: readonly Line[]): Line[] => lines.toSorted((a, b) => b.timeMs - a.timeMs);
 const wordsOf = ({ timeMs, instance, body }: FoundLog): string => `${timeMs} ${instance} ${body}`;
 
-/** The latest lines of a filter, and those that come while it is followed; the latest first. */
+/** Returns the lines that match a filter, latest first, and adds new ones while following. */
 export function useLines(filter: string, range: string, isFollowed: boolean): Lines {
   /** Counts opened tails. The lines from before each one have to be queried. */
   const [tails, setTails] = useState(0);

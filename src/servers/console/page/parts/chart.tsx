@@ -12,14 +12,14 @@ interface Series {
 
 interface ChartProps {
   readonly title: string;
-  /** Of all series, in milliseconds since the epoch. */
+  /** The timestamps that all series share, in milliseconds since the epoch. */
   readonly timesMs: readonly number[];
   readonly series: readonly Series[];
   readonly marks: readonly Mark[];
   readonly fromMs: number;
   readonly toMs: number;
   readonly show: (value: number) => string;
-  /** The scale never ends below it. */
+  /** The minimum top of the scale. */
   readonly topMin: number;
   readonly height?: number;
   /** Shows the maximum in the legend. Screen readers always get it. */

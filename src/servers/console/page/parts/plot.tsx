@@ -19,12 +19,12 @@ interface PlotProps {
   readonly look: Look;
   /** Ascending, in milliseconds since the epoch. */
   readonly timesMs: readonly number[];
-  /** Nothing is drawn where one is null. */
+  /** A null value leaves a gap. */
   readonly values: readonly (readonly (number | null)[])[];
   readonly fromMs: number;
   readonly toMs: number;
   readonly height: number;
-  /** Laid over what is between the axes. */
+  /** An overlay for the plot area. */
   readonly children?: ReactNode;
 }
 
@@ -60,7 +60,7 @@ export function Plot({ look, timesMs, values, fromMs, toMs, height, children }: 
 
 const darkScheme = matchMedia('(prefers-color-scheme: dark)');
 
-/** One of the style sheet's, as it is when something is drawn. */
+/** Returns a function that reads a CSS colour at draw time. */
 export const colour = (name: string) => (): string =>
   getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
 
@@ -77,7 +77,7 @@ function optionsOf({ series, show, topMin, onPoint }: Look): uPlot.Options {
       y: false,
       points: { show: false },
       drag: { x: false },
-      // Which time is shown, the page says.
+      // The page controls the time range, so uPlot's double-click reset is disabled.
       bind: { dblclick: () => null },
       sync: { key: 'time' },
     },
@@ -107,7 +107,7 @@ function optionsOf({ series, show, topMin, onPoint }: Look): uPlot.Options {
   };
 }
 
-/** 1, 2, 3, 4, 6, 8, 10, 20, ...: half of it is round as well. */
+/** Rounds up to 1, 2, 3, 4, 6, 8, 10, 20 and so on, whose halves are round too. */
 function roundTop(value: number): number {
   const power = 10 ** Math.floor(Math.log10(value));
   return power * ([1, 2, 3, 4, 6, 8].find((step) => step * power >= value) ?? 10);

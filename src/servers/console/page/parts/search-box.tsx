@@ -4,7 +4,7 @@ import { useCell } from '../live/cell.ts';
 import { goTo, place, queryOf, withParameter } from '../place.ts';
 
 interface SearchBoxProps {
-  /** Of the address of the page, where it stands as it was typed: a space may be followed by a word. */
+  /** The URL parameter that holds the text. It is not trimmed, because a word may follow a trailing space. */
   readonly parameter: string;
   readonly label: string;
   readonly placeholder: string;

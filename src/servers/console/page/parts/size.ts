@@ -6,7 +6,7 @@ export interface Size {
   readonly height: number;
 }
 
-/** How large an element is, as it changes: drawings keep their lines and letters in true size. */
+/** Tracks an element's size, so that drawings can be rendered without scaling their lines and text. */
 export function useSize<Element extends HTMLElement>(): [RefObject<Element | null>, Size] {
   const element = useRef<Element>(null);
   const [size, setSize] = useState({ width: 0, height: 0 });

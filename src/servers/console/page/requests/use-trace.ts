@@ -4,10 +4,10 @@ import { limits } from '../limits.ts';
 import { useResponse } from '../live/use-response.ts';
 
 export interface LoadedTrace {
-  /** Undefined while nothing is known of it. */
+  /** Undefined until the trace is loaded. */
   readonly spans: readonly FoundSpan[] | undefined;
   readonly trouble: string | undefined;
-  /** More of it may come. */
+  /** Whether more spans may still arrive. */
   readonly isGrowing: boolean;
 }
 

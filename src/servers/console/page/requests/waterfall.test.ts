@@ -19,7 +19,7 @@ const span = (
     ...more,
   }) as FoundSpan;
 
-it('puts steps below the one they belong to, and those whose parent was not kept at the top', () => {
+it('nests spans under their parents, and shows orphaned spans at the top level', () => {
   const spans = [
     span('a', undefined, 100),
     span('x', 'lost', 101),
@@ -36,7 +36,7 @@ it('puts steps below the one they belong to, and those whose parent was not kept
   expect([startMs, durationMs]).toEqual([100, 40]);
 });
 
-it('shows every step of a trace, however deep it is or whoever contains whom', () => {
+it('shows every span of a very deep or cyclic trace', () => {
   const deep = Array.from({ length: 10_000 }, (_, depth) => span(`${depth}`, `${depth - 1}`, depth));
   const circle = [span('a', 'b', 0), span('b', 'a', 1), span('own', 'own', 2)];
   const { falls } = waterfallOf([...deep, ...circle]);
@@ -48,7 +48,7 @@ it('shows every step of a trace, however deep it is or whoever contains whom', (
   ]);
 });
 
-it('says of an attempt who was chosen, how, and who was passed over', () => {
+it("describes an attempt's instance, balancing policy and skipped instances", () => {
   const fields = {
     'holdfast.instance': 'b-2',
     'holdfast.attempt': 2,
@@ -60,7 +60,7 @@ it('says of an attempt who was chosen, how, and who was passed over', () => {
   expect(choiceText(span('a', undefined, 0))).toBeUndefined();
 });
 
-it('asks again at the instance that was asked first, with nothing that a shell would run', () => {
+it('builds a shell-safe curl command for the instance that got the request first', () => {
   const fields = { 'http.request.method': 'POST', 'url.path': "/x'; rm -rf /'" };
   const portOf = (instance: string) => (instance === 'a-1' ? 8080 : undefined);
   expect(curlOf([span('a', undefined, 0, { fields })], portOf)).toBe(

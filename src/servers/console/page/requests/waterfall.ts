@@ -4,7 +4,7 @@ import type { FoundSpan } from '../../../collector/query/traces.ts';
 export interface WaterfallRow {
   readonly span: FoundSpan;
   readonly depth: number;
-  /** From the beginning of the trace. */
+  /** The offset from the start of the trace. */
   readonly afterMs: number;
 }
 
@@ -14,7 +14,7 @@ export interface Waterfall {
   readonly durationMs: number;
 }
 
-/** Spans whose parent was not kept stand at the top, and so does one of those that contain each other. */
+/** Spans with a missing parent are placed at the top level, as is one span of each parent cycle. */
 export function waterfallOf(spans: readonly FoundSpan[]): Waterfall {
   const startMs = Math.min(...spans.map((span) => span.startMs));
   const endMs = Math.max(...spans.map((span) => span.startMs + span.durationMs));
@@ -23,7 +23,7 @@ export function waterfallOf(spans: readonly FoundSpan[]): Waterfall {
   const children = Map.groupBy(spans, ({ parentId }) => parentId);
   const placed = new Map<FoundSpan, WaterfallRow>();
   for (const top of [...spans.filter(isTop), ...spans]) {
-    // Not by recursion: a trace may be thousands of steps deep.
+    // The traversal is iterative, because a trace may be thousands of spans deep.
     const waiting = [{ span: top, depth: 0 }];
     for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
       const { span, depth } = next;

@@ -4,7 +4,7 @@ import { serversOf } from './databases.ts';
 
 const row = (instance: string, protocol: Record<string, number>) => ({ instance, protocol }) as InstanceRow;
 
-it('combines instances that disagree, and one that has restarted', () => {
+it('merges database metrics of instances that disagree or have restarted', () => {
   const now = [
     row('a-1', { 'db.role h:1 replica': 1, 'db.reads h:1': 30, 'db.replica_lag_seconds h:1': 0.5 }),
     row('a-2', { 'db.role h:1 down': 1, 'db.reads h:1': 4 }),

@@ -8,7 +8,7 @@ export interface DatabaseServer {
   readonly roles: readonly string[];
   readonly lagMs: number | undefined;
   readonly lagBytes: number | undefined;
-  /** Since `earlier`. */
+  /** The number of reads since `earlier`. */
   readonly reads: number;
 }
 

@@ -7,7 +7,7 @@ import { clock } from '../parts/format.ts';
 import { SearchBox } from '../parts/search-box.tsx';
 import { place, queryOf } from '../place.ts';
 
-/** What each replica has under a key now. */
+/** Shows each replica's current value for a key. */
 export function KeyLookup({ service }: { readonly service: string }) {
   const key = queryOf(useCell(place)).get('key') ?? '';
   return (

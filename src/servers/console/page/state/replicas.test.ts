@@ -5,22 +5,22 @@ import { groupsOf, lackOf, livesIn, vectorOf } from './replicas.ts';
 const replica = (instance: string, protocol: Readonly<Record<string, number>>): InstanceRow =>
   ({ service: 'kvs', instance, protocol }) as unknown as InstanceRow;
 
-it('counts as missing only what another had some time ago', () => {
+it('counts a write as missing only if another replica already had it earlier', () => {
   const earlier = [vectorOf(replica('kvs-1', { 'store.applied a:1 i1': 90, 'store.applied a:2 i2': 5 }))];
   const now = vectorOf(replica('kvs-2', { 'store.applied a:1 i1': 88, 'store.applied a:2 i2': 7 }));
   expect([lackOf(now, earlier, 'a:1 i1'), lackOf(now, earlier, 'a:2 i2')]).toEqual([2, 0]);
-  // Nothing is known of who not responding, and a new life begins at none.
+  // An unresponsive replica's lag is unknown, and a new incarnation starts at zero.
   expect(lackOf(vectorOf(undefined), earlier, 'a:1 i1')).toBe(0);
   expect(lackOf(now, earlier, 'a:1 i3')).toBe(0);
 });
 
-it('keeps a replica that not responding among the others', () => {
+it('keeps an unresponsive replica in its group', () => {
   const replicas = [replica('kvs-1', { 'store.keys': 1 }), replica('kvs-2', {})];
   expect(groupsOf(replicas, 'store')).toEqual([{ service: 'kvs', replicas }]);
   expect(groupsOf(replicas, 'log')).toEqual([]);
 });
 
-it('names those who have written in the order of the replicas, and first whoever is one no more', () => {
+it('orders writer incarnations by replica, with former replicas first', () => {
   const told = { 'store.applied a:2 i1': 1, 'store.applied a:1 i2': 1, 'store.applied a:3 i0': 1 };
   const replicas = [1, 2].map((port) => ({ ...replica(`kvs-${port}`, told), port }));
   expect(livesIn(replicas.map(vectorOf), replicas)).toEqual(['a:3 i0', 'a:1 i2', 'a:2 i1']);

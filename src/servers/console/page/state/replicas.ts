@@ -43,7 +43,7 @@ export type Vector = ReadonlyMap<string, number>;
 export const vectorOf = (replica: InstanceRow | undefined): Vector =>
   new Map(replica === undefined ? [] : byPeer(replica, 'store.applied'));
 
-/** What a replica still lacks of what any of them had earlier. */
+/** Counts the writes of an incarnation that some replica had earlier, and this one still lacks. */
 export function lackOf(vector: Vector, earlier: readonly Vector[], life: string): number {
   if (vector.size === 0) return 0;
   return Math.max(0, ...earlier.map((each) => (each.get(life) ?? 0) - (vector.get(life) ?? 0)));

@@ -6,7 +6,7 @@ import { lackOf, livesIn, type Vector, vectorOf, writerOf } from './replicas.ts'
 
 /** A write that one replica had this long ago, and another still lacks, is no longer in flight. */
 const onItsWayMs = 2_000;
-/** How far back the latest whole moment before that may lie. */
+/** How far back to search for the latest full snapshot before that time. */
 const lookBackMs = 20_000;
 
 interface VectorsProps {

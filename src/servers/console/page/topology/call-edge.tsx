@@ -4,7 +4,7 @@ import type { PlacedEdge } from './layout.ts';
 
 export type CallEdge = Edge & { readonly data: { readonly placed: PlacedEdge } };
 
-/** How far a line goes until it is level with its end: what is written there stands on it. */
+/** The horizontal length of an edge's curve. Its label sits on the level part that follows. */
 const bend = 56;
 
 const bendBy = (down: number, width = bend): string =>

@@ -11,14 +11,14 @@ const edges = (...pairs: string[]) =>
     return { caller, service } as EdgeRow;
   });
 
-/** The column of each service, and the order from top to bottom. */
+/** Returns the column and vertical position of each service. */
 function places(services: readonly string[], pairs: readonly string[]) {
   const { nodes } = layOut(instances(...services), edges(...pairs), 1_200);
   const xs = [...new Set(nodes.map(({ x }) => x))].toSorted((a, b) => a - b);
   return Object.fromEntries(nodes.map(({ service, x, y }) => [service, [xs.indexOf(x), y]]));
 }
 
-it('puts everybody behind all of its callers, and what belongs together side by side', () => {
+it('places each service to the right of its callers, and related services in one row', () => {
   const at = places(
     ['catalog', 'order', 'shop', 'chat', 'gateway'],
     ['gateway>shop', 'gateway>chat', 'shop>order', 'shop>catalog', 'order>catalog'],
@@ -33,12 +33,12 @@ it('puts everybody behind all of its callers, and what belongs together side by 
   expect(at.chat?.[1]).toBeGreaterThan(0);
 });
 
-it('ends when services call each other in a circle, and leaves out whom it does not know', () => {
+it('lays out cyclic calls, and ignores edges to unknown services', () => {
   const at = places(['a', 'b', 'c'], ['a>b', 'b>c', 'c>a', 'a>elsewhere', 'b>b']);
   expect(Object.keys(at).toSorted()).toEqual(['a', 'b', 'c']);
 });
 
-it('leads past a column below what stands there', () => {
+it("routes an edge that skips a column below that column's nodes", () => {
   const { nodes, edges: placed } = layOut(instances('a', 'b', 'c'), edges('a>b', 'b>c', 'a>c'), 1_200);
   const [, , past] = placed;
   const { x, y, height } = must(nodes[1], 'what stands between');
@@ -47,8 +47,8 @@ it('leads past a column below what stands there', () => {
   expect(placed.filter(({ below }) => below !== undefined)).toHaveLength(1);
 });
 
-it('lays out 200 services between which there are more ways than anybody could walk', () => {
-  // Twenty layers of ten, each calling all of the next; the last ones are named first.
+it('lays out 200 services with exponentially many call paths', () => {
+  // Twenty layers of ten services, each calling all of the next layer. They are listed in reverse.
   const layers = Array.from({ length: 20 }, (_, layer) =>
     Array.from({ length: 10 }, (_, index) => `s${layer}-${index}`),
   );

@@ -1,6 +1,6 @@
 import type { EdgeRow, InstanceRow } from '../../wire.ts';
 
-/** Where everything stands on the map, in pixels. Callers are on the left of those they call. */
+/** The positions on the map, in pixels. Callers are to the left of the services they call. */
 export interface Layout {
   readonly nodes: readonly PlacedNode[];
   readonly edges: readonly PlacedEdge[];
@@ -18,9 +18,9 @@ export interface PlacedNode {
 
 export interface PlacedEdge {
   readonly edge: EdgeRow;
-  /** Each ends at a place of its own, so far below the first: what is written there can be read. */
+  /** The vertical offset of this edge's end. Each edge has its own, so that labels do not overlap. */
   readonly lowerBy: number;
-  /** It goes past a column: below what stands there, until it is past. */
+  /** Set for an edge that skips a column: it runs at `y`, below that column's nodes, until `untilX`. */
   readonly below?: { readonly y: number; readonly untilX: number } | undefined;
 }
 
@@ -32,8 +32,8 @@ const gapMax = 240;
 const gapMin = 118;
 
 /**
- * Services that call each other, the gateway aside, belong together and share a band; in it each stands one
- * column behind the last of its callers.
+ * Services that are connected by calls, not counting the gateway, share a horizontal band. Within it, each is
+ * one column to the right of its rightmost caller.
  */
 export function layOut(
   instances: readonly InstanceRow[],
@@ -102,7 +102,7 @@ function columnsOf(services: readonly string[], edges: readonly EdgeRow[]): Map<
     const callers = edges.filter((edge) => edge.service === service && !path.includes(edge.caller));
     const before = callers.map(({ caller }) => visit(caller, [...path, service]));
     const column = Math.max(-1, ...before) + 1;
-    // Without a caller it stands among those that have the gateway for one.
+    // A service without callers goes into the column of those that the gateway calls.
     const placed =
       callers.length === 0 && service !== 'gateway' && services.includes('gateway') ? 1 : column;
     columns.set(service, placed);
@@ -122,7 +122,7 @@ function bandsOf(services: readonly string[], edges: readonly EdgeRow[]): string
     const band = [...mine.flat(), service];
     bands.splice(0, bands.length, ...bands.filter((each) => !mine.includes(each)), band);
   }
-  // The gateway calls into all of them: it stands beside the first.
+  // The gateway calls into all bands, and is placed next to the first.
   const gateway = bands.findIndex((band) => band.includes('gateway'));
   const [alone] = gateway < 0 ? [] : bands.splice(gateway, 1);
   if (alone !== undefined) bands[0] = [...alone, ...(bands[0] ?? [])];

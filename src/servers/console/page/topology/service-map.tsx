@@ -14,7 +14,7 @@ const edgeTypes = { call: CallLine };
 const colours = { well: 'var(--second)', hurt: 'var(--poor)', gone: 'var(--bad)' };
 const colourOf = ({ data }: ServiceNode): string => colours[stateOf(data)];
 
-/** Room for the outline of a box at the rim. */
+/** Space for the outline of a node at the edge of the map. */
 const margin = 4;
 
 /** React Flow is an editor by default. Here a box is a link, and nothing else. */
@@ -44,7 +44,7 @@ export function ServiceMap({ shown, chosen }: ServiceMapProps) {
   const fitted = { x: margin, y: margin, zoom: Math.max(limits.legibleZoomMin, fittingZoom) };
   const viewport = moved ?? showing(nodeOf(chosen), fitted, room);
   const isLarger = viewport.zoom > fittingZoom;
-  // The instances of the chosen one take room from the map.
+  // The instance panel of the selected service shrinks the map.
   const keepChosen = useEffectEvent((within: Size) =>
     setMoved(moved && showing(nodeOf(chosen), moved, within)),
   );
@@ -68,7 +68,7 @@ export function ServiceMap({ shown, chosen }: ServiceMapProps) {
         onFocus={reveal}
         minZoom={fittingZoom / 2}
         zoomOnScroll={false}
-        // Else the wheel is the page's.
+        // If the map fits, the wheel scrolls the page instead.
         panOnScroll={isLarger}
         preventScrolling={isLarger}
       >
@@ -85,7 +85,7 @@ function graphOf({ tables, atMs }: Now, chosen: string | undefined, room: Size) 
   const callsBy = Map.groupBy(calls, ({ caller }) => caller);
   const rows = Object.values(tables.instances).filter((row) => !isPlatformServer(row));
   const layout = layOut(rows, calls, width);
-  // The keyboard goes through them as one reads.
+  // Nodes are sorted so that the tab order is the reading order.
   const nodes = layout.nodes
     .toSorted((a, b) => a.y - b.y || a.x - b.x)
     .map(({ service, instances, x, y, height }): ServiceNode => {
@@ -108,7 +108,7 @@ function graphOf({ tables, atMs }: Now, chosen: string | undefined, room: Size) 
   return { nodes, edges, fittingZoom };
 }
 
-/** The viewport, moved no further than it takes to have the box in it. */
+/** Returns the viewport, moved just enough to contain the node. */
 function showing(node: ServiceNode | undefined, viewport: Viewport, room: Size): Viewport {
   if (node === undefined) return viewport;
   const { zoom } = viewport;

@@ -5,7 +5,7 @@ import { Dot, type Health, wordOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
 import { withParameter } from '../place.ts';
 
-/** Its id is the name of the service. */
+/** A node of the map, whose id is the service name. */
 export type ServiceNode = Node<{
   readonly healths: readonly { readonly name: string; readonly health: Health }[];
   readonly row: ServiceRow | undefined;
