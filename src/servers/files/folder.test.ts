@@ -34,7 +34,7 @@ it.each([
   ['gzip;q=0.000, *', 'brotli', 'br'],
   ['*;q=0', 'as it is', undefined],
   ['brotli', 'as it is', undefined],
-])('a client that accepts %s gets what it can read', async (accepted, text, encoding) => {
+])('chooses the precompressed file for Accept-Encoding: %s', async (accepted, text, encoding) => {
   expect(await ask('/assets/page-1a.js', accepted)).toMatchObject({
     status: 200,
     text,
@@ -45,7 +45,7 @@ it.each([
   expect((await ask('/assets/page-1a.js', accepted))?.['content-encoding']).toBe(encoding);
 });
 
-it('what a client has already is not sent again, each form of it by itself', async () => {
+it('returns 304 for a matching ETag, which differs for each encoding', async () => {
   const plain = String((await ask('/assets/page-1a.js'))?.etag);
   const brotli = String((await ask('/assets/page-1a.js', 'br'))?.etag);
   expect(brotli).not.toBe(plain);
@@ -59,7 +59,7 @@ it('what a client has already is not sent again, each form of it by itself', asy
   }
 });
 
-it('the document is the answer to every address of the page, and always asked for anew', async () => {
+it('serves index.html with no-cache for every client-side route', async () => {
   for (const path of ['/', '/chats', '/chats/7', '/index.html']) {
     const answer = await ask(path);
     expect(answer).toMatchObject({ text: '<!doctype html>', 'cache-control': 'no-cache' });
@@ -78,7 +78,7 @@ it('serves the document for a navigation to a path with a dot, but not for a mis
     expect(await ask(path, undefined, browser)).toBeUndefined();
 });
 
-it('nothing outside the folder is there, by no path and by no link', async () => {
+it('serves no file outside the folder, by path traversal or by symbolic link', async () => {
   writeFileSync(join(place, '..', 'holdfast-secret.txt'), 'secret');
   try {
     symlinkSync(join(place, '..', 'holdfast-secret.txt'), join(place, 'link.txt'));
@@ -105,7 +105,7 @@ it.each([
   });
 });
 
-it('serves ranges, and compares dates', async () => {
+it('supports range requests and If-Modified-Since', async () => {
   const part = await ask('/', undefined, { range: 'bytes=2-8' });
   expect(part).toMatchObject({ status: 206, text: 'doctype', 'content-range': 'bytes 2-8/15' });
   expect(await ask('/', undefined, { range: 'bytes=99-' })).toMatchObject({ status: 416 });
