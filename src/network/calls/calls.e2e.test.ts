@@ -25,7 +25,7 @@ const echoBody: Handler = (request, response) => {
 };
 
 describe('request', () => {
-  it('brings status, headers and body, whatever the status', async () => {
+  it('returns the status, headers and body of an error response', async () => {
     const port = await stage.http((_, response) => {
       response.writeHead(418, { 'x-kind': 'teapot', 'content-type': 'application/json' });
       response.end('{"short":"and stout"}');
@@ -45,21 +45,21 @@ describe('request', () => {
     }
   });
 
-  it('puts a body of many chunks together', async () => {
+  it('reassembles a response body that arrives in many chunks', async () => {
     const bytes = Buffer.alloc(3 * 1024 * 1024, 'abcdefg');
     const port = await stage.http((_, response) => response.end(bytes));
     const answer = await callsTo(port).request('a', { path: '/' });
     expect(bytes.equals(answer.bytes)).toBe(true);
   });
 
-  it('fails an answer over the bound', async () => {
+  it('rejects a response that exceeds the size limit', async () => {
     const port = await stage.http((_, response) => response.end(Buffer.alloc(limits.answerBytesMax + 1)));
     const error = await failure(callsTo(port).request('a', { path: '/', timeoutMs: 10_000 }));
     expect(error.code).toBe('resource_exhausted');
     expect(error.message).toContain(`larger than ${limits.answerBytesMax} bytes`);
   });
 
-  it('ends at the deadline, the default one second', async () => {
+  it('times out after one second by default', async () => {
     const port = await stage.http(() => {});
     const startedAtMs = performance.now();
     const error = await failure(callsTo(port).request('a', { path: '/' }));
@@ -70,7 +70,7 @@ describe('request', () => {
     expect(tookMs).toBeLessThan(1_500);
   });
 
-  it('closes the connection of a call that was given up: the upstream learns of it', async () => {
+  it('closes the connection when a call times out', async () => {
     const aborted = Promise.withResolvers<void>();
     const port = await stage.http((request) => {
       request.on('close', () => aborted.resolve());
@@ -80,7 +80,7 @@ describe('request', () => {
     await aborted.promise;
   });
 
-  it('stops when its signal is aborted, before and during', async () => {
+  it('cancels a call whose signal aborts before or after it is sent', async () => {
     const arrived = Promise.withResolvers<void>();
     const port = await stage.http(() => arrived.resolve());
     const calls = callsTo(port);
@@ -93,14 +93,14 @@ describe('request', () => {
     expect((await during).code).toBe('cancelled');
   });
 
-  it('says that nobody listens, that nothing was sent, and why', async () => {
+  it('reports a refused connection as unavailable and not executed', async () => {
     const port = await stage.freePort();
     const error = await failure(callsTo(port).request('a', { method: 'POST', path: '/' }));
     expect([error.code, error.mayHaveExecuted]).toEqual(['unavailable', false]);
     expect(error.message).toContain('ECONNREFUSED');
   });
 
-  it('goes to another instance when one refuses, whatever the method', async () => {
+  it('retries even a POST on another instance when the connection is refused', async () => {
     const good = await stage.http(echoBody);
     const dead = await stage.freePort();
     const calls = callsTo(dead, good);
@@ -125,7 +125,7 @@ describe('request', () => {
           socket.end('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nha'),
         ),
     ],
-  ])('%s: unavailable, may have executed; repeated only when idempotent', async (_, onSocket) => {
+  ])('%s: fails as possibly executed, and is retried only if idempotent', async (_, onSocket) => {
     let seen = 0;
     const port = await stage.raw((socket) => {
       socket.once('data', () => {
@@ -140,7 +140,7 @@ describe('request', () => {
     expect(seen).toBe(3);
   });
 
-  it('says so when the answer is no HTTP', async () => {
+  it('fails with internal when the response is not HTTP', async () => {
     const port = await stage.raw((socket) =>
       socket.once('data', () => socket.end('220 smtp.example ESMTP\r\n')),
     );
@@ -149,7 +149,7 @@ describe('request', () => {
     expect(error.message).toBe(`a-1 at 127.0.0.1:${port} responded with something that is not HTTP.`);
   });
 
-  it('repeats a 5xx of an idempotent call elsewhere, and delivers the last', async () => {
+  it('retries a 5xx only for idempotent calls, and returns the last response', async () => {
     const seen = { busy: 0, broken: 0 };
     const busy = await stage.http((_, response) => {
       seen.busy += 1;
@@ -166,7 +166,7 @@ describe('request', () => {
     expect(seen).toEqual({ busy: 3, broken: 3 });
   });
 
-  it('refuses a timeout that is none and a path that is none', async () => {
+  it('rejects an invalid timeout, path or header name', async () => {
     const calls = callsTo(1);
     expect((await failure(calls.request('a', { path: '/', timeoutMs: 0 }))).code).toBe('invalid_argument');
     expect((await failure(calls.request('a', { path: '/', timeoutMs: Number.NaN }))).code).toBe(
@@ -185,7 +185,7 @@ describe('request', () => {
   });
 });
 
-describe('what travels from hop to hop', () => {
+describe('context propagation', () => {
   const heard: Handler = (request, response) => response.end(JSON.stringify(request.headers));
 
   it('sends the remaining time and a new trace', async () => {
@@ -212,7 +212,7 @@ describe('what travels from hop to hop', () => {
     expect(headers.tracestate).toBe('vendor=1');
   });
 
-  it('an incoming deadline stands in for the default one', async () => {
+  it('uses an inherited deadline instead of the default timeout', async () => {
     const port = await stage.http(heard);
     const context = new CallContext({ deadlineMs: host.clock.nowMs() + 5_000, random: host.random });
     const answer = await callsTo(port).request('a', { path: '/', context });
@@ -239,7 +239,7 @@ describe('what travels from hop to hop', () => {
 });
 
 describe('fetch', () => {
-  it('answers a Response', async () => {
+  it('resolves to a Response with status, headers and body', async () => {
     const port = await stage.http(echoBody);
     const response = await callsTo(port).fetch('http://a/path?x=1', { method: 'POST', body: 'hällo' });
     expect(response.status).toBe(200);
@@ -247,7 +247,7 @@ describe('fetch', () => {
     expect(await response.text()).toBe('hällo');
   });
 
-  it('has no body where HTTP has none', async () => {
+  it('returns a null body for status 204', async () => {
     const port = await stage.http((_, response) => response.writeHead(204).end());
     const response = await callsTo(port).fetch('http://a/');
     expect([response.status, response.body]).toEqual([204, null]);
@@ -261,7 +261,7 @@ describe('fetch', () => {
     await expect(promise).rejects.toThrow('enough');
   });
 
-  it('says that calls were closed under it, for nobody aborted its signal', async () => {
+  it('fails with cancelled when the client is closed during the call', async () => {
     const arrived = Promise.withResolvers<void>();
     const port = await stage.http(() => arrived.resolve());
     const calls = callsTo(port);
@@ -271,14 +271,14 @@ describe('fetch', () => {
     expect((await error).code).toBe('cancelled');
   });
 
-  it('wants a service, not an address', async () => {
+  it('rejects a URL that is not of the form http://<service>/<path>', async () => {
     const error = await failure(callsTo(1).fetch('https://example.com/'));
     expect(error.message).toBe('Write the address as http://<service>/<path>, not "https://example.com/".');
   });
 });
 
 describe('injected faults', () => {
-  it('hold a call back, cut it off, and are gone when healed', async () => {
+  it('delay or drop calls until the fault is healed', async () => {
     const port = await stage.http(echoBody);
     const calls = callsTo(port);
     const slow = host.faults.inject({ kind: 'call', service: 'a', delayMs: 80 });

@@ -12,7 +12,7 @@ const stage = new Stage();
 
 afterEach(() => stage.clear());
 
-/** An upstream over HTTP/1.1 and one over HTTP/2 that never answer, and say when a request came and went. */
+/** Starts an HTTP/1.1 or HTTP/2 server that never responds, and reports when a request arrives and closes. */
 async function silent(version: 1 | 2): Promise<{ port: number; came: Promise<void>; went: Promise<void> }> {
   const came = Promise.withResolvers<void>();
   const went = Promise.withResolvers<void>();
@@ -59,7 +59,7 @@ const ways: [string, 1 | 2, Start][] = [
   ],
 ];
 
-it.each(ways)('%s: a caller that gives up is seen by the upstream', async (_, version, start) => {
+it.each(ways)('%s: aborting a call closes the request at the server', async (_, version, start) => {
   const { port, came, went } = await silent(version);
   const calls = stage.calls([port]);
   const controller = new AbortController();
@@ -71,6 +71,6 @@ it.each(ways)('%s: a caller that gives up is seen by the upstream', async (_, ve
   controller.abort(new Error('enough'));
   await went;
   expect(await call).toBe('gave up');
-  // Nothing is held against the instance, and its place is free again.
+  // The cancellation does not count as a failure, and the in-flight slot is released.
   expect(calls.explain('a')[0]?.instances[0]).toMatchObject({ inFlight: 0, bad: 0 });
 });

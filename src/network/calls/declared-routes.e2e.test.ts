@@ -17,7 +17,7 @@ describe('declared routes', () => {
     ['POST /:a/:b', 'POST /x/y?'],
     ['PATCH /v1.0/(x)', 'PATCH /v1.0/(x)'],
     ['POST /a[b]c|d{2}^$', 'POST /a[b]c|d{2}^$'],
-  ])('%s has %s', (route, line) => {
+  ])('the route %s matches %s', (route, line) => {
     expect(has(route, line)).toBe(true);
   });
 
@@ -44,11 +44,11 @@ describe('declared routes', () => {
     ['POST /a*', 'POST /aaa'],
     ['POST /a+', 'POST /aa'],
     ['POST /a|b', 'POST /a'],
-  ])('%s has not %s', (route, line) => {
+  ])('the route %s does not match %s', (route, line) => {
     expect(has(route, line)).toBe(false);
   });
 
-  it('is true of any of several, and of none when none is declared', () => {
+  it('matches any of several routes, and nothing when none is declared', () => {
     const routes = new DeclaredRoutes(['POST /a', 'PATCH /b/:id']);
     expect([routes.has('POST', '/a'), routes.has('PATCH', '/b/1'), routes.has('POST', '/b/1')]).toEqual([
       true,
@@ -69,11 +69,11 @@ describe('declared routes', () => {
     'POST /a#b',
     '',
     'POST /a\n',
-  ])('refuses what is no route: %j', (route) => {
+  ])('rejects the invalid route %j', (route) => {
     expect(() => new DeclaredRoutes([route])).toThrow('An idempotent route is a method and a path');
   });
 
-  it('looks at a long hostile path in no time', () => {
+  it('matches against a 1 MB path within five seconds', () => {
     const routes = new DeclaredRoutes([`POST ${'/:x'.repeat(30)}/end`]);
     const startedAtMs = performance.now();
     expect(routes.has('POST', '/a'.repeat(500_000))).toBe(false);

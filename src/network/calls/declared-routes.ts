@@ -9,7 +9,7 @@ export class DeclaredRoutes {
     this.#patterns = routes.map(patternOf);
   }
 
-  /** `path` with or without a query, as it is sent. */
+  /** Whether a declared route matches the request. `path` is as sent, with or without a query. */
   has(method: string, path: string): boolean {
     if (this.#patterns.length === 0) return false;
     const [bare = ''] = path.split('?', 1);

@@ -23,7 +23,7 @@ export interface AttemptEnded {
   readonly operation: string;
   /** The HTTP path, with or without the query; empty for gRPC. */
   readonly path: string;
-  /** 1 for the first. */
+  /** The attempt number, starting at 1. */
   readonly attempt: number;
   /** Why this instance was chosen. */
   readonly by: ChosenBy;

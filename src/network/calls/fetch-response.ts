@@ -11,7 +11,7 @@ const withoutBody = new Set([204, 205, 304]);
 /** Closes the connection of a streamed response that was dropped without being read. */
 const abandoned = new FinalizationRegistry<Readable>((source) => source.destroy());
 
-/** The Response that `fetch` would make of what came from `url`. */
+/** Builds the Response that `fetch` would return for a response from `url`. */
 export function responseOf(
   fetched: Fetched,
   request: Request,

@@ -57,7 +57,7 @@ const script = fc.record({
 
 type Script = typeof script extends fc.Arbitrary<infer Value> ? Value : never;
 
-/** Headers of the connection, of the platform, and two that only describe a browser. */
+/** Connection headers, Holdfast's own headers, and two that only describe a browser. */
 const ignored =
   /^(host|connection|keep-alive|date|traceparent|x-holdfast-.*|accept-language|sec-fetch-mode)$/;
 const compared = (pairs: Iterable<[string, unknown]>) =>
@@ -113,14 +113,14 @@ it("behaves as Node's fetch does, for the caller and for the service", async () 
 const serving = async (handler: Handler) => stage.calls([await stage.http(handler)]);
 
 describe('a redirect', () => {
-  it('that loops fails and names the limit', async () => {
+  it('fails with an error that names the limit when it loops', async () => {
     const calls = await serving((_, response) => response.writeHead(302, { location: '/' }).end());
     expect((await failure(calls.fetch('http://a/', patient))).message).toContain(
       'the limit is 20 redirects',
     );
   });
 
-  it('that leaves the service is returned, not followed', async () => {
+  it('is returned instead of followed when it leaves the service', async () => {
     const location = `http://127.0.0.1:${await stage.freePort()}/`;
     const calls = await serving((_, response) => response.writeHead(302, { location }).end());
     const response = await calls.fetch('http://a/', patient);
@@ -140,7 +140,7 @@ describe('a streamed response', () => {
     const untilMs = performance.now() + 1_200;
     for await (const chunk of (await calls.fetch('http://a/')).body ?? []) {
       expect(Buffer.from(chunk).toString()).toMatch(/^\.+$/);
-      // Beyond the default deadline of a call.
+      // Keep reading past the default deadline of a call.
       if (performance.now() > untilMs) break;
     }
     expect(performance.now()).toBeGreaterThan(untilMs);
@@ -148,7 +148,7 @@ describe('a streamed response', () => {
     expect(calls.explain()[0]?.instances[0]).toMatchObject({ inFlight: 0 });
   });
 
-  it('that is dropped unread releases its connection', async () => {
+  it('releases its connection when it is garbage-collected unread', async () => {
     let isClosed = false;
     const calls = await serving((_, response) => {
       response.writeHead(200, { 'content-type': 'text/event-stream' }).write(Buffer.alloc(mebibyte));
@@ -160,7 +160,7 @@ describe('a streamed response', () => {
     await expect.poll(() => collect() ?? isClosed, { timeout: 10_000 }).toBe(true);
   });
 
-  it('ends with its signal, its timeoutMs, its silence or its connection', async () => {
+  it('fails on abort, on timeoutMs, on silence and on a broken connection', async () => {
     const calls = await serving(({ url }, response) => {
       response.write('a');
       if (url === '/broken') setTimeout(() => response.destroy(), 300);
@@ -182,7 +182,7 @@ describe('a streamed response', () => {
     ]);
   });
 
-  it.each([true, false])('may be larger than what is buffered (length known: %s)', async (isKnown) => {
+  it.each([true, false])('may exceed the buffering limit (length known: %s)', async (isKnown) => {
     const body = Buffer.alloc(20 * mebibyte, 'abc');
     const calls = await serving((_, response) => {
       response.writeHead(200, isKnown ? { 'content-length': body.length } : {}).end(body);
@@ -206,7 +206,7 @@ it('retries a short response that breaks off', async () => {
   expect(await (await calls.fetch('http://a/', patient)).text()).toBe('good');
 });
 
-it('checks integrity', async () => {
+it('verifies the body against the integrity option', async () => {
   const calls = await serving((_, response) => response.end('good'));
   const of = (text: string) => ({
     integrity: `sha256-${createHash('sha256').update(text).digest('base64')}`,
@@ -215,7 +215,7 @@ it('checks integrity', async () => {
   expect((await failure(calls.fetch('http://a/', { ...of('bad'), ...patient }))).code).toBe('data_loss');
 });
 
-it('receives headers as large as the gateway passes, and names the limit beyond', async () => {
+it('accepts a 32 KiB response header, and names the limit when headers exceed it', async () => {
   const calls = await serving(({ url = '' }, response) => {
     response.writeHead(200, { 'x-large': 'x'.repeat(Number(url.slice(1))) }).end();
   });

@@ -83,7 +83,7 @@ export async function fetchShaped(
   }
 }
 
-/** With the defaults of Node's fetch that a server may depend on. */
+/** Returns the request headers, plus the defaults of Node's fetch that a server may depend on. */
 function headersOf({ headers }: Request): Record<string, string> {
   // A range of a compressed body cannot be decompressed.
   const encodings = headers.has('range') ? 'identity' : 'gzip, deflate';
@@ -116,7 +116,7 @@ function badRedirect({ origin, pathname }: URL, why: string): HoldfastError {
   return new HoldfastError('failed_precondition', text, { mayHaveExecuted: true });
 }
 
-/** Read whole before the call begins, so that it can be sent again; within the time of a call. */
+/** Buffers the request body before the call begins, so that it can be resent. The call timeout applies. */
 async function bodyOf(request: Request, caller: Caller, asked: number | undefined): Promise<Uint8Array> {
   request.signal.throwIfAborted();
   // An inherited deadline that has expired is reported by the call itself.

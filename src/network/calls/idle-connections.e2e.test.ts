@@ -8,9 +8,9 @@ const seed = seedOf(import.meta.url);
 
 afterEach(() => stage.clear());
 
-describe(`an upstream that closes idle connections at the worst moments, seed ${seed}`, () => {
+describe(`an upstream that closes idle connections as requests arrive, seed ${seed}`, () => {
   it.each(['request', 'dispatcher'] as const)(
-    '%s: every GET is answered, by its only instance',
+    '%s: every GET succeeds, even with a single instance',
     async (way) => {
       const { answered, errors, retries, swallowed } = await checkIdleConnections(stage, {
         seed,
@@ -20,7 +20,7 @@ describe(`an upstream that closes idle connections at the worst moments, seed ${
       });
       expect(errors).toEqual([]);
       expect(answered).toBe(2_000);
-      // It did happen, and was no attempt that the call had to pay for.
+      // Some requests were dropped, and resending them did not count as a further attempt.
       expect(swallowed).toBeGreaterThan(0);
       expect(retries).toBe(0);
     },

@@ -17,7 +17,7 @@ it.each(['request', 'dispatcher'] as const)(
   },
 );
 
-it(`10,000 POSTs to it, seed ${seed}: none arrives twice`, async () => {
+it(`none of 10,000 POSTs arrives twice when idle connections close, seed ${seed}`, async () => {
   const options = { seed, way: 'request', method: 'POST', count: 10_000 } as const;
   const { answered, errors, seen } = await checkIdleConnections(stage, options);
   expect(answered + errors.length).toBe(10_000);

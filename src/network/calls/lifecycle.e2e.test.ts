@@ -108,8 +108,8 @@ async function failure(promise: Promise<unknown>): Promise<HoldfastError> {
   return error as HoldfastError;
 }
 
-describe('a call leaves nothing behind', () => {
-  it('no timer, and no listener on its signal', async () => {
+describe('resource cleanup', () => {
+  it('leaves no timer or abort listener after a call', async () => {
     const host = countingHost();
     const { calls, discovery } = make({ host });
     const { port } = await serve();
@@ -130,7 +130,7 @@ describe('a call leaves nothing behind', () => {
     expect([host.live(), listeners]).toEqual([0, 0]);
   });
 
-  it('no connection to an instance that is gone, once nothing is under way there', async () => {
+  it('closes idle connections to an instance that is no longer listed', async () => {
     const { calls, discovery } = make();
     const first = await serve();
     const second = await serve();
@@ -144,7 +144,7 @@ describe('a call leaves nothing behind', () => {
     expect(second.seen()).toBe(1);
   });
 
-  it('no idle connection for longer than ours are kept, whatever the server offers', async () => {
+  it('closes an idle connection after connectionIdleMs despite a longer Keep-Alive', async () => {
     const { calls, discovery } = make();
     const { port, sockets } = await serve();
     discovery.list(instance('a-1', port));
@@ -156,7 +156,7 @@ describe('a call leaves nothing behind', () => {
 });
 
 describe('close', () => {
-  it('fails what is under way, sends nothing more and stops watching', async () => {
+  it('cancels calls in flight, rejects new ones and stops watching discovery', async () => {
     const { calls, discovery } = make();
     const silent = await serve('');
     const other = await serve();
@@ -173,7 +173,7 @@ describe('close', () => {
   });
 });
 
-describe('an odd address', () => {
+describe('an invalid instance host', () => {
   it.each(['fe80::1%eth0', 'no host', '999.1.1.1.1:'])('%s fails its own call only', async (host) => {
     const { calls, discovery } = make();
     const good = await serve();
@@ -186,8 +186,8 @@ describe('an odd address', () => {
   });
 });
 
-describe('what is shared', () => {
-  it('a watch belongs to no request', async () => {
+describe('state shared between calls', () => {
+  it('starts a discovery watch outside the request context', async () => {
     const { calls, discovery } = make();
     const { port } = await serve();
     discovery.list(instance('a-1', port));
@@ -204,7 +204,7 @@ describe('what is shared', () => {
     expect(error.message).toContain('are the names made up?');
   });
 
-  it('a service is looked up when it is prepared, once', async () => {
+  it('prepare starts one discovery watch, which later calls reuse', async () => {
     const { calls, discovery } = make();
     const { port } = await serve();
     calls.prepare('a');
@@ -216,7 +216,7 @@ describe('what is shared', () => {
 });
 
 describe('observers', () => {
-  it('hear of every attempt, also of one that was given up', async () => {
+  it('receive an event for an attempt that timed out, and one for its call', async () => {
     const { calls, discovery, events } = make();
     const silent = await serve('');
     discovery.list(instance('a-1', silent.port));
@@ -227,7 +227,7 @@ describe('observers', () => {
     ]);
   });
 
-  it('that ask for instances alone hear what befalls them, and of no attempt or call', async () => {
+  it('receive only instance events when detail is "instances"', async () => {
     const { calls, discovery, events } = make({
       detail: 'instances',
       policies: { a: { balance: 'round-robin' } },

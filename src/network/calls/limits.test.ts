@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { connectionIdleMs } from '../../foundation/tls/index.ts';
 import { limits } from './limits.ts';
 
-it('stand in the guide as they are', () => {
+it('the limits listed in the calling guide match the code', () => {
   const guide = readFileSync(new URL('../../../docs/guides/calling.md', import.meta.url), 'utf8');
   const told = [...guide.matchAll(/^\| `(\w+)` \| ([\d.]+) \|/gm)].map(([, name, value]) => [
     name,

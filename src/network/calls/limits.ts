@@ -37,19 +37,18 @@ export const limits = {
   latencyDecayMs: 10_000,
   /** Latencies below this count as equal, so that a tenth of a millisecond does not decide every choice. */
   latencyToldApartMs: 5,
-  /** A stream that was cut off after an hour does not make its instance an hour slow. */
+  /** Caps a latency sample, so that a stream that fails after an hour does not record an hour. */
   latencyLearntMaxMs: 10_000,
   /**
-   * What a failure counts as in the choice of an instance, so that fast failures attract no traffic, and how
-   * fast that fades (time constant). Apart from the latency, or one failure would keep an instance idle for
-   * most of a minute.
+   * The latency penalty for a failure, so that fast failures attract no traffic, and the time constant of its
+   * decay. It is separate from the latency, or one failure would keep an instance idle for most of a minute.
    */
   failurePenaltyMs: 1_000,
   penaltyDecayMs: 1_000,
   /** For least-in-flight, which ignores latency: the initial loss of appetite, and how long it lasts. */
   penaltyAppetite: 0.9,
   penaltyFeltMs: 5_000,
-  /** An instance that refused is passed over for base x 2^n, at most the cap, if others are there. */
+  /** After a refused connection an instance is skipped for base x 2^n, up to the cap, if others exist. */
   unreachableBaseMs: 250,
   unreachableMaxMs: 4_000,
   /** The first messages of a gRPC stream that are kept, in case the instance refuses the stream. */
@@ -114,7 +113,7 @@ export const limits = {
   /** The local zone is not preferred for a while after this many failures, if most calls to it failed. */
   zoneFailuresMin: 10,
   zoneAvoidedMs: 10_000,
-  /** Instances named as passed over in the report of one attempt. */
+  /** The most skipped instances that the report of one attempt lists. */
   passedOverToldMax: 8,
   /** Recent choices that `explain` reports. */
   choicesKept: 8,
@@ -126,12 +125,12 @@ export const limits = {
   connectionsPerInstanceMax: 4_096,
   /** An idle connection is closed after this, sooner than a service closes it. Equal to that of `tls`. */
   connectionIdleMs: 4_000,
-  /** A gRPC connection with so many calls in flight is busy. The last one allowed takes more. */
+  /** A gRPC connection with this many calls in flight is busy. The last allowed connection may exceed it. */
   grpcCallsPerConnection: 16,
   grpcConnectionsPerInstanceMax: 4,
   /**
-   * How often a request that may be repeated is sent again within one attempt because an idle connection was
-   * closed while it was on its way: each time it may meet another such connection.
+   * How often a retryable request is resent within one attempt because an idle connection closed while it was
+   * in transit. Each resend may hit another such connection.
    */
   closedOnUsMax: 8,
   /** Below the default deadline of a call, so that there is time left for another instance. */

@@ -46,7 +46,7 @@ it.each([
     'has hedge true and attemptsMax 1: a hedged call needs a second attempt.',
   ],
   [7, 'must be an object of settings.'],
-])('%j is refused at once', (policy, text) => {
+])('createCalls rejects the invalid policy %j', (policy, text) => {
   let thrown: unknown;
   try {
     callsWith(policy);
@@ -65,7 +65,7 @@ it.each([
   { inFlightMax: 4_096, queueLengthMax: 16_384 },
   { balance: 'ring-hash', inFlightMax: 1, queueLengthMax: 0, attemptTimeoutMs: 0.5, hedge: false },
   { balance: undefined, idempotent: ['POST /orders/:id', 'PATCH /'], attemptsMax: 1, eject: false },
-])('%j is taken', async (policy) => {
+])('createCalls accepts the policy %j', async (policy) => {
   const calls = callsWith(policy);
   expect(calls.explain()).toEqual([]);
   await calls.close();

@@ -13,7 +13,7 @@ export interface UpstreamPolicy {
    * after a time derived from the service's p99.
    */
   readonly attemptTimeoutMs?: number | undefined;
-  /** Attempts of one call; 3 by default, 1 for none but the first, never more than 3. */
+  /** The attempt limit of one call: 3 by default and at most. 1 disables retries. */
   readonly attemptsMax?: number | undefined;
   /** False: no instance is ever ejected, however often it fails. */
   readonly eject?: boolean | undefined;

@@ -14,8 +14,8 @@ const named =
     response.end();
   };
 
-describe('keys', () => {
-  it('of one value go to one instance by ring-hash, and different ones to several', async () => {
+describe('hash keys', () => {
+  it('ring-hash sends equal keys to one instance and spreads different keys', async () => {
     const names = ['one', 'two', 'three'];
     const ports = await Promise.all(names.map((name) => stage.http(named(name))));
     const calls = stage.calls(ports, { balance: 'ring-hash' });
@@ -36,8 +36,8 @@ describe('keys', () => {
   });
 });
 
-describe('an instance that is full', () => {
-  it('makes calls wait, then turns them away with a time to come back', async () => {
+describe('an instance at its in-flight limit', () => {
+  it('queues calls, and rejects them with retryAfterMs once the queue is full', async () => {
     const waiting: (() => void)[] = [];
     const arrived = Promise.withResolvers<void>();
     const port = await stage.http((_, response) => {
@@ -70,7 +70,7 @@ describe('an instance that is full', () => {
     expect((await second).text()).toBe('done');
   });
 
-  it('waits no longer than the queue lets it', async () => {
+  it('rejects a queued call after queueWaitMs', async () => {
     const arrived = Promise.withResolvers<void>();
     const port = await stage.http(() => arrived.resolve());
     const calls = stage.calls([port], { inFlightMax: 1 });
@@ -86,7 +86,7 @@ describe('an instance that is full', () => {
 });
 
 describe('fetch', () => {
-  it('takes what a call may want besides in init.holdfast', async () => {
+  it('takes per-call options from init.holdfast', async () => {
     let seen = 0;
     const port = await stage.http((_, response) => {
       seen += 1;
@@ -112,7 +112,7 @@ describe('fetch', () => {
 });
 
 describe('explain', () => {
-  it('says what is known of each service that was called', async () => {
+  it('reports the state of each service that was called', async () => {
     const good = await stage.http(named('good'));
     const dead = await stage.freePort();
     const calls = stage.calls([good, dead], { balance: 'round-robin', inFlightMax: 7 });

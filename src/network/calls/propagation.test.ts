@@ -15,7 +15,7 @@ afterEach(() => stage.clear());
 
 type Heard = Readonly<Record<string, unknown>>;
 
-/** An upstream over HTTP/1.1 or HTTP/2, and what its first request said. */
+/** Starts an HTTP/1.1 or HTTP/2 server, and captures the headers of its first request. */
 async function listening(version: 1 | 2): Promise<{ port: number; heard: Promise<Heard> }> {
   const heard = Promise.withResolvers<Heard>();
   if (version === 1) {
@@ -59,16 +59,16 @@ const ways: [string, 1 | 2, Send][] = [
   ],
 ];
 
-describe.each(ways)('%s', (_, version, send) => {
+describe.each(ways)('header propagation through %s', (_, version, send) => {
   const hear = async (headers: Record<string, string>, context?: CallContext): Promise<Heard> => {
     const { port, heard } = await listening(version);
     const call = (): Promise<unknown> => send(stage.calls([port]), headers);
-    // The upstream over HTTP/2 refuses: what it heard is all that counts.
+    // The HTTP/2 server rejects the call, but only the headers that it received matter.
     (context === undefined ? call() : runInContext(context, call)).catch(() => {});
     return heard;
   };
 
-  it("sends the caller's headers, but never its word on the deadline and the attempt", async () => {
+  it("sends the caller's headers, but overrides its deadline and attempt headers", async () => {
     const heard = await hear({
       'x-own': 'mine',
       'x-holdfast-timeout-ms': '3600000',
@@ -87,14 +87,14 @@ describe.each(ways)('%s', (_, version, send) => {
     expect(Number.parseInt(String(heard['grpc-timeout']), 10)).toBeLessThanOrEqual(15_000);
   });
 
-  it('says which attempt it is within a retry, whatever the caller says', async () => {
+  it('sends the inherited attempt number, whatever header the caller sets', async () => {
     const context = new CallContext({ attempt: 3, random: stage.host.random });
     const heard = await hear({ 'x-holdfast-attempt': '1', 'grpc-previous-rpc-attempts': '0' }, context);
     if (version === 1) expect(heard['x-holdfast-attempt']).toBe('3');
     else expect(heard['grpc-previous-rpc-attempts']).toBe('2');
   });
 
-  it("takes the caller's own trace instead of the one being handled", async () => {
+  it('keeps a traceparent header that the caller sets', async () => {
     const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
     expect((await hear({ traceparent })).traceparent).toBe(traceparent);
   });

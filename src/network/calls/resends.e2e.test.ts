@@ -7,8 +7,8 @@ const stage = new Stage();
 
 afterEach(() => stage.clear());
 
-describe('a connection that breaks after it had served', () => {
-  it('has its requests sent again within the retry budget only, and marked as retries', async () => {
+describe('a reused connection that breaks', () => {
+  it('has its requests resent within the retry budget, marked as retries', async () => {
     const used = new WeakSet<object>();
     let isBreaking = false;
     let unmarked = 0;
@@ -16,7 +16,7 @@ describe('a connection that breaks after it had served', () => {
     const port = await stage.http((request, response) => {
       seen += 1;
       if (request.headers[attemptHeader] === undefined) unmarked += 1;
-      // Read, perhaps carried out, and then cut off without an answer.
+      // The server reads the request, may have executed it, and resets the connection without responding.
       if (isBreaking && used.has(request.socket)) request.socket.resetAndDestroy();
       else response.end('ok');
       used.add(request.socket);
@@ -37,8 +37,8 @@ describe('a connection that breaks after it had served', () => {
   });
 });
 
-describe('an answer streamed through the dispatcher', () => {
-  it('that begins and then stalls speaks against its instance', async () => {
+describe('a response streamed through the dispatcher', () => {
+  it('gets its instance ejected when it repeatedly stalls after the headers', async () => {
     const stalling = await stage.http((_, response) => {
       response.writeHead(200, { 'content-length': '10' });
       response.write('x');
@@ -61,7 +61,7 @@ describe('an answer streamed through the dispatcher', () => {
 });
 
 describe('fetch', () => {
-  it('does not wait for ever for the body it is to send', async () => {
+  it('times out when the request body never ends', async () => {
     const port = await stage.http((_, response) => response.end('ok'));
     const calls = stage.calls([port]);
     const body = new ReadableStream({ pull: () => new Promise(() => {}) });
@@ -70,7 +70,7 @@ describe('fetch', () => {
     expect(error).toMatchObject({ code: 'deadline_exceeded', mayHaveExecuted: false });
   });
 
-  it('says that the body it is to send cannot be read', async () => {
+  it('fails with cancelled when the request body cannot be read', async () => {
     const port = await stage.http((_, response) => response.end('ok'));
     const body = new ReadableStream({
       pull() {

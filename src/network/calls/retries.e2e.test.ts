@@ -13,7 +13,7 @@ const stage = new Stage();
 
 afterEach(() => stage.clear());
 
-/** Answers each request with the next of these statuses, the last one for ever. */
+/** Responds to each request with the next of these statuses, and then repeats the last one. */
 function statuses(...list: readonly [number, Record<string, string>?][]): {
   handler: Handler;
   heard: unknown[];
@@ -31,7 +31,7 @@ function statuses(...list: readonly [number, Record<string, string>?][]): {
 const contextOf = (attempt: number): CallContext =>
   new CallContext({ attempt, deadlineMs: stage.host.clock.nowMs() + 5_000, random: stage.host.random });
 
-describe('which answers are repeated', () => {
+describe('retries by response status', () => {
   it.each([
     [500, 2, 1],
     [502, 2, 1],
@@ -42,7 +42,7 @@ describe('which answers are repeated', () => {
     [505, 1, 1],
     [404, 1, 1],
     [200, 1, 1],
-  ])('%i: %i times as a GET, %i time as a POST', async (status, gets, posts) => {
+  ])('status %i: sends a GET %i times and a POST %i time', async (status, gets, posts) => {
     const { handler, heard } = statuses([status]);
     const port = await stage.http(handler);
     const calls = stage.calls([port, port]);
@@ -53,7 +53,7 @@ describe('which answers are repeated', () => {
     expect(heard.length).toBe(posts);
   });
 
-  it('on declared routes, and on no other', async () => {
+  it('retries a POST only on a declared route or with the idempotent option', async () => {
     const { handler, heard } = statuses([500]);
     const port = await stage.http(handler);
     const calls = stage.calls([port, port], { idempotent: ['POST /orders/:id'] });
@@ -82,23 +82,26 @@ describe('Retry-After', () => {
     return calls.explain('a')[0]?.instances[0];
   };
 
-  it('in seconds: the instance is passed over so long', async () => {
+  it('skips the instance for the given number of seconds', async () => {
     const instance = await askedFor({ 'retry-after': '7' });
     expect(instance?.use).toBe('avoided');
     expect(instance?.why).toMatch(/^it requested a delay; tried again in [67]\.\d s$/);
   });
 
-  it('as a date: from the date of the answer on', async () => {
+  it('interprets a date relative to the Date header of the response', async () => {
     const date = 'Sun, 06 Nov 1994 08:49:37 GMT';
     const instance = await askedFor({ date, 'retry-after': 'Sun, 06 Nov 1994 08:49:44 GMT' });
     expect(instance?.why).toMatch(/^it requested a delay; tried again in [67]\.\d s$/);
   });
 
-  it.each(['soon', '-1', '1.5', 'Sun, 06 Nov 1994 08:49:37 GMT'])('"%s" means nothing', async (value) => {
-    expect((await askedFor({ 'retry-after': value }))?.use).toBe('preferred');
-  });
+  it.each(['soon', '-1', '1.5', 'Sun, 06 Nov 1994 08:49:37 GMT'])(
+    'ignores the value "%s"',
+    async (value) => {
+      expect((await askedFor({ 'retry-after': value }))?.use).toBe('preferred');
+    },
+  );
 
-  it('is given to nobody who did not refuse: not with a 500', async () => {
+  it('is ignored on a 500 response', async () => {
     const { handler } = statuses([500, { 'retry-after': '7' }]);
     const calls = stage.calls([await stage.http(handler)]);
     await calls.request('a', { path: '/' });
@@ -106,15 +109,15 @@ describe('Retry-After', () => {
   });
 });
 
-describe('the header that counts attempts', () => {
-  it('is absent at first, then 2', async () => {
+describe('the attempt header', () => {
+  it('is absent on the first attempt and 2 on the first retry', async () => {
     const { handler, heard } = statuses([500], [200]);
     const port = await stage.http(handler);
     await stage.calls([port, port]).request('a', { path: '/' });
     expect(heard).toEqual([undefined, '2']);
   });
 
-  it('within a retried request: counted on, and nothing that was sent is repeated', async () => {
+  it('continues the count of a retried request, which retries only unsent calls', async () => {
     const { handler, heard } = statuses([500]);
     const port = await stage.http(handler);
     const calls = stage.calls([port, port]);
@@ -125,11 +128,11 @@ describe('the header that counts attempts', () => {
     for (let index = 0; index < 2; index++) {
       await runInContext(contextOf(3), () => passing.request('a', { path: '/' }));
     }
-    // One of the two was refused a connection first: what never left is sent elsewhere.
+    // One of the two calls was refused a connection first, and an unsent request is still retried.
     expect(heard.slice(1).sort()).toEqual(['3', '4']);
   });
 
-  it('has its form in gRPC', async () => {
+  it('is sent as grpc-previous-rpc-attempts over gRPC', async () => {
     const heard: unknown[] = [];
     const server = http2.createServer();
     server.on('stream', (stream: http2.ServerHttp2Stream, headers) => {
@@ -153,7 +156,7 @@ describe('the header that counts attempts', () => {
   });
 });
 
-describe('an instance that accepts and never answers', () => {
+describe('an instance that accepts connections and never responds', () => {
   const blackHole = async (): Promise<{ port: number; closed: Promise<unknown>; seen: () => number }> => {
     let seen = 0;
     const closed = Promise.withResolvers<void>();
@@ -166,7 +169,7 @@ describe('an instance that accepts and never answers', () => {
     return { port, closed: closed.promise, seen: () => seen };
   };
 
-  it('is left for another well before the deadline (soft)', async () => {
+  it('causes a GET to be retried on another instance before the deadline', async () => {
     const silent = await blackHole();
     const good = await stage.http(statuses([200]).handler);
     const calls = stage.calls([silent.port, good], { balance: 'round-robin' });
@@ -181,7 +184,7 @@ describe('an instance that accepts and never answers', () => {
     expect(late.length).toBe(silent.seen());
   });
 
-  it('keeps what nobody else can take, or must not be repeated, to its deadline (soft)', async () => {
+  it('holds a call until its deadline if it is a POST or there is no other instance', async () => {
     const silent = await blackHole();
     const alone = stage.calls([silent.port]);
     const two = stage.calls([silent.port, silent.port]);
@@ -198,7 +201,7 @@ describe('an instance that accepts and never answers', () => {
     }
   });
 
-  it('ends any attempt after attemptTimeoutMs (hard), and a GET goes elsewhere', async () => {
+  it('has any attempt aborted after attemptTimeoutMs, and a GET retried elsewhere', async () => {
     const silent = await blackHole();
     const good = await stage.http(statuses([200]).handler);
     const calls = stage.calls([silent.port, good], { balance: 'round-robin', attemptTimeoutMs: 400 });
@@ -216,7 +219,7 @@ describe('an instance that accepts and never answers', () => {
 });
 
 describe('hedging', () => {
-  /** The first instance never answers, the second at once. */
+  /** The first instance never responds, and the second responds at once. */
   const upstream = async () => {
     const closed = Promise.withResolvers<void>();
     const silent = await stage.http((request, response) => {
@@ -232,7 +235,7 @@ describe('hedging', () => {
     };
   };
 
-  it('asks a second instance; the first one sees that it is not wanted any more', async () => {
+  it('sends the call to a second instance and aborts the first attempt', async () => {
     const { calls, quick, closed } = await upstream();
     for (let index = 0; index < 2; index++) {
       expect((await calls.request('a', { path: '/', timeoutMs: 4_000 })).status).toBe(200);
@@ -244,7 +247,7 @@ describe('hedging', () => {
     expect(results).not.toContain('timed-out');
   });
 
-  it('is not for a call that must not be repeated', async () => {
+  it('does not hedge a non-idempotent call', async () => {
     const { calls, quick } = await upstream();
     const post = () => calls.request('a', { method: 'POST', path: '/', timeoutMs: 400 });
     const ends = await Promise.allSettled([post(), post()]);

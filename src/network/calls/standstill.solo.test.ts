@@ -6,10 +6,10 @@ import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createCalls } from './calls.ts';
 import { fixedDiscovery, instanceAt } from './discovery.ts';
 
-/** Unless the path says otherwise. */
+/** The default response delay, which the request path can override. */
 const answersAfterMs = 100;
 
-/** A server on a thread of its own: it answers while this one stands still, and says what it was sent. */
+/** A server on a worker thread, so that it responds while this thread is blocked. It reports each request. */
 const program = `
   const { createServer } = require('node:http');
   const { parentPort } = require('node:worker_threads');
@@ -44,26 +44,26 @@ async function callsToThread() {
 }
 
 /**
- * This thread does nothing, as in a long computation or a collection of garbage. Begun where the event loop
- * looks at its timers next, and only then at its sockets.
+ * Blocks this thread, as a long computation or a GC pause does. It starts in the phase after which the event
+ * loop runs its timers before it polls its sockets.
  */
 async function standStill(ms: number): Promise<void> {
   await setImmediate();
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
-it('reads what arrived while the process stood still before it judges by the clock', async () => {
+it('reads responses that arrived during a process pause before it applies deadlines', async () => {
   const { calls, received } = await callsToThread();
   const answers = Array.from({ length: 20 }, () => calls.request('a', { path: '/', timeoutMs: 300 }));
   await received(20);
-  // Their deadline passes unseen.
+  // The deadlines pass while the thread is blocked.
   await standStill(500);
   expect((await Promise.all(answers)).map(({ status }) => status)).toEqual(Array(20).fill(200));
 });
 
-it('still ends a call whose answer has not come', async () => {
+it('times out a call after a process pause if no response has arrived', async () => {
   const { calls, received } = await callsToThread();
-  // Nothing has come, and nothing comes while a busy machine is late.
+  // The response is delayed enough that it cannot arrive even on a busy machine.
   const call = calls.request('a', { path: '/5000', timeoutMs: 50 });
   await received(1);
   await standStill(60);

@@ -8,7 +8,7 @@ const random: Random = {
   bytes: (count) => new Uint8Array(count).fill(0xab),
 };
 
-it('a trace that begins here has its lot at the end of its id, and ids that stay', () => {
+it('a new trace has stable ids, and its trace id ends with the sampling value', () => {
   const trace = new NewTrace(random, 0x00_1f_a0_07, true);
   const { traceId, spanId } = trace;
   expect(traceId).toBe(`${'ab'.repeat(12)}001fa007`);

@@ -60,7 +60,7 @@ export class NewTrace implements TraceContext {
   }
 }
 
-/** Of each byte. For numbers as large as these, `toString(16)` takes six times as long. */
+/** The hex digits of each byte value. On 32-bit numbers, `toString(16)` takes six times as long. */
 const hex = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
 const hexOf = (u32: number): string =>

@@ -4,14 +4,14 @@ import { brokenOff, failed, instances, ok, overloaded, Upstream } from '../testi
 
 const idempotent = { idempotent: true };
 
-/** Two instances of a service whose answers take so long. */
+/** Returns an upstream that has recorded enough responses with this latency. */
 function taught(latencyMs: number, ids = ['a1', 'a2']): Upstream {
   const upstream = new Upstream(instances(...ids));
   upstream.teach(latencyMs, 2 * limits.latencySamplesMin);
   return upstream;
 }
 
-/** After how long the first attempt of a call looks elsewhere. */
+/** Returns the attempt timeout of a call's first attempt. */
 function patienceOf(upstream: Upstream, timeoutMs: number): number {
   upstream.call('timed', { ...idempotent, timeoutMs });
   const dueMs = (upstream.attempt('timed').dueMs as number) - upstream.nowMs;
@@ -21,7 +21,7 @@ function patienceOf(upstream: Upstream, timeoutMs: number): number {
 }
 
 describe('attempt timeout', () => {
-  it('is three times the p99, within a minimum and half of what remains', () => {
+  it('is three times the p99, clamped to a minimum and to half of the remaining time', () => {
     expect(patienceOf(new Upstream(instances('a1', 'a2')), 1_000)).toBe(500);
     expect(patienceOf(taught(1), 1_000)).toBe(limits.attemptTimeoutMinMs);
     const usual = patienceOf(taught(60), 1_000);
@@ -34,7 +34,7 @@ describe('attempt timeout', () => {
   it.each([
     ['call', {}],
     ['request for a stream', { becomesStream: true }],
-  ] as const)('makes a %s leave a black hole, and holds it against that instance', (_, terms) => {
+  ] as const)('retries a %s elsewhere and counts a failure when an instance hangs', (_, terms) => {
     const upstream = taught(10);
     upstream.call('x', { ...idempotent, ...terms });
     const hole = upstream.at('x') as string;
@@ -49,7 +49,7 @@ describe('attempt timeout', () => {
     expect(upstream.take()).toEqual(['deliver x']);
   });
 
-  it('teaches how slow the service as a whole has become', () => {
+  it('raises the p99 of the service when an attempt times out', () => {
     const upstream = taught(1);
     const before = upstream.core.attemptTimeout.p99Ms(upstream.nowMs) as number;
     upstream.call('x', idempotent);
@@ -65,7 +65,7 @@ describe('attempt timeout', () => {
     ['may not be repeated', {}],
     ['belongs to a retry', { ...idempotent, isWithinRetry: true }],
     ['is a stream', { ...idempotent, isStream: true }],
-  ] as const)('leaves a call alone that %s', (_, terms) => {
+  ] as const)('does not apply to a call that %s', (_, terms) => {
     const upstream = taught(10);
     upstream.call('x', terms);
     expect(upstream.get('x').wakeAtMs).toBe(upstream.get('x').deadlineMs);
@@ -73,7 +73,7 @@ describe('attempt timeout', () => {
     expect(upstream.take().at(-1)).toMatch(/^fail x: deadline_exceeded, a\d at .* within 1000 ms/);
   });
 
-  it('leaves the third attempt all the time there is', () => {
+  it('does not apply to the third attempt, which runs until the deadline', () => {
     const upstream = taught(10, ['a1', 'a2', 'a3', 'a4']);
     upstream.call('x', idempotent);
     upstream.pass('x');
@@ -106,7 +106,7 @@ describe('attempt timeout', () => {
         }
       },
     ],
-  ] as const)('goes on waiting when %s', (_, hinder) => {
+  ] as const)('keeps waiting for a late attempt when %s', (_, hinder) => {
     const upstream = taught(10);
     for (let index = 0; upstream.at('x') !== 'a1'; index++) {
       if (index > 0) upstream.ends('x', ok);
@@ -122,7 +122,7 @@ describe('attempt timeout', () => {
     expect(upstream.take()).toEqual(['deliver x']);
   });
 
-  it('no more matters once an answer has begun to reach the caller', () => {
+  it('does not apply once the response has begun to reach the caller', () => {
     const upstream = taught(10);
     upstream.call('x', { ...idempotent, attemptTimeoutMs: 50 });
     upstream.commits('x');
@@ -133,7 +133,7 @@ describe('attempt timeout', () => {
 describe('attempt timeout given by the caller', () => {
   const hard = { ...idempotent, attemptTimeoutMs: 50 };
 
-  it('ends the attempt; another instance is asked', () => {
+  it('aborts the attempt and retries on another instance', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', hard);
     upstream.pass('x');
@@ -144,7 +144,7 @@ describe('attempt timeout given by the caller', () => {
     ]);
   });
 
-  it('fails a call that may not be repeated, or has nowhere else to go', () => {
+  it('fails a call that is not retryable or has no other instance to try', () => {
     for (const [terms, ids] of [
       [{ attemptTimeoutMs: 50 }, ['a1', 'a2']],
       [{ ...hard, isWithinRetry: true }, ['a1', 'a2']],
@@ -162,7 +162,7 @@ describe('attempt timeout given by the caller', () => {
     }
   });
 
-  it('ends each of two attempts of a hedged call in its own time, and lets in who waits', () => {
+  it('times out each hedged attempt separately, and admits a queued call', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 1 });
     upstream.call('x', { idempotent: true, attemptTimeoutMs: 300, hedge: true });
     upstream.pass('x');
@@ -185,7 +185,7 @@ describe('attempt timeout given by the caller', () => {
 });
 
 describe('deadline', () => {
-  it('speaks against an instance that had as long as answers take, not against one that had less', () => {
+  it('counts against an instance only if it had at least the usual latency to respond', () => {
     for (const [timeoutMs, bad] of [
       [200, 1],
       [20, 0],
@@ -199,7 +199,7 @@ describe('deadline', () => {
     }
   });
 
-  it('brings the answer that an earlier attempt had, when nothing else is under way', () => {
+  it('delivers the response of an earlier attempt if it expires during backoff', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', idempotent);
     upstream.ends('x', overloaded);
@@ -208,7 +208,7 @@ describe('deadline', () => {
     expect(upstream.take().slice(1)).toEqual(['backing-off x', 'deliver x']);
   });
 
-  it('is not waited for when a retry could not be sent before it', () => {
+  it('ends the call at once when there is no time left for a retry', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('answered', { ...idempotent, timeoutMs: 100 });
     upstream.call('broken', { ...idempotent, timeoutMs: 100 });

@@ -22,7 +22,7 @@ export interface PassedOver {
 export class Attempt<Token> {
   readonly call: Call<Token>;
   readonly endpoint: Endpoint;
-  /** 1 for the first of its call. */
+  /** The attempt number, starting at 1. */
   readonly number: number;
   /** When the request, or its latest chunk, was sent. Time after that counts against the instance. */
   sentAtMs: number;
@@ -32,10 +32,10 @@ export class Attempt<Token> {
   by: ChosenBy = 'p2c';
   /** How long a response may take before the instance is considered unhealthy. */
   patienceMs = 0;
-  /** When the call looks for another instance; infinite when it stays with this one. */
+  /** When the call tries another instance, or infinity if it never does. */
   dueMs = Number.POSITIVE_INFINITY;
   isUnderWay = true;
-  /** It has outlasted its patience, which has counted against its instance, and keeps running. */
+  /** The attempt has exceeded `patienceMs`, which counted against its instance, and is still running. */
   isOverdue = false;
   /** When the headers of a successful response arrived; undefined until then. */
   answeringSinceMs: number | undefined;

@@ -7,7 +7,7 @@ import type { Outcome } from './events.ts';
 const reports = (upstream: Upstream): string[] =>
   upstream.take().filter((line) => /^(ejected|probing|restored)/.test(line));
 
-/** Serves calls of which those at a1 end in turn as the pattern says: + well, - not. Until it is ejected. */
+/** Serves calls until a1 is ejected. The calls to a1 follow the pattern: `+` succeeds and `-` fails. */
 function servePattern(upstream: Upstream, pattern: string, count: number, everyMs = 0): void {
   for (let index = 0; index < count; index++) {
     const outcome = pattern[index % pattern.length] === '+' ? ok : failed;
@@ -17,12 +17,12 @@ function servePattern(upstream: Upstream, pattern: string, count: number, everyM
   }
 }
 
-describe('what opens a breaker', () => {
+describe('circuit breaker thresholds', () => {
   it.each([
     ['answers with an error', failed],
     ['refuses to work', overloaded],
     ['breaks off', brokenOff],
-  ] as const)('the fifth failure in a row: it %s', (_, outcome) => {
+  ] as const)('opens on the fifth consecutive failure of an instance that %s', (_, outcome) => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     const bad: Record<string, Outcome> = { a1: outcome };
     upstream.serve(12, bad);
@@ -33,13 +33,13 @@ describe('what opens a breaker', () => {
     expect(new Set(upstream.serve(100))).toEqual(new Set(['a2', 'a3']));
   });
 
-  it('not five failures with a success between them', () => {
+  it('stays closed when a success interrupts the run of failures', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     servePattern(upstream, '+----', 15);
     expect(reports(upstream)).toEqual([]);
   });
 
-  it('less than half of twenty attempts within the window going well', () => {
+  it('opens when fewer than half of 20 attempts in the window succeed', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     servePattern(upstream, '--+', 19);
     expect(reports(upstream)).toEqual([]);
@@ -47,7 +47,7 @@ describe('what opens a breaker', () => {
     expect(reports(upstream)).toEqual(['ejected a1: 14 failures of 20']);
   });
 
-  it('neither half of them going well, nor failures that the window has left behind', () => {
+  it('stays closed at a 50 % success rate, or when the failures have left the window', () => {
     const even = new Upstream(instances('a1', 'a2'));
     servePattern(even, '+-', 200);
     expect(reports(even)).toEqual([]);
@@ -58,7 +58,7 @@ describe('what opens a breaker', () => {
 });
 
 describe('breaker', () => {
-  it('is open for twice as long each time, up to a bound, and at most a quarter longer by lot', () => {
+  it('doubles its open period each time, with up to 25 % jitter and a cap', () => {
     const openings = (random: number): number[] => {
       const breaker = new Breaker();
       let nowMs = 0;
@@ -74,7 +74,7 @@ describe('breaker', () => {
     expect(openings(1)).toEqual([6.25, 12.5, 25, 50, 100, 200, 300, 300]);
   });
 
-  it('forgives one opening a quiet minute', () => {
+  it('lowers its backoff by one step for each minute without failures', () => {
     const opensForS = (quietMs: number): number => {
       const breaker = new Breaker();
       for (let opening = 0; opening < 3; opening++) breaker.open('', 0, 0);
@@ -84,7 +84,7 @@ describe('breaker', () => {
     expect([0, 59_999, 60_000, 120_000, 180_000, 3_600_000].map(opensForS)).toEqual([40, 40, 20, 10, 5, 5]);
   });
 
-  it('takes one probe at a time, and gives the place of one that said nothing to the next', () => {
+  it('admits one probe at a time, and another after an inconclusive probe and a pause', () => {
     const breaker = new Breaker();
     breaker.open('', 0, 0);
     expect(breaker.takesProbe(true, 4_999)).toBe(false);
@@ -98,7 +98,7 @@ describe('breaker', () => {
     expect(breaker.takesProbe(true, 5_000 + limits.probePauseMs)).toBe(true);
   });
 
-  it('counts an epoch with every change of state', () => {
+  it('increments its epoch on every state change', () => {
     const breaker = new Breaker();
     const epochs = [breaker.epoch];
     for (const change of [
@@ -114,8 +114,8 @@ describe('breaker', () => {
   });
 });
 
-describe('what began in another epoch', () => {
-  it('changes nothing but the number of calls under way', () => {
+describe('stale attempt outcomes', () => {
+  it('an outcome from an earlier breaker epoch only lowers the in-flight count', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     const early = ['e1', 'e2', 'e3', 'e4', 'e5', 'e6', 'e7', 'e8'];
     for (const name of early) upstream.call(name, { timeoutMs: 60_000 });
@@ -130,7 +130,7 @@ describe('what began in another epoch', () => {
     upstream.cancel(atA1[2] as string);
     expect([recent.good, recent.bad, latency.at(0)]).toEqual(before);
     expect(upstream.inFlight('a1')).toBe(1);
-    // Open again and closed since: what comes of the first epoch is still of the first.
+    // The breaker closes again, and an outcome from the first epoch is still ignored.
     upstream.nowMs = 10_000;
     upstream.serve(1, {}, { idempotent: true });
     expect(reports(upstream)).toEqual(['probing a1', 'restored a1: its probe succeeded']);
@@ -139,7 +139,7 @@ describe('what began in another epoch', () => {
     expect(upstream.inFlight('a1')).toBe(0);
   });
 
-  it('nor does what an earlier incarnation brings', () => {
+  it('failures of an earlier incarnation do not count against the new one', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     for (let index = 0; index < 20; index++) upstream.call(`x${index}`);
     upstream.know([{ ...instance('a1'), incarnation: 'i2' }, instance('a2')]);

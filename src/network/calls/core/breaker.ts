@@ -11,7 +11,7 @@ import { limits } from '../limits.ts';
 export class Breaker {
   state: 'closed' | 'open' | 'half-open' = 'closed';
   epoch = 0;
-  /** When a probe may go, while not closed. */
+  /** The earliest time of the next probe, while the breaker is not closed. */
   probeAtMs = Number.NEGATIVE_INFINITY;
   /** Why it is open. */
   why = '';
@@ -36,7 +36,7 @@ export class Breaker {
     this.#turn('closed');
   }
 
-  /** Whether a call may go as the probe. One that may not be repeated is risked only when no other came. */
+  /** Whether a call may be the probe. A non-retryable call is used only if no retryable one has come. */
   takesProbe(isRepeatable: boolean, nowMs: number): boolean {
     if (this.state === 'closed' || this.isProbing) return false;
     return nowMs >= this.probeAtMs + (isRepeatable ? 0 : limits.probePatienceMs);

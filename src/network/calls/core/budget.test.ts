@@ -12,7 +12,7 @@ function earn(budget: RetryBudget, calls: number, nowMs: number): void {
 }
 
 describe('retry budget', () => {
-  it('begins with what a second earns, which that second then does not earn again', () => {
+  it('starts with the tokens of the first second as an advance', () => {
     const budget = new RetryBudget();
     earn(budget, 1, 0);
     expect(spendAll(budget, 0)).toBe(10);
@@ -20,7 +20,7 @@ describe('retry budget', () => {
     expect(spendAll(budget, 2_000)).toBe(10);
   });
 
-  it('never allows more than a fifth of the calls and ten a second, whenever it is asked', () => {
+  it('never allows more retries than 20 % of the calls plus ten per second', () => {
     const budget = new RetryBudget();
     let spent = 0;
     for (let calls = 1; calls <= 5_000; calls++) {
@@ -32,14 +32,14 @@ describe('retry budget', () => {
     expect(spent).toBeGreaterThan(700);
   });
 
-  it('earns a fifth of the calls, while time stands still', () => {
+  it('earns one retry per five calls even if no time passes', () => {
     const budget = new RetryBudget();
     earn(budget, 1_000, 0);
     expect(spendAll(budget, 0)).toBeGreaterThanOrEqual(209);
     expect(spendAll(budget, 0)).toBe(0);
   });
 
-  it('earns ten a second, and saves up no more than fifty while nobody calls', () => {
+  it('earns ten retries per second and accumulates at most 50 while idle', () => {
     const budget = new RetryBudget();
     earn(budget, 1, 0);
     spendAll(budget, 0);
@@ -49,7 +49,7 @@ describe('retry budget', () => {
     expect(spendAll(budget, 3_600_000)).toBe(50);
   });
 
-  it('saves up besides what the calls of the latest one or two seconds earned', () => {
+  it('raises its cap by what the calls of the last one to two seconds earned', () => {
     const after = (pauseMs: number): number => {
       const budget = new RetryBudget();
       earn(budget, 1, 0);

@@ -14,7 +14,7 @@ export class RetryBudget {
   #earnedBefore = 0;
   #periodEndsAtMs = Number.NEGATIVE_INFINITY;
 
-  /** A call has begun. */
+  /** Deposits the share of a retry that one call earns. */
   earn(nowMs: number): void {
     this.#filledAtMs ??= nowMs + 1_000;
     if (nowMs >= this.#periodEndsAtMs) this.#turn(nowMs);
@@ -22,7 +22,7 @@ export class RetryBudget {
     this.#tokens = Math.min(this.#cap, this.#tokens + limits.retryBudgetShare);
   }
 
-  /** True, and one retry spent, when the budget allows it. */
+  /** Spends one retry and returns true, if the budget allows it. */
   spend(nowMs: number): boolean {
     if (this.left(nowMs) < 1) return false;
     this.#tokens -= 1;

@@ -27,7 +27,7 @@ export class Call<Token> {
   isCommitted = false;
   /** An attempt got a failure response, broke off or timed out. */
   hasFailed = false;
-  /** Some attempt of it may have taken effect. */
+  /** Some attempt of the call may have been executed. */
   mayHaveExecuted = false;
   /** Ids of the instances that were tried; allocated at the first failure. */
   tried: string[] | undefined;

@@ -4,8 +4,8 @@ import { brokenOff, failed, instances, ok, Upstream } from '../testing/upstream.
 
 const stream = { isStream: true, timeoutMs: 3_600_000 };
 
-describe('an answer that has begun to reach the caller', () => {
-  it('is repeated by nobody, however it ends', () => {
+describe('a committed call, whose response has begun to reach the caller', () => {
+  it('is not retried after a broken connection or an error response', () => {
     for (const [outcome, ending] of [
       [brokenOff, 'fail x: unavailable, broke off'],
       [failed, 'deliver x'],
@@ -19,7 +19,7 @@ describe('an answer that has begun to reach the caller', () => {
     }
   });
 
-  it('is left for no other instance, late as it may be', () => {
+  it('is not hedged or moved to another instance, however slow it is', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', { idempotent: true, hedge: true });
     upstream.commits('x');
@@ -29,7 +29,7 @@ describe('an answer that has begun to reach the caller', () => {
     expect(upstream.take()).toHaveLength(1);
   });
 
-  it.each([1, 2])('is the one of two: attempt %d goes on, its rival ends', (winner) => {
+  it.each([1, 2])('keeps hedged attempt %d when it commits, and aborts the other', (winner) => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', { idempotent: true, hedge: true });
     upstream.pass('x');
@@ -45,7 +45,7 @@ describe('an answer that has begun to reach the caller', () => {
     expect(upstream.take()).toEqual(['deliver x']);
   });
 
-  it('is not held against its instance when the time is up', () => {
+  it('does not count as a failure of the instance when the deadline passes', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.call('x');
     upstream.commits('x');
@@ -59,7 +59,7 @@ describe('an answer that has begun to reach the caller', () => {
 });
 
 describe('stream', () => {
-  it('teaches nothing of the speed of its instance by how long it lasts', () => {
+  it('does not record its duration as the latency of the instance', () => {
     for (const commits of [true, false]) {
       const upstream = new Upstream(instances('a1'));
       upstream.call('watch', stream);
@@ -70,7 +70,7 @@ describe('stream', () => {
     }
   });
 
-  it('says nothing of the speed of its instance when it ends without a message', () => {
+  it('records no latency when it ends without a message', () => {
     for (const forMs of [0, 60_000]) {
       const upstream = new Upstream(instances('a1'));
       upstream.teach(80, 30);
@@ -82,7 +82,7 @@ describe('stream', () => {
     }
   });
 
-  it('may be silent until its deadline: that is not held against its instance', () => {
+  it('does not count as a failure when it is silent until its deadline', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('watch', { isStream: true, timeoutMs: 10_000 });
     upstream.pass('watch');
@@ -91,7 +91,7 @@ describe('stream', () => {
     expect([recent.bad, latency.at(upstream.nowMs), streams]).toEqual([0, 0, 0]);
   });
 
-  it('costs its instance no more than any failure when it is cut', () => {
+  it('counts as one ordinary failure when it fails after a long time', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.call('watch', stream);
     upstream.commits('watch');
@@ -102,7 +102,7 @@ describe('stream', () => {
     expect(upstream.endpoint('a1').recent.bad).toBe(1);
   });
 
-  it('may be silent without making the next call look stalled', () => {
+  it('does not make the instance look stalled by being silent', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.call('watch', stream);
     upstream.nowMs = 60_000;
@@ -112,15 +112,15 @@ describe('stream', () => {
     expect(upstream.endpoint('a1').score(upstream.nowMs)).toBeGreaterThanOrEqual(400);
   });
 
-  it('counts as load, though it needs no room', () => {
+  it('counts as load for least-in-flight balancing', () => {
     const upstream = new Upstream(instances('a1', 'a2'), 'least-in-flight');
     upstream.call('watch', stream);
     expect(new Set(upstream.serve(20))).toEqual(new Set([upstream.at('watch') === 'a1' ? 'a2' : 'a1']));
   });
 });
 
-describe('a long answer whose head has come', () => {
-  it('makes its instance no less wanted, however long its body takes', () => {
+describe('a long response whose headers have arrived', () => {
+  it('does not make the balancer avoid the instance while the body streams', () => {
     const upstream = new Upstream(instances('a1', 'a2'), 'p2c');
     upstream.call('download', { timeoutMs: 3_600_000 });
     upstream.nowMs = 5;
@@ -128,7 +128,7 @@ describe('a long answer whose head has come', () => {
     const own = upstream.at('download') as string;
     upstream.nowMs = 600_000;
     expect(upstream.endpoint(own).silentMs(upstream.nowMs)).toBe(0);
-    // One call at the other too: else it would always have the fewer.
+    // Give the other instance one call too, or it would always have fewer in flight.
     const other = own === 'a1' ? 'a2' : 'a1';
     for (let index = 0; upstream.inFlight(other) === 0; index++) upstream.call(`even ${index}`);
     const targets = upstream.serve(200);
@@ -137,7 +137,7 @@ describe('a long answer whose head has come', () => {
     expect([upstream.inFlight(own), upstream.endpoint(own).silentMs(upstream.nowMs)]).toEqual([0, 0]);
   });
 
-  it('is learnt once, by its head', () => {
+  it('records its latency once, as the time to the headers', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.call('download', { timeoutMs: 3_600_000 });
     upstream.nowMs = 40;
@@ -149,7 +149,7 @@ describe('a long answer whose head has come', () => {
     expect(upstream.endpoint('a1').recent.good).toBe(1);
   });
 
-  it('settles a probe with its head', () => {
+  it('completes a probe as soon as the headers arrive', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.nowMs = upstream.endpoint('a1').breaker.probeAtMs;
@@ -164,7 +164,7 @@ describe('a long answer whose head has come', () => {
     expect(upstream.inFlight('a1')).toBe(0);
   });
 
-  it('speaks against its instance when it stalls until the deadline, and not when its reader did', () => {
+  it('counts as a failure at the deadline only if the instance stalled, not the reader', () => {
     for (const isStalled of [true, false]) {
       const upstream = new Upstream(instances('a1', 'a2'));
       upstream.call('download');

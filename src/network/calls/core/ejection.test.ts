@@ -20,7 +20,7 @@ const sick = (outcome: Outcome, ...ids: string[]): Record<string, Outcome> =>
   Object.fromEntries(ids.map((id) => [id, outcome]));
 
 describe('ejection', () => {
-  it('spares those who fail no more than their peers: a poison request ejects nobody', () => {
+  it('ejects no instance when poison requests fail on all instances alike', () => {
     for (const balance of ['p2c', 'round-robin', 'least-in-flight'] as const) {
       const ids = ['a1', 'a2', 'a3', 'a4'];
       const upstream = new Upstream(instances(...ids), balance);
@@ -40,7 +40,7 @@ describe('ejection', () => {
     }
   });
 
-  it('does not hold against an illness how long its instance was well before', () => {
+  it('ejects after five consecutive failures despite a long healthy history', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.serve(3_000);
     upstream.serve(30, sick(failed, 'a1'));
@@ -49,7 +49,7 @@ describe('ejection', () => {
     ]);
   });
 
-  it('comes sooner for one that says nothing at all', () => {
+  it('ejects an unresponsive instance after three consecutive timeouts', () => {
     const upstream = new Upstream(instances('hole', 'a2', 'a3'));
     upstream.serve(300);
     upstream.take();
@@ -67,7 +67,7 @@ describe('ejection', () => {
     ]);
   });
 
-  it('comes for one whose callers give up on it, whoever sets the time', () => {
+  it('ejects an instance whose callers cancel after waiting far beyond the usual latency', () => {
     const upstream = new Upstream(instances('hole', 'a2', 'a3'));
     for (let index = 0; index < 300; index++) {
       upstream.serve(1);
@@ -84,7 +84,7 @@ describe('ejection', () => {
     expect(ejectedOf(upstream)).toEqual(['hole']);
   });
 
-  it('does not come for one whose callers are impatient', () => {
+  it('does not eject an instance whose callers cancel after a short wait', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     for (let index = 0; index < 60; index++) {
       const name = `x${index}`;
@@ -96,7 +96,7 @@ describe('ejection', () => {
     expect(ejectedOf(upstream)).toEqual([]);
   });
 
-  it('ends when the only other one falls silent', () => {
+  it('restores an ejected instance when the only other one stops responding', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.take();
@@ -107,7 +107,7 @@ describe('ejection', () => {
     expect(upstream.take()).toContain('restored a1: no other instance responds');
   });
 
-  it('does not come from one stall, however many calls it holds up', () => {
+  it('does not eject for a single stall, however many calls time out in it', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.serve(2_000);
     const names = Array.from({ length: 80 }, (_, index) => `x${index}`);
@@ -119,7 +119,7 @@ describe('ejection', () => {
     expect(ejectedOf(upstream)).toEqual([]);
   });
 
-  it('takes half of the instances at most', () => {
+  it('ejects at most half of the instances', () => {
     for (const [count, max] of [
       [1, 0],
       [2, 1],
@@ -128,13 +128,13 @@ describe('ejection', () => {
     ] as const) {
       const ids = Array.from({ length: count }, (_, index) => `a${index}`);
       const upstream = new Upstream(instances(...ids));
-      // One after the other falls ill, so that each in turn fails more than its peers.
+      // The instances become unhealthy one by one, so that each in turn fails more than its peers.
       for (let ill = 1; ill <= count; ill++) upstream.serve(20 * count, sick(failed, ...ids.slice(0, ill)));
       expect(ejectedOf(upstream), `${count} instances`).toEqual(ids.slice(0, max));
     }
   });
 
-  it('compares with what peers did lately, not with what is long past', () => {
+  it('compares an instance only with the recent outcomes of its peers', () => {
     const upstream = new Upstream(instances('a1', 'a2'), 'ring-hash');
     const key = 'k';
     const [home = ''] = upstream.serve(1, {}, { key });
@@ -145,14 +145,14 @@ describe('ejection', () => {
     expect(ejectedOf(upstream)).toEqual([home]);
   });
 
-  it('never happens where the policy forbids it', () => {
+  it('ejects no instance when the policy sets eject to false', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'), { balance: 'round-robin', eject: false });
     upstream.serve(300, sick(failed, 'a1'));
     expect(upstream.endpoint('a1').recent.badInARow).toBe(100);
     expect(ejectedOf(upstream)).toEqual([]);
   });
 
-  it('never takes the last that can be reached', () => {
+  it('never ejects the last reachable instance', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.serve(30);
     upstream.serve(3, sick(refused, 'a2', 'a3'));
@@ -164,7 +164,7 @@ describe('ejection', () => {
     expect(ejectedOf(upstream)).toEqual(['a1']);
   });
 
-  it('restores the surplus when a shorter list leaves more than half ejected: the one due soonest', () => {
+  it('restores the instance due soonest when the list shrinks to over half ejected', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3', 'a4'));
     upstream.eject('a3');
     upstream.nowMs += 2_000;
@@ -176,7 +176,7 @@ describe('ejection', () => {
     expect(upstream.take()).toEqual(['restored a1: too few instances are left']);
   });
 
-  it('does not outlive a restart of the instance, but a passing change of its state', () => {
+  it('survives a temporary drain of the instance, but not a restart', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.eject('a1');
     upstream.know([instance('a1', 'draining'), instance('a2'), instance('a3')]);
@@ -187,8 +187,8 @@ describe('ejection', () => {
   });
 });
 
-describe('an ejected instance is restored for want of another', () => {
-  it('when the next call finds that no other can be reached', () => {
+describe('restoring an ejected instance as a last resort', () => {
+  it('restores it when a new call finds no other instance available', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.call('too late for a second attempt', { timeoutMs: 100 });
@@ -198,7 +198,7 @@ describe('an ejected instance is restored for want of another', () => {
     expect(upstream.take()).toEqual(['restored a1: no other instance responds', 'send x to a1 attempt 1']);
   });
 
-  it('for the very call that finds it out', () => {
+  it('restores it for the retry of a call that the last other instance refused', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.take();
@@ -211,7 +211,7 @@ describe('an ejected instance is restored for want of another', () => {
     ]);
   });
 
-  it('but not for one that has been there, nor while another answers, though with errors', () => {
+  it('does not restore it while another instance responds, even with errors', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.take();
@@ -220,7 +220,7 @@ describe('an ejected instance is restored for want of another', () => {
     expect(upstream.take()).toEqual(['send x to a2 attempt 1', 'deliver x']);
   });
 
-  it('the one due soonest, be its probe given up and the caller no probe', () => {
+  it('restores the instance whose probe is due soonest, even after a cancelled probe', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3', 'a4'));
     upstream.eject('a2');
     upstream.nowMs += 1_000;
@@ -236,7 +236,7 @@ describe('an ejected instance is restored for want of another', () => {
     upstream.ends('x', ok);
   });
 
-  it('nor one that asked for time, nor one where the call has been', () => {
+  it('does not restore it during its Retry-After, or for a call that already tried it', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     const names = Array.from({ length: 60 }, (_, index) => `x${index}`);
     for (const name of names) upstream.call(name, { idempotent: true, timeoutMs: 60_000 });
@@ -257,7 +257,7 @@ describe('an ejected instance is restored for want of another', () => {
     expect(upstream.take()).toEqual([`deliver ${moved}`]);
   });
 
-  it('nor while another has merely no room', () => {
+  it('does not restore it when the other instance is only at its in-flight limit', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 1 });
     upstream.eject('a1');
     upstream.call('x');
@@ -266,7 +266,7 @@ describe('an ejected instance is restored for want of another', () => {
     expect(upstream.take()).toEqual(['queued y']);
   });
 
-  it('unless its own probe is under way', () => {
+  it('does not restore it while its probe is in flight', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.nowMs = 7_000;

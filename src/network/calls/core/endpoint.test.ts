@@ -5,7 +5,7 @@ import type { Outcome } from './events.ts';
 
 const busyFor = (retryAfterMs: number): Outcome => ({ ...overloaded, retryAfterMs }) as Outcome;
 
-/** Two instances; `x` is under way at a1. */
+/** Returns two instances, with the call `x` in flight at a1. */
 function atA1(): Upstream {
   const upstream = new Upstream(instances('a1', 'a2'));
   for (let index = 0; upstream.at('x') !== 'a1'; index++) {
@@ -17,13 +17,13 @@ function atA1(): Upstream {
 
 const goesToA1 = (upstream: Upstream): boolean => upstream.serve(8).includes('a1');
 
-describe('an instance that asks for time', () => {
+describe('an instance that sends Retry-After', () => {
   it.each([
     [0, 0],
     [3_000, 3_000],
     [limits.retryAfterMaxMs, limits.retryAfterMaxMs],
     [Number.POSITIVE_INFINITY, limits.retryAfterMaxMs],
-  ])('%d ms is passed over for %d ms', (askedMs, forMs) => {
+  ])('with a delay of %d ms is skipped for %d ms', (askedMs, forMs) => {
     const upstream = atA1();
     upstream.ends('x', busyFor(askedMs));
     if (forMs > 0) {
@@ -35,7 +35,7 @@ describe('an instance that asks for time', () => {
     expect(goesToA1(upstream)).toBe(true);
   });
 
-  it('gets it, whatever it answers to calls that it had before', () => {
+  it('stays skipped although an earlier call to it succeeds', () => {
     const upstream = atA1();
     upstream.call('y');
     upstream.call('z');
@@ -45,7 +45,7 @@ describe('an instance that asks for time', () => {
     expect(goesToA1(upstream)).toBe(false);
   });
 
-  it('is asked all the same when there is no other', () => {
+  it('is still used when there is no other instance', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.call('x');
     upstream.ends('x', busyFor(3_000));
@@ -56,7 +56,7 @@ describe('an instance that asks for time', () => {
 });
 
 describe('an instance that refuses connections', () => {
-  it('is passed over for twice as long each time, up to a bound, and forgiven by an answer', () => {
+  it('is skipped with capped exponential backoff, which a response resets', () => {
     const { core } = new Upstream(instances('a1'));
     const endpoint = core.fleet.endpoints.get('a1');
     const pauseMs = (): number => {
@@ -69,7 +69,7 @@ describe('an instance that refuses connections', () => {
     expect(pauseMs()).toBe(250);
   });
 
-  it('is passed over no longer because many tried at the same time', () => {
+  it('is backed off only once for concurrent refusals', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 400 });
     const names = Array.from({ length: 40 }, (_, index) => `n${index}`);
     for (const name of names) upstream.call(name);
@@ -78,7 +78,7 @@ describe('an instance that refuses connections', () => {
     expect(upstream.endpoint('a1').avoidUntilMs).toBe(10 + limits.unreachableBaseMs);
   });
 
-  it('gets one attempt when its pause is over, and more once that has reached it', () => {
+  it('gets one trial attempt after its backoff, and normal traffic if that succeeds', () => {
     const upstream = atA1();
     upstream.ends('x', refused);
     upstream.ends('x', ok);
@@ -93,7 +93,7 @@ describe('an instance that refuses connections', () => {
     expect(goesToA1(upstream)).toBe(true);
   });
 
-  it('is tried again though that one attempt was never heard of', () => {
+  it('is tried again after the connect timeout if its trial attempt was cancelled', () => {
     const upstream = atA1();
     upstream.ends('x', refused);
     upstream.nowMs = limits.unreachableBaseMs;

@@ -19,9 +19,9 @@ export class Endpoint {
   readonly breaker = new Breaker();
   readonly recent = new RecentOutcomes();
   readonly latency: PeakLatency;
-  /** Its weight in proportion to the heaviest one's. */
+  /** The instance's weight relative to the highest weight. */
   share = 1;
-  /** Round-robin's place in the queue. */
+  /** The virtual time of the instance's next round-robin turn. */
   turn = 0;
   /** The instance is skipped until then, because it refused connections or sent Retry-After. */
   avoidUntilMs = Number.NEGATIVE_INFINITY;
@@ -38,7 +38,7 @@ export class Endpoint {
   /** The last response, or the first call after an idle period. Streams do not count: they may be silent. */
   #silentSinceMs = Number.NEGATIVE_INFINITY;
 
-  /** A newcomer starts with what its peers show, so that it is neither flooded nor starved. */
+  /** A new instance starts with the latency of its peers, so that it is neither flooded nor starved. */
   constructor(instance: Instance, latencyMs: number, nowMs: number) {
     this.instance = instance;
     this.latency = new PeakLatency(latencyMs, nowMs);
@@ -53,7 +53,7 @@ export class Endpoint {
     this.#rampEndsMs = nowMs + limits.slowStartMs;
   }
 
-  /** How much of a full load it should get, in (0, 1]. */
+  /** Returns the share of a full load that the instance should get, in (0, 1]. */
   appetite(nowMs: number): number {
     if (nowMs >= this.#rampEndsMs) return this.share;
     const ramp = 1 - (this.#rampEndsMs - nowMs) / limits.slowStartMs;
@@ -102,7 +102,7 @@ export class Endpoint {
     this.#silenceGrewAtMs = nowMs;
   }
 
-  /** It counts as slow for a while. */
+  /** Records a failure, after which the instance counts as slow for a while. */
   failed(nowMs: number): void {
     this.#failedAtMs = nowMs;
   }

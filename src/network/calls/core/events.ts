@@ -11,7 +11,7 @@ import type { Call } from './call.ts';
 export type UpstreamEvent<Token> =
   | { readonly type: 'view'; readonly view: DiscoveryView; readonly nowMs: number }
   | { readonly type: 'call'; readonly call: Call<Token>; readonly nowMs: number }
-  /** The end of an attempt. One that was given up meanwhile is ignored. */
+  /** An attempt has ended. The event is ignored if the attempt was already aborted. */
   | {
       readonly type: 'outcome';
       readonly attempt: Attempt<Token>;

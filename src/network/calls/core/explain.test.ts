@@ -18,12 +18,12 @@ function explain(upstream: Upstream, policy: UnderTest = {}): UpstreamState {
   return explainUpstream(upstream.core, { service: 'a', balance, inFlightMax }, upstream.nowMs);
 }
 
-/** One line an instance. */
+/** Returns one line per instance. */
 const lines = (upstream: Upstream): string[] =>
   explain(upstream).instances.map(({ id, use, why }) => `${id} ${use}: ${why}`);
 
 describe('explaining an upstream', () => {
-  it('says what is known of where the service is', () => {
+  it('reports the lookup state: asking, unreachable or known', () => {
     const asking = new Upstream(undefined);
     expect(explain(asking)).toEqual({
       service: 'a',
@@ -42,7 +42,7 @@ describe('explaining an upstream', () => {
     expect(explain(asking)).not.toHaveProperty('why');
   });
 
-  it('says of each instance what it is used for, and why', () => {
+  it('reports how each instance is used, with the reason', () => {
     const upstream = new Upstream([
       instance('well'),
       instance('starting', 'starting'),
@@ -62,7 +62,7 @@ describe('explaining an upstream', () => {
     expect(lines(upstream)).toEqual(['well preferred: healthy', 'new preferred: warming up']);
   });
 
-  it('tells one that could not be reached from one that asked for time', () => {
+  it('distinguishes an unreachable instance from one that sent Retry-After', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     const outcomes: Record<string, Outcome> = {
       a1: refused,
@@ -91,7 +91,7 @@ describe('explaining an upstream', () => {
     expect(of(other)).toBe(`${other} preferred: failed a moment ago, chosen less for now`);
   });
 
-  it('tells the latest choices, the latest first, and what stood in the way', () => {
+  it('lists recent choices, newest first, with the instances that were skipped', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.serve(1);
     upstream.eject('a1');
@@ -112,7 +112,7 @@ describe('explaining an upstream', () => {
     }
   });
 
-  it('follows an ejection to its end', () => {
+  it('reports each stage from ejection through probing to restoration', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.nowMs = 1_000;
@@ -134,7 +134,7 @@ describe('explaining an upstream', () => {
     expect(explain(upstream).instances[0]).not.toHaveProperty('nextProbeInMs');
   });
 
-  it('names who is full and who is in reserve', () => {
+  it('marks instances as full, or as reserve in another zone', () => {
     const near = { ...instance('near'), zone: 'z1' };
     const far = { ...instance('far'), zone: 'z2' };
     const upstream = new Upstream([near, far], { balance: 'round-robin', zone: 'z1', inFlightMax: 1 });
@@ -148,7 +148,7 @@ describe('explaining an upstream', () => {
     expect(explain(upstream).queued).toBe(1);
   });
 
-  it('shows figures, rounded, of the latest time only', () => {
+  it('reports rounded metrics, and counts outcomes of the recent window only', () => {
     const upstream = new Upstream([instance('a1', 'ready', 2)]);
     upstream.teach(12.345, 30);
     const {

@@ -65,7 +65,7 @@ export function attemptTimedOut<Token>(attempt: Attempt<Token>, nowMs: number): 
   return new HoldfastError('deadline_exceeded', text, { cause: attempt.call.lastError });
 }
 
-/** The same, for a call of which an earlier attempt may have taken effect. */
+/** Returns the error marked as possibly executed, because an earlier attempt may have taken effect. */
 export function perhapsExecuted(error: HoldfastError): HoldfastError {
   if (error.mayHaveExecuted) return error;
   const { code, message, retryable, answered, retryAfterMs } = error;

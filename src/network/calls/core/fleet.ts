@@ -12,7 +12,7 @@ import { Roster } from './roster.ts';
 import { type CallTerms, takesPlace } from './terms.ts';
 import { preferredZone } from './zone.ts';
 
-/** What a choice depends on. */
+/** The properties of a call that affect the choice of an instance. */
 export interface Chooser {
   readonly terms: CallTerms;
   readonly tried: readonly string[] | undefined;
@@ -88,7 +88,7 @@ export class Fleet {
     return this.#roster.endpoints;
   }
 
-  /** Those that take new calls: the ready ones, if there are any. */
+  /** The instances that take new calls: the ready ones, if there are any. */
   get eligible(): readonly Endpoint[] {
     return this.#roster.eligible;
   }
@@ -317,7 +317,7 @@ function isTried({ instance }: Endpoint, { tried }: Chooser): boolean {
   return tried?.includes(instance.id) === true;
 }
 
-/** Neither ejected nor passed over for a while. */
+/** Whether the instance is neither ejected nor temporarily skipped. */
 function isReachable({ isEjected, avoidUntilMs }: Endpoint, nowMs: number): boolean {
   return !isEjected && nowMs >= avoidUntilMs;
 }
@@ -327,7 +327,7 @@ function isRestorable({ isEjected, breaker, avoidUntilMs }: Endpoint, nowMs: num
   return isEjected && !breaker.isProbing && nowMs >= avoidUntilMs;
 }
 
-/** The one that a probe would go to first. */
+/** Returns the ejected instance whose probe is due first. */
 function soonestProbed(ejected: readonly Endpoint[]): Endpoint | undefined {
   return ejected.toSorted((one, two) => one.breaker.probeAtMs - two.breaker.probeAtMs)[0];
 }

@@ -10,7 +10,7 @@ function taught(latencyMs: number, ...ids: string[]): Upstream {
   return upstream;
 }
 
-/** A hedged call with both its attempts under way. */
+/** Returns an upstream with both attempts of a hedged call in flight. */
 function both(...ids: string[]): Upstream & { readonly first: string; readonly second: string } {
   const upstream = taught(40, ...ids);
   upstream.call('x', hedged);
@@ -23,7 +23,7 @@ function both(...ids: string[]): Upstream & { readonly first: string; readonly s
 }
 
 describe('hedging', () => {
-  it('asks a second instance after the p95, a minimum, or a share of the time while that is unknown', () => {
+  it('hedges after the p95 (with a minimum), or a share of the timeout if it is unknown', () => {
     const after = (upstream: Upstream): number => {
       const startedAtMs = upstream.nowMs;
       upstream.call('x', hedged);
@@ -39,7 +39,7 @@ describe('hedging', () => {
   });
 
   it.each(['first', 'second'] as const)(
-    'delivers a good answer of the %s and abandons the other',
+    'delivers the success of the %s attempt and aborts the other',
     (which) => {
       const upstream = both('a1', 'a2');
       upstream.ends('x', ok, which === 'first' ? 1 : 2);
@@ -51,7 +51,7 @@ describe('hedging', () => {
     },
   );
 
-  it('waits for the other when one fails, and then gives back what that one brings', () => {
+  it('waits for the other attempt when one fails, and returns its outcome', () => {
     const upstream = both('a1', 'a2');
     upstream.ends('x', failed, 1);
     expect(upstream.take()).toEqual([]);
@@ -72,7 +72,7 @@ describe('hedging', () => {
     expect(upstream.take()).toEqual(['backing-off x', `send x to ${third} attempt 3`]);
   });
 
-  it('looks elsewhere once its rival has failed, though it was late before', () => {
+  it('tries a third instance when the hedge fails and the first attempt is late', () => {
     const upstream = both('a1', 'a2', 'a3');
     const third = ['a1', 'a2', 'a3'].find((id) => id !== upstream.first && id !== upstream.second);
     upstream.pass('x');
@@ -98,7 +98,7 @@ describe('hedging', () => {
     ['belongs to a retry', { ...hedged, isWithinRetry: true }],
     ['is a stream', { ...hedged, isStream: true }],
     ['does not ask for it', { idempotent: true }],
-  ] as const)('leaves a call alone that %s', (_, terms) => {
+  ] as const)('does not hedge a call that %s', (_, terms) => {
     const upstream = taught(40, 'a1', 'a2');
     upstream.call('x', terms);
     expect(upstream.get('x').hedgeAtMs).toBe(Number.POSITIVE_INFINITY);
@@ -124,7 +124,7 @@ describe('hedging', () => {
         }
       },
     ],
-  ] as const)('does without when %s', (_, hinder) => {
+  ] as const)('skips the hedge and spends no budget when %s', (_, hinder) => {
     const upstream = taught(40, 'a1', 'a2');
     for (let index = 0; upstream.at('x') !== 'a1'; index++) {
       if (index > 0) upstream.ends('x', ok);
@@ -140,7 +140,7 @@ describe('hedging', () => {
     expect(upstream.take()).toEqual(['deliver x']);
   });
 
-  it('ends both attempts when the caller leaves or its time is up', () => {
+  it('aborts both attempts on cancellation or at the deadline', () => {
     const cancelled = both('a1', 'a2');
     cancelled.cancel('x');
     expect(cancelled.take().map((line) => line.split(',')[0])).toEqual([
@@ -158,7 +158,7 @@ describe('hedging', () => {
     expect([late.inFlight('a1'), late.inFlight('a2')]).toEqual([0, 0]);
   });
 
-  it('does not hide an instance that hangs: it is chosen less after each hedge it lost', () => {
+  it('sends fewer calls to a hanging instance after it loses to hedges', () => {
     const upstream = new Upstream(instances('hole', 'a2', 'a3'), 'p2c');
     upstream.teach(10, 60);
     let intoTheHole = 0;

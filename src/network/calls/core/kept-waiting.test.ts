@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { instances, ok, Upstream } from '../testing/upstream.ts';
 
-it("time in which the caller has not sent the rest of its request is nobody else's", () => {
+it('excludes time spent waiting for the request body from timeouts and latency', () => {
   const upstream = new Upstream(instances('a1', 'a2'));
   upstream.call('upload', { attemptTimeoutMs: 500 });
   upstream.keepWaiting('upload', true);
@@ -14,7 +14,7 @@ it("time in which the caller has not sent the rest of its request is nobody else
   expect(upstream.latencyMs('a1')).toBe(20);
 });
 
-it('once it has all, an instance has its usual time', () => {
+it('starts the attempt timeout once the whole request body is sent', () => {
   const upstream = new Upstream(instances('a1'));
   upstream.call('upload', { attemptTimeoutMs: 500 });
   upstream.keepWaiting('upload', true);
@@ -26,7 +26,7 @@ it('once it has all, an instance has its usual time', () => {
   expect(upstream.take().at(-1)).toMatch(/did not respond within 500 ms/);
 });
 
-it('an instance that takes part after part has its usual time for each', () => {
+it('restarts the attempt timeout after each request chunk', () => {
   const upstream = new Upstream(instances('a1'));
   upstream.call('upload', { attemptTimeoutMs: 500 });
   for (let parts = 0; parts < 10; parts++) {
@@ -37,7 +37,7 @@ it('an instance that takes part after part has its usual time for each', () => {
   expect(upstream.get('upload').wakeAtMs).toBe(4_500);
 });
 
-it('a caller that leaves before it has sent all says nothing of the instance', () => {
+it('records no failure or latency when the caller cancels during an upload', () => {
   const upstream = new Upstream(instances('a1'));
   upstream.call('upload', { attemptTimeoutMs: 500 });
   upstream.keepWaiting('upload', true);

@@ -35,21 +35,21 @@ describe('latency histogram', () => {
     }
   });
 
-  it('says nothing while too few are known', () => {
+  it('returns no quantile until it has enough samples', () => {
     const histogram = filled(times(limits.latencySamplesMin - 1, 10));
     expect(histogram.quantile(0.99, 0)).toBeUndefined();
     histogram.record(10, 0);
     expect(histogram.quantile(0.99, 0)).toBeCloseTo(10, -1);
   });
 
-  it('takes what is out of its range, and a clock that stands still', () => {
+  it('clamps zero, negative, huge and infinite latencies to its range', () => {
     expect(filled(times(20, 0)).quantile(0.5, 0)).toBe(0.25);
     expect(filled(times(20, -1)).quantile(0.5, 0)).toBe(0.25);
     expect(filled(times(20, 1e12)).quantile(0.5, 0)).toBeGreaterThan(100_000);
     expect(filled(times(20, Number.POSITIVE_INFINITY)).quantile(0.5, 0)).toBeGreaterThan(100_000);
   });
 
-  it('remembers for one to two generations', () => {
+  it('keeps samples for one to two generations', () => {
     const ageMs = limits.latencyGenerationMs;
     const histogram = filled(times(100, 1_000));
     for (let sample = 0; sample < 300; sample++) histogram.record(1, ageMs);
@@ -60,7 +60,7 @@ describe('latency histogram', () => {
     expect(idle.quantile(0.9, 10 * ageMs)).toBeUndefined();
   });
 
-  it('works a quantile out anew after a while only, each share for itself', () => {
+  it('caches each quantile separately for quantileKeptMs', () => {
     const histogram = filled(times(100, 10));
     const before = histogram.quantile(0.5, 0);
     for (let sample = 0; sample < 1_000; sample++) histogram.record(1_000, 1);

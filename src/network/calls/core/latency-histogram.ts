@@ -6,8 +6,8 @@ const bucketCount = 96;
 const logGrowth = Math.log(growth);
 
 /**
- * The latest latencies of a service in buckets that grow by 15 %, so that a quantile is right to 15 %. Two
- * generations: the older is dropped when the younger has run its time.
+ * A histogram of a service's recent latencies. Buckets grow by 15 %, which bounds the error of a quantile. It
+ * keeps two generations of samples, and drops the older one when the newer one expires.
  */
 export class LatencyHistogram {
   #young = new Uint32Array(bucketCount);

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { brokenOff, failed, instance, limited, ok, Upstream } from '../testing/upstream.ts';
 
-describe('what a caller learns of its instances', () => {
-  it('keeps what it learnt of an instance until a new incarnation comes', () => {
+describe('outcome recorder', () => {
+  it('keeps the statistics of an instance until a new incarnation replaces it', () => {
     const upstream = new Upstream([instance('a1')]);
     upstream.call('x');
     upstream.nowMs = 400;
@@ -16,7 +16,7 @@ describe('what a caller learns of its instances', () => {
     expect(upstream.inFlight('a1')).toBe(0);
   });
 
-  it('takes a newcomer for as quick as its peers are', () => {
+  it('starts a new instance with the latency of its peers', () => {
     const upstream = new Upstream([instance('a1')]);
     upstream.call('x');
     upstream.nowMs = 300;
@@ -25,7 +25,7 @@ describe('what a caller learns of its instances', () => {
     expect(upstream.latencyMs('a2')).toBeCloseTo(300);
   });
 
-  it('averages: a peak counts at once, what is quicker by and by', () => {
+  it('tracks latency as a peak EWMA, which rises at once and decays gradually', () => {
     const upstream = new Upstream([instance('a1')]);
     const take = (latencyMs: number): number | undefined => {
       upstream.call('x');
@@ -41,7 +41,7 @@ describe('what a caller learns of its instances', () => {
     expect(upstream.latencyMs('a1')).toBeCloseTo(before * Math.exp(-1));
   });
 
-  it('learns from calls that were given up, and from those that ran into their deadline', () => {
+  it('records the wait of a cancelled or timed-out call as latency', () => {
     for (const [how, waitedMs, learntMs] of [
       ['cancel', 300, 300],
       ['deadline', 300, 300],
@@ -56,7 +56,7 @@ describe('what a caller learns of its instances', () => {
     }
   });
 
-  it('does not take one for quick that refuses quickly, or whose callers leave at once', () => {
+  it('ignores the latency of fast rejections and early cancellations', () => {
     const refusing = new Upstream([instance('a1')]);
     refusing.serve(1, { a1: limited });
     expect(refusing.endpoint('a1').score(refusing.nowMs)).toBe(limits.failurePenaltyMs);
@@ -70,7 +70,7 @@ describe('what a caller learns of its instances', () => {
     expect(left.latencyMs('a1')).toBe(before);
   });
 
-  it('forgets a failure in seconds, and what an answer took more slowly', () => {
+  it('lets the failure penalty decay within seconds', () => {
     const upstream = new Upstream([instance('a1')]);
     upstream.serve(1, { a1: failed });
     const score = (): number => upstream.endpoint('a1').score(upstream.nowMs);
@@ -81,7 +81,7 @@ describe('what a caller learns of its instances', () => {
     expect(score()).toBe(limits.latencyToldApartMs);
   });
 
-  it('learns no more than a bound, however long a stream was open before it failed', () => {
+  it('caps the latency recorded for a call that fails after an hour', () => {
     for (const how of ['deadline', 'broken off'] as const) {
       const upstream = new Upstream([instance('a1')]);
       upstream.call('stream', { timeoutMs: 3_600_000 });
@@ -92,7 +92,7 @@ describe('what a caller learns of its instances', () => {
     }
   });
 
-  it('learns from a stream when it began to answer, not how long it was open', () => {
+  it('records the time to the first response of a stream, not its duration', () => {
     const upstream = new Upstream([instance('a1')]);
     upstream.call('stream', { isStream: true, timeoutMs: 100_000 });
     upstream.nowMs = 3;
@@ -104,7 +104,7 @@ describe('what a caller learns of its instances', () => {
     expect(upstream.latencyMs('a1')).toBe(before);
   });
 
-  it('feels a stall at once: what is silent with calls under way attracts nothing', () => {
+  it('steers calls away from a stalled instance before they time out', () => {
     for (const giveUpAfterMs of [300, 1_000]) {
       const upstream = new Upstream(
         ['hole', 'a2', 'a3'].map((id) => instance(id)),

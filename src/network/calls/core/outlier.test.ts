@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { failsMoreThan, isNoChance } from './outlier.ts';
 
-describe('failing more than peers', () => {
+describe('failure rate compared with peers', () => {
   it.each([
     ['one that only fails, beside good peers', [0, 5], [20, 0], true],
     ['the same beside as many good attempts', [0, 10], [10, 0], true],
@@ -20,12 +20,12 @@ describe('failing more than peers', () => {
     ['fewer failures than the peers have', [19, 1], [10, 10], false],
     ['nothing known of itself', [0, 0], [10, 0], false],
     ['no failure at all', [20, 0], [20, 0], false],
-  ] as const)('%s', (_, [good, bad], [peersGood, peersBad], isOutlier) => {
+  ] as const)('detects outliers: %s', (_, [good, bad], [peersGood, peersBad], isOutlier) => {
     expect(failsMoreThan({ good, bad }, { good: peersGood, bad: peersBad })).toBe(isOutlier);
   });
 });
 
-describe('failures in a row', () => {
+describe('consecutive failures compared with peers', () => {
   it.each([
     ['beside peers that never fail', 5, [20, 0], true],
     ['few, beside few good attempts', 3, [20, 0], false],
@@ -35,7 +35,7 @@ describe('failures in a row', () => {
     ['poison: a third of all fails', 10, [200, 100], false],
     ['more than poison explains', 13, [200, 100], true],
     ['everybody fails', 1_000, [0, 1_000], false],
-  ] as const)('%s', (_, inARow, [good, bad], isNone) => {
+  ] as const)('decides whether a run of failures is significant: %s', (_, inARow, [good, bad], isNone) => {
     expect(isNoChance(inARow, { good, bad })).toBe(isNone);
   });
 });

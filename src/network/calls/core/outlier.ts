@@ -58,7 +58,7 @@ export function isSuspect({ recent, silences }: Endpoint): boolean {
   );
 }
 
-/** Why an instance is to be ejected, in the light of what its peers do. */
+/** Returns the reason to eject an instance, if any, by comparing it with its peers. */
 export function troubleOf({ recent, silences }: Endpoint, peers: Counts): string | undefined {
   if (silences >= limits.silencesInARow && isNoChance(silences, peers)) {
     return `silent for ${silences} attempts in a row`;

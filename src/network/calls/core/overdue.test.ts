@@ -10,7 +10,7 @@ function overdue(terms = {}) {
   return { upstream, at };
 }
 
-it.each([1, 2])('lets attempt %i win, and aborts the other', (number) => {
+it.each([1, 2])('delivers attempt %i of an overdue call and aborts the other', (number) => {
   const { upstream, at } = overdue();
   upstream.nowMs = 2_500;
   upstream.ends('x', ok, number);
@@ -53,7 +53,7 @@ it.each([
   expect(upstream.take()).toEqual(['deliver x']);
 });
 
-it('gives a call that is sent once all its time, and holds the delay against the instance', () => {
+it('lets a non-idempotent call run until its deadline, and records the delay as latency', () => {
   const { upstream, at } = overdue({ idempotent: false });
   expect([upstream.get('x').attempts, upstream.get('x').wakeAtMs]).toEqual([1, 6_000]);
   expect(upstream.latencyMs(at(1))).toBeGreaterThanOrEqual(2_000);

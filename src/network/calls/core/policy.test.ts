@@ -3,8 +3,8 @@ import { failed, instances, ok, Upstream } from '../testing/upstream.ts';
 
 const idempotent = { idempotent: true };
 
-describe('another policy', () => {
-  it('holds for the next call, and leaves what is known of instances as it was', () => {
+describe('policy overrides', () => {
+  it('a replaced policy applies to the next call and keeps the state of instances', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'), { balance: 'round-robin', inFlightMax: 5 });
     upstream.eject('a1');
     upstream.take();
@@ -20,7 +20,7 @@ describe('another policy', () => {
     expect(upstream.take().join()).not.toContain('deliver');
   });
 
-  it('of one call may allow fewer attempts', () => {
+  it('a call can lower its own attempt limit', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', { ...idempotent, attemptsMax: 1 });
     upstream.ends('x', failed);

@@ -23,7 +23,7 @@ function due(): Upstream {
   return upstream;
 }
 
-/** The same with the probe under way, as the call `probe`. */
+/** Like `due`, but with the probe in flight as the call `probe`. */
 function probing(timeoutMs = 1_000): Upstream {
   const upstream = due();
   upstream.call('probe', { ...idempotent, timeoutMs });
@@ -37,7 +37,7 @@ const isDueAgain = (upstream: Upstream): boolean => {
 };
 
 describe('probe', () => {
-  it('goes when the time of the ejection is up, not sooner', () => {
+  it('is sent when the ejection period ends, and no sooner', () => {
     const upstream = due();
     upstream.nowMs -= 0.1;
     upstream.serve(10, {}, idempotent);
@@ -48,7 +48,7 @@ describe('probe', () => {
     expect(upstream.attempt('x').by).toBe('probe');
   });
 
-  it('does not go to an instance that asked for more time than its ejection lasts', () => {
+  it('waits for a Retry-After that outlasts the ejection', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.serve(30);
     const names = Array.from({ length: 30 }, (_, index) => `x${index}`);
@@ -67,7 +67,7 @@ describe('probe', () => {
     expect(isDueAgain(upstream)).toBe(true);
   });
 
-  it('waits for room: calls from before the ejection may still be under way', () => {
+  it('waits while calls from before the ejection fill the in-flight limit', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 2 });
     for (const name of ['v', 'w', 'x', 'y']) upstream.call(name, { timeoutMs: 60_000 });
     for (const name of ['v', 'w', 'x', 'y']) if (upstream.at(name) === 'a2') upstream.ends(name, ok);
@@ -84,13 +84,13 @@ describe('probe', () => {
     expect(isDueAgain(upstream)).toBe(true);
   });
 
-  it('is one call, and the instance gets no other meanwhile', () => {
+  it('is the only call that the ejected instance receives', () => {
     const upstream = probing();
     upstream.nowMs += 400;
     expect(new Set(upstream.serve(50, {}, idempotent))).toEqual(new Set(['a2', 'a3']));
   });
 
-  it('is no stream, and nothing that is repeated already, here or by the caller', () => {
+  it('is never a stream, a retry or a call within a retried request', () => {
     const upstream = due();
     upstream.call('stream', { ...idempotent, isStream: true });
     upstream.call('within a retry', { ...idempotent, isWithinRetry: true });
@@ -103,7 +103,7 @@ describe('probe', () => {
     expect(upstream.take().join()).not.toContain('a1');
   });
 
-  it('is a call that must not be repeated only when no other came for long', () => {
+  it('is a non-idempotent call only after a long wait for an idempotent one', () => {
     const upstream = due();
     upstream.nowMs += limits.probePatienceMs - 1;
     upstream.serve(10);
@@ -131,7 +131,7 @@ describe('probe', () => {
     ['fails', failed, 'as a probe, it responded with an error'],
     ['breaks off', brokenOff, 'as a probe, it broke off'],
     ['is refused', refused, 'it cannot be reached'],
-  ] as const)('opens it for longer when it %s', (_, outcome, why) => {
+  ] as const)('reopens the breaker for longer when the probe %s', (_, outcome, why) => {
     const upstream = probing();
     upstream.ends('probe', outcome);
     expect(upstream.take()[0]).toBe(`ejected a1: ${why}`);
@@ -140,7 +140,7 @@ describe('probe', () => {
     expect(probeAtMs - upstream.nowMs).toBeLessThanOrEqual(2.5 * limits.ejectionBaseMs);
   });
 
-  it('opens it for longer when it is not answered in time, and goes elsewhere meanwhile', () => {
+  it('reopens the breaker when it times out, and the call moves to another instance', () => {
     const upstream = probing();
     upstream.pass('probe');
     expect(upstream.take()).toEqual([
@@ -149,7 +149,7 @@ describe('probe', () => {
     ]);
   });
 
-  it('is repeated at no cost: it was our wish', () => {
+  it('is retried even when the retry budget is exhausted', () => {
     const upstream = probing();
     while (upstream.core.budget.spend(upstream.nowMs));
     upstream.ends('probe', failed);
@@ -161,7 +161,7 @@ describe('probe', () => {
     expect(late.take().at(-1)).toMatch(/^send probe to a[23] attempt 2$/);
   });
 
-  it('frees its place when it says nothing of the instance', () => {
+  it('is followed by another probe after a pause if it is cancelled or invalid', () => {
     const cancelled = probing();
     cancelled.cancel('probe');
     expect(isDueAgain(cancelled)).toBe(false);
@@ -173,7 +173,7 @@ describe('probe', () => {
     expect(isDueAgain(wrong)).toBe(true);
   });
 
-  it('that its caller gives up after long enough has failed: callers are not sacrificed one by one', () => {
+  it('counts as failed when its caller cancels after a long wait', () => {
     const upstream = probing();
     upstream.nowMs += 900;
     upstream.cancel('probe');
@@ -182,7 +182,7 @@ describe('probe', () => {
     expect(isDueAgain(upstream)).toBe(false);
   });
 
-  it('lets its instance back when the others fail as well', () => {
+  it('restores the instance despite failing if the other instances fail too', () => {
     const upstream = due();
     upstream.serve(20, { a2: failed, a3: failed });
     upstream.nowMs = Math.max(upstream.nowMs, upstream.endpoint('a1').breaker.probeAtMs);
@@ -191,7 +191,7 @@ describe('probe', () => {
     expect(upstream.take()).toContain('restored a1: the others fail as well');
   });
 
-  it('is not asked of streams; when only they come, the instance is tried without one', () => {
+  it('is skipped when only streams arrive, and the instance is restored after a wait', () => {
     const upstream = due();
     const stream = { isStream: true, timeoutMs: 3_600_000 };
     upstream.call('early', stream);
@@ -202,7 +202,7 @@ describe('probe', () => {
     expect(upstream.take()[0]).toBe('restored a1: no call came that could be its probe');
   });
 
-  it('loses its place when another attempt of its call answers first', () => {
+  it('is aborted and frees the probe slot when a hedged attempt responds first', () => {
     const upstream = due();
     upstream.call('probe', { ...idempotent, hedge: true });
     expect(upstream.at('probe')).toBe('a1');
@@ -225,7 +225,7 @@ describe('probe', () => {
     expect(upstream.take().join()).not.toContain('a1');
   });
 
-  it('concerns nobody any more when another incarnation took the place of its instance', () => {
+  it('is ignored when a new incarnation has replaced its instance', () => {
     const upstream = probing();
     upstream.know([{ ...instance('a1'), incarnation: 'i2' }, instance('a2'), instance('a3')]);
     upstream.ends('probe', failed);
@@ -234,7 +234,7 @@ describe('probe', () => {
     expect(upstream.take()).toEqual(['backing-off probe']);
   });
 
-  it('settles its breaker though its instance drains meanwhile', () => {
+  it('closes the breaker even if the instance has begun to drain', () => {
     const upstream = probing();
     upstream.know([instance('a1', 'draining'), instance('a2'), instance('a3')]);
     upstream.ends('probe', ok);
@@ -242,7 +242,7 @@ describe('probe', () => {
     expect(new Set(upstream.serve(20))).toEqual(new Set(['a2', 'a3']));
   });
 
-  it('finds one instance at a time: each ejected one has its own', () => {
+  it('is sent once to each of several ejected instances', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3', 'a4'));
     upstream.eject('a1');
     upstream.eject('a2');

@@ -10,7 +10,7 @@ import {
   Upstream,
 } from '../testing/upstream.ts';
 
-/** A full upstream: one call under way at each instance, named after it, which is all it may have. */
+/** Returns an upstream at its in-flight limit: each instance has one call, named after the instance. */
 function full(ids: readonly string[], options: UnderTest = {}): Upstream {
   const upstream = new Upstream([], { balance: 'round-robin', inFlightMax: 1, ...options });
   for (const [index, id] of ids.entries()) {
@@ -22,7 +22,7 @@ function full(ids: readonly string[], options: UnderTest = {}): Upstream {
 }
 
 describe('in-flight limit', () => {
-  it('holds for each instance; a stream needs no room', () => {
+  it('applies per instance and exempts streams', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'p2c', inFlightMax: 3 });
     for (let index = 0; index < 10; index++) upstream.call(`x${index}`);
     expect([upstream.inFlight('a1'), upstream.inFlight('a2')]).toEqual([3, 3]);
@@ -35,7 +35,7 @@ describe('in-flight limit', () => {
     expect(upstream.endpoint('a1').streams + upstream.endpoint('a2').streams).toBe(0);
   });
 
-  it('counts a stream that may as well be a call, and waits for none of its answers', () => {
+  it('counts a stream marked isCounted, without treating its silence as a stall', () => {
     const upstream = new Upstream(instances('a1'), { balance: 'p2c', inFlightMax: 1 });
     upstream.call('perhaps', { isStream: true, isCounted: true, timeoutMs: 60_000 });
     upstream.call('x');
@@ -47,7 +47,7 @@ describe('in-flight limit', () => {
     expect([upstream.inFlight('a1'), upstream.core.queued]).toEqual([1, 0]);
   });
 
-  it('counts what becomes a stream until it is one', () => {
+  it('counts an upgrade request until it becomes a stream', () => {
     const upstream = new Upstream(instances('a1'), { balance: 'p2c', inFlightMax: 1 });
     upstream.call('upgrade', { becomesStream: true, timeoutMs: 60_000 });
     upstream.call('x');
@@ -68,7 +68,7 @@ describe('in-flight limit', () => {
     expect(upstream.take()[0]).toMatch(/^fail one more: unavailable/);
   });
 
-  it('sends to whoever has room', () => {
+  it('sends a call to the instance that has capacity', () => {
     const upstream = full(['a1', 'a2', 'a3']);
     for (const id of ['a2', 'a1', 'a3']) {
       upstream.ends(id, ok);
@@ -80,7 +80,7 @@ describe('in-flight limit', () => {
 });
 
 describe('queue', () => {
-  it('serves who waits in the order in which they came', () => {
+  it('admits queued calls in FIFO order', () => {
     const upstream = full(['a1', 'a2']);
     for (const name of ['x', 'y', 'z']) upstream.call(name);
     expect(upstream.take()).toEqual(['queued x', 'queued y', 'queued z']);
@@ -98,7 +98,7 @@ describe('queue', () => {
     expect(upstream.core.queued).toBe(0);
   });
 
-  it('ends a wait that took too long, with a time to come back', () => {
+  it('fails a call as too busy when it has waited for queueWaitMs', () => {
     for (const [ids, where] of [
       [['a1'], 'a at 127.0.0.1:1 is too busy'],
       [['a1', 'a2'], 'All 2 instances of a are too busy'],
@@ -114,7 +114,7 @@ describe('queue', () => {
     }
   });
 
-  it('is no longer than it may be; 0 is none at all', () => {
+  it('rejects calls beyond queueLengthMax, and queues none if that is 0', () => {
     for (const queueLengthMax of [0, 2]) {
       const upstream = full(['a1'], { queueLengthMax });
       for (let index = 0; index < queueLengthMax; index++) upstream.call(`x${index}`);
@@ -127,7 +127,7 @@ describe('queue', () => {
     }
   });
 
-  it('has room again when one of those who wait leaves', () => {
+  it('frees a slot when a queued call is cancelled', () => {
     const upstream = full(['a1'], { queueLengthMax: 2 });
     for (const name of ['x', 'y']) upstream.call(name);
     upstream.cancel('y');
@@ -142,12 +142,12 @@ describe('queue', () => {
     ]);
   });
 
-  it('ends at the deadline when that comes first, and sends nothing afterwards', () => {
+  it('fails a queued call at its deadline and never sends it', () => {
     const upstream = full(['a1']);
     upstream.call('x', { timeoutMs: 100 });
     upstream.call('y', { timeoutMs: 150 });
     upstream.pass('x');
-    // Its timer is late.
+    // The timer of `y` has not fired yet.
     upstream.nowMs = 150;
     upstream.ends('a1', ok);
     expect(upstream.take().slice(2)).toEqual([
@@ -169,14 +169,14 @@ describe('queue', () => {
         upstream.wake('a1');
       },
     ],
-  ] as const)('moves on when %s', (_, happens) => {
+  ] as const)('admits the next call when %s', (_, happens) => {
     const upstream = full(['a1']);
     upstream.call('x', { timeoutMs: 120_000 });
     happens(upstream);
     expect(upstream.take().at(-1)).toMatch(/^send x to a\d attempt 1$/);
   });
 
-  it('moves on when the rival of a committed attempt is abandoned', () => {
+  it('admits the next call when a losing hedged attempt is aborted', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 1 });
     upstream.call('hedged', { idempotent: true, hedge: true });
     const first = upstream.at('hedged');
@@ -190,7 +190,7 @@ describe('queue', () => {
     ]);
   });
 
-  it('fails everybody at once when no instance is left', () => {
+  it('fails all queued calls at once when no instance is left', () => {
     const upstream = full(['a1']);
     for (const name of ['x', 'y']) upstream.call(name);
     upstream.take();
@@ -201,7 +201,7 @@ describe('queue', () => {
     ]);
   });
 
-  it('tells those who wait that the process is stopping', () => {
+  it('cancels queued calls when the upstream is closed', () => {
     const upstream = full(['a1']);
     for (const name of ['x', 'y']) upstream.call(name);
     upstream.take();
@@ -215,7 +215,7 @@ describe('queue', () => {
     ]);
   });
 
-  it('is not held up by a call that only some instances may take', () => {
+  it('is not blocked by a retry that only some instances may take', () => {
     const upstream = full(['a1', 'a2']);
     upstream.ends('a1', failed);
     upstream.call('in between', { timeoutMs: 60_000 });
@@ -236,7 +236,7 @@ describe('queue', () => {
     expect(upstream.core.queued).toBe(1);
   });
 
-  it('gives back what an earlier attempt brought rather than say that there was no room', () => {
+  it('returns the outcome of an earlier attempt when a retry times out in the queue', () => {
     for (const [outcome, ending] of [
       [failed, 'deliver a1'],
       [brokenOff, 'fail a1: unavailable, broke off'],
@@ -250,13 +250,13 @@ describe('queue', () => {
     }
   });
 
-  it('lets nobody overtake when time has made room', () => {
+  it('admits queued calls before a new one when the backoff of an instance ends', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 1 });
     for (let index = 0; upstream.at('x') !== 'a1'; index++) {
       if (index > 0) upstream.ends('x', ok);
       upstream.call('x', { timeoutMs: 60_000 });
     }
-    // Refused and sent elsewhere: a1 is passed over for 250 ms, a2 is full.
+    // The call is refused and retried, so a1 is skipped for 250 ms and a2 is full.
     upstream.ends('x', refused);
     expect(upstream.at('x')).toBe('a2');
     upstream.nowMs += 100;
@@ -270,7 +270,7 @@ describe('queue', () => {
     expect(upstream.take()).toEqual(['deliver early', 'send second to a1 attempt 1']);
   });
 
-  it('looks once more for room before it turns a call away', () => {
+  it('checks for capacity once more before it rejects a call that waited too long', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 1 });
     for (let index = 0; upstream.at('x') !== 'a1'; index++) {
       if (index > 0) upstream.ends('x', ok);
@@ -285,8 +285,8 @@ describe('queue', () => {
   });
 });
 
-describe('looking up', () => {
-  it('forgets a call that is cancelled meanwhile', () => {
+describe('calls waiting for service discovery', () => {
+  it('drops a call that is cancelled during the lookup', () => {
     const upstream = new Upstream(undefined);
     upstream.call('x');
     upstream.call('y');
@@ -300,7 +300,7 @@ describe('looking up', () => {
     ]);
   });
 
-  it('sends nothing that has no time left, be it since it began', () => {
+  it('does not send a call whose deadline has passed or whose timeout is 0', () => {
     const upstream = new Upstream(undefined);
     upstream.call('x', { timeoutMs: 100 });
     upstream.nowMs = 100;
@@ -313,7 +313,7 @@ describe('looking up', () => {
     ]);
   });
 
-  it('goes over into the queue when there are more calls than room', () => {
+  it('queues the calls that exceed capacity once the lookup completes', () => {
     const upstream = new Upstream(undefined, { balance: 'round-robin', inFlightMax: 1 });
     for (const name of ['x', 'y']) upstream.call(name);
     upstream.know(instances('a1'));

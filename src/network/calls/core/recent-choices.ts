@@ -6,7 +6,7 @@ export interface Choice {
   /** Monotonic ms. */
   readonly atMs: number;
   readonly instance: string;
-  /** 1 for the first of its call. */
+  /** The attempt number, starting at 1. */
   readonly attempt: number;
   readonly by: ChosenBy;
   /** Why other instances were skipped; undefined if none was. */
@@ -15,7 +15,7 @@ export interface Choice {
 
 type Slot = { -readonly [Field in keyof Choice]: Choice[Field] };
 
-/** The latest choices of an upstream, in slots that are used again: it must keep no attempt alive. */
+/** The latest choices of an upstream. They are copied into reused slots, so no attempt is kept alive. */
 export class RecentChoices {
   readonly #slots: Slot[] = [];
   #next = 0;
@@ -34,7 +34,7 @@ export class RecentChoices {
     this.#next = (this.#next + 1) % limits.choicesKept;
   }
 
-  /** The latest first. */
+  /** Returns the choices, newest first. */
   all(): readonly Choice[] {
     const { length } = this.#slots;
     return this.#slots.map(

@@ -5,7 +5,7 @@ import { RecentOutcomes } from './recent-outcomes.ts';
 
 const sliceMs = limits.outcomesWindowMs / limits.outcomesSlices;
 
-/** All that ever happened, counted anew each time. */
+/** A reference model that keeps every outcome and recounts on each query. */
 class NaiveOutcomes {
   readonly #all: { readonly isGood: boolean; readonly slice: number }[] = [];
 
@@ -28,7 +28,7 @@ class NaiveOutcomes {
 }
 
 describe('recent outcomes', () => {
-  it('counts what a window holds, as counting everything anew does', () => {
+  it('matches a naive recount of the sliding window on random histories', () => {
     for (let seed = 1; seed <= 100; seed++) {
       const prng = new Prng(seed);
       const recent = new RecentOutcomes();
@@ -56,13 +56,13 @@ describe('recent outcomes', () => {
     }
   });
 
-  it('keeps the row of failures when the window has left them behind', () => {
+  it('keeps counting consecutive failures after they leave the window', () => {
     const recent = new RecentOutcomes();
     for (let minute = 0; minute < 5; minute++) recent.record(false, minute * 60_000, minute * 60_000);
     expect([recent.bad, recent.badInARow]).toEqual([1, 5]);
   });
 
-  it('counts what fails together once in the row', () => {
+  it('counts concurrent failures as one consecutive failure', () => {
     const recent = new RecentOutcomes();
     for (let attempt = 0; attempt < 50; attempt++) recent.record(false, 100 + attempt, 250);
     expect([recent.bad, recent.badInARow]).toEqual([50, 1]);

@@ -2,13 +2,13 @@ import { limits } from '../limits.ts';
 
 const sliceMs = limits.outcomesWindowMs / limits.outcomesSlices;
 
-/** How the latest attempts of one instance ended: counts over a sliding window, forgotten slice by slice. */
+/** Counts the outcomes of one instance's attempts over a sliding window, which expires slice by slice. */
 export class RecentOutcomes {
   good = 0;
   bad = 0;
   /**
-   * Failures since the last success, each of an attempt sent after the one before it had failed: what fails
-   * together, in one stall or with one connection, has failed once.
+   * Consecutive failures since the last success. An attempt counts only if it was sent after the previous
+   * failure, so attempts that fail together in one stall or on one connection count once.
    */
   badInARow = 0;
   #rowGrewAtMs = Number.NEGATIVE_INFINITY;

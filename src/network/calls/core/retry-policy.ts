@@ -56,7 +56,7 @@ export class RetryPolicy {
     call.hedgeAtMs = isHedged ? nowMs + timeout.hedgeAfterMs(remainingMs, nowMs) : Number.POSITIVE_INFINITY;
   }
 
-  /** Whether a late attempt is followed by another one now. Sets when the question comes up again. */
+  /** Whether a late attempt is followed by another one now. Also sets the time of the next check. */
   decideWhenDue(attempt: Attempt<unknown>, nowMs: number): boolean {
     const { call } = attempt;
     const hasRival = call.second !== undefined;
@@ -93,7 +93,7 @@ export class RetryPolicy {
     return (attempt.isProbe && !attempt.isOverdue) || this.#budget.spend(nowMs);
   }
 
-  /** Whether the call has a second attempt beside this one. */
+  /** Whether the call sends a hedged attempt in addition to this one. */
   affordsHedge(first: Attempt<unknown>, nowMs: number): boolean {
     return this.#prospectWithout(first, nowMs) === 'good' && this.#budget.spend(nowMs);
   }

@@ -22,7 +22,7 @@ const tooLarge: Outcome = {
 };
 
 describe('retry', () => {
-  it('sends what provably never left to another instance at once, whatever the method', () => {
+  it('retries an unsent request at once on another instance, even if not idempotent', () => {
     const upstream = new Upstream([instance('a1'), instance('a2')]);
     upstream.call('x');
     const first = target(upstream.take()[0]);
@@ -51,7 +51,7 @@ describe('retry', () => {
     expect(second).not.toBe(first);
   });
 
-  it('repeats an idempotent call that an overloaded instance refused; delivers it when all did', () => {
+  it('retries an idempotent call on overload, and delivers the last response if all fail', () => {
     const upstream = new Upstream([instance('a1'), instance('a2')]);
     upstream.call('x', { idempotent: true });
     upstream.ends('x', { type: 'answered', verdict: 'overloaded' });
@@ -63,7 +63,7 @@ describe('retry', () => {
     ]);
   });
 
-  it('delivers a failure answer as it is when the call may not be repeated, or was for the last time', () => {
+  it('delivers an error response when the call is not retryable or has no attempts left', () => {
     const upstream = new Upstream(['a1', 'a2', 'a3', 'a4'].map((id) => instance(id)));
     upstream.call('once');
     upstream.take();
@@ -101,7 +101,7 @@ describe('retry', () => {
     expect(upstream.take()).toEqual(['fail x: deadline_exceeded, a did not respond within 1000 ms.']);
   });
 
-  it('sends all that one lost instance had under way elsewhere', () => {
+  it('retries all calls in flight at a lost instance on another one', () => {
     const upstream = new Upstream([instance('a1'), instance('a2')], { balance: 'p2c', inFlightMax: 400 });
     for (let index = 0; index < 400; index++) upstream.call(`x${index}`, { idempotent: true });
     for (let index = 0; index < 400; index++) {
@@ -111,7 +111,7 @@ describe('retry', () => {
   });
 
   it('retries within its budget, which fills with time and with calls', () => {
-    // Chosen by lot, so that no instance fails more than the other.
+    // Instances are picked at random, so that neither fails more than the other.
     const upstream = new Upstream([instance('a1'), instance('a2')], 'least-in-flight');
     const retriesOf = (calls: number, everyMs: number): number => {
       let retries = 0;
@@ -163,7 +163,7 @@ describe('retry', () => {
     ['a request that cannot be sent', unsendable, false],
     ['an answer that is too large', tooLarge, false],
     ['a good answer', ok, false],
-  ] as const)('answers %s as it should', (_, outcome, isRepeated) => {
+  ] as const)('decides whether to retry an idempotent call after %s', (_, outcome, isRepeated) => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', { idempotent: true });
     upstream.ends('x', outcome);
@@ -174,13 +174,13 @@ describe('retry', () => {
     [1, 1],
     [2, 2],
     [100, limits.attemptsMax],
-  ])('makes no more attempts than a policy of %d allows: %d', (attemptsMax, sent) => {
+  ])('with attemptsMax %d makes %d attempts', (attemptsMax, sent) => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3', 'a4', 'a5'), { attemptsMax });
     upstream.serve(1, { a1: refused, a2: refused, a3: refused, a4: refused, a5: refused });
     expect(upstream.take().filter((line) => line.startsWith('send'))).toHaveLength(sent);
   });
 
-  it('leaves the repeating to those who sent a retry here, unless it provably never left', () => {
+  it('retries only unsent requests while handling a request that is itself a retry', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     const within = { idempotent: true, isWithinRetry: true };
     upstream.call('x', within);
@@ -197,7 +197,7 @@ describe('retry', () => {
     ]);
   });
 
-  it('charges what was never sent only where trouble is known already', () => {
+  it('charges the budget for an unsent request only if the retry goes to a failing instance', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.serve(1);
     upstream.nowMs = 10_000;
@@ -211,7 +211,7 @@ describe('retry', () => {
     expect(upstream.at('x')).not.toBe(second);
     upstream.ends('x', ok);
     upstream.take();
-    // Two are passed over now: a further refusal leaves only them.
+    // Two instances are in backoff now, so after another refusal only they remain.
     upstream.call('y');
     upstream.ends('y', refused);
     expect(upstream.take().at(-1)).toBe('fail y: unavailable, refused');
@@ -221,7 +221,7 @@ describe('retry', () => {
     expect(upstream.take().at(-1)).toMatch(/^send z to a\d attempt 2$/);
   });
 
-  it('says that a call may have taken effect when any attempt of it may have', () => {
+  it('sets mayHaveExecuted if any attempt may have been executed', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', { idempotent: true });
     upstream.ends('x', brokenOff);
@@ -234,7 +234,7 @@ describe('retry', () => {
     expect(fresh.failures).toEqual([expect.objectContaining({ mayHaveExecuted: false })]);
   });
 
-  it('delivers the answer of an earlier attempt when the last one was never sent', () => {
+  it('delivers the response of an earlier attempt when the last one was never sent', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', { idempotent: true });
     upstream.ends('x', failed);
@@ -245,7 +245,7 @@ describe('retry', () => {
     expect(upstream.get('x').answered?.number).toBe(1);
   });
 
-  it('goes on with the time it has: the backoff is no attempt, and can be cancelled', () => {
+  it('ignores an early wake-up during backoff, and can be cancelled there', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', { idempotent: true });
     upstream.ends('x', brokenOff);
@@ -257,7 +257,7 @@ describe('retry', () => {
     expect(upstream.take().slice(-1)).toEqual(['fail x: cancelled, gave up']);
   });
 
-  it('gives back the last outcome when all other instances went away during the backoff', () => {
+  it('returns the last outcome when all other instances are removed during the backoff', () => {
     for (const [outcome, ending] of [
       [failed, 'deliver x'],
       [brokenOff, 'fail x: unavailable, broke off'],

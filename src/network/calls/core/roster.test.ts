@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { instance, instances, ok, Upstream } from '../testing/upstream.ts';
 
-it('passes over an instance that an operator ejected while another is ready', () => {
+it('skips an instance that an operator ejected while another is ready', () => {
   const ejected = instance('a1', 'ejected');
   const upstream = new Upstream([ejected, instance('a2')]);
   upstream.serve(20);
@@ -15,8 +15,8 @@ it('passes over an instance that an operator ejected while another is ready', ()
   expect(upstream.at('y')).toBe('a3');
 });
 
-describe('a list that flickers', () => {
-  it('neither lifts the bound of an instance nor forgets what is under way there', () => {
+describe('an instance that briefly disappears from the list', () => {
+  it('keeps its in-flight count and limit', () => {
     const upstream = new Upstream(instances('a1'), { balance: 'p2c', inFlightMax: 2, queueLengthMax: 0 });
     upstream.call('x');
     upstream.call('y');
@@ -30,7 +30,7 @@ describe('a list that flickers', () => {
     expect(upstream.inFlight('a1')).toBe(1);
   });
 
-  it('does not let an ejected instance back', () => {
+  it('stays ejected unless it returns as a new incarnation', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.eject('a1');
     upstream.know(instances('a2', 'a3'));
@@ -40,7 +40,7 @@ describe('a list that flickers', () => {
     expect(upstream.endpoint('a1').isEjected).toBe(false);
   });
 
-  it('does not lose the place of a probe', () => {
+  it('is probed again if it disappeared during a probe', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.eject('a1');
     upstream.nowMs = upstream.endpoint('a1').breaker.probeAtMs;
@@ -55,7 +55,7 @@ describe('a list that flickers', () => {
     expect(upstream.attempt('another').isProbe).toBe(true);
   });
 
-  it('is remembered within a bound', () => {
+  it('is forgotten once departedKept other instances have left', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.know(instances('a2'));

@@ -18,7 +18,7 @@ const joinedAtMs = limits.slowStartMs;
 const appetite = (upstream: Upstream, id: string): number => upstream.endpoint(id).appetite(upstream.nowMs);
 
 describe('slow start', () => {
-  it('grows from a tenth to all of it within five seconds', () => {
+  it('ramps a new instance from 10 % to its full share in five seconds', () => {
     const upstream = joined();
     const seen = [0, 250, 1_250, 2_500, 4_999, 5_000, 50_000].map((atMs) => {
       upstream.nowMs = joinedAtMs + atMs;
@@ -29,7 +29,7 @@ describe('slow start', () => {
   });
 
   it.each(['p2c', 'round-robin', 'least-in-flight'] as const)(
-    'sends little at first with %s',
+    'sends a new instance few calls at first with %s',
     (balance) => {
       const upstream = joined(balance);
       const load = (): number => {
@@ -45,7 +45,7 @@ describe('slow start', () => {
     },
   );
 
-  it('does not apply when nobody is warm', () => {
+  it('does not apply when no instance is warm', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     expect([appetite(upstream, 'a1'), appetite(upstream, 'a2')]).toEqual([1, 1]);
     const swapped = new Upstream(instances('a1'));
@@ -53,7 +53,7 @@ describe('slow start', () => {
     expect([appetite(swapped, 'b1'), appetite(swapped, 'b2')]).toEqual([1, 1]);
   });
 
-  it('does not hold those back that are listed one after the other at the start', () => {
+  it('does not apply to instances that appear one by one at startup', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.nowMs = limits.slowStartMs - 1;
     upstream.know(instances('a1', 'a2'));
@@ -83,7 +83,7 @@ describe('slow start', () => {
     expect(appetite(upstream, 'a1')).toBe(1);
   });
 
-  it('does not begin anew with a list that changes nothing for the instance', () => {
+  it('does not restart when another instance joins the list', () => {
     const upstream = joined();
     upstream.nowMs = joinedAtMs + 2_500;
     upstream.know(instances(...warm, 'new', 'newer'));
@@ -99,7 +99,7 @@ describe('slow start', () => {
     expect(appetite(upstream, 'a1')).toBe(limits.slowStartMin);
   });
 
-  it('multiplies with weight', () => {
+  it('multiplies the ramp by the relative weight of the instance', () => {
     const upstream = new Upstream([instance('a1', 'ready', 4)]);
     upstream.nowMs = joinedAtMs;
     upstream.know([instance('a1', 'ready', 4), instance('a2', 'ready', 2)]);

@@ -2,7 +2,7 @@
 export interface CallTerms {
   /** The call is safe to send twice, by its method or by declaration. */
   readonly idempotent: boolean;
-  /** It belongs to a request that is a retry itself: it is not repeated once it was sent. */
+  /** The call belongs to a request that is itself a retry, so it is not retried once it has been sent. */
   readonly isWithinRetry?: boolean | undefined;
   /** A stream is long-lived and does not count towards the in-flight limit. */
   readonly isStream?: boolean | undefined;
@@ -18,7 +18,7 @@ export interface CallTerms {
   readonly key?: string | undefined;
   /** A fixed timeout for each attempt. By default it is derived from the service's latency. */
   readonly attemptTimeoutMs?: number | undefined;
-  /** In place of the derived time after which another instance is tried. The attempt may still win. */
+  /** Overrides the derived time after which another instance is tried. The first attempt may still win. */
   readonly patienceMs?: number | undefined;
   /** Sends the call to a second instance when the first takes longer than the service's p95. */
   readonly hedge?: boolean | undefined;

@@ -5,7 +5,7 @@ import { brokenOff, instance, ok, refused, target, Upstream } from '../testing/u
 import type { Outcome } from './events.ts';
 
 describe('upstream', () => {
-  it('sends a call to a ready instance and delivers its answer', () => {
+  it('sends a call to a ready instance and delivers its response', () => {
     const upstream = new Upstream([instance('a1')]);
     upstream.call('x');
     upstream.ends('x', ok);
@@ -13,7 +13,7 @@ describe('upstream', () => {
     expect(upstream.inFlight('a1')).toBe(0);
   });
 
-  it('fails at once when nobody is registered, and says so', () => {
+  it('fails at once with unavailable when no instance is registered', () => {
     const upstream = new Upstream([]);
     upstream.call('x');
     expect(upstream.take()).toEqual(['fail x: unavailable, No instance of a is registered and ready.']);
@@ -51,7 +51,7 @@ describe('upstream', () => {
     ]);
   });
 
-  it('ends a call at its deadline and ignores what its attempt brings later', () => {
+  it('fails a call at its deadline and ignores a late response', () => {
     const upstream = new Upstream([instance('a1')]);
     upstream.call('x');
     upstream.nowMs = 1_000;
@@ -100,7 +100,7 @@ describe('upstream', () => {
     expect(upstream.take().map(target)).toEqual(['draining']);
   });
 
-  it('passes over an instance that refused, longer each time, and only while there are others', () => {
+  it('skips a refusing instance with exponential backoff, unless it is the only one', () => {
     const upstream = new Upstream([instance('a1'), instance('a2')], 'p2c');
     const refusedAtMs: number[] = [];
     for (let index = 0; index < 6_000; index++) {
@@ -124,7 +124,7 @@ describe('upstream', () => {
     expect(upstream.take().map(target)).toEqual(['a1']);
   });
 
-  it('does not send a burst to the one that refuses because the other is busy', () => {
+  it('does not send a burst to a refusing instance when the other is busy', () => {
     const upstream = new Upstream([instance('a1'), instance('a2')], 'p2c');
     let refusals = 0;
     for (let index = 0; index < 200; index++) {

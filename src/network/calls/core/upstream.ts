@@ -106,7 +106,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
       case 'committed':
         return this.#thenAdmit(this.#committed(event.attempt, !!event.isStream, event.nowMs), event.nowMs);
       case 'kept-waiting':
-        // A timer that stands for an earlier moment finds that it came too early.
+        // A timer that is set for an earlier time fires early, which is harmless.
         event.attempt.keepWaiting(event.isKept, event.nowMs);
         return [];
       case 'woken':
@@ -196,7 +196,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
       if (!isAnswer) call.answered = undefined;
     }
     if (isAnswer && outcome.verdict === 'ok') {
-      // Nearly every call ends here, alone.
+      // This is the common case, with no other attempt in flight.
       if (call.first === undefined) return this.#deliver(call);
       return [...this.#abandonAll(call, 'beaten', nowMs), ...this.#deliver(call)];
     }

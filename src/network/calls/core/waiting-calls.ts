@@ -44,7 +44,7 @@ export class WaitingCalls<Token> {
     return calls;
   }
 
-  /** Forgets those that do not wait any more. */
+  /** Drops the calls that are no longer waiting. */
   #dropGone(): void {
     this.#calls = this.#calls.filter(({ state }) => state === this.#state);
   }

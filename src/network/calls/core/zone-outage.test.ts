@@ -13,7 +13,7 @@ function zoned(count: number): Upstream {
   });
 }
 
-/** At 100 calls a second, all instances near by failing: how many calls end with a failure. */
+/** Returns how many calls fail, at 100 calls per second, while all instances in the local zone fail. */
 function lostOf(upstream: Upstream, calls: number, idempotent: boolean): number {
   const isNear = (id: string | undefined): boolean => id?.startsWith('near') === true;
   let lost = 0;
@@ -29,14 +29,14 @@ function lostOf(upstream: Upstream, calls: number, idempotent: boolean): number 
   return lost;
 }
 
-describe('a zone that is ill as a whole', () => {
-  it('costs no call that may be repeated: what failed near by is tried farther away', () => {
+describe('an outage of the whole local zone', () => {
+  it('loses almost no idempotent calls, because they are retried in another zone', () => {
     for (const count of [2, 3, 5]) {
       expect(lostOf(zoned(count), 2_000, true), `${count} and ${count}`).toBeLessThan(20);
     }
   });
 
-  it('is not preferred any more after a few failures of calls that may not be repeated', () => {
+  it('suspends the zone preference after a few non-idempotent calls fail', () => {
     for (const count of [2, 3, 5]) {
       expect(lostOf(zoned(count), 6_000, false), `${count} and ${count}`).toBeLessThan(300);
     }

@@ -11,7 +11,7 @@ const inZone = (zone: string | undefined, id: string, weight = 1): Instance => (
 const idsOf = (endpoints: readonly Endpoint[]): string =>
   endpoints.map(({ instance: { id } }) => id).join(' ');
 
-/** Instances as `zone/id`, with `:weight`, a `-` before those that are ejected. */
+/** Instances are written as `zone/id`, with an optional `:weight` and a leading `-` if ejected. */
 function preferred(zone: string | undefined, ...names: string[]): string {
   const all = names.map((name) => {
     const [, , of, id, weight = '1'] = /^(-?)(\w*)\/(\w+):?(\d*)$/.exec(name) ?? [];
@@ -34,7 +34,7 @@ describe('preferred zone', () => {
     ['less than half of those near usable', 'a', ['a/1', '-a/2', '-a/3', 'b/4', 'b/5', 'b/6'], '1 4 5 6'],
     ['less than half of the weight near usable', 'a', ['a/1', '-a/2:3', 'b/3:4'], '1 3'],
     ['instances without a zone as a zone of their own', 'a', ['a/1', '/2', '/3', '/4'], '1'],
-  ] as const)('%s', (_, zone, names, expected) => {
+  ] as const)('selects the preferred instances for %s', (_, zone, names, expected) => {
     expect(preferred(zone, ...names)).toBe(expected);
   });
 });
@@ -42,7 +42,7 @@ describe('preferred zone', () => {
 describe('an upstream with zones', () => {
   const four = [inZone('a', 'a1'), inZone('a', 'a2'), inZone('b', 'b1'), inZone('b', 'b2')];
 
-  it('stays near by, goes farther with what there is no room for, and comes back', () => {
+  it('prefers the local zone, and overflows to another only while it is full', () => {
     const upstream = new Upstream(four, { balance: 'round-robin', zone: 'a', inFlightMax: 1 });
     for (const name of ['x', 'y']) upstream.call(name);
     expect(['x', 'y'].map((name) => upstream.at(name)).sort()).toEqual(['a1', 'a2']);
@@ -53,7 +53,7 @@ describe('an upstream with zones', () => {
     expect(upstream.at('w')).toBe(upstream.at('x'));
   });
 
-  it('goes farther only when nobody near by can be reached', () => {
+  it('retries in another zone only when no local instance is reachable', () => {
     const upstream = new Upstream(four, { balance: 'round-robin', zone: 'a' });
     upstream.call('x');
     upstream.ends('x', refused);
@@ -62,7 +62,7 @@ describe('an upstream with zones', () => {
     expect(upstream.at('x')).toMatch(/^b/);
   });
 
-  it('goes everywhere while too few near by are well, not yet with half of them', () => {
+  it('uses all zones once fewer than half of the local instances are healthy', () => {
     const near = ['a1', 'a2', 'a3'].map((id) => inZone('a', id));
     const upstream = new Upstream([...near, ...['b1', 'b2', 'b3'].map((id) => inZone('b', id))], {
       balance: 'round-robin',
@@ -75,7 +75,7 @@ describe('an upstream with zones', () => {
     expect(zones()).toBe('a,b');
   });
 
-  it('says so', () => {
+  it('exposes the local instances as preferred', () => {
     const upstream = new Upstream(four, { balance: 'round-robin', zone: 'a' });
     expect(idsOf(upstream.core.fleet.preferred)).toBe('a1 a2');
   });

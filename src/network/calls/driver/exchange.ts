@@ -13,7 +13,7 @@ export interface Target {
   readonly addressee: string | undefined;
   /** What is left of the call's deadline. */
   readonly remainingMs: number;
-  /** 1 for the first of its call. */
+  /** The attempt number, starting at 1. */
   readonly attempt: number;
   /** The span id of this attempt. */
   readonly spanId: string;

@@ -136,7 +136,7 @@ export class UpstreamDriver implements Upstream {
     this.#step({ type: 'closed', nowMs: this.#options.host.clock.nowMs() });
   }
 
-  /** False when the signal had been aborted before: then the call has failed already. */
+  /** Cancels the call when the signal aborts. Returns false, having failed the call, if it already has. */
   #obey(signal: AbortSignal, exchange: Exchange, call: Call<Exchange>): boolean {
     const why = `The caller gave up its call of ${this.#options.service}.`;
     if (signal.aborted) {
@@ -178,7 +178,9 @@ export class UpstreamDriver implements Upstream {
     }
   }
 
-  /** One timer a call. It may still stand for an earlier moment: that wakes the core once too often. */
+  /**
+   * Each call has one timer. It may still be set for an earlier time, which only causes a spurious wake-up.
+   */
   #arm(call: Call<Exchange>): void {
     const exchange = call.token;
     if (call.state === 'ended' || exchange.timerAtMs <= call.wakeAtMs) return;
@@ -255,33 +257,28 @@ export class UpstreamDriver implements Upstream {
     });
   }
 
-  /** For the targets of attempts. */
+  /** Called by `AttemptTarget`, as are the five members below. */
   newSpanId(): string {
     return newSpanId(this.#options.host.random);
   }
 
-  /** For the targets of attempts. */
   get nowMs(): number {
     return this.#options.host.clock.nowMs();
   }
 
-  /** For the targets of attempts. */
   affordsResend(): boolean {
     return this.#core.budget.spend(this.#options.host.clock.nowMs());
   }
 
-  /** For the targets of attempts. */
   keptWaiting(attempt: Attempt<Exchange>, isKept: boolean): void {
     if (!attempt.isUnderWay) return;
     this.#step({ type: 'kept-waiting', attempt, isKept, nowMs: this.#options.host.clock.nowMs() });
   }
 
-  /** For the targets of attempts. */
   committed(attempt: Attempt<Exchange>, isStream: boolean | undefined): void {
     this.#step({ type: 'committed', attempt, isStream, nowMs: this.#options.host.clock.nowMs() });
   }
 
-  /** For the targets of attempts. */
   settled(attempt: Attempt<Exchange>, outcome: Outcome): void {
     // The attempt was aborted in this step, which has been reported already.
     if (!attempt.isUnderWay) return;
@@ -333,7 +330,7 @@ const none: readonly AttemptEnded[] = [];
 
 const nothingSent: Sending = { abort() {} };
 
-/** A class rather than closures: one small object an attempt. */
+/** A class instead of closures, so that each attempt allocates only one small object. */
 class AttemptTarget implements Target {
   readonly #driver: UpstreamDriver;
   readonly #attempt: Attempt<Exchange>;

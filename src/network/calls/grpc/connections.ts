@@ -12,7 +12,7 @@ import { limits } from '../limits.ts';
  */
 export class GrpcConnections {
   readonly #connections = new Map<string, GrpcConnection[]>();
-  /** Replaced or no longer wanted; they end with their last call. */
+  /** Connections that were replaced or are no longer needed. Each closes after its last call. */
   readonly #leaving = new Set<GrpcConnection>();
   // A connection serves many calls: it must not belong to the request that happened to need it first.
   readonly #outside = AsyncLocalStorage.snapshot();
@@ -33,7 +33,7 @@ export class GrpcConnections {
     return made;
   }
 
-  /** Closes those whose `host port` is not in the set, each after its last call. */
+  /** Closes the connections whose `host port` is not in the set, each after its last call. */
   retain(addresses: ReadonlySet<string>): void {
     for (const [key, connections] of this.#connections) {
       if (addresses.has(key)) continue;

@@ -10,7 +10,7 @@ interface Loaded {
 
 /** Loads gRPC when the first transport is requested, so that HTTP-only callers never load it. */
 export class LazyGrpc {
-  // Loaded inside a request, it must not belong to it.
+  // The module may be loaded during a request, but must not inherit that request's context.
   readonly #outside = AsyncLocalStorage.snapshot();
   #loaded: Loaded | undefined;
   #loading: Promise<Loaded> | undefined;

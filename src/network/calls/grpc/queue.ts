@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 
-/** Messages that came and were not read yet, as an async iterable for one reader. */
+/** Received messages that have not been read yet, as an async iterable for one reader. */
 export class MessageQueue implements AsyncIterable<Buffer> {
   readonly #messages: Buffer[] = [];
   readonly #setReading: (reading: boolean) => void;
@@ -26,7 +26,7 @@ export class MessageQueue implements AsyncIterable<Buffer> {
     this.#wake?.();
   }
 
-  /** With an error the reader gets what came before it, then the error. */
+  /** Ends the queue. With an error, the reader gets the buffered messages first and then the error. */
   end(error: Error | undefined): void {
     this.#end ??= { error };
     this.#wake?.();

@@ -12,7 +12,7 @@ export interface StreamRequest {
   readonly path: string;
   /** The frames to send, in order. Read only once the call has an instance. */
   readonly frames: AsyncIterable<Buffer>;
-  /** Names and values in turn. */
+  /** Returns a flat list of header names and values. */
   headers(target: Target): readonly string[];
 }
 

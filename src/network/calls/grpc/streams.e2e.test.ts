@@ -72,7 +72,7 @@ afterEach(async () => {
 const idle = (): Promise<void> => new Promise((resolve) => grpc.whenIdle(resolve));
 const large = 'x'.repeat(50_000);
 
-/** Once it has not grown for a moment. */
+/** Resolves once the count has stopped growing. */
 async function settled(count: () => number): Promise<void> {
   let before = -1;
   const grows = (): boolean => {
@@ -85,7 +85,7 @@ async function settled(count: () => number): Promise<void> {
 }
 
 describe('a stream', () => {
-  it('is cancelled when its reader leaves it', async () => {
+  it('is cancelled when its reader stops iterating', async () => {
     list = async function* (request, { signal }) {
       yield request;
       await once(signal, 'abort');
@@ -94,7 +94,7 @@ describe('a stream', () => {
     const asked = (async function* () {
       yield { value: 'x' } as never;
     })();
-    // Connect's own clients leave `return` out: with them it takes a signal.
+    // Connect's own clients omit the iterator's `return`, so cancelling them needs a signal.
     const answer = await calls.transport('a').stream(method, undefined, undefined, undefined, asked);
     for await (const message of answer.message) {
       expect(message).toMatchObject({ value: 'x' });
@@ -118,7 +118,7 @@ describe('a stream', () => {
     expect(deadlineMs).toBeLessThan(host.clock.nowMs() + 1_000);
   });
 
-  it('comes no faster than it is read', async () => {
+  it('applies backpressure to the server when the client reads slowly', async () => {
     let yielded = 0;
     list = async function* () {
       for (; yielded < 300; yielded++) yield { value: large };
@@ -132,7 +132,7 @@ describe('a stream', () => {
     expect(read).toBe(300);
   });
 
-  it('is sent no faster than it is taken', async () => {
+  it('applies backpressure to the client when the server reads slowly', async () => {
     const go = Promise.withResolvers<void>();
     gather = async (requests) => {
       await go.promise;
@@ -151,7 +151,7 @@ describe('a stream', () => {
     expect((await answer).value).toBe('300');
   });
 
-  it('that is answered before its end is read no further', async () => {
+  it('stops reading request messages when the server responds early', async () => {
     gather = async (requests) => {
       for await (const _ of requests) return { value: 'enough' };
       return { value: '' };
@@ -169,7 +169,7 @@ describe('a stream', () => {
     await idle();
   });
 
-  it('with a message that is none: a clear error', async () => {
+  it('fails with internal on a malformed response message', async () => {
     server.removeAllListeners('stream');
     server.on('stream', (stream: http2.ServerHttp2Stream) => {
       stream.respond({ ':status': 200 }, { waitForTrailers: true });
@@ -182,7 +182,7 @@ describe('a stream', () => {
     expect(error).toMatchObject({ code: 'internal' });
   });
 
-  it('adds nothing to its connection that stays', async () => {
+  it('causes no listener leak warning when 30 share a connection', async () => {
     const warnings: Error[] = [];
     const note = (warning: Error): number => warnings.push(warning);
     process.on('warning', note);
@@ -197,53 +197,50 @@ describe('a stream', () => {
     expect(warnings).toEqual([]);
   });
 
-  it.each(['ends', 'fails'])(
-    'that %s is known by its first message, not by how long it lasts',
-    async (how) => {
-      list = async function* (request, { signal }) {
-        yield request;
-        await after(host.clock, 400);
-        if (how === 'fails') sessions[0]?.destroy();
-        expect(signal.aborted).toBe(how === 'fails');
-      };
-      const connections = new GrpcConnections();
-      const frame = Buffer.from([0, 0, 0, 0, 0]);
-      const frames = (async function* () {
-        yield frame;
-      })();
-      const exchange = new StreamExchange(connections, {
-        path: '/test.Subject/List',
-        frames,
-        headers: () => [],
-      });
-      const commitsAtMs: number[] = [];
-      const sentAtMs = host.clock.nowMs();
-      const outcome = await new Promise<Outcome>((settled) =>
-        exchange.send({
-          instance,
-          remainingMs: 5_000,
-          attempt: 1,
-          spanId: '',
-          isLate: false,
-          committed: () => commitsAtMs.push(host.clock.nowMs() - sentAtMs),
-          resend: () => undefined,
-          keptWaiting: () => {},
-          settled,
-        }),
-      );
-      expect(commitsAtMs).toHaveLength(1);
-      expect(commitsAtMs[0]).toBeLessThan(350);
-      connections.close();
-      const [verdict, status] = how === 'ends' ? ['ok', 0] : ['failed', 14];
-      expect(outcome).toEqual({ type: 'answered', verdict, status });
-    },
-  );
+  it.each(['ends', 'fails'])('is committed at its first message, even if it %s much later', async (how) => {
+    list = async function* (request, { signal }) {
+      yield request;
+      await after(host.clock, 400);
+      if (how === 'fails') sessions[0]?.destroy();
+      expect(signal.aborted).toBe(how === 'fails');
+    };
+    const connections = new GrpcConnections();
+    const frame = Buffer.from([0, 0, 0, 0, 0]);
+    const frames = (async function* () {
+      yield frame;
+    })();
+    const exchange = new StreamExchange(connections, {
+      path: '/test.Subject/List',
+      frames,
+      headers: () => [],
+    });
+    const commitsAtMs: number[] = [];
+    const sentAtMs = host.clock.nowMs();
+    const outcome = await new Promise<Outcome>((settled) =>
+      exchange.send({
+        instance,
+        remainingMs: 5_000,
+        attempt: 1,
+        spanId: '',
+        isLate: false,
+        committed: () => commitsAtMs.push(host.clock.nowMs() - sentAtMs),
+        resend: () => undefined,
+        keptWaiting: () => {},
+        settled,
+      }),
+    );
+    expect(commitsAtMs).toHaveLength(1);
+    expect(commitsAtMs[0]).toBeLessThan(350);
+    connections.close();
+    const [verdict, status] = how === 'ends' ? ['ok', 0] : ['failed', 14];
+    expect(outcome).toEqual({ type: 'answered', verdict, status });
+  });
 });
 
-describe('connections', () => {
+describe('gRPC connections', () => {
   const noSink = { message: () => {}, ended: () => {} };
 
-  it('to instances that are gone close after their last call', async () => {
+  it('close after their last call when the instance is removed', async () => {
     const release = Promise.withResolvers<void>();
     list = async function* (request) {
       await release.promise;
@@ -266,7 +263,7 @@ describe('connections', () => {
     connections.close();
   });
 
-  it('that were replaced are closed with the rest', async () => {
+  it('include replaced connections when all are closed', async () => {
     list = async function* (request, { signal }) {
       await once(signal, 'abort');
       yield request;
@@ -283,7 +280,7 @@ describe('connections', () => {
     await idle();
   });
 
-  it('belong to no request', async () => {
+  it('do not inherit the async context of the request that opened them', async () => {
     const storage = new AsyncLocalStorage<string>();
     const connections = new GrpcConnections();
     const connection = storage.run('a request', () => connections.to(instance));

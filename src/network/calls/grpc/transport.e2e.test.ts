@@ -31,7 +31,7 @@ afterEach(async () => {
 
 type Echo = (text: string, headers: http2.IncomingHttpHeaders) => string | Promise<string>;
 
-/** A parrot on its own HTTP/2 server. */
+/** Serves the Parrot test service on its own HTTP/2 server. */
 async function serve(echo: Echo): Promise<{ port: number; server: http2.Http2Server; grpc: GrpcServer }> {
   const health = new HealthSwitch();
   health.set(true);
@@ -91,7 +91,7 @@ async function freePort(): Promise<number> {
 }
 
 describe('typed gRPC clients', () => {
-  it('call a method and bring any text through unchanged', async () => {
+  it('round-trip empty, Unicode and large strings unchanged', async () => {
     const { port } = await serve((msg) => msg);
     const { client } = callsTo(port);
     for (const text of ['', 'a b&c=%', '🎈 größer', 'x'.repeat(8_192), 'y'.repeat(1_000_000)]) {
@@ -115,7 +115,7 @@ describe('typed gRPC clients', () => {
     expect(sessions).toBe(4);
   });
 
-  it('speak to a server of another make', async () => {
+  it('interoperate with a grpc-js server', async () => {
     const server = new grpcJs.Server();
     const same = (bytes: Buffer): Buffer => bytes;
     const definition = {
@@ -154,7 +154,7 @@ describe('typed gRPC clients', () => {
     expect([error.code, error.message]).toEqual(['not_found', 'größe 404 %']);
   });
 
-  it('show what came with the status', async () => {
+  it('pass response trailers to onTrailer', async () => {
     const { port, server } = await serve((msg) => msg);
     server.removeAllListeners('stream');
     server.on('stream', (stream: http2.ServerHttp2Stream) => {
@@ -191,7 +191,7 @@ describe('typed gRPC clients', () => {
     expect(heard['x-own']).toBe('yes');
   });
 
-  it('end at their deadline and tell the server', async () => {
+  it('fail at the deadline and cancel the call on the server', async () => {
     const { port, grpc } = await serve(() => new Promise<string>(() => {}));
     const { client } = callsTo(port);
     const error = await failure(client.say({ text: 'x' }, { timeoutMs: 100 }));
@@ -200,7 +200,7 @@ describe('typed gRPC clients', () => {
     await new Promise<void>((resolve) => grpc.whenIdle(resolve));
   });
 
-  it('go to another instance when one refuses, and say why when all do', async () => {
+  it('fail over on a refused connection, and report it when all refuse', async () => {
     const { port } = await serve((msg) => msg);
     const dead = await freePort();
     const { client } = callsTo(dead, port);
@@ -210,7 +210,7 @@ describe('typed gRPC clients', () => {
     expect(error.message).toContain('ECONNREFUSED');
   });
 
-  it('repeat an idempotent method when the connection broke in mid-call', async () => {
+  it('retry only idempotent methods when the connection breaks mid-call', async () => {
     const broken = await serve(() => {
       for (const socket of sockets) socket.destroy();
       return new Promise<string>(() => {});
@@ -228,7 +228,7 @@ describe('typed gRPC clients', () => {
   });
 
   it.each(['aborted', 'resource_exhausted', 'deadline_exceeded'] as const)(
-    'carry out once what was answered %s and may not be repeated',
+    'do not retry a non-idempotent method after status %s',
     async (code) => {
       let runs = 0;
       const echo = async (): Promise<string> => {
@@ -242,7 +242,7 @@ describe('typed gRPC clients', () => {
       expect(runs).toBe(1);
       runs = 0;
       expect((await failure(client.say({ text: 'x' }))).code).toBe(code);
-      // The first is about the request, and not improved by asking another instance.
+      // `aborted` is about the request, so a retry on another instance would not help.
       expect(runs).toBe(code === 'aborted' ? 1 : 3);
       expect(events.filter((event) => event.type === 'attempt-ended' && event.result === 'error')).toEqual(
         [],
@@ -268,7 +268,7 @@ describe('typed gRPC clients', () => {
     expect((await client.say({ text: 'x' })).text).toBe('2');
   });
 
-  it('are told by GOAWAY to go elsewhere while calls under way finish', async () => {
+  it('finish calls in flight after GOAWAY, and reconnect for the next call', async () => {
     const finish = Promise.withResolvers<string>();
     const { port, server } = await serve((msg) => (msg === 'slow' ? finish.promise : msg));
     const { client } = callsTo(port);
@@ -345,7 +345,7 @@ describe('typed gRPC clients', () => {
       'internal',
       'not a holdfast.testing.Saying',
     ],
-  ])('an answer with %s: a clear error', async (_, answer, code, words) => {
+  ])('report a clear error for a response with %s', async (_, answer, code, words) => {
     const { port, server } = await serve((msg) => msg);
     server.removeAllListeners('stream');
     server.on('stream', (stream: http2.ServerHttp2Stream) => {
@@ -357,7 +357,7 @@ describe('typed gRPC clients', () => {
     expect(error.message).toContain(words);
   });
 
-  it('an answer that is no HTTP/2 at all: a clear error', async () => {
+  it('fail with unavailable when the server does not speak HTTP/2', async () => {
     const server = createServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')).listen(
       0,
       '127.0.0.1',
@@ -371,7 +371,7 @@ describe('typed gRPC clients', () => {
 });
 
 describe('streams', () => {
-  it('send and receive message by message, and end when their caller gives up', async () => {
+  it('deliver messages in order, and end on the server when the caller aborts', async () => {
     const { port, grpc } = await serve((msg) => msg);
     const { calls } = callsTo(port);
     const reflection = createClient(ServerReflection, calls.transport('a'));
@@ -396,7 +396,7 @@ describe('streams', () => {
     await new Promise<void>((resolve) => grpc.whenIdle(resolve));
   });
 
-  it('go to another instance while nothing was sent, and bring errors to their reader', async () => {
+  it('fail over before anything is sent, and throw to the reader if all refuse', async () => {
     const { port } = await serve((msg) => msg);
     const dead = await freePort();
     for (let index = 0; index < 10; index++) {

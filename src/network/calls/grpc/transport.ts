@@ -92,7 +92,7 @@ function unary<I extends DescMessage, O extends DescMessage>(
   });
 }
 
-/** Makes its Headers only for callers that look at them. */
+/** A unary response that creates its `Headers` lazily. */
 class Unary<I extends DescMessage, O extends DescMessage> implements UnaryResponse<I, O> {
   readonly stream = false;
   readonly method: DescMethodUnary<I, O>;
@@ -142,7 +142,7 @@ async function stream<I extends DescMessage, O extends DescMessage>(
   });
   const abandoned = new AbortController();
   const { signal } = options;
-  // A stream lasts as long as it is wanted, but no longer than any call may.
+  // A stream has no timeout by default, other than the maximum for any call.
   const asked = options.timeoutMs ?? limits.callTimeoutMsMax;
   caller.start(service, exchange, {
     ...caller.terms(service, options.preferences, context, false),

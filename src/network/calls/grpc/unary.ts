@@ -16,7 +16,7 @@ export interface UnaryRequest {
   /** `/package.Service/Method`. */
   readonly path: string;
   readonly frame: Buffer;
-  /** Names and values in turn. */
+  /** Returns a flat list of header names and values. */
   headers(target: Target): readonly string[];
 }
 

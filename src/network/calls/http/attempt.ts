@@ -28,13 +28,13 @@ export interface OutgoingMessage extends Dispatcher.DispatchOptions {
 export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler {
   protected readonly target: Target;
   protected controller: Dispatcher.DispatchController | undefined;
-  /** Nothing that happens here changes the call any more. */
+  /** The attempt has ended, so later events do not affect the call. */
   protected isSettled = false;
   protected isAborted = false;
   readonly #pools: Pools;
   readonly #message: OutgoingMessage;
   #isDispatching = false;
-  /** A byte of it may have reached the instance. */
+  /** Part of the request may have reached the instance. */
   #hasLeft = false;
   #hasAnswerBegun = false;
   #resends = 0;
@@ -60,7 +60,9 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
     this.controller?.abort(new Error('aborted'));
   }
 
-  /** undici calls this right before the first byte is written: what fails earlier never left. */
+  /**
+   * undici calls this right before it writes the first byte, so an earlier failure means nothing was sent.
+   */
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.controller = controller;
     this.#hasLeft = true;
@@ -86,7 +88,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
     if (this.#mayGoAgain(cause)) {
       this.#resends += 1;
       this.controller = undefined;
-      // Not within the closing connection's own bookkeeping.
+      // Deferred, so that it does not run inside the cleanup of the closing connection.
       queueMicrotask(() => this.#sendAgain());
       return;
     }
@@ -134,7 +136,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
   }
 }
 
-/** In either of the forms in which we make headers: an object, or names and values in turn. */
+/** Sets a header in either representation: an object, or a flat list of names and values. */
 function setHeader({ headers }: OutgoingMessage, name: string, value: string): void {
   if (!Array.isArray(headers)) {
     (headers as Record<string, string>)[name] = value;

@@ -56,7 +56,7 @@ export function codingsOf(header: string | readonly string[] | undefined): reado
   return isSupported ? codings : undefined;
 }
 
-/** How a decoded body can fail, in the terms of its reader. */
+/** The size limit and the errors of decoding, which the reader of the body supplies. */
 export interface DecodeTerms {
   /** Applies to the result of every coding. */
   readonly bytesMax: number;
@@ -112,7 +112,7 @@ async function* decodeOne(source: Chunks, coding: string, terms: DecodeTerms): A
   if (bytes > terms.bytesMax) throw terms.tooLarge();
 }
 
-/** The terms for the body of a response. */
+/** Returns the size limit and the errors for decoding a response body. */
 export function responseTerms(bytesMax: number): DecodeTerms {
   return {
     bytesMax,

@@ -15,8 +15,8 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
   return Buffer.concat(await request.toArray()).toString();
 }
 
-describe('retries', () => {
-  it('of a GET after a bad answer: the caller sees only the good one', async () => {
+describe('dispatcher retries', () => {
+  it('retries a GET after a 500 and delivers only the successful response', async () => {
     const bad = await stage.http((_, response) => response.writeHead(500, { 'x-bad': '1' }).end('broken'));
     const good = await stage.http(echo);
     const calls = stage.calls([bad, good], { balance: 'round-robin' });
@@ -29,7 +29,7 @@ describe('retries', () => {
     expect(results).toContain('failed');
   });
 
-  it('that do not help: the last bad answer is delivered, head and body', async () => {
+  it('delivers the headers and body of the last error response when all fail', async () => {
     const connections = new Set<Socket>();
     let seen = 0;
     const port = await stage.http((request, response) => {
@@ -42,11 +42,11 @@ describe('retries', () => {
     expect([statusCode, headers['x-number'], await body.text()]).toEqual([503, '2', 'busy 2']);
     expect(seen).toBe(2);
     await (await undici.request('http://a/', { dispatcher, method: 'POST' })).body.dump();
-    // The connection of the answer that nobody wanted was kept.
+    // The connection of the discarded response stays open.
     expect([...connections].map(({ destroyed }) => destroyed)).not.toContain(true);
   });
 
-  it('let go of a held-back answer that does not end', async () => {
+  it('closes the connection of a discarded error response that never ends', async () => {
     const gone = Promise.withResolvers<void>();
     const endless = await stage.http((request, response) => {
       request.socket.once('close', () => gone.resolve());
@@ -64,7 +64,7 @@ describe('retries', () => {
     await gone.promise;
   });
 
-  it('a large bad answer is delivered whole, to streams too', async () => {
+  it('delivers a large error response completely to undici.stream', async () => {
     const megabytes = Buffer.alloc(4 * 1024 * 1024, 'busy');
     const port = await stage.http((_, response) => response.writeHead(500).end(megabytes));
     const dispatcher = stage.calls([port]).dispatcher('a', { timeoutMs: 15_000 });
@@ -80,7 +80,7 @@ describe('retries', () => {
     expect(megabytes.equals(Buffer.concat(chunks))).toBe(true);
   });
 
-  it('read nothing of an answer that is held back', async () => {
+  it('does not buffer the body of an error response during the retry', async () => {
     const chunk = Buffer.alloc(1024 * 1024);
     let written = 0;
     const endless = await stage.http((_, response) => {
@@ -114,7 +114,7 @@ describe('retries', () => {
     expect(await Promise.all(both)).toEqual(['good', 'good']);
   });
 
-  it('a bad answer that is delivered has no more time than its call', async () => {
+  it('applies the call deadline to the body of a delivered error response', async () => {
     const closed = Promise.withResolvers<void>();
     const port = await stage.http((_, response) => {
       response.once('close', () => closed.resolve());
@@ -132,7 +132,7 @@ describe('retries', () => {
     await closed.promise;
   });
 
-  it('of a body that can be sent again: whole each time, the attempt in a header', async () => {
+  it('resends a replayable body in full, with the attempt number in a header', async () => {
     const heard: [string | string[] | undefined, string][] = [];
     const handler: Handler = async (request, response) => {
       heard.push([request.headers['x-holdfast-attempt'], await bodyOf(request)]);
@@ -159,7 +159,7 @@ describe('retries', () => {
           yield 'once';
         })(),
     ],
-  ])('not of %s once it was touched, but before', async (_, make) => {
+  ])('retries a body that is %s only before it has been read', async (_, make) => {
     let seen = 0;
     const broken = await stage.http(async (request, response) => {
       seen += 1;
@@ -171,7 +171,7 @@ describe('retries', () => {
     const answer = await undici.request('http://a/', { ...options(), dispatcher: touched });
     await answer.body.dump();
     expect([answer.statusCode, seen]).toEqual([500, 1]);
-    // Two of three refuse the connection: the request never left, and its body was not touched.
+    // Two of the three instances refuse the connection, so nothing was sent and the body is unread.
     const [dead, dead2, good] = [await stage.freePort(), await stage.freePort(), await stage.http(echo)];
     const calls = stage.calls([dead, dead2, good], { balance: 'round-robin' });
     for (let index = 0; index < 3; index++) {
@@ -181,7 +181,7 @@ describe('retries', () => {
     expect(calls.events.some((event) => event.type === 'attempt-ended' && event.attempt > 1)).toBe(true);
   });
 
-  it('of a POST: by the declared route, by the option, by the preference, else not', async () => {
+  it('retries a POST only if its route, options or preferences declare it idempotent', async () => {
     let seen = 0;
     const port = await stage.http((request, response) => {
       seen += 1;
@@ -207,7 +207,7 @@ describe('retries', () => {
   });
 });
 
-describe('what goes wrong', () => {
+describe('dispatcher errors', () => {
   it.each([
     ['an address with a port', 'http://a:8080', '/', {}, 'invalid_argument', 'Write the address as'],
     ['another protocol', 'https://a', '/', {}, 'invalid_argument', 'Write the address as'],
@@ -227,14 +227,17 @@ describe('what goes wrong', () => {
     ],
     ['an upgrade', 'http://a', '/', { upgrade: 'websocket' }, 'unimplemented', 'upgrades'],
     ['an unknown service', 'http://b', '/', {}, 'unavailable', 'No address is configured for b'],
-  ])('%s', async (_, origin, path, options, code, text) => {
-    const calls = stage.calls([await stage.http(echo)]);
-    const given = { origin, path, method: 'GET', ...options } as undici.Dispatcher.RequestOptions;
-    const error = await failure(calls.dispatcher().request(given));
-    expect([error.code, error.mayHaveExecuted]).toEqual([code, false]);
-    expect(error.message).toContain(text);
-    expect(calls.explain('a')[0]?.instances[0]?.use ?? 'preferred').toBe('preferred');
-  });
+  ])(
+    'rejects %s without counting it against the instance',
+    async (_, origin, path, options, code, text) => {
+      const calls = stage.calls([await stage.http(echo)]);
+      const given = { origin, path, method: 'GET', ...options } as undici.Dispatcher.RequestOptions;
+      const error = await failure(calls.dispatcher().request(given));
+      expect([error.code, error.mayHaveExecuted]).toEqual([code, false]);
+      expect(error.message).toContain(text);
+      expect(calls.explain('a')[0]?.instances[0]?.use ?? 'preferred').toBe('preferred');
+    },
+  );
 
   it('CONNECT and WebSocket are refused', async () => {
     const dispatcher = stage.calls([1]).dispatcher();
@@ -246,7 +249,7 @@ describe('what goes wrong', () => {
     );
   });
 
-  it('a handler of the kind before undici 8 is refused, and is fine with its wrapper', async () => {
+  it('rejects a pre-undici-8 handler, but accepts it through Dispatcher1Wrapper', async () => {
     const dispatcher = stage.calls([await stage.http(echo)]).dispatcher();
     const options = { origin: 'http://a', path: '/old', method: 'GET' } as const;
     const paths: string[] = [];
@@ -264,7 +267,7 @@ describe('what goes wrong', () => {
     expect(paths).toContain('/old');
   });
 
-  it("a body that fails is the caller's fault: nobody is blamed, nothing is repeated", async () => {
+  it('cancels the call without blaming the instance when the request body throws', async () => {
     const calls = stage.calls([await stage.http(echo)]);
     const failing = [
       new Readable({
@@ -293,10 +296,10 @@ describe('what goes wrong', () => {
   });
 });
 
-describe('time', () => {
+describe('dispatcher timeouts', () => {
   const silent = (): Promise<number> => stage.http(() => {});
 
-  it('the deadline is that of any call, a second', async () => {
+  it('times out after one second by default', async () => {
     const dispatcher = stage.calls([await silent()]).dispatcher();
     const startedAtMs = performance.now();
     const error = await failure(undici.request('http://a/', { dispatcher }));
@@ -304,7 +307,7 @@ describe('time', () => {
     expect(performance.now() - startedAtMs).toBeGreaterThanOrEqual(999);
   });
 
-  it('headersTimeout ends an attempt, and another instance is asked', async () => {
+  it('aborts an attempt after headersTimeout and tries another instance', async () => {
     const calls = stage.calls([await silent(), await stage.http(echo)], { balance: 'round-robin' });
     const options = { dispatcher: calls.dispatcher('a', { timeoutMs: 15_000 }), headersTimeout: 400 };
     for (let index = 0; index < 2; index++) {
@@ -321,7 +324,7 @@ describe('time', () => {
     expect(error.code).toBe('deadline_exceeded');
   });
 
-  it('headersTimeout longer than a second lengthens the call', async () => {
+  it('extends the call deadline when headersTimeout exceeds one second', async () => {
     const port = await stage.http((_, response) => {
       stage.host.clock.setTimer(1_200, () => response.end('late'));
     });
@@ -330,7 +333,7 @@ describe('time', () => {
     expect(await body.text()).toBe('late');
   });
 
-  it('bodyTimeout bounds the silence within an answer, not how long it takes', async () => {
+  it('applies bodyTimeout to the gaps in a response, not to its total duration', async () => {
     const port = await stage.http((request, response) => {
       let left = 6;
       const more = (): void => {
@@ -353,8 +356,8 @@ describe('time', () => {
   });
 });
 
-describe('giving up', () => {
-  it('a signal, before, while the answer is awaited and within it: the upstream learns of it', async () => {
+describe('dispatcher cancellation', () => {
+  it('honours an abort before sending, before the headers and during the body', async () => {
     const arrivals: PromiseWithResolvers<void>[] = [];
     const closures: Promise<unknown>[] = [];
     const port = await stage.http((request, response) => {
@@ -386,7 +389,7 @@ describe('giving up', () => {
     expect(calls.explain('a')[0]?.instances[0]).toMatchObject({ inFlight: 0, bad: 0 });
   });
 
-  it('a reader that leaves within the answer', async () => {
+  it('closes the connection when the reader destroys the response body', async () => {
     const closed = Promise.withResolvers<void>();
     const port = await stage.http((_, response) => {
       response.once('close', () => closed.resolve());

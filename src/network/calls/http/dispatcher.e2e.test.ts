@@ -36,7 +36,7 @@ describe("undici's own functions on the dispatcher", () => {
     expect(heard['x-holdfast-attempt']).toBeUndefined();
   });
 
-  it('request: takes headers and queries in all of its forms, and raw headers out', async () => {
+  it('request: accepts every header form and a query, and can return raw headers', async () => {
     const dispatcher = stage.calls([await stage.http(echo)]).dispatcher('a');
     const forms: NonNullable<undici.Dispatcher.DispatchOptions['headers']>[] = [
       { 'x-one': '1', 'x-many': ['2', '3'] },
@@ -57,7 +57,7 @@ describe("undici's own functions on the dispatcher", () => {
     await raw.body.dump();
   });
 
-  it("fetch: undici's and the global one, redirects and forms included", async () => {
+  it('works with undici.fetch and global fetch, including redirects and forms', async () => {
     const port = await stage.http((request, response) => {
       if (request.url !== '/old') echo(request, response);
       else response.writeHead(302, { location: 'http://a/new' }).end();
@@ -78,7 +78,7 @@ describe("undici's own functions on the dispatcher", () => {
     expect([global.status, await global.text()]).toEqual([200, 'global']);
   });
 
-  it('stream and pipeline: a megabyte there and back', async () => {
+  it('round-trips a megabyte through stream and pipeline', async () => {
     const dispatcher = stage.calls([await stage.http(echo)]).dispatcher('a', { timeoutMs: 15_000 });
     const chunks: Buffer[] = [];
     const body = Readable.from([megabyte.subarray(0, 300_000), megabyte.subarray(300_000)]);
@@ -138,8 +138,8 @@ describe("undici's own functions on the dispatcher", () => {
   });
 });
 
-describe('a streamed answer', () => {
-  it('reaches the caller before it ends, and stops at a reader that does not read', async () => {
+describe('a streamed response', () => {
+  it('reaches the caller before it ends, with backpressure from the reader', async () => {
     let written = 0;
     const stuck = Promise.withResolvers<void>();
     const port = await stage.http((request, response) => {
@@ -163,8 +163,7 @@ describe('a streamed answer', () => {
     const dispatcher = calls.dispatcher('a', { timeoutMs: 60_000 });
     const { body } = await undici.request('http://a/', { dispatcher });
     await stuck.promise;
-    // Nobody reads: the server is stuck, and stays so although the event loop turns.
-    // Nobody reads: the server is stuck, and stays so while others come and go.
+    // With no reader the server stays blocked, even while other calls complete.
     const other = () => calls.request('a', { path: '/quick', timeoutMs: 15_000 });
     expect(await settled(() => written, other)).toBeLessThan(64);
     let bytes = 0;
@@ -172,7 +171,7 @@ describe('a streamed answer', () => {
     expect(bytes).toBe(64 * megabyte.length);
   });
 
-  it('counts as one call with the time to its head, whatever its body takes', async () => {
+  it('counts as one call whose latency is the time to the headers', async () => {
     const finish = Promise.withResolvers<void>();
     const port = await stage.http(async (_, response) => {
       response.write('head');
@@ -194,7 +193,7 @@ describe('a streamed answer', () => {
     expect(calls.events.map(({ type }) => type)).toEqual(['attempt-ended', 'call-ended']);
   });
 
-  it('that breaks off fails its reader, is not repeated, and counts against the instance', async () => {
+  it('fails its reader without a retry and counts as a failure if it breaks off', async () => {
     let seen = 0;
     const port = await stage.raw((socket) =>
       socket.once('data', () => {
@@ -215,7 +214,7 @@ describe('a streamed answer', () => {
     ).toEqual([0, 1]);
   });
 
-  it('whose handler throws fails with what was thrown, and blames nobody', async () => {
+  it('rejects with the error that its handler throws, without blaming the instance', async () => {
     const calls = stage.calls([await stage.http(echo)]);
     const thrown = new Error('no writable today');
     const options = { dispatcher: calls.dispatcher(), method: 'GET' } as const;
@@ -227,8 +226,8 @@ describe('a streamed answer', () => {
   });
 });
 
-describe('the end of a dispatcher', () => {
-  it('close waits for its own calls, takes no more, and leaves the calls open', async () => {
+describe('closing a dispatcher', () => {
+  it('close waits for its calls, rejects new ones, and leaves the parent Calls open', async () => {
     const finish = Promise.withResolvers<void>();
     const port = await stage.http(async (_, response) => {
       response.write('first');
@@ -251,7 +250,7 @@ describe('the end of a dispatcher', () => {
     expect((await calls.request('a', { path: '/' })).text()).toBe('firstlast');
   });
 
-  it('destroy gives its own calls up, in either form', async () => {
+  it('destroy cancels its calls, and supports both promises and callbacks', async () => {
     const arrived = Promise.withResolvers<void>();
     const port = await stage.http((request, response) => {
       if (request.url === '/') response.end('ok');
@@ -270,7 +269,7 @@ describe('the end of a dispatcher', () => {
     expect((await undici.request('http://a/', { dispatcher: calls.dispatcher() })).statusCode).toBe(200);
   });
 
-  it('the calls end: so do its own', async () => {
+  it('closing the parent Calls cancels the calls of the dispatcher', async () => {
     const arrived = Promise.withResolvers<void>();
     const port = await stage.http(() => arrived.resolve());
     const calls = stage.calls([port]);

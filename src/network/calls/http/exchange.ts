@@ -15,7 +15,7 @@ export interface OutgoingRequest {
   readonly isRepeatable: boolean;
   /** Limits the response body where it is buffered or decompressed. */
   readonly responseBytesMax: number;
-  /** The headers of one attempt, in either of undici's forms: by name, or names and values in turn. */
+  /** Returns the headers of one attempt, as an object or as a flat list of names and values. */
   headers(target: Target): Record<string, string> | string[];
 }
 

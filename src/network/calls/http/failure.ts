@@ -2,7 +2,7 @@ import { authorityOf, describeError, HoldfastError } from '../../../foundation/s
 import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
 
-/** undici's codes for a request that is at fault itself, wherever it goes. */
+/** undici's error codes for a request that is invalid for every instance. */
 const requestFaults = new Set([
   'UND_ERR_INVALID_ARG',
   'UND_ERR_NOT_SUPPORTED',
@@ -15,7 +15,7 @@ export function requestFailure(cause: Error): HoldfastError {
   return new HoldfastError('invalid_argument', text, { cause });
 }
 
-/** What undici or the socket reported, as an error of ours. `sent`: the request had begun to leave. */
+/** Converts an error of undici or the socket to a HoldfastError. `sent` means that sending had begun. */
 export function transportFailure(cause: Error, instance: Instance, sent: boolean): HoldfastError {
   const where = `${instance.id} at ${authorityOf(instance)}`;
   const code = (cause as NodeJS.ErrnoException).code ?? '';

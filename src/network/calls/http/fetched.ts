@@ -131,7 +131,7 @@ class FetchedAttempt extends WholeAttempt {
     const stream = new Readable({
       read: () => {
         this.#awaitData();
-        // Not while undici's parser may be running.
+        // Deferred, because undici's parser may be running.
         queueMicrotask(() => {
           if (!this.isSettled) this.controller?.resume();
         });

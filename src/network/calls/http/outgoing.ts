@@ -56,7 +56,7 @@ export function timesOf(
   };
 }
 
-/** The headers of a dispatch, in whichever of undici's forms they come: names and values in turn. */
+/** Normalises any of undici's header forms to a flat list of names and values. */
 export function listHeaders(headers: unknown): HeaderValue[] {
   if (headers === null || headers === undefined) return [];
   if (typeof headers !== 'object') throw unreadable();

@@ -48,7 +48,7 @@ export class Pools {
       connect: this.#connectAndWatch,
       allowH2: false,
       maxHeaderSize: limits.responseHeaderBytesMax,
-      // The call's own deadline bounds these: one timer a call.
+      // These timeouts are off because the call's deadline covers them, which needs only one timer per call.
       headersTimeout: 0,
       bodyTimeout: 0,
     });
@@ -56,7 +56,7 @@ export class Pools {
     return pool;
   }
 
-  /** undici hands its handlers the very error that the socket emitted, so it can be known again there. */
+  /** undici passes the socket's own error object to its handlers, so they can recognise it by identity. */
   readonly #connectAndWatch: buildConnector.connector = (options, callback) => {
     this.#connect(options, (...result: Parameters<buildConnector.Callback>) => {
       const [, socket] = result;

@@ -2,7 +2,7 @@ import type { Dispatcher } from 'undici';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ResponseHeaders } from './response.ts';
 
-/** Headers as they came, for handlers that want them so. */
+/** Unparsed headers, for handlers that request them. */
 export type RawHeaders = Exclude<Dispatcher.DispatchController['rawHeaders'], undefined>;
 
 /** The status and headers of a response, in the form that undici's handlers expect. */

@@ -5,12 +5,12 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 type Body = Dispatcher.DispatchOptions['body'];
 
 /**
- * The body of a request. Texts and bytes can be sent again; streams, iterables and forms once. As long as no
- * byte of the request has left, nothing has been read of either.
+ * The body of a request. Strings and bytes can be resent, while streams, iterables and forms can be sent only
+ * once. A body is not read until the request starts to be sent.
  */
 export class RequestBody {
   readonly isReplayable: boolean;
-  /** What undici is given. */
+  /** The body that is passed to undici. */
   readonly content: Body;
   #thrown: unknown;
 
@@ -35,7 +35,7 @@ export class RequestBody {
     return new HoldfastError('cancelled', 'The body of the request could not be read.', { cause });
   }
 
-  /** undici does not say whose error it passes on. */
+  /** Records errors of the body, because undici does not distinguish them from transport errors. */
   async *#watched(body: Iterable<unknown> | AsyncIterable<unknown>): AsyncGenerator<unknown> {
     try {
       yield* body;
@@ -46,7 +46,7 @@ export class RequestBody {
   }
 }
 
-/** Forms are iterable too, but undici has its own way with them; so it has with blobs. */
+/** Forms are iterable too, but undici handles them itself, as it does blobs. */
 function isIterable(body: unknown): body is Iterable<unknown> | AsyncIterable<unknown> {
   if (typeof body !== 'object' || body === null) return false;
   if (Symbol.toStringTag in body && body[Symbol.toStringTag] === 'FormData') return false;

@@ -91,7 +91,7 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
     if (this.#passing?.hasEnded === false) this.#passing.abort();
   }
 
-  /** For its attempts: the host's time. */
+  /** The host's monotonic time, for use by the attempts. */
   get nowMs(): number {
     return this.#clock.nowMs();
   }
@@ -132,7 +132,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     this.#exchange = exchange;
   }
 
-  /** Nothing came for a while though its reader wants it. */
+  /** No data has arrived for a while although the reader is waiting for it. */
   get isStalled(): boolean {
     if (this.#relay === undefined || this.#relay.paused || this.hasEnded) return false;
     return this.#exchange.nowMs - this.#heardAtMs >= limits.attemptTimeoutMinMs;
@@ -200,7 +200,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
       else relay.fail(this.#error);
       return;
     }
-    // Not while undici's parser may be at work for another connection.
+    // Deferred, because undici's parser may be running for another connection.
     queueMicrotask(() => {
       if (!relay.paused) this.resume();
     });

@@ -4,7 +4,7 @@ import { request } from 'undici';
 import { Prng } from '../../../foundation/std/index.ts';
 import type { Stage } from './stage.ts';
 
-/** An upstream that closes idle connections at the worst moments. */
+/** An upstream that closes idle connections just as requests arrive. */
 interface ClosingServer {
   readonly port: number;
   /** Requests that were read and thrown away with their connection. */
@@ -13,15 +13,15 @@ interface ClosingServer {
   readonly seen: Map<string, number>;
 }
 
-/** For a machine that is busy with other things: no call here may end by its deadline. */
+/** A generous timeout, so that no call reaches its deadline on a busy machine. */
 const patientMs = 15_000;
 const swallowChance = 0.02;
 const answer = 'HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok';
 
 /**
- * It closes a connection at once, a few turns or a few milliseconds after a response, gently or with a reset;
- * and now and then it reads one more request first and resets the connection instead of responding. It never
- * does so with the first request of a connection.
+ * Starts a server that closes a connection at once, a few event-loop turns or a few milliseconds after a
+ * response, gracefully or with a reset. Sometimes it reads one more request first and resets the connection
+ * instead of responding, but never for the first request of a connection.
  */
 async function closingServer(stage: Stage, prng: Prng): Promise<ClosingServer> {
   const server = { port: 0, swallowed: 0, seen: new Map<string, number>() };
@@ -67,7 +67,7 @@ export interface IdleConnectionsOutcome {
   readonly seen: ReadonlyMap<string, number>;
 }
 
-/** So many requests to one such instance, eight at a time, with pauses in which connections are idle. */
+/** Sends `count` requests to a closing server, eight at a time, with pauses that leave connections idle. */
 export async function checkIdleConnections(
   stage: Stage,
   { seed, way, method, count }: IdleConnectionsRun,

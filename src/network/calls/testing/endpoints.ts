@@ -1,7 +1,7 @@
 import { Endpoint } from '../core/endpoint.ts';
 import { instance } from './upstream.ts';
 
-/** Instances with so large a share of a full load each, all of them warm and idle. */
+/** Returns warm, idle instances with the given shares of a full load. */
 export function endpoints(shares: Readonly<Record<string, number>>): Endpoint[] {
   return Object.entries(shares).map(([id, share]) => {
     const endpoint = new Endpoint(instance(id, 'ready', share), 0, 0);

@@ -43,7 +43,7 @@ export class Stage {
     return listening(server);
   }
 
-  /** The port of a server that speaks whatever `onSocket` says. */
+  /** Starts a TCP server that passes each connection to `onSocket`, and returns its port. */
   async raw(onSocket: (socket: Socket) => void): Promise<number> {
     const sockets = new Set<Socket>();
     const server = createTcpServer({ noDelay: true }, (socket) => {

@@ -28,7 +28,7 @@ export const ok: Outcome = { type: 'answered', verdict: 'ok' };
 export const failed: Outcome = { type: 'answered', verdict: 'failed' };
 export const overloaded: Outcome = { type: 'answered', verdict: 'overloaded' };
 export const limited: Outcome = { type: 'answered', verdict: 'limited' };
-/** The request itself is wrong: it says nothing of the instance. */
+/** The request itself is invalid, so the outcome does not count against the instance. */
 export const unsendable: Outcome = {
   type: 'failed',
   error: new HoldfastError('invalid_argument', 'cannot be sent'),
@@ -39,14 +39,14 @@ export interface UnderTest extends UpstreamPolicy {
   readonly zone?: string;
 }
 
-/** A core with its effects as one line each, and the calls by name. */
+/** Wraps an upstream core: calls are addressed by name, and each effect is recorded as one line. */
 export class Upstream {
   readonly core: UpstreamCore<string>;
   readonly calls = new Map<string, Call<string>>();
-  /** All that were ever sent, in order. */
+  /** Every attempt that was sent, in order. */
   readonly attempts: Attempt<string>[] = [];
   readonly lines: string[] = [];
-  /** What calls failed with, in order. */
+  /** The errors of failed calls, in order. */
   readonly failures: HoldfastError[] = [];
   readonly #attemptsOf = new Map<Call<string>, Attempt<string>[]>();
   nowMs = 0;
@@ -97,7 +97,7 @@ export class Upstream {
     this.#note(this.core.step({ type: 'woken', call: this.get(name), nowMs: this.nowMs }));
   }
 
-  /** Moves time on to the call's next moment. */
+  /** Advances the clock to the call's next wake-up time, and wakes it. */
   pass(name: string): void {
     this.nowMs = this.get(name).wakeAtMs;
     this.wake(name);
@@ -133,7 +133,7 @@ export class Upstream {
     return targets;
   }
 
-  /** Has the instance fail calls that may not be repeated, while others serve well, until it is ejected. */
+  /** Fails non-idempotent calls at this instance, while the others succeed, until it is ejected. */
   eject(id: string): void {
     for (let index = 0; index < 1_000 && !this.endpoint(id).isEjected; index++)
       this.serve(1, { [id]: failed });
@@ -176,7 +176,7 @@ export class Upstream {
     return this.attempt(name)?.endpoint.instance.id;
   }
 
-  /** What happened since the last time, instances as they were chosen. */
+  /** Returns and clears the effects recorded since the last call. */
   take(): string[] {
     return this.lines.splice(0);
   }

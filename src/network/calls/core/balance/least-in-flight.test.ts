@@ -4,7 +4,7 @@ import { countOf, endpoints } from '../../testing/endpoints.ts';
 import { LeastInFlight } from './least-in-flight.ts';
 
 describe('least-in-flight', () => {
-  it('takes the one with the fewest under way, streams included', () => {
+  it('picks the instance with the fewest calls and streams in flight', () => {
     const balancer = new LeastInFlight(new Prng(1));
     const candidates = endpoints({ a1: 1, a2: 1, a3: 1 });
     for (const endpoint of candidates) endpoint.sent({ idempotent: false }, 0);
@@ -14,7 +14,7 @@ describe('least-in-flight', () => {
     expect(picks('a3')).toBe(50);
   });
 
-  it('chooses among equals by lot, each as often as the others', () => {
+  it('breaks ties uniformly at random', () => {
     const balancer = new LeastInFlight(new Prng(2));
     const candidates = endpoints({ busy: 1, a1: 1, a2: 1, a3: 1 });
     must(candidates[0], 'busy').sent({ idempotent: false }, 0);
@@ -23,7 +23,7 @@ describe('least-in-flight', () => {
     for (const id of ['a1', 'a2', 'a3']) expect(Math.abs(picks(id) - 1_000), id).toBeLessThan(120);
   });
 
-  it('gives light ones their part when all are idle', () => {
+  it('picks in proportion to weight when all instances are idle', () => {
     const balancer = new LeastInFlight(new Prng(4));
     const candidates = endpoints({ a1: 1, a2: 0.5, a3: 0.25 });
     const picks = countOf(7_000, () => balancer.pick(candidates, 0).instance.id);
@@ -36,7 +36,7 @@ describe('least-in-flight', () => {
     }
   });
 
-  it('keeps the calls under way level, in proportion to weight', () => {
+  it('keeps the calls in flight proportional to weight', () => {
     const balancer = new LeastInFlight(new Prng(3));
     const candidates = endpoints({ a1: 1, a2: 0.5, a3: 0.25 });
     for (let call = 0; call < 700; call++) balancer.pick(candidates, 0).sent({ idempotent: false }, 0);

@@ -5,7 +5,7 @@ import { instance, ok, target, Upstream } from '../../testing/upstream.ts';
 import { PowerOfTwoChoices } from './p2c.ts';
 
 describe('p2c', () => {
-  it('p2c shares calls that come one by one among instances that are about as quick', () => {
+  it('spreads sequential calls evenly over instances with similar latency', () => {
     const upstream = new Upstream(
       ['a1', 'a2'].map((id) => instance(id)),
       'p2c',
@@ -21,7 +21,7 @@ describe('p2c', () => {
     expect(Math.min(counts.a1, counts.a2)).toBeGreaterThan(400);
   });
 
-  it('p2c sends less to a slow instance, and little to one that fails fast', () => {
+  it('sends few calls to an instance that is slow or fails fast', () => {
     for (const trouble of ['slow', 'failing'] as const) {
       const upstream = new Upstream(
         ['a1', 'a2', 'a3'].map((id) => instance(id)),
@@ -46,7 +46,7 @@ describe('p2c', () => {
     }
   });
 
-  it('shares in proportion to weight, call by call and with many under way', () => {
+  it('picks in proportion to weight, both when idle and under load', () => {
     const shares = { a1: 1, a2: 0.5, a3: 0.25 };
     const balancer = new PowerOfTwoChoices(new Prng(5));
     const candidates = endpoints(shares);
@@ -65,7 +65,7 @@ describe('p2c', () => {
     }
   });
 
-  it('takes the less loaded of two, so that the most loaded is never much above the others', () => {
+  it('keeps the in-flight counts of eight instances close together', () => {
     const balancer = new PowerOfTwoChoices(new Prng(6));
     const candidates = endpoints({ a1: 1, a2: 1, a3: 1, a4: 1, a5: 1, a6: 1, a7: 1, a8: 1 });
     for (let call = 0; call < 8_000; call++) balancer.pick(candidates, 0).sent({ idempotent: false }, 0);
@@ -73,7 +73,7 @@ describe('p2c', () => {
     expect(Math.max(...loads) - Math.min(...loads)).toBeLessThan(20);
   });
 
-  it('chooses among two always the less loaded', () => {
+  it('always picks the less loaded of two instances', () => {
     const balancer = new PowerOfTwoChoices(new Prng(7));
     const candidates = endpoints({ busy: 1, idle: 1 });
     must(candidates[0], 'busy').sent({ idempotent: false }, 0);
@@ -81,7 +81,7 @@ describe('p2c', () => {
     expect(picks('idle')).toBe(100);
   });
 
-  it('comes to a choice among instances of which each has nearly no appetite', () => {
+  it('still picks evenly when every instance has a share close to zero', () => {
     const balancer = new PowerOfTwoChoices(new Prng(8));
     const candidates = endpoints({ a1: 1e-9, a2: 1e-9, a3: 1e-9 });
     const picks = countOf(300, () => balancer.pick(candidates, 0).instance.id);

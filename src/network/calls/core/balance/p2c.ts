@@ -6,9 +6,9 @@ import type { Balancer } from './balancer.ts';
 const drawsMax = 16;
 
 /**
- * Power of two choices (Mitzenmacher 2001): of two at random the one with the lower score, which is peak EWMA
- * latency x (in flight + 1). Near the best choice at constant cost, without the herd that always taking the
- * very best makes. Draws are in proportion to appetite, by rejection.
+ * Power of two choices (Mitzenmacher 2001): draws two instances at random and picks the lower score, which is
+ * peak EWMA latency x (in flight + 1). It comes close to the best choice at constant cost, without the
+ * herding that always picking the best causes. Rejection sampling weights the draws by appetite.
  */
 export class PowerOfTwoChoices implements Balancer {
   readonly #prng: Prng;

@@ -20,13 +20,13 @@ function known(shares: Readonly<Record<string, number>>): [RingHash, Endpoint[]]
 }
 
 describe('ring-hash', () => {
-  it('sends a key to the same instance always, from every caller, in whatever order they are listed', () => {
+  it('maps a key to the same instance for every caller and list order', () => {
     const places = placesOf(...known(five));
     expect(placesOf(...known(five))).toEqual(places);
     expect(placesOf(...known({ a4: 1, a2: 1, a5: 1, a1: 1, a3: 1 }))).toEqual(places);
   });
 
-  it('shares the keys among all, in proportion to weight', () => {
+  it('distributes keys in proportion to weight', () => {
     const even = placesOf(...known(five));
     const count = countOf(keys.length, (index) => even[index] as string);
     for (const id of Object.keys(five)) expect(Math.abs(count(id) - 800), id).toBeLessThan(240);
@@ -35,7 +35,7 @@ describe('ring-hash', () => {
     expect(Math.abs(heavy - 3_200)).toBeLessThan(320);
   });
 
-  it('moves only the keys of an instance that goes, and only to one that comes', () => {
+  it('moves only the keys of a removed instance, and moves them back when it returns', () => {
     const [ring, candidates] = known(five);
     const before = placesOf(ring, candidates);
     const left = candidates.filter(({ instance }) => instance.id !== 'a3');
@@ -60,7 +60,7 @@ describe('ring-hash', () => {
     expect(moved).not.toContain('a3');
   });
 
-  it('moves keys only to a heavier one that comes, though all weigh less in proportion then', () => {
+  it('moves keys only to a new, heavier instance, although all relative shares change', () => {
     const [ring, candidates] = known(five);
     const before = placesOf(ring, candidates);
     const more = [...candidates, ...endpoints({ heavy: 3 })];
@@ -72,7 +72,7 @@ describe('ring-hash', () => {
     expect(placesOf(ring, candidates)).toEqual(before);
   });
 
-  it('skips who cannot be chosen at the moment; its keys come back to it', () => {
+  it('skips an ineligible instance, which gets its keys back afterwards', () => {
     const [ring, candidates] = known(five);
     const before = placesOf(ring, candidates);
     const meanwhile = placesOf(
@@ -86,7 +86,7 @@ describe('ring-hash', () => {
     expect(placesOf(ring, candidates)).toEqual(before);
   });
 
-  it('bounds the load that a hot key brings to its instance, and lets it return', () => {
+  it('spills a hot key to other instances only while its owner exceeds the load bound', () => {
     const [ring, candidates] = known(five);
     const home = ring.pick(candidates, 0, 'hot');
     for (let call = 1; call <= 201; call++) {
@@ -102,7 +102,7 @@ describe('ring-hash', () => {
     expect(ring.pick(candidates, 0, 'hot')).toBe(home);
   });
 
-  it('bounds it by weight', () => {
+  it('scales the load bound of a hot key by instance weight', () => {
     const [ring, candidates] = known({ a1: 1, a2: 0.25 });
     for (let call = 0; call < 100; call++) ring.pick(candidates, 0, 'hot').sent({ idempotent: false }, 0);
     const [heavy, light] = candidates.map(({ inFlight }) => inFlight);
@@ -110,7 +110,7 @@ describe('ring-hash', () => {
     expect(heavy).toBeGreaterThanOrEqual(75);
   });
 
-  it('lets calls without a key go to each in turn', () => {
+  it('uses round robin for calls without a key', () => {
     const [ring, candidates] = known(five);
     const picks = countOf(500, () => ring.pick(candidates, 0, undefined).instance.id);
     for (const id of Object.keys(five)) expect(picks(id), id).toBe(100);
@@ -118,7 +118,7 @@ describe('ring-hash', () => {
 });
 
 describe('an upstream with ring-hash', () => {
-  it('brings a key back to its instance after an ejection', () => {
+  it('routes a key to its original instance again once that is restored', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'), 'ring-hash');
     const home = upstream.serve(1, {}, { key: 'k' })[0] as string;
     upstream.serve(60);
@@ -132,7 +132,7 @@ describe('an upstream with ring-hash', () => {
     expect(new Set(upstream.serve(20, {}, { key: 'k' }))).toEqual(new Set([home]));
   });
 
-  it('retries a key on the next instance of the ring, the same each time', () => {
+  it('always retries a key on the same next instance of the ring', () => {
     const seconds = new Set<string>();
     for (let seed = 1; seed <= 10; seed++) {
       const upstream = new Upstream(instances('a1', 'a2', 'a3', 'a4'), { balance: 'ring-hash', seed });
@@ -143,7 +143,7 @@ describe('an upstream with ring-hash', () => {
     expect(seconds.size).toBe(1);
   });
 
-  it('queues when all are full', () => {
+  it('queues a call when all instances are at the in-flight limit', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'ring-hash', inFlightMax: 1 });
     for (const name of ['x', 'y', 'z']) upstream.call(name, { key: 'k' });
     expect(upstream.take().at(-1)).toBe('queued z');

@@ -16,7 +16,7 @@ function among(shares: Readonly<Record<string, number>>, start = 0): [RoundRobin
 }
 
 describe('round-robin', () => {
-  it('round-robin goes round', () => {
+  it('cycles through the instances in a fixed order', () => {
     const upstream = new Upstream(['a1', 'a2', 'a3'].map((id) => instance(id)));
     for (let index = 0; index < 9; index++) upstream.call(`x${index}`);
     const targets = upstream.take().map(target);
@@ -24,7 +24,7 @@ describe('round-robin', () => {
     expect(targets.slice(0, 3)).toEqual(targets.slice(3, 6));
   });
 
-  it('begins where its caller was told to, so that callers do not all begin alike', () => {
+  it('starts at the given offset, so that callers start with different instances', () => {
     const begins = [0, 0.34, 0.67, 0.99].map((start) => {
       const [balancer, candidates] = among({ a1: 1, a2: 1, a3: 1 }, start);
       return picksOf(balancer, candidates, 4);
@@ -43,14 +43,14 @@ describe('round-robin', () => {
     }
   });
 
-  it('goes on where it was when a list changes nothing', () => {
+  it('keeps its position when it receives an unchanged instance list', () => {
     const [balancer, candidates] = among({ a1: 1, a2: 1, a3: 1 });
     expect(picksOf(balancer, candidates, 2)).toBe('a1 a2');
     balancer.know(candidates);
     expect(picksOf(balancer, candidates, 4)).toBe('a3 a1 a2 a3');
   });
 
-  it('lets a newcomer catch up with nothing', () => {
+  it('gives a new instance its normal share, without a catch-up burst', () => {
     const [balancer, candidates] = among({ a1: 1, a2: 1 });
     picksOf(balancer, candidates, 1_000);
     const all = [...candidates, ...endpoints({ a3: 1 })];
@@ -59,7 +59,7 @@ describe('round-robin', () => {
     expect(turns.filter((id) => id === 'a3')).toHaveLength(3);
   });
 
-  it('lets one that was passed over for long catch up with one turn at most', () => {
+  it('gives a long-skipped instance at most one extra turn', () => {
     const [balancer, candidates] = among({ a1: 1, a2: 1, a3: 1 });
     picksOf(balancer, candidates.slice(0, 2), 1_000);
     const turns = picksOf(balancer, candidates, 12).split(' ');

@@ -22,7 +22,7 @@ export class RoundRobin implements Balancer {
     const offset = Math.floor(this.#start * endpoints.length);
     for (const [index, endpoint] of endpoints.entries()) {
       if (this.#known.has(endpoint)) continue;
-      // A fraction of a turn apart, which keeps their order for good.
+      // Offsets of a fraction of a turn keep the order of the instances stable.
       const place = (index - offset + endpoints.length) % endpoints.length;
       endpoint.turn = this.#turn + place / endpoints.length;
     }
@@ -32,7 +32,7 @@ export class RoundRobin implements Balancer {
   pick(candidates: readonly Endpoint[], nowMs: number): Endpoint {
     let next = must(candidates[0], 'candidate');
     for (const candidate of candidates) if (candidate.turn < next.turn) next = candidate;
-    // One that was passed over for long does not get all its missed turns at once.
+    // An instance that was skipped for a long time does not get all its missed turns at once.
     this.#turn = Math.max(this.#turn, next.turn);
     next.turn = Math.max(next.turn, this.#turn - 1) + 1 / next.appetite(nowMs);
     return next;
