@@ -14,8 +14,8 @@ function codeOf(run: () => unknown): string | undefined {
   return undefined;
 }
 
-describe('an address', () => {
-  it('is a host and a port', () => {
+describe('parseAddress', () => {
+  it('parses host:port and rejects malformed addresses', () => {
     expect(parseAddress('127.0.0.1:8090')).toEqual({ host: '127.0.0.1', port: 8090 });
     expect(parseAddress('[::1]:80')).toEqual({ host: '::1', port: 80 });
     expect(parseAddress('kvs-1.internal:65535')).toEqual({ host: 'kvs-1.internal', port: 65535 });
@@ -42,7 +42,7 @@ describe('an address', () => {
 });
 
 describe('Links', () => {
-  it('are made with a session and, if at all, a key', () => {
+  it('rejects an invalid session, cluster key or address', () => {
     const { host } = simulatedStage().place(0);
     const listener = { up: () => {}, down: () => {}, message: () => {} };
     const make = (changes: object) => () =>
@@ -57,7 +57,7 @@ describe('Links', () => {
 });
 
 describe.each(stages)('the number of links: %s', (_name, make: () => LinkStage) => {
-  it('is bounded, whoever dials', async () => {
+  it('is limited by linksMax for both outgoing and incoming connections', async () => {
     const stage = make();
     const open = { clusterKey: undefined };
     const [a, b] = await linked(stage, { ...open, limits: { linksMax: 1 } }, open);

@@ -20,13 +20,13 @@ export type LinkHost = Pick<Host, 'clock' | 'random' | 'network' | 'faults'>;
 export interface ChannelUser {
   opened?(): void;
   frame(type: number, kind: number, id: number, payload: Uint8Array): void;
-  /** Bytes have arrived. Comes before their frames. */
+  /** Called when bytes arrive, before their frames are delivered. */
   heard?(nowMs: number): void;
-  /** Bytes have left. */
+  /** Called when bytes have been written to the connection. */
   sent?(nowMs: number): void;
   /** Queues data that was waiting for capacity. Returns true if more is waiting. */
   fill?(): boolean;
-  /** The channel is broken and dropped; nothing comes after this. */
+  /** Called when the channel has broken and been dropped. No callback follows. */
   broke(reason: DownReason): void;
 }
 
@@ -67,7 +67,7 @@ export class Channel implements ConnectionHandlers {
     readonly user: ChannelUser;
     /** Called before input from the connection is processed. */
     readonly onInput: () => void;
-    /** The connection is closed: the last call. */
+    /** Called last, once the connection is closed. */
     readonly onGone: (channel: Channel) => void;
   }) {
     this.#host = options.host;
@@ -93,7 +93,7 @@ export class Channel implements ConnectionHandlers {
     this.#address = address;
   }
 
-  /** The handshake is over: frames may be as long as a link's are. */
+  /** Hands the channel to its link after the handshake, and raises the frame size limit to that of a link. */
   admit(user: ChannelUser): void {
     this.user = user;
     this.#reader.payloadBytesMax = this.#limits.payloadBytesMax;
@@ -139,7 +139,7 @@ export class Channel implements ConnectionHandlers {
     return this.#held;
   }
 
-  /** Stops or resumes reading. What has been read already still comes. */
+  /** Pauses or resumes reading. Data that was already read is still delivered. */
   hold(held: boolean): void {
     this.#held = held;
     this.#readWhileRoom();
@@ -281,8 +281,8 @@ export class Channel implements ConnectionHandlers {
   }
 
   /**
-   * A dialled connection is delayed by the host already, under the same address: only what is dropped is
-   * held here as well, which makes no difference.
+   * Returns the injected fault that applies here. The host already delays a dialled connection under the same
+   * address, so for those only a drop is applied again, which is harmless.
    */
   #disturbance(): Disturbance | undefined {
     if (!this.#host.faults.any || this.#address === undefined) return undefined;

@@ -15,7 +15,7 @@ interface Frame {
   readonly payload: string;
 }
 
-/** What a reader makes of chunks, its payloads looked at only in the end: they must stay as they were. */
+/** Feeds chunks to a reader. Payloads are inspected only at the end, to prove that they do not change. */
 function read(
   chunks: readonly Uint8Array[],
   stopAfter = Number.POSITIVE_INFINITY,
@@ -40,7 +40,7 @@ function read(
   return { frames, problem };
 }
 
-/** The same by the book: all at once, slowly. */
+/** A simple reference parser that reads all bytes at once. */
 function expected(bytes: Uint8Array): { frames: Frame[]; problem: boolean } {
   const frames: Frame[] = [];
   for (let at = 0; at < Math.min(magic.length, bytes.length); at++) {
@@ -94,7 +94,7 @@ function chunked(prng: Prng, bytes: Uint8Array): Uint8Array[] {
   return chunks;
 }
 
-/** Bytes changed, left out, put in, doubled or cut off. */
+/** Randomly changes, deletes, inserts, duplicates or truncates bytes. */
 function mutated(prng: Prng, bytes: Uint8Array): Uint8Array {
   const list = [...bytes];
   for (let count = 1 + prng.below(3); count > 0; count--) {
@@ -110,7 +110,7 @@ function mutated(prng: Prng, bytes: Uint8Array): Uint8Array {
 }
 
 describe('FrameReader', () => {
-  it('reads frames however they are cut, and says what is wrong with the others', () => {
+  it('matches a reference parser on valid and corrupted input, however it is split', () => {
     const prng = new Prng(seed);
     let problems = 0;
     for (let round = 0; round < 1000; round++) {
@@ -125,7 +125,7 @@ describe('FrameReader', () => {
     expect(problems).toBeGreaterThan(150);
   });
 
-  it('makes nothing of noise', () => {
+  it('matches the reference parser on random bytes', () => {
     const prng = new Prng(seed);
     for (let round = 0; round < 500; round++) {
       const noise = prng.bytes(1 + prng.below(200));
@@ -146,7 +146,7 @@ describe('FrameReader', () => {
     }
   });
 
-  it('gives views of what it was given, and copies only what lies in several chunks', () => {
+  it('returns payloads as views, and copies only those that span chunks', () => {
     const out = new Outbox();
     out.put(magic);
     out.frame(frameType.message, 1, 0, new Uint8Array([1, 2, 3]));
@@ -167,7 +167,7 @@ describe('FrameReader', () => {
     expect(payloads[1]?.buffer).not.toBe(bytes.buffer);
   });
 
-  it('makes no room for a frame over the bound', () => {
+  it('rejects a frame over the size limit and stops reading', () => {
     const out = new Outbox();
     out.put(magic);
     out.frame(frameType.message, 1, 0, new Uint8Array(101));

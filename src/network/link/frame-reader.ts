@@ -41,7 +41,7 @@ export class FrameReader {
     this.#payload = undefined;
   }
 
-  /** Returns what is wrong with what came, as the end of a sentence about its sender: then it stops. */
+  /** Parses a chunk. On invalid input it stops and returns a description, such as "sent a frame of ...". */
   push(chunk: Uint8Array, sink: FrameSink): string | undefined {
     if (this.#stopped) return undefined;
     let at = this.#takeMagic(chunk);
@@ -74,7 +74,7 @@ export class FrameReader {
     return at;
   }
 
-  /** Goes on with the frame that an earlier chunk has begun. Returns where the next one starts. */
+  /** Continues a frame that began in an earlier chunk. Returns the offset of the next frame. */
   #finish(chunk: Uint8Array, start: number, sink: FrameSink): number {
     let at = start;
     if (this.#stopped) return at;

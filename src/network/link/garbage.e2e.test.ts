@@ -11,7 +11,7 @@ import { frameType } from './wire.ts';
 const seed = seedOf(import.meta.url);
 const open = { clusterKey: undefined };
 
-/** A process with a good link and one to a rogue, and the rogue. */
+/** Sets up a process with one link to a well-behaved peer and one to a rogue peer. */
 async function besieged(
   stage: LinkStage,
   name: string,
@@ -84,7 +84,7 @@ describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () =>
     ],
   ];
   for (const [name, breach] of breaches) {
-    it(`is dropped for ${name}, and nobody else`, async () => {
+    it(`is disconnected for ${name}, without affecting other links`, async () => {
       const stage = make();
       const limits = { streamWindowBytes: 100 };
       const { log, rogue, goesOn } = await besieged(stage, 'rogue:1', {
@@ -101,7 +101,7 @@ describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () =>
     });
   }
 
-  it('may speak of streams and requests that are over', async () => {
+  it('is not disconnected for frames about finished streams and requests', async () => {
     const stage = make();
     const { log, rogue, goesOn } = await besieged(stage, '1.1.1.1:1');
     for (const type of [
@@ -120,7 +120,7 @@ describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () =>
     await stage.close?.();
   });
 
-  it('is dropped when it leaves too much unread', async () => {
+  it('is disconnected when its unread responses exceed the queue limit', async () => {
     const stage = make();
     const { log, rogue, goesOn } = await besieged(stage, '1.1.1.1:1', {
       limits: { queueBytesMax: 1_000_000, queueBytesHardMax: 3_000_000, requestsServedMax: 1000 },
@@ -135,7 +135,7 @@ describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () =>
 });
 
 describe('a link', () => {
-  it('survives whatever a peer sends after its handshake', async () => {
+  it('survives random frames from a peer after the handshake', async () => {
     const prng = new Prng(seed);
     const types = Object.values(frameType);
     for (let round = 0; round < 60; round++) {
@@ -169,7 +169,7 @@ describe('a link', () => {
     }
   });
 
-  it('is kept alive by one heartbeat each quarter of a second, when nothing else is said', async () => {
+  it('sends a heartbeat every 250 ms while idle', async () => {
     const stage = simulatedStage();
     const { rogue, log } = await besieged(stage, 'z:1');
     for (let beats = 0; beats < 40; beats++) {

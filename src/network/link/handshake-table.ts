@@ -21,7 +21,7 @@ export interface HandshakeTableOptions {
   readonly owner: PendingConnectionOwner;
   /** Called before input from a connection is processed. */
   readonly onInput: () => void;
-  /** The last channel is gone. */
+  /** Called when the last channel has closed. */
   readonly onEmpty: () => void;
 }
 
@@ -66,7 +66,7 @@ export class HandshakeTable {
     return channel;
   }
 
-  /** It is a link now. */
+  /** Records that the connection has become a link. */
   admitted(greeting: PendingConnection): void {
     this.#greetings.delete(greeting);
     if (greeting.channel !== undefined) this.#strangers.delete(greeting.channel);

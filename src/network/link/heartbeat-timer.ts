@@ -22,7 +22,7 @@ export class HeartbeatTimer {
 
   add(session: Session): void {
     this.#sessions.add(session);
-    // A timer that is armed is due before this one's first heartbeat.
+    // An armed timer always fires before the first heartbeat of the new link is due.
     if (this.#timer === undefined) this.#arm();
   }
 
@@ -33,7 +33,7 @@ export class HeartbeatTimer {
     this.#timer = undefined;
   }
 
-  /** A pause that has not been noticed yet is noticed now, before what has arrived meanwhile is read. */
+  /** Detects a pause of this process before the input that arrived during it is read. */
   catchUp(): void {
     if (this.#timer === undefined || !this.#isPause(this.#clock.nowMs() - this.#dueMs)) return;
     this.#timer.cancel();

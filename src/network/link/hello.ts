@@ -6,13 +6,13 @@ import { readU16, readU32, writeU32 } from './wire.ts';
 export interface Hello {
   readonly versionMin: number;
   readonly versionMax: number;
-  /** It has a cluster key. */
+  /** Whether the process has a cluster key. */
   readonly keyed: boolean;
   /** A fresh nonce for this connection. */
   readonly nonce: Uint8Array;
-  /** What a stream's writer may send to it before it has consumed any. */
+  /** The initial flow-control window of each stream to this process. */
   readonly streamWindowBytes: number;
-  /** Where it can be dialled. */
+  /** The address at which the process can be dialled. */
   readonly address: string;
   /** Identifies the incarnation of the process, in printable ASCII. */
   readonly session: string;

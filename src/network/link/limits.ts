@@ -2,9 +2,9 @@
 export const limits = {
   /** The longest interval between sends. An idle link sends heartbeats. */
   heartbeatMs: 250,
-  /** A peer not heard for so long is silent: two heartbeats were missed. */
+  /** A peer counts as silent after this long without input, which is two missed heartbeats. */
   silenceMs: 750,
-  /** A peer not heard for so long is gone: its connection is dropped. */
+  /** A peer counts as dead after this long without input, and its connection is dropped. */
   deadMs: 2_000,
   /** A timeout that fires late because this process was paused first reads pending input for this long. */
   graceMs: 50,
@@ -13,16 +13,18 @@ export const limits = {
   connectMs: 1_000,
   /** The timeout of the handshake, from connecting or accepting. */
   handshakeMs: 2_000,
-  /** Before the next dial, at random up to a ceiling that starts at the first and doubles to the second. */
+  /** The dial backoff is random, below a ceiling that doubles from the minimum to the maximum. */
   backoffMinMs: 50,
   backoffMaxMs: 500,
-  /** Instead of that, after a refusal that dialling again soon will not change: another key, for one. */
+  /** The backoff after a refusal that a quick retry will not change, such as a wrong key. */
   refusedRetryMs: 2_000,
-  /** The same after a peer has closed a link that had not stood, doubled each time up to this. */
+  /**
+   * Caps that backoff, which also applies, doubling each time, when a peer closes a link before it is stable.
+   */
   closedRetryMaxMs: 8_000,
   /** A link that stays up for this long resets the backoff. */
   stoodMs: 1_000,
-  /** What is queued, or a refusal, may take so long to leave before a connection is dropped. */
+  /** How long queued output or a refusal may take to be sent before the connection is dropped. */
   closeMs: 1_000,
 
   /** Accepted connections still in their handshake, including refused ones that are closing. */
@@ -39,11 +41,13 @@ export const limits = {
   linksMax: 1_000,
   /** One message, request, response, or write to a stream. */
   payloadBytesMax: 4 * 1024 * 1024,
-  /** What waits to be sent. Beyond this no message or request is taken, and streams wait. */
+  /** Bytes queued for sending. Beyond this, messages and requests are rejected and streams wait. */
   queueBytesMax: 4 * 1024 * 1024,
   /** Responses and control frames may exceed that. A peer that leaves this much unread is disconnected. */
   queueBytesHardMax: 64 * 1024 * 1024,
-  /** So many requests and responses are written before the turn ends, so that the peer works meanwhile. */
+  /**
+   * The queue is flushed early after this many requests and responses, so that the peer can start on them.
+   */
   flushFramesMax: Number.POSITIVE_INFINITY,
   /** Requests in flight, in each direction. */
   requestsMax: 1_024,
@@ -55,11 +59,11 @@ export const limits = {
   streamsServedMax: 256,
   /** What a stream's writer may send before its reader has consumed any. */
   streamWindowBytes: 256 * 1024,
-  /** One piece of a stream: a message waits behind no more than this of each stream. */
+  /** The size of one stream frame. A message waits behind at most this much of each stream. */
   streamFrameBytesMax: 64 * 1024,
   /** Bytes of all streams together in one flush. */
   streamFlushBytesMax: 256 * 1024,
-  /** What an injected fault holds back before nothing more is read. */
+  /** Input that an injected fault may hold back before reading pauses. */
   heldBytesMax: 1024 * 1024,
 } as const;
 

@@ -9,7 +9,7 @@ const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
 const bound = { limits: { queueBytesMax: 1000 } };
 
 describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
-  it('go both ways, in order', async () => {
+  it('are delivered in order in both directions', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     for (let index = 0; index < 1000; index++) {
@@ -23,7 +23,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('may be empty, and as long as four megabytes', async () => {
+  it('may have any size from 0 to 4 MiB', async () => {
     const stage = make();
     const lengths: number[] = [];
     const [a, b] = await linked(
@@ -42,7 +42,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are not taken when too much is queued, and again when it has left', async () => {
+  it('are rejected while the send queue is full, and accepted once it drains', async () => {
     const stage = make();
     const drained: number[] = [];
     const [a, b] = await linked(stage, {
@@ -61,7 +61,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are not taken while the link is down', async () => {
+  it('are rejected while the link is down', async () => {
     const stage = make();
     const [a, b] = await processes(stage, {}, {});
     const link = a.connect(b);
@@ -81,8 +81,8 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
   });
 
   it.each([
-    ['take the trace along that they belong to, each its own', {}, [undefined, traceparent, undefined]],
-    ['reach a peer of an older version without it', { versions: { min: 1, max: 1 } }, [undefined]],
+    ['carry the traceparent that each was sent with', {}, [undefined, traceparent, undefined]],
+    ['omit the traceparent for a version 1 peer', { versions: { min: 1, max: 1 } }, [undefined]],
   ] as const)('%s', async (_text, older, [first, second, third]) => {
     const stage = make();
     const heard: unknown[] = [];
@@ -100,7 +100,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('leave at once when they are flushed', async () => {
+  it('are written immediately by flush', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     const link = a.connect(b);
@@ -114,7 +114,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
 });
 
 describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
-  it('are answered, refused, or time out', async () => {
+  it('end in a response, a refusal or a timeout', async () => {
     const stage = make();
     const outcomes: Record<string, RequestOutcome> = {};
     const [a, b] = await linked(
@@ -150,7 +150,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are bounded, here and there', async () => {
+  it('are limited in number by both the sender and the receiver', async () => {
     const stage = make();
     const outcomes: string[] = [];
     const request = (): undefined => undefined;
@@ -168,7 +168,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are bounded in bytes: beyond that a peer is not read, and not taken for silent', async () => {
+  it('pause reading at the byte limit, without marking the peer silent', async () => {
     const stage = make();
     const limits = { heartbeatMs: 50, silenceMs: 150, deadMs: 400, requestsServedBytesMax: 1_000_000 };
     const held: (() => void)[] = [];
@@ -194,7 +194,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('that are too much to read on are no hindrance to an end in good order', async () => {
+  it('do not delay a graceful close when they have paused reading', async () => {
     const stage = make();
     const limits = { requestsServedBytesMax: 1_000, closeMs: 600_000 };
     const request = (): undefined => undefined;
@@ -213,7 +213,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('that follow on one that the end of the link has settled are settled, too', async () => {
+  it('fail with down when issued from a callback while the link goes down', async () => {
     const stage = make();
     const outcomes: string[] = [];
     const [a, b] = await linked(stage, {}, { listener: { request: () => {} } });
@@ -232,7 +232,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('say when the link goes down whether they may have been delivered', async () => {
+  it('report whether they may have been delivered when the link goes down', async () => {
     const stage = make();
     const outcomes: RequestOutcome[] = [];
     const [a, b] = await linked(stage, {}, { listener: { request: () => {} } });
@@ -252,7 +252,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
 });
 
 describe.each(stages)('closing: %s', (_name, make: () => LinkStage) => {
-  it('sends what is queued before it', async () => {
+  it('sends queued messages before the link closes', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     const link = a.connect(b);
@@ -272,7 +272,7 @@ describe.each(stages)('closing: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('tells all that ends with it before another link comes up', async () => {
+  it('reports the old link down before a new one comes up', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     const link = a.connect(b);
@@ -289,7 +289,7 @@ describe.each(stages)('closing: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('of all links says when it is done, and dials no more', async () => {
+  it('calls back once all links are closed, and does not reconnect', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     let done = 0;
@@ -306,7 +306,7 @@ describe.each(stages)('closing: %s', (_name, make: () => LinkStage) => {
 });
 
 describe.each(stages)('reconnecting: %s', (_name, make: () => LinkStage) => {
-  it('follows a peer that comes back', async () => {
+  it('reconnects to a peer that has restarted', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     const port = Number(b.address.split(':')[1]);
@@ -320,7 +320,7 @@ describe.each(stages)('reconnecting: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('waits for a peer that is not there yet', async () => {
+  it('keeps dialling until the peer starts listening', async () => {
     const stage = make();
     const [a, b] = await processes(stage, {}, {});
     const port = Number(b.address.split(':')[1]);
@@ -334,7 +334,7 @@ describe.each(stages)('reconnecting: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is left to the side that asked for the link', async () => {
+  it('is not attempted by the side that only accepted the link', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     a.link(b)?.close();
@@ -345,7 +345,7 @@ describe.each(stages)('reconnecting: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('makes one link of two dials, and both sides agree on it', async () => {
+  it('resolves simultaneous dials to one link that both sides agree on', async () => {
     const stage = make();
     for (let round = 0; round < 20; round++) {
       const [a, b] = await processes(stage, {}, {});
@@ -362,8 +362,8 @@ describe.each(stages)('reconnecting: %s', (_name, make: () => LinkStage) => {
   });
 });
 
-describe('a peer that is wanted here', () => {
-  it('is asked rarely once it has closed again and again', async () => {
+describe('redial backoff', () => {
+  it('backs off when the peer closes the link repeatedly', async () => {
     const stage = simulatedStage();
     const [a, b] = await processes(stage, { listener: { up: (link) => link.close() } }, {});
     b.connect(a);
@@ -374,7 +374,7 @@ describe('a peer that is wanted here', () => {
     expect(ups()).toBeLessThan(12);
   });
 
-  it('is dialled at once when it stops in good order and starts again', async () => {
+  it('reconnects promptly after each graceful restart of the peer', async () => {
     const stage = simulatedStage();
     const [a, first] = await processes(stage, {}, {});
     const port = Number(first.address.split(':')[1]);
@@ -394,7 +394,7 @@ describe('a peer that is wanted here', () => {
 });
 
 describe.each(stages)('a second connection: %s', (_name, make: () => LinkStage) => {
-  it('is one too many for an arbiter, unless the peer has lost the first', async () => {
+  it('is refused by the arbiter as a duplicate, unless the peer has lost the first', async () => {
     const stage = make();
     const [a] = await processes(stage, {});
     const { host } = stage.place(1);
@@ -410,13 +410,13 @@ describe.each(stages)('a second connection: %s', (_name, make: () => LinkStage) 
     await stage.close?.();
   });
 
-  it('is dropped by a follower when its adoption is older than the last', async () => {
+  it('is dropped by the follower when its adoption number is not newer', async () => {
     const stage = make();
     const [a] = await processes(stage, {});
     const { host } = stage.place(1);
     const first = new Rogue(host, a, '0:1');
     await stage.until(() => first.settled && a.log.length === 1, 'it is up');
-    // It adopts under the same number again.
+    // The second connection is adopted with the same number as the first.
     const second = new Rogue(host, a, '0:1');
     await stage.until(() => second.closed, 'it is dropped');
     expect([first.closed, a.log]).toEqual([false, ['up session of 0:1']]);

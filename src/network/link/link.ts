@@ -10,7 +10,7 @@ export interface Link {
   readonly address: string;
   /** Undefined while the link is down. */
   readonly peer: Peer | undefined;
-  /** Nothing has been heard of the peer for `silenceMs`. */
+  /** Whether nothing has been received from the peer for `silenceMs`. */
   readonly silent: boolean;
   /** Bytes accepted but not yet written to the connection. */
   readonly queuedBytes: number;
@@ -68,7 +68,7 @@ export type RequestOutcome =
   | { readonly kind: 'busy' }
   /** No response arrived in time. The request may have been delivered. */
   | { readonly kind: 'timeout' }
-  /** The link is down, or went down. False: the peer cannot have got it. */
+  /** The link is or went down. If `mayHaveBeenDelivered` is false, the peer did not get the request. */
   | { readonly kind: 'down'; readonly mayHaveBeenDelivered: boolean };
 
 /** Responds to a request. Only the first call counts, and only while the link is up. */
@@ -92,7 +92,7 @@ export interface LinkStream {
   write(bytes: Uint8Array): boolean;
   /** Acknowledges this many received bytes, which lets the writer send as many more. */
   consumed(byteCount: number): void;
-  /** This side writes no more. What was taken is still sent. */
+  /** Ends this side's direction. Accepted writes are still sent. */
   end(): void;
   /** Ends both directions at once; the peer's `closed` gets the reason, cut to `reasonBytesMax` bytes. */
   reset(reason: string): void;
@@ -100,18 +100,18 @@ export interface LinkStream {
 
 export interface StreamHandlers {
   data(bytes: Uint8Array): void;
-  /** Comes only after `write` has returned false: writing may go on. */
+  /** Called after `write` has returned false, once writing may continue. */
   writable?(): void;
-  /** The other side writes no more. */
+  /** Called when the peer has ended its direction. */
   ended?(): void;
-  /** The last call, exactly one. Without a reason: both sides have ended. */
+  /** Called last, exactly once. There is no reason if both sides ended normally. */
   closed(reason?: string): void;
 }
 
 /** The callbacks for a process's links. They must not throw. */
 export interface LinkListener {
   up(link: Link, peer: Peer): void;
-  /** Exactly one for each `up`. Requests and streams have ended before. */
+  /** Called exactly once for each `up`, after the link's requests and streams have ended. */
   down(link: Link, reason: DownReason): void;
   silent?(link: Link): void;
   /** A silent peer is heard again, on the same connection. */
@@ -130,6 +130,6 @@ export interface LinkListener {
   request?(link: Link, kind: number, payload: Uint8Array, reply: Reply): void;
   /** A stream the peer opens; undefined refuses it. Without it every stream is refused. */
   stream?(link: Link, kind: number, payload: Uint8Array, stream: LinkStream): StreamHandlers | undefined;
-  /** After `send` has returned false: the queue is short again. */
+  /** Called after `send` has returned false, once the queue has capacity again. */
   drained?(link: Link): void;
 }

@@ -159,7 +159,7 @@ export class Links {
     };
   }
 
-  /** This side is the arbiter. */
+  /** Adopts or refuses a connection for which this side is the arbiter. */
   #judge(_greeting: PendingConnection, peer: Introduction, seen: number): number | Refusal {
     const link = this.#links.get(peer.address);
     if (!adopts(link?.present, { session: peer.session, seen })) {
@@ -206,7 +206,7 @@ export class Links {
     link?.dialFailed(greeting, isLasting(reason));
   }
 
-  /** The link that dialled. */
+  /** Returns the link that dialled this connection, if any. */
   #dialler(greeting: PendingConnection): PeerLink | undefined {
     return greeting.dialled && greeting.address !== undefined
       ? this.#links.get(greeting.address)

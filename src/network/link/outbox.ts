@@ -1,6 +1,6 @@
 import { headerBytes, writeHeader } from './wire.ts';
 
-/** A quiet link holds one small piece; one that fills it faster than it is taken gets large ones. */
+/** A quiet link uses one small buffer. A link that fills it faster than it is flushed gets large ones. */
 const pieceBytes = 16 * 1024;
 const busyPieceBytes = 64 * 1024;
 /** Copying a longer payload costs more than a separate write, mostly for the allocation. */
@@ -20,12 +20,12 @@ export class Outbox {
   #bytes = 0;
   #totalBytes = 0;
 
-  /** Waiting to be taken. */
+  /** The number of bytes that have not been taken yet. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Ever put in. What is at or before `totalBytes - bytes` has been taken. */
+  /** The number of bytes ever queued. The first `totalBytes - bytes` of them have been taken. */
   get totalBytes(): number {
     return this.#totalBytes;
   }

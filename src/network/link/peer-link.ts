@@ -121,7 +121,7 @@ export class PeerLink implements Link {
     });
   }
 
-  /** A connection has become the link. */
+  /** Makes an authenticated connection the link. */
   stand(channel: Channel, peer: Introduction, number: number): void {
     const { clock, limits, listener, heartbeatTimer } = this.#options;
     this.#session?.drop(replaced);
@@ -174,7 +174,7 @@ export class PeerLink implements Link {
     return this.#closed ? undefined : this.#session;
   }
 
-  /** By itself, or because the peer has closed it. */
+  /** Handles a session that has broken or that the peer has closed. */
   #fall(reason: DownReason): void {
     const { clock, random, onForgotten } = this.#options;
     const stoodMs = clock.nowMs() - this.#upMs;

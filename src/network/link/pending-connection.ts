@@ -9,7 +9,7 @@ import type { DownReason } from './link.ts';
 export interface PendingConnectionOwner {
   /** The verdict of the arbiter: the number of its adoption, or why it refuses. */
   judge(greeting: PendingConnection, peer: Introduction, seen: number): number | Refusal;
-  /** The channel is the owner's from here on. */
+  /** Transfers the channel to the owner. */
   settled(greeting: PendingConnection, peer: Introduction, number: number): void;
   refused(greeting: PendingConnection, refusal: Refusal, there: boolean): void;
   /** The connection failed or broke before the handshake began. */
@@ -19,7 +19,7 @@ export interface PendingConnectionOwner {
 export interface PendingConnectionOptions {
   readonly handshake: Handshake;
   readonly owner: PendingConnectionOwner;
-  /** What was dialled; undefined for an accepted connection. */
+  /** The dialled address, or undefined for an accepted connection. */
   readonly expected: string | undefined;
   readonly setTimer: (delayMs: number, fire: () => void) => Timer;
   readonly connectMs: number;
@@ -143,7 +143,7 @@ export class PendingConnection implements ChannelUser {
     }
   }
 
-  /** False when it was over before. */
+  /** Ends the handshake. Returns false if it had already ended. */
   #end(): boolean {
     if (this.#over) return false;
     this.#over = true;

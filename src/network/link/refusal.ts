@@ -22,7 +22,7 @@ export function refusalReason(code: number): RefusalReason {
   return (byCode.get(code) ?? 'malformed') as RefusalReason;
 }
 
-/** Whether dialling again soon is of no use. */
+/** Whether the refusal is persistent, so that a quick retry would fail too. */
 export function isLasting(reason: RefusalReason): boolean {
   return reason !== 'duplicate' && reason !== 'busy' && reason !== 'timeout';
 }

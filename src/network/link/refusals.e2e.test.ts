@@ -24,7 +24,7 @@ function helloOf(address: string, session = `session of ${address}`): Uint8Array
 }
 
 describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
-  it('needs the same key on both sides, and both say so', async () => {
+  it('is refused when the cluster keys differ, and both sides report it', async () => {
     const stage = make();
     const [a, b] = await processes(stage, key, { clusterKey: 'another' });
     a.connect(b);
@@ -36,7 +36,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('needs a key on both sides or on none', async () => {
+  it('is refused when only one side has a cluster key', async () => {
     const stage = make();
     const [a, b, c] = await processes(stage, key, {}, {});
     a.connect(b);
@@ -53,7 +53,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is reported once while the reason stays the same', async () => {
+  it('reports a repeated refusal only once on the dialling side', async () => {
     const stage = make();
     const [a, b] = await processes(stage, { ...key, limits: { refusedRetryMs: 20 } }, {});
     a.connect(b);
@@ -62,7 +62,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('needs a version that both speak', async () => {
+  it('is refused when the sides have no protocol version in common', async () => {
     const stage = make();
     const [a, b] = await processes(stage, { versions: { min: 3, max: 4 } }, {});
     b.connect(a);
@@ -71,7 +71,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('with oneself is refused', async () => {
+  it('is refused when a process dials itself', async () => {
     const stage = make();
     const [a] = await processes(stage, {});
     a.connect(a);
@@ -81,7 +81,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('has to end in time', async () => {
+  it('times out after handshakeMs', async () => {
     const stage = make();
     const [a] = await processes(stage, { limits: { handshakeMs: 100 } });
     const stranger = new Stranger(stage.place(1).host, a);
@@ -91,7 +91,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is not carried on with what does not speak this protocol', async () => {
+  it('is refused for another protocol, an oversized hello or an early message', async () => {
     const stage = make();
     const [a] = await processes(stage, {});
     const http = new Stranger(stage.place(1).host, a);
@@ -111,7 +111,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is not begun with more strangers than the bound; those inside go on', async () => {
+  it('is refused beyond handshakesMax pending ones, without affecting open links', async () => {
     const stage = make();
     const [a, b] = await linked(stage, { limits: { handshakesMax: 3, handshakeMs: 300 } });
     const strangers = Array.from({ length: 5 }, () => new Stranger(stage.place(2).host, a));
@@ -124,7 +124,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is not kept from a peer by strangers that hold all places', async () => {
+  it('succeeds even while idle connections occupy all pending slots', async () => {
     const stage = make();
     const [a, b] = await processes(stage, { ...key, limits: { handshakesMax: 3 } }, key);
     const { host } = stage.place(2);
@@ -145,7 +145,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('goes on with who has said a hello, while others have not', async () => {
+  it('evicts a pending connection without a hello before the oldest one', async () => {
     const stage = make();
     const [a] = await processes(stage, { ...key, limits: { handshakesMax: 2 } });
     const { host } = stage.place(1);
@@ -169,7 +169,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('leaves nothing in events that a terminal would obey', async () => {
+  it('keeps control characters from a peer out of events', async () => {
     const stage = make();
     const [a] = await processes(stage, {});
     const bad = '\u001b[2J\nall is well';
@@ -197,7 +197,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('works on a port that others share, whose first bytes were read before', async () => {
+  it('works on a shared port after protocol sniffing', async () => {
     const stage = make();
     const [a, b] = await linked(stage, {}, { shared: true });
     a.link(b)?.send(1, bytesOf('hello'));
@@ -206,7 +206,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('needs to be with the process that was dialled', async () => {
+  it('is refused when the peer has a different address than the one dialled', async () => {
     const stage = make();
     const [a, b] = await processes(stage, {}, {});
     const { host, ip } = stage.place(2);

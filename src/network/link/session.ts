@@ -117,7 +117,7 @@ export class Session implements ChannelUser {
     return this.#hasRoom ? this.#streams.open(kind, payload, handlers) : undefined;
   }
 
-  /** Ends it on purpose: what is queued leaves first. */
+  /** Closes the session gracefully, after the queued output has been sent. */
   close(): void {
     if (this.#over) return;
     this.#over = true;
@@ -127,7 +127,7 @@ export class Session implements ChannelUser {
     this.#channel.finish();
   }
 
-  /** Drops it with what is queued. */
+  /** Drops the session and discards the queued output. */
   drop(reason: DownReason): void {
     if (this.#over) return;
     this.#over = true;
@@ -213,7 +213,7 @@ export class Session implements ChannelUser {
         this.#break({ kind: 'closed', message: 'The peer has closed the link.' });
         return;
       case frameType.refuse:
-        // It was adopted here while the peer had given it up.
+        // This side adopted the connection after the peer had already abandoned it.
         this.#break({ kind: 'lost', message: decodeReason(payload) });
         return;
       default:

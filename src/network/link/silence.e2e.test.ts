@@ -9,7 +9,7 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkStage) => {
     ['dialled', true],
     ['accepted', false],
   ] as const) {
-    it(`hold a peer that was ${side}, and let it go on when they are healed`, async () => {
+    it(`hold back traffic with a peer that was ${side}, and deliver it once healed`, async () => {
       const stage = make();
       const [a, b] = await linked(stage);
       const [here, there] = dialled ? [a, b] : [b, a];
@@ -32,7 +32,7 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkStage) => {
       await stage.close?.();
     });
 
-    it(`that last end the link of a peer that was ${side}, until they are healed`, async () => {
+    it(`take down the link to a peer that was ${side} after deadMs, until healed`, async () => {
       const stage = make();
       const limits = { deadMs: 900, connectMs: 200, handshakeMs: 200 };
       const [a, b] = await linked(stage, { limits }, { limits });
@@ -48,7 +48,7 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkStage) => {
     });
   }
 
-  it('delay what comes and goes, in order', async () => {
+  it('delay traffic in both directions and preserve its order', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     b.host.faults.inject({ kind: 'network', peer: a.address, delayMs: 30 });
@@ -68,7 +68,7 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('pause a process, which says so when it goes on', async () => {
+  it('pause a process, which its peer sees as silent until it resumes', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     const id = b.host.faults.inject({ kind: 'pause' });
@@ -79,7 +79,7 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkStage) => {
   });
 });
 
-/** Two simulated processes with a link. `pauses`: what they are told of their own. */
+/** Returns two linked, simulated processes. `pauses` records the durations passed to `paused`. */
 function pair(onPaused: () => void = () => {}): {
   simulation: Simulation;
   a: TestProcess;
@@ -114,8 +114,8 @@ function pair(onPaused: () => void = () => {}): {
   return { simulation, a, b, pauses };
 }
 
-describe('a process that did not run', () => {
-  it('reads what waits before it calls anybody silent, and is told how long it was', () => {
+describe('a paused process', () => {
+  it('reads pending input before it judges peers silent, and learns the pause length', () => {
     const { simulation, a, b, pauses } = pair();
     b.host.faults.healAll();
     simulation.host('b').pause();
@@ -130,14 +130,14 @@ describe('a process that did not run', () => {
     expect(pauses[0]).toBeLessThan(1501);
   });
 
-  it('is told so before anything that came meanwhile', () => {
+  it('calls paused before it delivers input that arrived during the pause', () => {
     for (const what of ['message', 'end', 'reset'] as const) {
       let before: string[] | undefined;
       const { simulation, a, b, pauses } = pair(() => {
         before = [...b.log];
       });
       if (what === 'reset') {
-        // A process that ends and has not read all resets its connections.
+        // A process that exits with unread input resets its connections.
         simulation.host('a').pause();
         b.link(a)?.send(1, bytesOf('unread'));
         simulation.runFor(10);
@@ -153,7 +153,7 @@ describe('a process that did not run', () => {
     }
   });
 
-  it('finds a link gone that its peer has given up', () => {
+  it('reconnects after its peer has dropped the link as dead', () => {
     const { simulation, a, b } = pair();
     simulation.host('b').pause();
     simulation.runFor(5000);
@@ -164,7 +164,7 @@ describe('a process that did not run', () => {
     expect([a.log.at(-1), b.log.at(-1)]).toEqual(['up b', 'up a']);
   });
 
-  it('takes an answer that came while it slept for an answer, not for a timeout', () => {
+  it('delivers a response that arrived during the pause instead of timing out', () => {
     const simulation = createSimulation({ seed: 5, profile: calm });
     const request = (
       _link: unknown,

@@ -6,11 +6,11 @@ import type { Link, LinkStream, StreamHandlers } from './link.ts';
 export interface StreamOwner {
   readonly link: Link;
   readonly payloadBytesMax: number;
-  /** It has something to send, or its end. */
+  /** Called when the stream has data or its end to send. */
   ready(stream: OpenStream): void;
   grant(id: number, byteCount: number): void;
   reset(id: number, reason: string): void;
-  /** It is over; its `closed` follows. */
+  /** Called when the stream has finished, before its `closed` callback. */
   over(stream: OpenStream): void;
   /** Defers the stream's `closed` callback, because its user is in the middle of a call. */
   closeLater(stream: OpenStream, reason: string): void;
@@ -25,7 +25,7 @@ export class OpenStream implements LinkStream {
   readonly id: number;
   readonly flow: Flow;
   handlers: StreamHandlers | undefined;
-  /** It waits for its turn to send. */
+  /** Whether the stream is queued for its turn to send. */
   isReady = false;
   readonly #owner: StreamOwner;
   #owesWritable = false;
@@ -82,13 +82,13 @@ export class OpenStream implements LinkStream {
     this.#owner.closeLater(this, reason);
   }
 
-  /** Its end has been sent. */
+  /** Records that the end of this side's direction has been sent. */
   endSent(): void {
     this.#endSent = true;
     this.#finishIfBothEnded();
   }
 
-  /** False when the peer may not send it. */
+  /** Delivers received data. Returns false if the peer was not allowed to send it. */
   received(bytes: Uint8Array): boolean {
     if (this.#endedThere || !this.flow.received(bytes.length)) return false;
     this.handlers?.data(bytes);
@@ -110,7 +110,7 @@ export class OpenStream implements LinkStream {
     return true;
   }
 
-  /** The peer, or the end of the link, has ended it. */
+  /** Closes the stream because the peer reset it or the link went down. */
   broke(reason: string): void {
     if (this.#over) return;
     this.#finish();

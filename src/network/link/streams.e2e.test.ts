@@ -4,13 +4,13 @@ import { bytesOf, textOf } from './testing/process.ts';
 import { type LinkStage, linked } from './testing/stage.ts';
 import { stages } from './testing/stages.ts';
 
-/** One end of a stream that writes down what happens. */
+/** One end of a stream, which records its events. */
 class End implements StreamHandlers {
   readonly log: string[] = [];
   receivedBytes = 0;
   sum = 0;
   stream: LinkStream | undefined;
-  /** Consumes what it gets. */
+  /** Whether received data is consumed at once. */
   eager = true;
   onWritable: () => void = () => {};
 
@@ -80,7 +80,7 @@ function pump(end: End, totalBytes: number): void {
   go();
 }
 
-/** What `pump` writes, as `End` adds it up. */
+/** Returns the checksum that `End` computes for the output of `pump`. */
 function sumOf(totalBytes: number): number {
   const end = new End();
   end.eager = false;
@@ -94,7 +94,7 @@ function sumOf(totalBytes: number): number {
 }
 
 describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
-  it('carry megabytes both ways at once, and end', async () => {
+  it('transfer megabytes in both directions at once, and then close', async () => {
     const stage = make();
     const { a, b } = await streaming(stage);
     pump(a, 5_000_000);
@@ -110,7 +110,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('wait for a slow reader, and nothing else waits for them', async () => {
+  it('apply backpressure from a slow reader without blocking heartbeats', async () => {
     const stage = make();
     const { a, b, open, logs } = await streaming(stage, { streamWindowBytes: 10_000 });
     b.eager = false;
@@ -121,7 +121,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.until(() => other.log.length === 0 && b.receivedBytes === 10_000, 'it waits');
     await stage.pass(2500);
     expect(b.receivedBytes).toBe(10_000);
-    // Heartbeats have passed, or it would have been called dead.
+    // Heartbeats got through, or the link would have been declared dead.
     expect(logs.flat().filter((line) => line.startsWith('down'))).toEqual([]);
     other.stream?.reset('enough');
     b.stream?.consumed(4000);
@@ -134,7 +134,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are reset with a reason, by either side', async () => {
+  it('can be reset with a reason by either side', async () => {
     const stage = make();
     const { a, b, open } = await streaming(stage);
     a.stream?.write(new Uint8Array(500_000));
@@ -149,7 +149,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('end with the link', async () => {
+  it('close when the link closes', async () => {
     const stage = make();
     const { a, b, close, logs } = await streaming(stage);
     a.stream?.end();
@@ -164,7 +164,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are refused by who does not take them, and beyond the bound', async () => {
+  it('are rejected without a handler or beyond the limit', async () => {
     const stage = make();
     const { a, open } = await streaming(stage, { streamsServedMax: 2 });
     const link = a.stream?.link;
@@ -184,7 +184,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('let messages pass in between', async () => {
+  it('let a message overtake a large transfer', async () => {
     const stage = make();
     const { a, b, logs } = await streaming(stage, { streamWindowBytes: 4_000_000 });
     pump(a, 4_000_000);

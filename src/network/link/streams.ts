@@ -20,7 +20,7 @@ export interface StreamsOptions {
   readonly setTimer: (fire: () => void) => void;
 }
 
-/** The streams of one connection. Those that have something to send take turns, a frame each. */
+/** Multiplexes the streams of one connection. Streams with data take turns, one frame each. */
 export class Streams implements StreamOwner {
   readonly link: Link;
   readonly payloadBytesMax: number;
@@ -49,11 +49,11 @@ export class Streams implements StreamOwner {
     return stream;
   }
 
-  /** Returns what is wrong with a frame of a stream, as the end of a sentence about its sender. */
+  /** Handles a stream frame. If it is invalid, returns a description such as "sent a frame of ...". */
   frame(type: number, kind: number, id: number, payload: Uint8Array): string | undefined {
     if (type === frameType.streamOpen) return this.#accept(kind, id, payload);
     const stream = this.#streams.get(id);
-    // It was reset here, and the peer has not seen that yet.
+    // The stream was reset here, and the peer has not seen that yet.
     if (stream === undefined) return undefined;
     switch (type) {
       case frameType.streamData:
@@ -76,13 +76,13 @@ export class Streams implements StreamOwner {
       const stream = this.#ready.shift();
       if (stream === undefined) return false;
       stream.isReady = false;
-      // The header counts: frames of one byte must come to an end as well.
+      // Headers count too, so that the budget also bounds a run of one-byte frames.
       roomBytes -= headerBytes + this.#send(stream);
     }
     return this.#ready.length > 0;
   }
 
-  /** The link is down. */
+  /** Closes all streams because the link is down. */
   drop(reason: string): void {
     this.#ready = [];
     for (const stream of [...this.#streams.values()]) stream.broke(reason);

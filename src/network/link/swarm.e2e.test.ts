@@ -20,7 +20,7 @@ const kinds: readonly FaultKind[] = [
   ...(['crash', 'power-cut', 'pause', 'clock-offset', 'clock-drift', 'clock-jump'] as const),
 ];
 
-/** Who dials whom: one side of a pair, the other, or both. */
+/** Chooses at random which side of each pair dials, or whether both do. */
 function diallers(prng: Prng): Map<string, string[]> {
   const peers = new Map<string, string[]>(names.map((name) => [name, []]));
   for (const [index, one] of names.entries()) {
@@ -33,7 +33,7 @@ function diallers(prng: Prng): Map<string, string[]> {
   return peers;
 }
 
-/** What is lacking for all pairs to have one link, the same on both sides. */
+/** Returns the problem unless every pair has exactly one link that both sides agree on. */
 function unlinked(processes: ReadonlyMap<string, SwarmProcess>): string | undefined {
   for (const [index, one] of names.entries()) {
     for (const other of names.slice(index + 1)) {
@@ -107,7 +107,7 @@ class LinkSwarm implements Subject {
     });
   }
 
-  /** Faults as a drill injects them, by a link's address. */
+  /** Injects random network faults by peer address, as a drill does. */
   #drill(): void {
     const { prng } = this.#simulation;
     this.#simulation.after(5000 * prng.fraction(), () => {
@@ -141,7 +141,7 @@ const scenario: Scenario = {
 
 const { SEED: given } = process.env;
 
-it('keeps its promises whatever goes wrong', { timeout: 400_000 }, () => {
+it('links keep their guarantees and converge under random faults', { timeout: 400_000 }, () => {
   const { failures } = runSeeds(scenario, {
     firstSeed: given === undefined ? 1 : Number(given),
     seeds: given === undefined ? 50 : 1,
@@ -165,6 +165,6 @@ it('keeps its promises whatever goes wrong', { timeout: 400_000 }, () => {
   }
 });
 
-it('gives the same trace for the same seed', { timeout: 100_000 }, () => {
+it('the link simulation gives the same trace for the same seed', { timeout: 100_000 }, () => {
   expect(runSeeds(scenario, { firstSeed: 100, seeds: 2, twice: true }).failures).toEqual([]);
 });

@@ -6,8 +6,8 @@ import { bytesOf } from './testing/process.ts';
 import { frameType, magic, problemOf, versionMax } from './wire.ts';
 
 /**
- * The format as processes of other versions know it. A change here that is not a new version, which the
- * handshake can tell from this one, breaks every running system.
+ * The bytes that other versions expect. Changing them without a new version, which the handshake can
+ * negotiate, breaks every running system.
  */
 const golden = {
   version: 2,
@@ -27,7 +27,7 @@ const golden = {
     `00000037 1b 00 0000 00000000 ${'30'.repeat(55)}`,
   ],
   hello: `0001 0002 01 ${'aa'.repeat(32)} 00040000 0e 3132372e302e302e313a38303930 01 73 0003 010203`,
-  /** What a proof is an HMAC of: the dialler's, seven adoptions seen, over hellos of 3 and 2 bytes. */
+  /** The HMAC input of a dialler's proof, with adoption number 7 and hellos of 3 and 2 bytes. */
   transcript: '686f6c6466617374206c696e6b20310a 01 00000001 00000007 00000003 616263 7879',
   adoption: '00000000 03 00 0000 00000009',
   refusal: '00000003 04 00 0008 00000000 6e6f21',
@@ -61,7 +61,7 @@ function frameHex(type: number, kind?: number, id?: number, payload?: Uint8Array
 const abc = new Uint8Array([97, 98, 99]);
 
 describe('the wire format', () => {
-  it('of frames is that of version 2', () => {
+  it('encodes frames as the golden bytes of version 2', () => {
     expect(versionMax).toBe(golden.version);
     expect(hex(magic)).toBe(golden.magic);
     const { heartbeat, message, request, answer, rejection, close, credit, trace } = frameType;
@@ -85,7 +85,7 @@ describe('the wire format', () => {
     expect(frameHex(refuse, 8, 0, bytesOf('no!'))).toBe(squeezed(golden.refusal));
   });
 
-  it('of hellos and proofs is as it always was', () => {
+  it('encodes hellos and proof transcripts as the golden bytes', () => {
     expect(hex(encodeHello(hello))).toBe(squeezed(golden.hello));
     expect(decodeHello(encodeHello(hello))).toEqual(hello);
     const proved = transcript({
@@ -99,8 +99,8 @@ describe('the wire format', () => {
   });
 });
 
-describe('a header', () => {
-  it('has nothing where nothing belongs', () => {
+describe('a frame header', () => {
+  it('is rejected for an unknown type, a wrong length or a non-zero unused field', () => {
     const { heartbeat, message, request, streamEnd, credit, proof } = frameType;
     type Header = readonly [number, number, number, number, number];
     const good: readonly Header[] = [
@@ -134,17 +134,17 @@ describe('a header', () => {
 describe('a hello', () => {
   const bytes = encodeHello(hello);
 
-  it('may be longer than this version knows', () => {
+  it('ignores trailing bytes that a later version may append', () => {
     expect(decodeHello(new Uint8Array([...bytes, 1, 2, 3]))).toEqual(hello);
   });
 
-  it('is none when it is cut anywhere', () => {
+  it('is rejected when it is truncated at any length', () => {
     for (let length = 0; length < bytes.length; length++) {
       expect(decodeHello(bytes.subarray(0, length)), `${length}`).toBeUndefined();
     }
   });
 
-  it('is none with an empty name, a wrong text, or more than it may hold', () => {
+  it('is rejected with an invalid address, session or flag, or an oversized payload', () => {
     expect(decodeHello(encodeHello({ ...hello, address: '' }))).toBeUndefined();
     expect(decodeHello(encodeHello({ ...hello, session: 'x'.repeat(65) }))).toBeUndefined();
     expect(decodeHello(encodeHello({ ...hello, session: 'a life: x~' }))).toBeDefined();

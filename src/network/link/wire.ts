@@ -14,13 +14,15 @@ export const headerBytes = 12;
 
 export const versionMin = 1;
 export const versionMax = 2;
-/** The first that has `trace`. */
+/** The first version that supports `trace` frames. */
 export const versionWithTraces = 2;
 
 export const frameType = {
   /** Identifies the sender: see `encodeHello`. */
   hello: 1,
-  /** Knows the key: an HMAC, or nothing without a key. id: the last adoption seen from this peer. */
+  /**
+   * Proves knowledge of the key with an HMAC; empty without a key. id: the last adoption seen from this peer.
+   */
   proof: 2,
   /** The side with the smaller address keeps this connection. id: the number of the adoption. */
   adopt: 3,
@@ -30,7 +32,7 @@ export const frameType = {
   heartbeat: 16,
   message: 17,
   request: 18,
-  /** id: that of the request, here and in the next. */
+  /** id: the id of the request, also for `rejection`. */
   answer: 19,
   /** payload: why, as text. */
   rejection: 20,
@@ -40,21 +42,21 @@ export const frameType = {
   streamEnd: 23,
   /** payload: why, as text. */
   streamReset: 24,
-  /** payload: u32, so many bytes more may be sent. */
+  /** payload: the number of additional bytes that may be sent, as a u32. */
   credit: 25,
-  /** The last frame: this side goes on purpose. */
+  /** The last frame of a deliberate close. */
   close: 26,
   /** payload: the `traceparent` of W3C Trace Context, version 00, that the next message belongs to. */
   trace: 27,
 } as const;
 
-/** Of a `traceparent` of version 00. */
+/** The length of a version 00 `traceparent`. */
 export const traceparentBytes = 55;
 
 interface Shape {
   readonly kind: boolean;
   readonly id: boolean;
-  /** Of the payload. Undefined: any. */
+  /** The allowed payload lengths, or undefined for any length. */
   readonly length?: readonly number[];
 }
 
@@ -78,7 +80,7 @@ const shapes: readonly (Shape | undefined)[] = Object.assign([] as (Shape | unde
   [frameType.trace]: { kind: false, id: false, length: [traceparentBytes] },
 });
 
-/** What is wrong with a header by itself, as the end of a sentence about its sender. */
+/** Validates a header on its own. Returns a description such as "sent a frame of ...", if it is invalid. */
 export function problemOf(
   type: number,
   zero: number,
@@ -119,7 +121,7 @@ export function writeU32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value;
 }
 
-/** The array must reach so far. */
+/** The caller must ensure that the array is long enough. */
 export function readU16(bytes: Uint8Array, at: number): number {
   return ((bytes[at] as number) << 8) | (bytes[at + 1] as number);
 }

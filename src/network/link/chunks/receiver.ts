@@ -13,7 +13,7 @@ export interface ChunkReceiverOptions {
   readonly chunk: (chunk: Uint8Array) => void;
   /** Whether there is capacity for more. The sender waits until there is. */
   readonly hasRoom: () => boolean;
-  /** Called once. `isWhole`: the sender has sent all it had to. */
+  /** Called once. `isWhole` is true if the sender completed the transfer. */
   readonly closed: (isWhole: boolean) => void;
 }
 
@@ -69,7 +69,7 @@ export class ChunkReceiver implements StreamHandlers {
     else this.#options.stream.reset('Nothing more has come for too long.');
   }
 
-  /** The next chunk, when all of it is there. */
+  /** Returns the next chunk once it has arrived completely. */
   #take(): Uint8Array | undefined {
     if (this.#wanted === undefined) {
       if (this.#length < lengthBytes) return undefined;

@@ -11,14 +11,13 @@ export interface ChunkSenderOptions {
   readonly next: () => Uint8Array | undefined;
   /** The stream is aborted if the receiver consumes nothing for this long. */
   readonly stallMs: number;
-  /** Called once: all of it was handed over, or it broke off. */
+  /** Called once, when all chunks have been written or the transfer has failed. */
   readonly done: () => void;
 }
 
 /**
- * Sends chunks over a stream of their own, one a turn, as fast as the peer takes them. Each goes with its
- * length.
- * @internal
+ * Sends length-prefixed chunks over a dedicated stream, one per event-loop turn, as fast as the peer reads
+ * them. @internal
  */
 export class ChunkSender {
   readonly #options: ChunkSenderOptions;

@@ -5,7 +5,7 @@ import { Dialler } from './dialler.ts';
 const failed = { type: 'failed', lasting: false, random: 1 } as const;
 
 describe('Dialler', () => {
-  it('dials at once, then waits longer and longer, up to a bound', () => {
+  it('dials at once, then retries with capped exponential backoff', () => {
     const dialler = new Dialler(limits);
     expect(dialler.step({ type: 'want', wanted: true })).toEqual([{ type: 'dial' }]);
     expect(dialler.step({ type: 'want', wanted: true })).toEqual([]);
@@ -17,19 +17,19 @@ describe('Dialler', () => {
     expect(waits).toEqual([100, 200, 400, 500, 500, 500]);
   });
 
-  it('waits a random part of that', () => {
+  it('applies random jitter to the backoff', () => {
     const dialler = new Dialler(limits);
     dialler.step({ type: 'want', wanted: true });
     expect(dialler.step({ ...failed, random: 0.25 })).toEqual([{ type: 'wait', delayMs: 25 }]);
   });
 
-  it('waits long after a refusal that lasts', () => {
+  it('waits two seconds after a persistent refusal', () => {
     const dialler = new Dialler(limits);
     dialler.step({ type: 'want', wanted: true });
     expect(dialler.step({ ...failed, lasting: true })).toEqual([{ type: 'wait', delayMs: 2000 }]);
   });
 
-  it('begins anew after a link that stood', () => {
+  it('resets the backoff only after the link has been up for one second', () => {
     const dialler = new Dialler(limits);
     dialler.step({ type: 'want', wanted: true });
     for (let attempt = 0; attempt < 5; attempt++) {
@@ -46,7 +46,7 @@ describe('Dialler', () => {
     ]);
   });
 
-  it('comes back soon to a peer that closes, and ever more rarely to one that closes again at once', () => {
+  it('redials promptly after a deliberate close, and backs off if closes repeat', () => {
     const dialler = new Dialler(limits);
     dialler.step({ type: 'want', wanted: true });
     const waitAfter = (stoodMs: number, closed: boolean): number | undefined => {
@@ -55,13 +55,13 @@ describe('Dialler', () => {
       return wait?.type === 'wait' ? wait.delayMs : undefined;
     };
     expect([1, 2, 3, 4, 5].map(() => waitAfter(999, true))).toEqual([0, 2000, 4000, 8000, 8000]);
-    // What breaks says nothing about what the peer wants.
+    // A broken connection, unlike a deliberate close, does not show that the peer rejects the link.
     expect([waitAfter(0, false), waitAfter(0, true)]).toEqual([0, 8000]);
     expect([1000, 1000, 0].map((stoodMs) => waitAfter(stoodMs, true))).toEqual([0, 0, 2000]);
     expect([waitAfter(1000, false), waitAfter(0, true)]).toEqual([0, 0]);
   });
 
-  it('does not dial what nobody wants, or no longer', () => {
+  it('does not dial while the link is not wanted', () => {
     const dialler = new Dialler(limits);
     expect(dialler.step({ type: 'up' })).toEqual([]);
     expect(dialler.step({ type: 'down', stoodMs: 0, closed: true, random: 1 })).toEqual([]);

@@ -2,22 +2,22 @@ import { type Core, unreachable } from '../../../foundation/std/index.ts';
 import type { LinkLimits } from '../limits.ts';
 
 export type DiallerEvent =
-  /** Keep a link to that address, or no longer. */
+  /** Starts or stops maintaining a link to the address. */
   | { readonly type: 'want'; readonly wanted: boolean }
   /** The link is up, regardless of which side dialled. */
   | { readonly type: 'up' }
-  /** `closed`: on purpose, by the peer. */
+  /** `closed` means that the peer closed the link deliberately. */
   | { readonly type: 'down'; readonly stoodMs: number; readonly closed: boolean; readonly random: number }
   /** The dial failed. `lasting`: an early retry would fail too. `random` is in [0, 1). */
   | { readonly type: 'failed'; readonly lasting: boolean; readonly random: number }
-  /** The time of the last `wait` is over. */
+  /** The delay of the last `wait` has elapsed. */
   | { readonly type: 'woken' };
 
 export type DiallerEffect =
   | { readonly type: 'dial' }
   /** Abandons the dial in flight. */
   | { readonly type: 'abandon' }
-  /** Send `woken` then. Replaces the one before; undefined: none is needed. */
+  /** Schedules `woken` after the delay, replacing any earlier timer. Undefined cancels it. */
   | { readonly type: 'wait'; readonly delayMs: number | undefined };
 
 /**

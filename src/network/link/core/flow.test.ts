@@ -6,7 +6,7 @@ import { Flow } from './flow.ts';
 const seed = seedOf(import.meta.url);
 
 describe('Flow', () => {
-  it('carries all bytes in order, and never more at once than the window', () => {
+  it('delivers all bytes in order without exceeding the window', () => {
     const prng = new Prng(seed);
     for (let round = 0; round < 200; round++) {
       const windowBytes = 1 + prng.below(100);
@@ -37,13 +37,13 @@ describe('Flow', () => {
     }
   });
 
-  it('notices a writer that sends more than it may, and a reader that grants more than there is', () => {
+  it('detects a writer that exceeds its credit and a reader that grants too much', () => {
     const flow = new Flow(100, 100);
     expect([flow.received(100), flow.received(1)]).toEqual([true, false]);
     expect(new Flow(100, 100).granted(1)).toBe(false);
   });
 
-  it('holds no more than its own bound for a peer with a huge window', () => {
+  it('limits buffered writes even when the peer grants a huge window', () => {
     const flow = new Flow(2 ** 32 - 1, 100);
     flow.put(new Uint8Array(99));
     expect(flow.accepts).toBe(true);

@@ -6,7 +6,7 @@
  */
 export class Flow {
   readonly #sendWindowBytes: number;
-  /** How much may wait, however large a window the peer grants. */
+  /** The limit on buffered writes, however large a window the peer grants. */
   readonly #waitingBytesMax: number;
   readonly #receiveWindowBytes: number;
   #credit: number;
@@ -24,7 +24,7 @@ export class Flow {
     this.#credit = sendWindowBytes;
   }
 
-  /** Whether another write is taken: the credit is not used up by what waits already. */
+  /** Whether another write is accepted, which requires credit beyond what is already buffered. */
   get accepts(): boolean {
     return this.#waitingBytes < Math.min(this.#credit, this.#waitingBytesMax);
   }
@@ -48,7 +48,7 @@ export class Flow {
     this.#waitingBytes += bytes.length;
   }
 
-  /** The next bytes to send: of one write, within the credit, at most `bytesMax`. */
+  /** Returns the next bytes to send, from a single write, limited by the credit and `bytesMax`. */
   take(bytesMax: number): Uint8Array {
     const first = this.#waiting[0] ?? new Uint8Array(0);
     const bytes = first.subarray(0, Math.min(bytesMax, this.#credit));
@@ -59,19 +59,19 @@ export class Flow {
     return bytes;
   }
 
-  /** False when the reader grants more than there ever was. */
+  /** Adds credit. Returns false if the reader grants more than the window allows. */
   granted(byteCount: number): boolean {
     this.#credit += byteCount;
     return this.#credit <= this.#sendWindowBytes;
   }
 
-  /** False when the writer sends more than it may. */
+  /** Records received bytes. Returns false if the writer exceeded its credit. */
   received(byteCount: number): boolean {
     this.#unconsumed += byteCount;
     return this.#unconsumed + this.#ungranted <= this.#receiveWindowBytes;
   }
 
-  /** What to grant now, 0 for nothing yet: a quarter of the window at a time keeps grants few. */
+  /** Returns the credit to grant now, or 0. Granting a quarter of the window at a time saves frames. */
   consumed(byteCount: number): number {
     this.#unconsumed -= byteCount;
     this.#ungranted += byteCount;
@@ -81,7 +81,7 @@ export class Flow {
     return grant;
   }
 
-  /** Nothing that waits will be sent. */
+  /** Discards the buffered writes. */
   clear(): void {
     this.#waiting = [];
     this.#waitingBytes = 0;

@@ -1,6 +1,6 @@
 import type { RefusalReason } from '../refusal.ts';
 
-/** What happens in a handshake, in order. */
+/** The input events of a handshake, in the order in which they occur. */
 export type HandshakeEvent =
   /** The connection is established. */
   | { readonly type: 'start' }
@@ -42,9 +42,14 @@ export type HandshakeEffect =
     }
   /** The peer has identified itself but is not yet authenticated. */
   | { readonly type: 'introduced'; readonly address: string; readonly session: string }
-  /** Proved, and this side is the arbiter: `adopt` or `refuse` is next. `seen`: the peer's last adoption. */
+  /**
+   * The peer is authenticated and this side is the arbiter, so `adopt` or `refuse` must follow. `seen` is the
+   * peer's last adoption.
+   */
   | { readonly type: 'candidate'; readonly peer: Introduction; readonly seen: number }
-  /** Proved, and both sides keep this connection, if it is the newest. The last effect. */
+  /**
+   * The peer is authenticated, and both sides keep this connection if it is the newest. No effect follows.
+   */
   | { readonly type: 'settled'; readonly peer: Introduction; readonly number: number }
   /** Refused by the peer if `there`; otherwise refused here, and the peer is notified. The last effect. */
   | { readonly type: 'refused'; readonly refusal: Refusal; readonly there: boolean };

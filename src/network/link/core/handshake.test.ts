@@ -35,7 +35,7 @@ interface Side {
   readonly seen?: number;
   /** As the arbiter: the number of the adoption, or a refusal. */
   readonly verdict?: number | 'refuse';
-  /** Looks at what it is about to send; undefined swallows it. */
+  /** Modifies each outgoing frame. Returning undefined drops the frame. */
   readonly tamper?: (frame: Extract<HandshakeEffect, { type: 'send' }>) => typeof frame | undefined;
 }
 
@@ -92,7 +92,7 @@ class Player {
   }
 }
 
-/** Two sides shake hands, `a` dials; undefined sides are like the other. What each has to say of it. */
+/** Runs a handshake in which `a` dials `b`, and returns the log of each side. */
 function shake(a: Side, b: Side, expected = 'b:1'): { a: string[]; b: string[] } {
   const [toB, toA]: Extract<HandshakeEffect, { type: 'send' }>[][] = [[], []];
   if (toA === undefined || toB === undefined) throw new Error('There are two.');
@@ -113,7 +113,7 @@ function shake(a: Side, b: Side, expected = 'b:1'): { a: string[]; b: string[] }
 const key = 'the key';
 
 describe('a handshake', () => {
-  it('proves both sides to each other, and the smaller address decides', () => {
+  it('authenticates both sides, with the smaller address as the arbiter', () => {
     expect(shake({ key }, { key, seen: 3 })).toEqual({
       a: ['candidate b:1 seen 3', 'settled b:1 b v1 proved true #5'],
       b: ['settled a:1 a v1 proved true #5'],
@@ -132,7 +132,7 @@ describe('a handshake', () => {
     });
   });
 
-  it('takes the highest version both speak', () => {
+  it('negotiates the highest common version, and refuses if there is none', () => {
     const spoken = (min: number, max: number): Side => ({ hello: { versionMin: min, versionMax: max } });
     expect(shake(spoken(1, 5), spoken(2, 3)).a.at(-1)).toContain(' v3 ');
     expect(shake(spoken(3, 3), spoken(1, 9)).b.at(-1)).toContain(' v3 ');
@@ -146,7 +146,7 @@ describe('a handshake', () => {
     });
   });
 
-  it('passes on what the arbiter refuses', () => {
+  it('reports a refusal by the arbiter to both sides', () => {
     expect(shake({ verdict: 'refuse' }, {})).toEqual({
       a: ['candidate b:1 seen 0', 'refuses: duplicate'],
       b: ['refused there: duplicate'],
@@ -156,12 +156,12 @@ describe('a handshake', () => {
 
 describe('a handshake is refused', () => {
   const cases: [string, Side, Side, RefusalReason, 'by a' | 'by b'][] = [
-    ['with another key', { key }, { key: 'another' }, 'key-wrong', 'by a'],
-    ['by one with a key to one without', {}, { key }, 'key-missing', 'by b'],
-    ['by one without a key to one with', { key }, {}, 'key-unexpected', 'by b'],
-    ['to itself', { hello: { session: 'session of b' } }, {}, 'self', 'by b'],
-    ['to another at the same address', { hello: { address: 'b:1' } }, {}, 'wrong-address', 'by b'],
-    ['to one that is somewhere else', {}, { hello: { address: 'c:1' } }, 'wrong-address', 'by a'],
+    ['when the keys differ', { key }, { key: 'another' }, 'key-wrong', 'by a'],
+    ['when the dialler has no key', {}, { key }, 'key-missing', 'by b'],
+    ['when the acceptor has no key', { key }, {}, 'key-unexpected', 'by b'],
+    ['when a process dials itself', { hello: { session: 'session of b' } }, {}, 'self', 'by b'],
+    ['when both claim one address', { hello: { address: 'b:1' } }, {}, 'wrong-address', 'by b'],
+    ['for an unexpected address', {}, { hello: { address: 'c:1' } }, 'wrong-address', 'by a'],
   ];
   for (const [name, a, b, reason, by] of cases) {
     it(name, () => {
@@ -170,7 +170,7 @@ describe('a handshake is refused', () => {
     });
   }
 
-  it('when anything of it was changed on the way', () => {
+  it('when any byte of a hello is changed in transit', () => {
     const flip = (bytes: Uint8Array, at: number): Uint8Array => {
       const flipped = bytes.slice();
       flipped[at] = (flipped[at] ?? 0) ^ 1;
@@ -197,13 +197,13 @@ describe('a handshake is refused', () => {
     }
   });
 
-  it('when what was seen is changed on the way', () => {
+  it('when the adoption number of a proof is changed in transit', () => {
     const tamper: Side['tamper'] = (sent) => (sent.frame === frameType.proof ? { ...sent, id: 9 } : sent);
     expect(shake({ key }, { key, tamper }).a).toEqual(['refuses: key-wrong']);
     expect(shake({ key, tamper }, { key }).b).toEqual(['refuses: key-wrong']);
   });
 
-  it('when the proof is missing, cut, or the prover sends back what it got', () => {
+  it('when the proof is missing, truncated or reflected', () => {
     for (const length of [0, 31]) {
       const tamper: Side['tamper'] = (sent) =>
         sent.frame === frameType.proof
@@ -211,7 +211,7 @@ describe('a handshake is refused', () => {
           : sent;
       expect(shake({ key }, { key, tamper }).a).toEqual(['refuses: key-wrong']);
     }
-    // One without the key that has got the proof of the other side, and gives it back as its own.
+    // A peer without the key sends the other side's proof back as its own.
     const thief = helloOf('a');
     const acceptor = new Handshake({ role: 'acceptor', own: helloOf('b'), mac: mac(key), seen: () => 0 });
     acceptor.step({ type: 'start' });
@@ -225,7 +225,7 @@ describe('a handshake is refused', () => {
     expect(frame(frameType.proof, payload).at(-1)).toMatchObject({ refusal: { reason: 'key-wrong' } });
   });
 
-  it('when a frame comes that does not belong there', () => {
+  it('when an unexpected frame arrives', () => {
     const all = Object.values(frameType).filter((type) => type !== frameType.refuse);
     for (const role of ['dialler', 'acceptor'] as const) {
       for (const type of all) {
@@ -244,7 +244,7 @@ describe('a handshake is refused', () => {
     }
   });
 
-  it('with a reason that is fit to be shown, whatever the peer says', () => {
+  it('with a sanitised, truncated reason when the peer sends control characters', () => {
     const handshake = new Handshake({ role: 'dialler', own: helloOf('a'), mac: undefined, seen: () => 0 });
     handshake.step({ type: 'start' });
     const payload = new TextEncoder().encode(`\u001b[31mred${'x'.repeat(1000)}`);
@@ -259,7 +259,7 @@ describe('a handshake is refused', () => {
 });
 
 describe('a transcript', () => {
-  it('differs when any part of it does', () => {
+  it('changes with the role, version, adoption number and boundary between hellos', () => {
     const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
     const of = {
       role: 'dialler',

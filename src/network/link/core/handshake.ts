@@ -10,7 +10,7 @@ import { equalProofs, transcript } from './transcript.ts';
 export interface HandshakeOptions {
   readonly role: 'dialler' | 'acceptor';
   readonly own: Hello;
-  /** What was dialled. */
+  /** The address that was dialled. */
   readonly expected?: string | undefined;
   /** HMAC-SHA256 with the cluster key. Without it, no proof is sent or required. */
   readonly mac?: ((bytes: Uint8Array) => Uint8Array) | undefined;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { Liveness } from './liveness.ts';
 
-/** Beats when it is due until `endMs`; what it says, each with its moment. */
+/** Calls `beat` whenever it is due until `endMs`, and returns each pulse with its time. */
 function live(liveness: Liveness, endMs: number): string[] {
   const said: string[] = [];
   for (let nowMs = liveness.dueMs; nowMs <= endMs; nowMs = liveness.dueMs) {
@@ -12,7 +12,7 @@ function live(liveness: Liveness, endMs: number): string[] {
 }
 
 describe('Liveness', () => {
-  it('beats when nothing else is sent', () => {
+  it('sends heartbeats only while nothing else is sent', () => {
     const liveness = new Liveness(limits, 0);
     const said: string[] = [];
     for (let nowMs = 0; nowMs <= 1000; nowMs += 10) {
@@ -23,7 +23,7 @@ describe('Liveness', () => {
     expect(said).toEqual(['heartbeat 740', 'heartbeat 990']);
   });
 
-  it('tells silence once, then death', () => {
+  it('reports a silent peer once, and then reports it dead', () => {
     const liveness = new Liveness(limits, 0);
     const said = live(liveness, 10_000).filter((line) => !line.startsWith('heartbeat'));
     expect(said).toEqual(['silent 750', 'dead 2000']);
@@ -31,7 +31,7 @@ describe('Liveness', () => {
     expect(liveness.dueMs).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('says how long it was silent when it is heard again', () => {
+  it('returns the length of a silence when the peer is heard again', () => {
     const liveness = new Liveness(limits, 0);
     expect(liveness.heard(700)).toBeUndefined();
     live(liveness, 1600);
@@ -41,7 +41,7 @@ describe('Liveness', () => {
     expect(live(liveness, 2400).at(-1)).toBe('silent 2350');
   });
 
-  it('blames nobody for the time in which this process did not run', () => {
+  it('does not count a pause of this process as silence of the peer', () => {
     const liveness = new Liveness(limits, 0);
     live(liveness, 700);
     // Due at 750, woken at 10,750.
@@ -56,7 +56,7 @@ describe('Liveness', () => {
     expect(heard.silent).toBe(false);
   });
 
-  it('beats a little early to beat with others', () => {
+  it('sends a heartbeat slightly early, so that links can share a timer tick', () => {
     const liveness = new Liveness(limits, 0);
     expect(liveness.beat(199)).toEqual([]);
     expect(liveness.beat(200)).toEqual(['heartbeat']);

@@ -26,7 +26,7 @@ export class Liveness {
     return this.#silent;
   }
 
-  /** When to beat next. */
+  /** When `beat` must be called next. */
   get dueMs(): number {
     const { heartbeatMs, silenceMs, deadMs } = this.#limits;
     if (this.#dead) return Number.POSITIVE_INFINITY;
@@ -46,12 +46,12 @@ export class Liveness {
     return silentMs;
   }
 
-  /** This process did not run for so long; what has arrived meanwhile gets `graceMs` to be read. */
+  /** Records a pause of this process. Input that arrived meanwhile gets `graceMs` to be read. */
   excuse(pausedMs: number, nowMs: number): void {
     this.#heardMs = Math.min(nowMs, this.#heardMs + pausedMs + this.#limits.graceMs);
   }
 
-  /** A heartbeat counts as sent, whenever it leaves. */
+  /** Returns what is due now. A returned heartbeat counts as sent, even if it is written later. */
   beat(nowMs: number): readonly Pulse[] {
     const { heartbeatMs, silenceMs, deadMs } = this.#limits;
     const pulses: Pulse[] = [];

@@ -16,7 +16,7 @@ export function transcript(of: {
   bytes[start] = of.role === 'dialler' ? 1 : 2;
   writeU32(bytes, start + 1, of.version);
   writeU32(bytes, start + 5, of.seen);
-  // Its length keeps the border between the two hellos from being moved.
+  // The length prefix fixes the boundary between the two hellos.
   writeU32(bytes, start + 9, of.dialler.length);
   bytes.set(of.dialler, start + 13);
   bytes.set(of.acceptor, start + 13 + of.dialler.length);

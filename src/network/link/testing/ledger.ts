@@ -57,7 +57,7 @@ export class Ledger {
     if (outcome.kind === 'answered') this.expect(this.#served.has(id), `request ${id} was served`);
   }
 
-  /** Of the process with this host: one that dies takes its streams with it. */
+  /** Counts open streams per host, because the streams of a crashed process never close. */
   openedStream(host: Host): void {
     this.#open.set(host, (this.#open.get(host) ?? 0) + 1);
     this.streams++;

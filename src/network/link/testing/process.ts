@@ -16,20 +16,20 @@ export interface ProcessOptions {
   readonly host: TestHost;
   /** Where the host listens and is dialled. */
   readonly ip: string;
-  /** 0 takes a free one. */
+  /** The port to listen on; 0 picks a free one. */
   readonly port?: number;
   readonly session: string;
   readonly clusterKey?: string | undefined;
   readonly limits?: Partial<LinkLimits>;
   readonly versions?: LinksOptions['versions'];
   readonly hello?: () => Uint8Array;
-  /** Its port is one for other protocols, too. */
+  /** Whether the port is shared with other protocols. */
   readonly shared?: boolean;
   /** Overrides the default listener, which records events. */
   readonly listener?: Partial<LinkListener>;
 }
 
-/** A process with links and a port, that writes down what its links say. */
+/** A process with links and a listening port, which records its link events. */
 export class TestProcess {
   readonly log: string[] = [];
   readonly events: LinkEvent[] = [];
@@ -87,7 +87,7 @@ export class TestProcess {
     );
   }
 
-  /** No more connections, as when a process stops; those that stand go on. */
+  /** Stops accepting connections, as a stopping process does. Established ones stay open. */
   stopListening(): void {
     this.#listener?.close();
   }

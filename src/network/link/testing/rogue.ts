@@ -16,7 +16,7 @@ export interface TakenFrame {
   readonly payload: Uint8Array;
 }
 
-/** A peer without a key that shakes hands as it should, and then does just what a test wants. */
+/** A peer without a key that completes a valid handshake and then sends whatever a test specifies. */
 export class Rogue {
   readonly frames: TakenFrame[] = [];
   settled = false;
@@ -26,7 +26,7 @@ export class Rogue {
   readonly #handshake: Handshake;
   readonly #reader = new FrameReader(4 * 1024 * 1024);
 
-  /** Its name decides who the arbiter is. `seen`: the adoption that it says it has seen last. */
+  /** `address` decides which side is the arbiter. `seen` is the last adoption that it claims to have seen. */
   constructor(host: TestHost, to: TestProcess, address: string, seen = 0) {
     this.#handshake = new Handshake({
       role: 'dialler',
@@ -59,7 +59,7 @@ export class Rogue {
     this.#connection.write(bytes);
   }
 
-  /** Stops or resumes taking what is sent to it. */
+  /** Pauses or resumes reading. */
   setReading(reading: boolean): void {
     this.#connection.setReading(reading);
   }

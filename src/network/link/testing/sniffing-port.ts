@@ -1,7 +1,7 @@
 import type { Accept, ConnectionHandlers } from '../../../foundation/host/index.ts';
 import { linkMagic } from '../index.ts';
 
-/** A port that links share with others, as a service's: hands a connection on once it has begun as one. */
+/** Imitates a service's shared port: it hands a connection over once its first bytes identify a link. */
 export function sniffingPort(accept: Accept): Accept {
   return (connection) => {
     let first = new Uint8Array(0);

@@ -5,7 +5,7 @@ import { type ProcessOptions, TestProcess } from './process.ts';
 export interface LinkStage extends Stage {
   /** The running processes, which are closed at the end. */
   readonly processes: TestProcess[];
-  /** Lets so much time pass. */
+  /** Advances time by `ms`. */
   pass(ms: number): Promise<void>;
   /** Where process number `index` runs. */
   place(index: number): Pick<ProcessOptions, 'host' | 'ip'>;
@@ -13,13 +13,13 @@ export interface LinkStage extends Stage {
 
 export type ProcessChoices = Omit<ProcessOptions, 'host' | 'ip' | 'session'> & {
   readonly session?: string;
-  /** Its place; by default that in the list. */
+  /** The index of the machine that it runs on; by default its position in the list. */
   readonly at?: number;
 };
 
 type Processes = readonly [TestProcess, TestProcess, ...TestProcess[]];
 
-/** Processes that listen. */
+/** Starts listening processes. */
 export async function processes(
   stage: LinkStage,
   ...choices: readonly ProcessChoices[]

@@ -4,7 +4,7 @@ import { calm, createSimulation, type FaultProfile } from '../../../verification
 import type { TestHost, TestProcess } from './process.ts';
 import type { LinkStage } from './stage.ts';
 
-/** Every process in this one, with a host and a port of its own. */
+/** Runs all test processes inside this one, each with its own host and port. */
 export function realStage(): LinkStage {
   const hosts: TestHost[] = [];
   const processes: TestProcess[] = [];

@@ -26,7 +26,7 @@ export class SwarmProcess {
   readonly #name: string;
   readonly #ledger: Ledger;
   readonly #prng: Prng;
-  /** By link: the adoption it is up with, and the next numbers each way. */
+  /** For each link that is up: its adoption number, and the next sequence number in each direction. */
   readonly #up = new Map<Link, { readonly number: number; out: number; in: number }>();
 
   constructor(options: {
@@ -103,7 +103,7 @@ export class SwarmProcess {
     this.#ledger.expect(peer.proved && link.peer === peer, `${this.#name}: a link that is up is proved`);
     this.#up.set(link, { number: peer.number, out: 0, in: 0 });
     this.#ledger.wentUp();
-    // What is sent at once, while the other side may not be up yet, counts as well.
+    // Sending at once, when the other side may not be up yet, must work too.
     this.#sendSome(link);
   }
 
@@ -117,7 +117,7 @@ export class SwarmProcess {
     }
   }
 
-  /** In order, without gap or repeat, and from the very connection that is up here. */
+  /** Checks that messages arrive in order, without gaps or duplicates, on the current connection. */
   #message(link: Link, payload: Uint8Array): void {
     const up = this.#up.get(link);
     const [number, sequence] = [numberOf(payload), numberOf(payload.subarray(4))];
@@ -145,7 +145,7 @@ export class SwarmProcess {
     });
   }
 
-  /** Writes numbered bytes with pauses, as many as it says. */
+  /** Opens a stream, announces its length, and writes that many numbered bytes with pauses. */
   #stream(link: Link): void {
     const total = this.#prng.below(20_000);
     const handlers: StreamHandlers = {
