@@ -4,7 +4,7 @@
  */
 export type RegistryEvent = AnnouncerReport | ViewReport;
 
-/** @internal Each comes once per change of fortune, not once per attempt. */
+/** @internal Each report is sent once per change of status, not once per attempt. */
 export type AnnouncerReport =
   | {
       readonly type: 'registered';

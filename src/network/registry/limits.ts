@@ -42,7 +42,7 @@ export const limits = {
    * shorter.
    */
   replayMax: 64,
-  /** Incarnations remembered as gone for good. */
+  /** How many removed incarnations are remembered, so that they cannot register again. */
   fencesMax: 10_000,
 
   bodyBytesMax: 16 * 1024,
@@ -56,8 +56,8 @@ export const limits = {
 
   watchersMax: 2_000,
   /**
-   * A watcher that leaves more than this unread, what it began with aside, is cut off; it resumes when it
-   * can.
+   * A watcher with more unread bytes than this, not counting its initial frames, is disconnected. It can
+   * resume later.
    */
   watcherQueueBytesMax: 256 * 1024,
   /** A watcher that has not read its data, such as its snapshot, within this time is disconnected. */

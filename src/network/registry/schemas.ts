@@ -48,7 +48,7 @@ export const putBody = z.object({
   ...described,
   weight: described.weight.default(1),
   leaseMs: z.int().min(limits.leaseMsMin).max(limits.leaseMsMax).default(limits.leaseMs),
-  /** Numbers the puts of one incarnation, so that one which was overtaken changes nothing. */
+  /** Numbers the puts of one incarnation, so that a reordered older put is ignored. */
   sequence: z.int().min(0).optional(),
 });
 export type PutBody = z.input<typeof putBody>;

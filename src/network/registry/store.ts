@@ -91,7 +91,7 @@ export interface Listing {
 export type StoreEvent =
   | { readonly type: 'changed'; readonly change: Change }
   | LeasesReport
-  /** A store of several registries has lost what it knew, or may have: positions start afresh. */
+  /** A shared store has lost, or may have lost, its data, so a new epoch begins. */
   | { readonly type: 'began'; readonly epoch: string }
   | { readonly type: 'store-reached' }
   | { readonly type: 'store-lost'; readonly why: string };

@@ -61,14 +61,14 @@ describe('the wire format', () => {
     ]);
   });
 
-  it('reads what it writes', () => {
+  it('decodes the frames that it encodes', () => {
     const text = frames.map(encodeFrame).join('');
     const blocks = new SseParser(10_000).push(new TextEncoder().encode(text));
     expect(blocks.map(decodeFrame)).toEqual(frames);
     for (const { event, data } of blocks) watchEvents[event]?.parse(JSON.parse(data));
   });
 
-  it('passes over events and fields of later versions', () => {
+  it('ignores unknown events and fields from later versions', () => {
     expect(decodeFrame({ id: 'e-1', event: 'novelty', data: '{}' })).toBeUndefined();
     expect(decodeFrame({ id: '', event: 'message', data: undefined })).toBeUndefined();
     const data = JSON.stringify({ revision: 1, warming: false, instances: [], more: true });
@@ -84,11 +84,11 @@ describe('the wire format', () => {
       { id: 'e-1', event: 'snapshot', data: '{"revision":1,"warming":false,"instances":[1]}' },
       /instances\.0/,
     ],
-  ])('says what is malformed: %s', (_, block, message) => {
+  ])('describes a malformed frame: %s', (_, block, message) => {
     expect(() => decodeFrame(block)).toThrow(message);
   });
 
-  it('reads positions and nothing else', () => {
+  it('parses valid positions and rejects malformed ones', () => {
     expect(parsePosition('0ab-12')).toEqual({ epoch: '0ab', revision: 12 });
     for (const bad of ['', '-', 'a-', '-1', 'a-1-2', 'a--1', 'A-1', `a-${'9'.repeat(16)}`, 'a-1 ']) {
       expect(parsePosition(bad)).toBeUndefined();
@@ -96,7 +96,7 @@ describe('the wire format', () => {
   });
 });
 
-describe('what the registry takes', () => {
+describe('registration validation', () => {
   const body = { incarnation: 'i1', host: '127.0.0.1', port: 8080, state: 'ready' };
 
   it('fills in the defaults', () => {
@@ -104,7 +104,7 @@ describe('what the registry takes', () => {
   });
 
   it.each(['10.0.0.1', '::1', '::ffff:10.0.0.1', 'db_1.example.org', 'localhost'])(
-    'takes the host %s',
+    'accepts the host %s',
     (host) => {
       expect(putBody.safeParse({ ...body, host }).success).toBe(true);
     },
@@ -148,11 +148,11 @@ describe('what the registry takes', () => {
     ['Echo', false],
     ['a/b', false],
     ['a b', false],
-  ])('service name %j: %j', (name, taken) => {
+  ])('the service name %j is valid: %j', (name, taken) => {
     expect(serviceName.safeParse(name).success).toBe(taken);
   });
 
-  it.each([7, null, undefined, 'Echo'])('says what a service name must be, not %j', (name) => {
+  it.each([7, null, undefined, 'Echo'])('states the rule when it rejects the name %j', (name) => {
     const parsed = serviceName.safeParse(name);
     expect(parsed.error && explain(parsed.error)).toMatch(/^must be 1 to 63 lower-case letters/);
   });

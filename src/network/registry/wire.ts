@@ -32,7 +32,7 @@ export function formatPosition({ epoch, revision }: Position): string {
   return `${epoch}-${revision}`;
 }
 
-/** @internal Undefined for anything that is no position. */
+/** @internal Parses a position. Returns undefined if it is malformed. */
 export function parsePosition(id: string): Position | undefined {
   const match = /^([0-9a-z]{1,32})-(\d{1,15})$/.exec(id);
   const [, epoch, revision] = match ?? [];

@@ -63,7 +63,7 @@ export function createRegistryClient(options: RegistryClientOptions): RegistryCl
     checkOpen(closed);
     const known = watches.get(service) ?? new ServiceWatch({ service, ...watching });
     watches.set(service, known);
-    // A function of our own, so that one listener may watch twice.
+    // The wrapper has its own identity, so the same listener can watch twice.
     const listening = (view: DiscoveryView) => listener(view);
     known.add(listening);
     return () => {
@@ -119,7 +119,7 @@ function announcement(first: Instance, announcings: readonly Announcing[]): Anno
   };
 }
 
-/** A wrong key is one piece of news for each registry, however many instances meet it. */
+/** Reports a refused key once per registry, however many instances it affects. */
 function refusedOnce(observe: Observe<RegistryEvent>): Observe<RegistryEvent> {
   const refused = new Set<string>();
   return (event) => {

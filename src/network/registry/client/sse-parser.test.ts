@@ -45,17 +45,17 @@ const table: readonly [what: string, text: string, blocks: readonly Partial<SseB
 ];
 
 describe('server-sent events', () => {
-  it.each(table)('%s', (_, text, blocks) => {
+  it.each(table)('parses: %s', (_, text, blocks) => {
     expect(parse(text)).toEqual(blocks.map((block) => expect.objectContaining(block)));
   });
 
-  it.each(table)('%s, byte by byte', (_, text, blocks) => {
+  it.each(table)('parses byte by byte: %s', (_, text, blocks) => {
     const parser = new SseParser(10_000);
     const found = [...bytes(text)].flatMap((byte) => parser.push(Uint8Array.of(byte)));
     expect(found).toEqual(blocks.map((block) => expect.objectContaining(block)));
   });
 
-  it('is the same however the stream is cut', () => {
+  it('yields the same blocks however the stream is split', () => {
     const piece = fc.constantFrom(
       'data: x',
       'data:',
@@ -89,7 +89,7 @@ describe('server-sent events', () => {
     );
   });
 
-  it('survives any bytes', () => {
+  it('does not throw on arbitrary bytes', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 50 })), (chunks) => {
         const parser = new SseParser(10_000);
@@ -98,7 +98,7 @@ describe('server-sent events', () => {
     );
   });
 
-  it('gives a line or an event over its bound up', () => {
+  it('throws when a line or an event exceeds the size limit', () => {
     expect(() => new SseParser(100).push(bytes(`data: ${'x'.repeat(200)}`))).toThrow(/over 100 characters/);
     expect(() => new SseParser(100).push(bytes('data: xxxxxxxx\n'.repeat(20)))).toThrow(
       /over 100 characters/,

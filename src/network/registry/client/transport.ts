@@ -3,9 +3,8 @@ import type { RegistrationResponse } from '../core/announcer-events.ts';
 import type { Position } from '../watch-frame.ts';
 
 /**
- * How a client's requests get to a registry. Each call returns a function that gives it up: its listener
- * then hears no more. Nothing is called back before the call has returned.
- * @internal
+ * Carries a client's requests to a registry. Each method returns a function that cancels the request, after
+ * which its listener is not called. Callbacks are never synchronous. @internal
  */
 export interface RegistryTransport {
   watch(registry: string, service: string, from: Position | undefined, listener: WatchListener): () => void;

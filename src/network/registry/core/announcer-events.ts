@@ -3,9 +3,9 @@ import type { AnnouncerReport } from '../events.ts';
 
 /** @internal Input events of an announcer. `attempt` numbers its requests; `random` is in [0, 1). */
 export type AnnouncerEvent =
-  /** Announce this, from now on: at the start, and again whenever the state (or anything else) changed. */
+  /** Registers this instance. It is sent at the start and whenever the instance changes. */
   | { readonly type: 'announce'; readonly nowMs: number; readonly instance: Instance }
-  /** Take it off the list, whatever it takes but not for long. */
+  /** Deregisters the instance, with retries for a bounded time. */
   | { readonly type: 'withdraw'; readonly nowMs: number }
   | {
       readonly type: 'answered';
@@ -14,7 +14,7 @@ export type AnnouncerEvent =
       readonly random: number;
       readonly answer: RegistrationResponse;
     }
-  /** The moment of the last `wake` has come. */
+  /** The time of the last `wake` has been reached. */
   | { readonly type: 'woken'; readonly nowMs: number; readonly random: number };
 
 /** @internal */
@@ -40,7 +40,7 @@ export type AnnouncerEffect =
   | { readonly type: 'delete'; readonly attempt: number; readonly instance: Instance }
   /** Cancels a request whose response is no longer needed. */
   | { readonly type: 'cancel'; readonly attempt: number }
-  /** Send `woken` at this moment; replaces the one before. Undefined: none is needed. */
+  /** Schedules `woken` at this time, replacing any earlier timer. Undefined cancels it. */
   | { readonly type: 'wake'; readonly atMs: number | undefined }
   /** The last effect. */
   | { readonly type: 'withdrawn'; readonly confirmed: boolean }

@@ -67,7 +67,7 @@ class Session {
     return lines;
   }
 
-  /** The process did not run for so long; then its timers fire. */
+  /** Simulates a process pause of `ms`, after which the timer fires. */
   freeze(ms: number): string[] {
     this.nowMs += ms;
     this.wakeMs = undefined;
@@ -85,7 +85,7 @@ class Session {
 }
 
 describe('an announcer', () => {
-  it('hears an answer that waited while its process did not run, and then goes on as ever', () => {
+  it('accepts a response that arrived during a process pause, and times out normally later', () => {
     const session = new Session();
     session.announce();
     expect(session.freeze(limits.requestTimeoutMs + 5_000)).toEqual([]);
@@ -105,14 +105,14 @@ describe('an announcer', () => {
     expect(announcer.pass(1)).toEqual(['2000 put ready #3']);
   });
 
-  it('renews long leases as often as default ones, for the sake of a registry that restarted', () => {
+  it('renews a long lease every two seconds, so that a restarted registry relearns it', () => {
     const announcer = new Session();
     announcer.announce();
     announcer.listed(60_000);
     expect(announcer.pass(2000)).toEqual(['2000 put ready #2']);
   });
 
-  it('pushes a change of state at once, and after the request under way at the latest', () => {
+  it('sends a state change at once, or as soon as the request in flight ends', () => {
     const announcer = new Session();
     announcer.announce('starting');
     expect(announcer.announce('ready')).toEqual([]);
@@ -122,7 +122,7 @@ describe('an announcer', () => {
     expect(announcer.announce('draining')).toEqual(['put draining #3']);
   });
 
-  it('backs off while the registry is away, says so once, and is back within two seconds', () => {
+  it('backs off up to two seconds while the registry is down, and reports that once', () => {
     const announcer = new Session();
     announcer.announce();
     announcer.listed();
@@ -150,7 +150,7 @@ describe('an announcer', () => {
     expect(announcer.announce('ready')[0]).toMatch(/^put ready/);
   });
 
-  it('gives a request a second', () => {
+  it('times out a request after one second and retries', () => {
     const announcer = new Session();
     announcer.announce();
     expect(announcer.pass(1000)).toEqual(['1000 cancel', '1000 report announce-failed']);
@@ -159,7 +159,7 @@ describe('an announcer', () => {
     expect(announcer.listed()).toEqual(['report registered']);
   });
 
-  it('reports a refused key once, and goes on asking now and then', () => {
+  it('reports a refused key once and keeps retrying', () => {
     const announcer = new Session();
     announcer.announce();
     const refused: RegistrationResponse = { result: 'key-refused' };
@@ -172,7 +172,7 @@ describe('an announcer', () => {
     expect(announcer.listed()).toEqual(['report registered']);
   });
 
-  it('reports that it was superseded, and takes its place again when the other is gone', () => {
+  it('reports once that it was superseded, and registers again when the other is gone', () => {
     const announcer = new Session();
     announcer.announce();
     announcer.listed();
@@ -186,7 +186,7 @@ describe('an announcer', () => {
 });
 
 describe('withdrawing', () => {
-  it('deregisters and then is silent', () => {
+  it('deregisters the instance and sends nothing afterwards', () => {
     const announcer = new Session();
     announcer.announce();
     announcer.listed();
@@ -198,7 +198,7 @@ describe('withdrawing', () => {
     expect(announcer.announce('ready')).toEqual([]);
   });
 
-  it('does not wait for the renewal under way', () => {
+  it('cancels a renewal in flight instead of waiting for it', () => {
     const announcer = new Session();
     announcer.announce();
     const put = announcer.attempt;
@@ -207,7 +207,7 @@ describe('withdrawing', () => {
     expect(announcer.answer({ result: 'removed' })).toEqual(['report withdrawn', 'withdrawn']);
   });
 
-  it('tries again, but ends within a second', () => {
+  it('retries a failed deregistration and gives up after one second', () => {
     const announcer = new Session();
     announcer.announce();
     announcer.listed();
@@ -220,7 +220,7 @@ describe('withdrawing', () => {
     expect(announcer.pass(10_000)).toEqual([]);
   });
 
-  it('has nothing to do when nothing was announced', () => {
+  it('completes at once when the instance was never registered', () => {
     expect(new Session().withdraw()).toEqual(['report withdrawn', 'withdrawn']);
   });
 });
@@ -235,7 +235,7 @@ describe('two announcers of one instance, whose registries share a store', () =>
     }
   };
 
-  it('are listed with what was announced last, in whatever order their requests arrive', () => {
+  it('leave the latest state listed, in whatever order their requests arrive', () => {
     const sequence = new Sequence();
     const [first, second] = [0, 1].map(() => {
       return new AnnouncerCore({ registry: 'r', service: 'a', sequence });
@@ -251,11 +251,11 @@ describe('two announcers of one instance, whose registries share a store', () =>
     toStore(store, [...say(first, 'ready'), ...say(second, 'ready')]);
     hear(first, 1);
     hear(second, 1);
-    // The first has renewed often and its numbers are far ahead of what the second alone would count.
+    // The first announcer renews, so its sequence numbers run ahead of the second one's own count.
     const late = renew(first);
     toStore(store, late);
     hear(first, 2);
-    // Only the second is quick to say that the instance drains; what the first said before comes after it.
+    // The second announcer's `draining` arrives first, followed by the first one's older requests.
     const delayed = say(first, 'draining');
     toStore(store, say(second, 'draining'));
     expect(store.list()[0]?.instance.state).toBe('draining');
@@ -264,7 +264,7 @@ describe('two announcers of one instance, whose registries share a store', () =>
     expect(store.list()[0]?.instance.state).toBe('draining');
   });
 
-  it('renew one lease, each by itself when the other is cut off', () => {
+  it('renew independently, with numbers from one shared sequence', () => {
     const sequence = new Sequence();
     const [first, second] = [new Session(sequence), new Session(sequence)];
     expect(first.announce()).toEqual(['put ready #1']);

@@ -178,7 +178,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     this.#effects.push({ type: 'withdrawn', confirmed });
   }
 
-  /** Reports a change of standing, once. */
+  /** Reports each change of the registration status once. */
   #judge(answer: RegistrationResponse): void {
     const before = this.#standing;
     switch (answer.result) {

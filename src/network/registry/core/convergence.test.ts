@@ -8,7 +8,7 @@ import { LeasesCore } from './leases.ts';
 import { ViewCore } from './view.ts';
 import type { ViewEffect, ViewEvent } from './view-events.ts';
 
-/** What may happen between a registry and a watcher, in any order and number. */
+/** The random events between a registry and a watcher. */
 type Happening =
   | { readonly type: 'pass'; readonly ms: number }
   | { readonly type: 'start' | 'stop' | 'kill'; readonly id: string }
@@ -27,9 +27,8 @@ const happening: fc.Arbitrary<Happening> = fc.oneof(
 );
 
 /**
- * A registry, processes that renew every two seconds, and one watcher. The stream between them keeps its
- * order and loses its tail when it breaks, as TCP does. While `cut`, nobody reaches the registry, which
- * runs on.
+ * Models a registry, processes that renew every two seconds, and one watcher. Like TCP, the stream keeps its
+ * order and loses its tail when it breaks. During a `cut` the registry keeps running but is unreachable.
  */
 class World {
   readonly #view = new ViewCore({ service: 'a', registries: ['r'] });
@@ -87,7 +86,7 @@ class World {
     }
   }
 
-  /** Everything works again, for long enough. */
+  /** Heals all faults and runs long enough to converge. */
   heal(): void {
     this.#reachable = true;
     this.#flowing = true;
@@ -118,7 +117,7 @@ class World {
     return [...this.#alive.values()].sort((left, right) => (left.id < right.id ? -1 : 1));
   }
 
-  /** A quarter of a second. */
+  /** Advances time by one registry tick. */
   #moment(): void {
     this.#nowMs += limits.tickMs;
     if (this.#nowMs % limits.renewMsMax === 0)
@@ -134,7 +133,7 @@ class World {
     this.#check();
   }
 
-  /** What once was shown and lives is shown, and of an id one incarnation. */
+  /** Checks that a live instance stays visible once shown, and that each id has one incarnation. */
   #check(): void {
     const shown = new Set(this.shown.map(({ incarnation }) => incarnation));
     assert(new Set(this.shown.map((one) => one.id)).size === this.shown.length, 'one incarnation of an id');
@@ -205,8 +204,8 @@ class World {
   }
 }
 
-describe('a view and a registry, whatever happens between them', () => {
-  it('never lose an instance that lives, and agree with the truth once everything works again', () => {
+describe('a view and a registry under random faults', () => {
+  it('never lose a live instance, and converge once the faults are healed', () => {
     fc.assert(
       fc.property(fc.array(happening, { maxLength: 60, size: 'max' }), (happenings) => {
         const world = new World();

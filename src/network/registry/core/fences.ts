@@ -1,6 +1,6 @@
 /**
- * Incarnations that are gone for good: none of them may come back, however late its renewal arrives. Bounded;
- * the oldest is forgotten first, long after anything of it can still be in flight.
+ * The incarnations that are permanently removed, so that a late renewal cannot bring them back. The set is
+ * bounded: the oldest entry is evicted first, long after its last request could still be in flight.
  */
 export class Fences {
   readonly #sizeMax: number;

@@ -14,7 +14,7 @@ export class History {
     const last = this.#changes.at(-1);
     assert(last === undefined || change.revision === last.revision + 1, 'revisions are consecutive');
     this.#changes.push(change);
-    // Cut in halves: dropping one at a time from the front of an array costs its length each time.
+    // Trims in batches, because removing a single element from the front of an array takes linear time.
     if (this.#changes.length >= 2 * this.#lengthMax) this.#changes = this.#changes.slice(-this.#lengthMax);
   }
 

@@ -17,7 +17,7 @@ const registered = (id: string, incarnation: string) => ({
   instance: instance(id, incarnation),
 });
 
-/** What is shown, worked out anew from all that is listed and kept. */
+/** A reference model that recomputes the visible instances from scratch. */
 class Naive {
   listed = new Map<string, string>();
   kept = new Map<string, string>();
@@ -28,7 +28,7 @@ class Naive {
 }
 
 describe('KnownList', () => {
-  it('shows the same array until something changes, and never changes one it has shown', () => {
+  it('returns the same array until the list changes, and never mutates it', () => {
     const list = new KnownList();
     list.replace([registered('a-2', 'i1'), registered('a-1', 'i1')]);
     const first = list.shown();
@@ -39,12 +39,12 @@ describe('KnownList', () => {
     expect(list.shown().map(({ id }) => id)).toEqual(['a-0', 'a-1', 'a-2']);
   });
 
-  it('shows what a list worked out anew would, through random histories', () => {
+  it('matches a naive model on random histories', () => {
     for (let seed = 1; seed <= 100; seed++) play(seed);
   });
 });
 
-/** Incarnations never change here: who replaces whom is another test's. */
+/** Incarnations are constant here, because other tests cover their replacement. */
 function play(seed: number): void {
   const prng = new Prng(seed);
   const list = new KnownList();

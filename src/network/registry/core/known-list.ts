@@ -27,7 +27,7 @@ export class KnownList {
     return this.#shown;
   }
 
-  /** The registry's whole list. What it lacks of ours is kept. */
+  /** Applies a snapshot. Known instances that it lacks are kept until `settle`. */
   replace(instances: readonly Registered[]): void {
     for (const [id, instance] of this.#listed) if (!this.#kept.has(id)) this.#kept.set(id, instance);
     this.#listed = new Map(instances.map(({ instance }) => [instance.id, instance]));
@@ -35,7 +35,9 @@ export class KnownList {
     this.#showAll();
   }
 
-  /** `keepExpired`: the registry may not have heard of it for reasons of its own. */
+  /**
+   * With `keepExpired` an expired instance stays visible, because the registry itself may have been cut off.
+   */
   apply(change: Change, keepExpired: boolean): void {
     if (change.kind === 'put') {
       this.#listed.set(change.instance.id, change.instance);

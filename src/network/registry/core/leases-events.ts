@@ -14,7 +14,7 @@ export type LeasesEvent =
       readonly service: string;
       readonly instance: Instance;
       readonly leaseMs: number;
-      /** Numbers the puts of one incarnation; one that was overtaken changes nothing. */
+      /** Numbers the puts of one incarnation, so that a reordered older put is ignored. */
       readonly sequence?: number | undefined;
     }
   | {
@@ -25,7 +25,7 @@ export type LeasesEvent =
       readonly id: string;
       readonly incarnation: string;
     }
-  /** A watcher of one service, or of all, begins; it has seen everything up to `from`. */
+  /** Starts a watcher of one service, or of all, that has seen everything up to `from`. */
   | {
       readonly type: 'watch';
       readonly watcher: number;
@@ -75,14 +75,14 @@ export type LeasesEffect =
 
 /** @internal */
 export type LeasesReport =
-  /** So many leases ran out together that the registry keeps them for now. */
+  /** Self-preservation has begun: many leases expired together, so the registry keeps them for now. */
   | {
       readonly type: 'expiry-held';
       readonly silent: number;
       readonly total: number;
       readonly holdMs: number;
     }
-  /** The time is up: they are dropped after all. */
+  /** Self-preservation has ended, and the expired leases are dropped. */
   | { readonly type: 'expiry-released'; readonly silent: number; readonly total: number }
-  /** The registry itself was not running; every lease got the gap on top. */
+  /** The registry itself was paused, and every lease was extended by the gap. */
   | { readonly type: 'stalled'; readonly gapMs: number };

@@ -67,7 +67,7 @@ class Session {
     return lines.filter((text) => !text.endsWith(' alive'));
   }
 
-  /** Nothing at all runs for a while: no tick, no request. */
+  /** Simulates a pause of the registry, with no ticks and no requests. */
   freeze(ms: number): void {
     this.nowMs += ms;
   }
@@ -82,13 +82,13 @@ function snapshotOf(core: LeasesCore): Extract<LeasesEffect, { type: 'send' }>['
   return must(effect?.type === 'send' ? effect.frame : undefined, 'snapshot');
 }
 
-/** How much less than its bound a registry lists. */
+/** Returns the bytes left below the registry's list size limit. */
 function roomBytes(core: LeasesCore): number {
   return limits.listBytesMax - Buffer.byteLength(encodeFrame(snapshotOf(core)));
 }
 
 describe('leases', () => {
-  it('lists what is put, renews without a revision, and drops what falls silent', () => {
+  it('lists an instance, renews it without a new revision, and drops it on expiry', () => {
     const registry = new Session();
     expect(registry.put('a-1', 'i1')).toEqual(['to all: e-1 put a/a-1 i1 ready', 'listed at 1 for 6000']);
     expect(registry.pass(4000)).toEqual([]);
@@ -98,31 +98,34 @@ describe('leases', () => {
     expect(registry.core.list()).toEqual([]);
   });
 
-  // Control characters take six bytes each as JSON, and one or none in other counts.
-  it.each(['x', '\u0001', '\u{1f512}'])('lists no more than a client can read, of %j', (character) => {
-    const registry = new Session();
-    const bytes = Buffer.byteLength(JSON.stringify(character)) - 2;
-    const metadata = { a: character.repeat(11_000 / bytes) };
-    let count = 0;
-    while (registry.put(`a-${count}`, 'i1', { metadata }).length === 2) count += 1;
-    const { revision } = registry.core.position;
-    expect(count).toBeGreaterThan(500);
-    expect(registry.put('one-more', 'i1', { metadata })).toEqual(['full: listBytesMax']);
-    expect(registry.put('a-0', 'i2', { metadata, zone: 'z'.repeat(64 * 1024) })).toEqual([
-      'full: instanceBytesMax',
-    ]);
-    expect(registry.core.position.revision).toBe(revision);
-    const frame = snapshotOf(registry.core);
-    expect(encodeFrame(frame).length).toBeLessThan(limits.sseLineCharsMax);
-    expect(Buffer.byteLength(encodeFrame(frame))).toBeLessThan(limits.listBytesMax + 1000);
-  });
+  // A control character takes six bytes as JSON, but one or none by other measures.
+  it.each(['x', '\u0001', '\u{1f512}'])(
+    'keeps the snapshot within the size limit, with %j',
+    (character) => {
+      const registry = new Session();
+      const bytes = Buffer.byteLength(JSON.stringify(character)) - 2;
+      const metadata = { a: character.repeat(11_000 / bytes) };
+      let count = 0;
+      while (registry.put(`a-${count}`, 'i1', { metadata }).length === 2) count += 1;
+      const { revision } = registry.core.position;
+      expect(count).toBeGreaterThan(500);
+      expect(registry.put('one-more', 'i1', { metadata })).toEqual(['full: listBytesMax']);
+      expect(registry.put('a-0', 'i2', { metadata, zone: 'z'.repeat(64 * 1024) })).toEqual([
+        'full: instanceBytesMax',
+      ]);
+      expect(registry.core.position.revision).toBe(revision);
+      const frame = snapshotOf(registry.core);
+      expect(encodeFrame(frame).length).toBeLessThan(limits.sseLineCharsMax);
+      expect(Buffer.byteLength(encodeFrame(frame))).toBeLessThan(limits.listBytesMax + 1000);
+    },
+  );
 
-  it('that are full renew, drain and shrink, and have room for another when one is gone', () => {
+  it('allows renewals, drains and shrinking when full, and additions once space is freed', () => {
     const registry = new Session();
     const metadata = { a: 'x'.repeat(11_000) };
     let count = 0;
     while (registry.put(`a-${count}`, 'i1', { metadata }).length === 2) count += 1;
-    // One that drains is three characters longer: together they would have no room now.
+    // The state `draining` is three characters longer, and the list has no room left for that.
     const rest = { a: 'x'.repeat(roomBytes(registry.core) - 3 * count - 200) };
     expect(registry.put('rest', 'i1', { metadata: rest })).toHaveLength(2);
     expect(registry.put('small', 'i1')).toHaveLength(2);
@@ -143,7 +146,7 @@ describe('leases', () => {
 });
 
 describe('watching', () => {
-  it('says that it warms, and when it has', () => {
+  it('marks snapshots as warming at startup, and then broadcasts settled', () => {
     const registry = new Session({ warmingMs: 6000 });
     registry.put('a-1', 'i1');
     expect(registry.watch('a')).toEqual(['to 7: e-1 snapshot warming [a/a-1]']);
@@ -154,7 +157,7 @@ describe('watching', () => {
     expect(registry.watch('a')).toEqual(['to 7: e-1 snapshot [a/a-1]']);
   });
 
-  it('says a word at least every keep-alive interval', () => {
+  it('sends a keep-alive every two seconds', () => {
     const core = new LeasesCore({ epoch: 'e', nowMs: 0, warmingMs: 0 });
     const said: number[] = [];
     for (let nowMs = 0; nowMs <= 10_000; nowMs += limits.tickMs) {
@@ -165,8 +168,8 @@ describe('watching', () => {
   });
 });
 
-describe('trouble of its own', () => {
-  it('does not hold against anybody the time in which it did not run', () => {
+describe('registry pauses and self-preservation', () => {
+  it('extends all leases by the time for which the registry was paused', () => {
     const registry = new Session();
     registry.put('a-1', 'i1');
     registry.pass(2000);
@@ -176,7 +179,7 @@ describe('trouble of its own', () => {
     expect(registry.pass(250)).toEqual(['to all: e-2 remove a/a-1 i1 expired']);
   });
 
-  it('holds back the expiry of most leases at once, for a limited time', () => {
+  it('suspends expiry for a limited time when most leases expire at once', () => {
     const registry = new Session();
     for (const id of ['a-1', 'a-2', 'a-3', 'a-4', 'a-5', 'a-6']) registry.put(id, 'i1');
     registry.pass(2000);
@@ -195,7 +198,7 @@ describe('trouble of its own', () => {
     expect(registry.core.list().map((one) => one.instance.id)).toEqual(['a-6']);
   });
 
-  it('holds back leases that run out one after the other, as they were renewed', () => {
+  it('suspends expiry when all leases expire in quick succession', () => {
     const registry = new Session();
     for (let number = 1; number <= 8; number++) {
       registry.put(`a-${number}`, 'i1');
@@ -205,7 +208,7 @@ describe('trouble of its own', () => {
     expect(registry.core.list()).toHaveLength(8);
   });
 
-  it('drops a few of many as they run out, though others have just missed a renewal', () => {
+  it('expires leases normally when only half of the instances are silent', () => {
     const registry = new Session();
     for (let number = 1; number <= 10; number++) registry.put(`a-${number}`, 'i1');
     registry.pass(3000);
@@ -215,7 +218,7 @@ describe('trouble of its own', () => {
     expect(lines.every((line) => line.endsWith('expired'))).toBe(true);
   });
 
-  it('after a mass expiry gives stragglers a moment once most are back', () => {
+  it('gives stragglers a grace period once most instances have renewed again', () => {
     const registry = new Session();
     const ids = ['a-1', 'a-2', 'a-3', 'a-4'];
     for (const id of ids) registry.put(id, 'i1');

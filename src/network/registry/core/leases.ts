@@ -158,9 +158,9 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   }
 
   /**
-   * Incarnations that are ordered need no fence: the later one keeps the earlier away while it is listed.
-   * And the earlier must be able to come back when the other is gone: it may be the living one, started by
-   * a clock that had been set back, superseded by late news of a dead process.
+   * Ordered incarnations need no fence, because the later one excludes the earlier while it is listed. The
+   * earlier must be able to return afterwards: it may be the live process, started after the clock was set
+   * back and superseded by a late request of a dead one.
    */
   #supersede(service: string, old: Instance, by: Instance): void {
     if (mayReplace(old.incarnation, by.incarnation)) this.#fences.add(service, old.id, old.incarnation);

@@ -20,7 +20,7 @@ function line(effect: MirrorEffect): string {
   }
 }
 
-/** The change of revision n puts the instance n. */
+/** The change with revision n registers instance n. */
 const put = (revision: number): Change => ({
   kind: 'put',
   revision,
@@ -111,7 +111,7 @@ describe('a mirror', () => {
     expect(session.core.position).toEqual({ epoch: 'e', revision: 5 });
   });
 
-  it('tells what it missed as changes while they are kept, else the whole list', () => {
+  it('replays missed changes while they are in the history, or else sends a snapshot', () => {
     const session = loaded();
     session.watch(1);
     session.changes([5]);
@@ -124,7 +124,7 @@ describe('a mirror', () => {
     expect(session.changes([10])).toEqual(['to all: e-10 put a/10 i ready']);
   });
 
-  it('begins again with the store', () => {
+  it('reloads and sends a snapshot when the store starts a new epoch', () => {
     const session = loaded();
     session.watch(1);
     expect(session.hear(0, { epoch: 'f', warming: true })).toEqual(['load']);
@@ -136,7 +136,7 @@ describe('a mirror', () => {
     expect(session.changes([2], 'f')).toEqual(['to all: f-2 put a/2 i ready', 'to all: f-2 settled']);
   });
 
-  it('says that it lives only at a position the store has confirmed', () => {
+  it('sends keep-alives only at a position that the store has confirmed', () => {
     const session = loaded();
     session.watch(1);
     session.nowMs = limits.keepAliveMs;
@@ -147,7 +147,7 @@ describe('a mirror', () => {
     expect(session.changes([4])).toEqual(['to all: e-4 put a/4 i ready']);
   });
 
-  it('reads the whole list when it stays behind', () => {
+  it('reloads the list when it lags the store for longer than storeBehindMs', () => {
     const session = loaded();
     session.hear(3);
     session.nowMs = limits.storeBehindMs;
@@ -156,7 +156,7 @@ describe('a mirror', () => {
     expect(session.hear(4)).toEqual(['load']);
   });
 
-  it('asks the store before it calls a position unknown', () => {
+  it('checks with the store before it treats a resume position as unknown', () => {
     const session = loaded();
     session.nowMs = 10;
     expect(session.watch(1, { epoch: 'e', revision: 4 })).toEqual([]);
@@ -169,7 +169,7 @@ describe('a mirror', () => {
     ]);
   });
 
-  it('ends its watchers when the store is away for long, and takes none', () => {
+  it('ends and rejects watchers while the store is down beyond storeAwayMs', () => {
     const session = loaded();
     session.watch(1);
     session.nowMs = 100;
@@ -188,14 +188,14 @@ describe('a mirror', () => {
     expect(session.watch(5)).toEqual(['to 5: e-2 snapshot [a/1 a/2]']);
   });
 
-  it('tells when it shows what the store said', () => {
+  it('notifies a waiter once it has caught up with a store position', () => {
     const session = loaded();
     expect(session.await(1, session.word(2))).toEqual(['reached 1']);
     expect(session.await(2, session.word(3))).toEqual([]);
     session.core.step({ type: 'await', request: 3, word: session.word(3) });
     session.core.step({ type: 'give-up', request: 3 });
     expect(session.changes([3])).toEqual(['to all: e-3 put a/3 i ready', 'reached 2']);
-    // The store began again after it said so.
+    // The store starts a new epoch after it reported that position.
     session.await(4, session.word(9));
     session.nowMs = 5;
     session.hear(0, { epoch: 'f' });

@@ -204,7 +204,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     this.#effects.push({ type: 'broadcast', frame: { type: 'alive', position } });
   }
 
-  /** Whether what the store had then is in the list. */
+  /** Whether the mirror has caught up with that status of the store. */
   #shows({ position, askedMs }: StoreStatus): boolean {
     if (this.#position?.epoch !== position.epoch) return this.#loadedAskedMs >= askedMs;
     return this.#position.revision >= position.revision;

@@ -4,7 +4,7 @@
  * @internal
  */
 export type ProbingEvent =
-  /** Probe it from now on, the first time at once. Of one probed already: a fresh start. */
+  /** Starts probing the instance at once. If it is already being probed, its state is reset. */
   | {
       readonly type: 'enrolled';
       readonly id: string;
@@ -12,7 +12,7 @@ export type ProbingEvent =
       /** Whether it is listed now, or only once a probe has succeeded. */
       readonly listed: boolean;
     }
-  /** Probe it no more. */
+  /** Stops probing the instance. */
   | { readonly type: 'removed'; readonly id: string; readonly nowMs: number }
   | {
       readonly type: 'probed';
@@ -21,7 +21,7 @@ export type ProbingEvent =
       readonly nowMs: number;
       readonly outcome: ProbeOutcome;
     }
-  /** The moment of the last `wake` has come. */
+  /** The time of the last `wake` has been reached. */
   | { readonly type: 'woken'; readonly nowMs: number };
 
 /** @internal */
@@ -42,7 +42,7 @@ export type ProbingEffect =
   /** The instance has failed for so long that it is no longer probed. This is the last effect about it. */
   | { readonly type: 'forget'; readonly id: string; readonly failingMs: number; readonly why: string }
   | { readonly type: 'report'; readonly report: ProbingReport }
-  /** Send `woken` at this moment; replaces the one before. Undefined: none is needed. */
+  /** Schedules `woken` at this time, replacing any earlier timer. Undefined cancels it. */
   | { readonly type: 'wake'; readonly atMs: number | undefined };
 
 /** @internal So many of the listed instances fail together that none is taken off the list for now. */
@@ -55,12 +55,12 @@ export interface ProbesHeld {
 
 /** @internal */
 export type ProbingReport =
-  /** So many listed instances fail together that they stay listed for now. */
+  /** Self-preservation has begun: many listed instances fail together, so they stay listed for now. */
   | {
       readonly type: 'probes-held';
       readonly failing: number;
       readonly total: number;
       readonly holdMs: number;
     }
-  /** The time is up: those that still fail are taken off the list after all. */
+  /** Self-preservation has ended, and the instances that still fail are unlisted. */
   | { readonly type: 'probes-released'; readonly failing: number; readonly total: number };

@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 import { ProbingCore } from './probing.ts';
 import type { ProbingEffect, ProbingEvent, ProbingReport } from './probing-events.ts';
 
-/** What an outsider knows of one instance. */
+/** The reference model's state for one instance. */
 interface Known {
   listed: boolean;
   failures: number;
@@ -13,8 +13,8 @@ interface Known {
 }
 
 /**
- * Random histories of many instances that live, die, hang and are enrolled and removed all the time; what the
- * core does is held against what an outsider who sees the same events expects.
+ * A random history in which many instances succeed, fail, hang, and are enrolled and removed. The core's
+ * effects are checked against a reference model that sees the same events.
  */
 class History {
   readonly trace: string[] = [];
@@ -26,12 +26,12 @@ class History {
   readonly #instances: number;
   #nowMs = 0;
   #wakeMs: number | undefined;
-  /** Until when the hold that was reported may last. */
+  /** The latest end of the reported hold. */
   #holdEndMs: number | undefined;
   #isRecovering = false;
-  /** Whether unlisting is right in this step; known from the first word of it. */
+  /** Whether unlisting is allowed in this step. It is decided at the first `unlist` effect. */
   #mayUnlist: boolean | undefined;
-  /** How many of ten probes succeed these days. */
+  /** How many of ten probes currently succeed. */
   #luck = 5;
 
   constructor(seed: number) {
@@ -49,7 +49,7 @@ class History {
       else if (this.#underWay.size > 0 && this.#prng.chance(0.7)) this.#answer();
       else this.#passTime(0.05);
     }
-    // Nobody waits for ever: with answers from now on, everybody is asked.
+    // Checks for starvation: once probes succeed, every instance is probed.
     const untilMs = this.#nowMs + 2 * limits.probeBackoffMaxMs;
     const asked = new Set<string>();
     while (this.#nowMs < untilMs && asked.size < this.#known.size) {
@@ -81,7 +81,7 @@ class History {
     const probes = [...this.#underWay];
     const [probe, id] = must(probes[this.#prng.below(probes.length)], 'a probe under way');
     this.#end(probe, id, this.#prng.chance(this.#luck / 10));
-    // The same answer again, or a late one, changes nothing.
+    // A duplicate or late response changes nothing.
     const nowMs = this.#nowMs;
     const late = this.#core.step({ type: 'probed', id, probe, nowMs, outcome: { ok: true } });
     expect(late).toEqual([]);
@@ -119,7 +119,7 @@ class History {
     expect(this.#core.size).toBe(this.#known.size);
     const differs = [...this.#known].filter(([id, { listed }]) => this.#core.isListed(id) !== listed);
     expect(differs).toEqual([]);
-    // It always wants to be woken when there is anything to be done.
+    // The core has a timer exactly when it has instances to probe.
     expect(this.#wakeMs === undefined).toBe(this.#known.size === 0);
     return effects;
   }
@@ -148,14 +148,16 @@ class History {
     this.figures.releases += 1;
   }
 
-  /** Once most are back the others get a moment, counted from the first time that this is seen. */
+  /**
+   * Once most instances have recovered, the rest get a grace period, counted from when that is first seen.
+   */
   #shortenHold(most: boolean): void {
     if (most || this.#holdEndMs === undefined || this.#isRecovering) return;
     this.#isRecovering = true;
     this.#holdEndMs = Math.min(this.#holdEndMs, this.#nowMs + limits.massExpiryRecoverMs);
   }
 
-  /** Whoever failed often enough is held or gone, and no hold lasts longer than it may. */
+  /** Checks that an instance at the failure limit is held or unlisted, and that no hold exceeds its limit. */
   #checkHold(): void {
     const { failing, total, due, most } = this.#census();
     if (due === 0) this.#holdEndMs = undefined;
@@ -182,7 +184,7 @@ class History {
       const cancelled = this.#known.get(effect.id);
       if (cancelled?.probe !== effect.probe) return;
       cancelled.probe = undefined;
-      // One that timed out, unless it was enrolled afresh at this moment.
+      // The probe timed out, unless the instance was just re-enrolled.
       if (cancelled.sinceMs + limits.probeTimeoutMs <= this.#nowMs) cancelled.failures += 1;
       return;
     }
@@ -228,7 +230,7 @@ describe('random histories of probing', () => {
     return history;
   };
 
-  it.each(seeds)('keep every promise, and are the same again (seed %i)', (seed) => {
+  it.each(seeds)('satisfy all invariants and replay deterministically (seed %i)', (seed) => {
     const history = historyOf(seed);
     expect(history.figures.probes).toBeGreaterThan(100);
     expect(history.figures.puts).toBeGreaterThan(50);
@@ -237,7 +239,7 @@ describe('random histories of probing', () => {
     expect(again.trace).toEqual(history.trace);
   });
 
-  it('reach what they are about', () => {
+  it('cover unlisting, holds, releases and the probe concurrency limit', () => {
     const figures = seeds.map((seed) => historyOf(seed).figures);
     const sum = (count: (one: History['figures']) => number) =>
       figures.reduce((total, one) => total + count(one), 0);

@@ -27,7 +27,7 @@ function line(effect: ProbingEffect): string {
   }
 }
 
-/** A core whose instances behave as told: with an outcome, or without an answer. */
+/** Drives a probing core. The test decides the outcome of each probe, or lets it time out. */
 class Session {
   readonly core = new ProbingCore({ seed: 1 });
   nowMs = 0;
@@ -42,7 +42,7 @@ class Session {
     return this.#lines(this.core.step({ type: 'removed', id, nowMs: this.nowMs }));
   }
 
-  /** Answers a probe, by default the last. */
+  /** Completes a probe, by default the latest. */
   answer(outcome: ProbeOutcome | string, probe = Math.max(...this.underWay.keys())): string[] {
     const id = this.underWay.get(probe) ?? 'a';
     this.underWay.delete(probe);
@@ -50,13 +50,13 @@ class Session {
     return this.#lines(this.core.step({ type: 'probed', id, probe, nowMs: this.nowMs, outcome: given }));
   }
 
-  /** Goes to the moment it asked to be woken at. */
+  /** Advances to the requested wake-up time and wakes the core. */
   wake(): string[] {
     this.nowMs = this.wakeMs ?? Number.NaN;
     return this.#lines(this.core.step({ type: 'woken', nowMs: this.nowMs }));
   }
 
-  /** The same; the milliseconds that passed. */
+  /** Like `wake`, but returns the elapsed milliseconds. */
   wait(): number {
     const beganMs = this.nowMs;
     this.wake();
@@ -76,7 +76,7 @@ class Session {
 const ok: ProbeOutcome = { ok: true };
 
 describe('probing', () => {
-  it('asks at once, then every two seconds, and renews with each success', () => {
+  it('probes at once and then every two seconds, and renews the lease on success', () => {
     const session = new Session();
     expect(session.enrol('a')).toEqual(['probe a #1', 'wake at 1000']);
     session.nowMs = 20;
@@ -93,7 +93,7 @@ describe('probing', () => {
     expect(session.core.isListed('a')).toBe(true);
   });
 
-  it('takes it off the list after two failures in a row, and puts it back after one success', () => {
+  it('unlists an instance after two consecutive failures, and relists it on success', () => {
     const session = new Session();
     session.enrol('a');
     expect(session.answer('it answered 500')).toEqual([expect.stringMatching(/^wake/)]);
@@ -111,7 +111,7 @@ describe('probing', () => {
     expect(session.core.isListed('a')).toBe(true);
   });
 
-  it('counts no answer within a second as a failure, and takes none that comes later', () => {
+  it('fails a probe after one second, and ignores its late response', () => {
     const session = new Session();
     session.enrol('a');
     const lines = session.wake();
@@ -125,7 +125,7 @@ describe('probing', () => {
     ]);
   });
 
-  it('asks ever less often while it fails, every half a minute in the end', () => {
+  it('backs off exponentially to 30 seconds while an instance fails', () => {
     const session = new Session();
     session.enrol('a');
     const waits: number[] = [];
@@ -142,7 +142,7 @@ describe('probing', () => {
     expect(session.wait()).toBeLessThanOrEqual(2000);
   });
 
-  it('forgets what has failed for 24 hours, and not before', () => {
+  it('stops probing an instance after 24 hours of failures, and no sooner', () => {
     const session = new Session();
     session.enrol('a');
     session.answer(ok);
@@ -162,19 +162,19 @@ describe('probing', () => {
     expect(session.core.isListed('a')).toBe(false);
   });
 
-  it('starts afresh when enrolled again, and gives up the probe under way', () => {
+  it('resets an instance that is enrolled again, and cancels its probe in flight', () => {
     const session = new Session();
     session.enrol('a');
     session.answer('refused');
     session.wake();
-    // At this very moment, so that the wake planned for the probe before still fits.
+    // No time has passed, so the wake-up planned for the previous probe still applies.
     expect(session.enrol('a')).toEqual(['cancel a #2', 'probe a #3']);
-    // The failure before counts no more.
+    // The earlier failure no longer counts.
     expect(session.answer('refused')).toEqual([expect.stringMatching(/^wake/)]);
     expect(session.core.isListed('a')).toBe(true);
   });
 
-  it('says no more of what was removed', () => {
+  it('cancels the probe of a removed instance and ignores later events about it', () => {
     const session = new Session();
     session.enrol('a');
     expect(session.remove('a')).toEqual(['cancel a #1', 'wake at no time']);
@@ -182,7 +182,7 @@ describe('probing', () => {
     expect(session.remove('a')).toEqual([]);
   });
 
-  it('lists what is enrolled unlisted once it answers', () => {
+  it('lists an initially unlisted instance after its first successful probe', () => {
     const session = new Session();
     session.enrol('a', false);
     expect(session.core.isListed('a')).toBe(false);
@@ -194,7 +194,7 @@ describe('probing', () => {
     expect(session.answer(ok)[0]).toBe('put a');
   });
 
-  it('keeps to its places, and gives the next one to who has waited longest', () => {
+  it('limits concurrent probes, and gives a free slot to the longest-waiting instance', () => {
     const session = new Session();
     const many = limits.probesUnderWayMax + 3;
     for (let index = 0; index < many; index++) {
@@ -211,7 +211,7 @@ describe('probing', () => {
 describe('a mass failure of probes', () => {
   const five = ['a', 'b', 'c', 'd', 'e'];
 
-  /** Lists these; what each answers from then on, and the lines of it, without wakes and probes. */
+  /** A set of listed instances whose probes fail while they are in `failing`. */
   class Fleet {
     readonly session = new Session();
     readonly failing = new Set<string>();
@@ -235,7 +235,7 @@ describe('a mass failure of probes', () => {
       this.session.nowMs = endMs;
     }
 
-    /** Since it was last asked; what is said of an instance, once each. */
+    /** Returns the distinct effects since the last call, except wakes, probes and puts. */
     told(): string[] {
       const told = this.lines.splice(0).filter((text) => !/^(wake|probe|put) /.test(text));
       return [...new Set(told)].sort();
@@ -246,7 +246,7 @@ describe('a mass failure of probes', () => {
     }
   }
 
-  it('keeps them listed for a limited time, and says how many and for how long', () => {
+  it('keeps the instances listed for a limited time, and reports count and time left', () => {
     const fleet = new Fleet(five);
     for (const id of ['a', 'b', 'c', 'd']) fleet.failing.add(id);
     fleet.pass(5_000);
@@ -263,7 +263,7 @@ describe('a mass failure of probes', () => {
     expect(held?.remainingMs).toBeGreaterThan(limits.massExpiryHoldMs - 5_000);
     fleet.pass((held?.remainingMs ?? 0) - 1);
     expect(fleet.listed).toBe('abcde');
-    // It wants to be woken for it, whatever else is to come.
+    // The core schedules a wake-up for the end of the hold.
     expect(fleet.session.wakeMs).toBeCloseTo(fleet.session.nowMs + 1);
     fleet.told();
     fleet.pass(1);
@@ -272,13 +272,13 @@ describe('a mass failure of probes', () => {
     expect(fleet.session.core.heldAt(fleet.session.nowMs)).toBeUndefined();
   });
 
-  it('renews their leases more often than those run out', () => {
+  it('keeps renewing the leases of held instances', () => {
     const fleet = new Fleet(five);
     for (const id of five) fleet.failing.add(id);
     fleet.pass(5_000);
     const held = fleet.lines.findIndex((text) => text.startsWith('probes-held'));
     const failing = Number(/held (\d) of 5/.exec(fleet.lines[held] ?? '')?.[1]);
-    // At once, those that had failed before.
+    // Instances that had already failed are renewed as soon as the hold begins.
     const kept = fleet.lines.slice(held + 1, held + 1 + failing);
     expect(kept.every((text) => text.startsWith('keep'))).toBe(true);
     expect(new Set(kept).size).toBe(failing);
@@ -289,7 +289,7 @@ describe('a mass failure of probes', () => {
     }
   });
 
-  it('is over when all are back, and none of them was ever off the list', () => {
+  it('ends when all instances recover, without having unlisted any', () => {
     const fleet = new Fleet(five);
     for (const id of five) fleet.failing.add(id);
     fleet.pass(20_000);
@@ -303,7 +303,7 @@ describe('a mass failure of probes', () => {
     ]);
   });
 
-  it('waits a moment for stragglers once most are back', () => {
+  it('gives stragglers a grace period once most instances have recovered', () => {
     const fleet = new Fleet(five);
     for (const id of five) fleet.failing.add(id);
     fleet.pass(5_000);
@@ -323,14 +323,14 @@ describe('a mass failure of probes', () => {
   it.each([
     ['fewer than four', ['a', 'b', 'c'], ['a', 'b', 'c']],
     ['half of them', [...five, 'f', 'g', 'h'], ['e', 'f', 'g', 'h']],
-  ])('is none when they are %s', (_, ids, failing) => {
+  ])('does not trigger a hold when the failing instances are %s', (_, ids, failing) => {
     const fleet = new Fleet(ids);
     for (const id of failing) fleet.failing.add(id);
     fleet.pass(5_000);
     expect(fleet.told()).toEqual(failing.map((id) => `unlist ${id} after 2: refused`));
   });
 
-  it('counts only who is listed: what failed long ago does not dilute it', () => {
+  it('is judged among listed instances only, ignoring those unlisted earlier', () => {
     const fleet = new Fleet([...five, 'f', 'g', 'h', 'i', 'j', 'k']);
     for (const gone of ['f', 'g', 'h', 'i', 'j', 'k']) {
       fleet.failing.add(gone);

@@ -14,9 +14,9 @@ interface Probed {
   listed: boolean;
   /** Consecutive failures. */
   failures: number;
-  /** When the first of them was seen. */
+  /** When the first of the consecutive failures occurred. */
   failingSinceMs: number;
-  /** The last of them. */
+  /** The reason for the latest failure. */
   why: string;
   /** When the next probe is due, or the one in flight times out. */
   dueMs: number;

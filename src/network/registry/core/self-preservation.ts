@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 
-/** How many were seen to fail, of all that are listed; `due` of them would be dropped now. */
+/** `failing` of the `total` listed instances are failing, and `due` of those would be dropped now. */
 export interface Sighting {
   readonly due: number;
   readonly failing: number;

@@ -17,7 +17,7 @@ export type ViewEvent =
       readonly nowMs: number;
       readonly frame: WatchFrame;
     }
-  /** The connection could not be made, broke, or carried nonsense. */
+  /** The connection could not be made, broke, or delivered malformed data. */
   | {
       readonly type: 'failed';
       readonly attempt: number;
@@ -25,7 +25,7 @@ export type ViewEvent =
       readonly random: number;
       readonly why: string;
     }
-  /** The moment of the last `wake` has come. */
+  /** The time of the last `wake` has been reached. */
   | { readonly type: 'woken'; readonly nowMs: number; readonly random: number }
   | { readonly type: 'stop' };
 
@@ -39,7 +39,7 @@ export type ViewEffect =
       readonly from: Position | undefined;
     }
   | { readonly type: 'disconnect'; readonly attempt: number }
-  /** Send `woken` at this moment; replaces the one before. Undefined: none is needed. */
+  /** Schedules `woken` at this time, replacing any earlier timer. Undefined cancels it. */
   | { readonly type: 'wake'; readonly atMs: number | undefined }
   | { readonly type: 'publish'; readonly view: DiscoveryView }
   | { readonly type: 'report'; readonly report: ViewReport };

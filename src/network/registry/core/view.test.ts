@@ -90,7 +90,7 @@ class Session {
     return lines;
   }
 
-  /** The process does not run for a while; then the overdue timer comes first. */
+  /** Simulates a process pause, after which the overdue timer fires before any input is read. */
   heldUp(ms: number): string[] {
     this.nowMs += ms;
     return this.#step({ type: 'woken', nowMs: this.nowMs, random: 1 });
@@ -122,7 +122,7 @@ function position(at: string): { epoch: string; revision: number } {
   return { epoch, revision: Number(revision) };
 }
 
-/** A session that knows a-1 and a-2 at e-5 and whose first minutes are over. */
+/** Returns a session that has received a snapshot with a-1 and a-2 at position e-5. */
 function knowing(...registries: string[]): Session {
   const session = new Session(...registries);
   session.start();
@@ -132,7 +132,7 @@ function knowing(...registries: string[]): Session {
 }
 
 describe('a view', () => {
-  it('asks, knows, and follows the changes', () => {
+  it('connects, publishes the snapshot, and applies later changes', () => {
     const view = new Session();
     expect(shown(view.core.view)).toBe('asking');
     expect(view.start()).toEqual(['connect r1']);
@@ -145,7 +145,7 @@ describe('a view', () => {
     expect(view.remove('e-10', 'a-2', 'withdrawn', 'i2')).toEqual(['[]']);
   });
 
-  it('publishes nothing when nothing changed, and ignores what it has seen', () => {
+  it('publishes nothing for a no-op change or an old revision', () => {
     const view = knowing();
     expect(view.put('e-6', instance('a-1'))).toEqual([]);
     expect(view.remove('e-5', 'a-1', 'expired')).toEqual([]);
@@ -154,13 +154,13 @@ describe('a view', () => {
     expect(view.remove('e-8', 'a-1', 'withdrawn')).toEqual([]);
   });
 
-  it('knows an empty list at once', () => {
+  it('publishes an empty first snapshot at once, even from a warming registry', () => {
     const view = new Session();
     view.start();
     expect(view.snapshot('e-0', [], true)).toEqual(['report watch-opened r1', '[]']);
   });
 
-  it('says unreachable when every registry refused', () => {
+  it('becomes unreachable once every registry has refused the connection', () => {
     const view = new Session('r1', 'r2');
     view.start();
     expect(view.failed()).toEqual(['report watch-lost r1', 'connect r2']);
@@ -169,7 +169,7 @@ describe('a view', () => {
     expect(view.snapshot('e-1', [instance('a-1')])).toEqual(['report watch-opened r1', '[a-1]']);
   });
 
-  it('says unreachable only after three seconds when nobody answers', () => {
+  it('becomes unreachable after three seconds when no registry responds', () => {
     const view = new Session('r1', 'r2');
     view.start();
     expect(view.pass(1000)).toEqual(['1000 disconnect', '1000 connect r2']);
@@ -181,14 +181,14 @@ describe('a view', () => {
     ]);
   });
 
-  it('hears what arrived while its own process was held up before it judges', () => {
+  it('reads input that arrived during a process pause before it times out', () => {
     const view = new Session();
     view.start();
     expect(view.heldUp(3_500)).toEqual([]);
     expect(view.snapshot('e-1', [instance('a-1')])).toEqual(['report watch-opened r1', '[a-1]']);
   });
 
-  it('backs off, doubling to two seconds, and starts over after a stream that stood', () => {
+  it('reconnects with backoff up to two seconds, which a stable stream resets', () => {
     const view = knowing();
     view.pass(3000);
     view.failed();
@@ -207,7 +207,7 @@ describe('a view', () => {
     expect((view.wakeMs ?? 0) - view.nowMs).toBe(100);
   });
 
-  it('notices a stream that fell silent', () => {
+  it('reconnects when the stream has been silent for seven seconds', () => {
     const view = knowing();
     expect(view.pass(6000)).toEqual([]);
     view.alive('e-5');
@@ -216,7 +216,7 @@ describe('a view', () => {
     expect(view.pass(100)).toEqual(['13100 connect r1 from e-5']);
   });
 
-  it('stops for good', () => {
+  it('disconnects on stop and ignores later frames', () => {
     const view = knowing();
     expect(view.core.step({ type: 'stop' }).map(line)).toEqual(['disconnect', 'wake never']);
     expect(view.put('e-6', instance('a-3'))).toEqual([]);
@@ -224,7 +224,7 @@ describe('a view', () => {
 });
 
 describe('the last known good list', () => {
-  it('outlives the registry', () => {
+  it('is kept while the registry is down', () => {
     const view = knowing();
     expect(view.failed()).toEqual(['report watch-lost r1']);
     for (let attempt = 0; attempt < 20; attempt++) {
@@ -234,7 +234,7 @@ describe('the last known good list', () => {
     expect(shown(view.core.view)).toBe('[a-1 a-2]');
   });
 
-  it('resumes where it was, and keeps what expired meanwhile until there was time to come back', () => {
+  it('keeps expired instances after a reconnect until they have had time to renew', () => {
     const view = knowing();
     view.failed();
     expect(view.pass(100)).toEqual(['100 connect r1 from e-5']);
@@ -250,7 +250,7 @@ describe('the last known good list', () => {
     expect(view.remove('e-9', 'a-1', 'expired')).toEqual(['[]']);
   });
 
-  it('drops what was withdrawn by name at any time', () => {
+  it('drops an explicitly withdrawn instance at once, even after a reconnect', () => {
     const view = knowing();
     view.failed();
     view.pass(100);
@@ -261,7 +261,7 @@ describe('the last known good list', () => {
     expect(view.remove('e-9', 'a-2', 'withdrawn')).toEqual(['[]']);
   });
 
-  it('only adds while a restarted registry warms, and drops what it then does not confirm', () => {
+  it('only grows while a restarted registry warms, then drops unconfirmed instances', () => {
     const view = knowing();
     view.failed();
     view.pass(100);
@@ -273,7 +273,7 @@ describe('the last known good list', () => {
     expect(view.settled('f-2')).toEqual(['[a-2 a-3]']);
   });
 
-  it('does not take the word of a registry that has warmed while nobody reached it', () => {
+  it('keeps unconfirmed instances for five keep-alives even if the registry is warm', () => {
     const view = knowing();
     view.failed();
     view.pass(100);
@@ -284,7 +284,7 @@ describe('the last known good list', () => {
     expect(view.beats(4, 'f-1')).toEqual(['[a-1]']);
   });
 
-  it('starts the wait for confirmation anew with each reconnect', () => {
+  it('restarts the wait for confirmation on each reconnect', () => {
     const view = knowing();
     view.failed();
     view.pass(100);
@@ -297,7 +297,7 @@ describe('the last known good list', () => {
     expect(view.beats(1, 'g-0')).toEqual(['[]']);
   });
 
-  it('does not go back to an earlier incarnation on the word of a registry that lacks the later one', () => {
+  it('keeps a later incarnation for a while when a new snapshot lists an earlier one', () => {
     const early = '0mb2zzzzy-ffffffff';
     const late = '0mb2zzzzz-00000002';
     const view = new Session();
@@ -311,7 +311,7 @@ describe('the last known good list', () => {
     expect(view.put('f-2', instance('a-1', late))).toEqual([`[a-1!${late}]`]);
   });
 
-  it('turns to the next registry at once, which may not have heard of anybody yet', () => {
+  it('survives failover to a registry that does not list all instances yet', () => {
     const view = knowing('r1', 'r2');
     expect(view.failed()).toEqual(['report watch-lost r1', 'connect r2 from e-5']);
     view.opened();
@@ -319,7 +319,7 @@ describe('the last known good list', () => {
     expect(view.beats(5, 'x-9')).toEqual(['[a-2]']);
   });
 
-  it('starts afresh, list and all, when a stream does not continue where it was left', () => {
+  it('is kept while the view reconnects after a change from an unknown epoch', () => {
     const view = knowing();
     expect(view.put('f-9', instance('a-3'))).toEqual(['disconnect', 'report watch-lost r1']);
     expect(view.pass(100)).toEqual(['75 connect r1']);

@@ -13,7 +13,7 @@ interface Due {
   /** The stream must have opened, or delivered a frame, within this time. */
   silenceMs?: number | undefined;
   reconnectMs?: number | undefined;
-  /** Knowing nothing until then means `unreachable`. */
+  /** The view becomes `unreachable` if no list has arrived by this time. */
   askingMs?: number | undefined;
 }
 
@@ -37,15 +37,15 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
   #position: Position | undefined;
   #registryWarming = false;
   /**
-   * Keep-alives still to come on this stream before what is unconfirmed is dropped. Also on the first
-   * stream: it may be the first after an outage that this process did not see.
+   * The keep-alives left on this stream before unconfirmed instances are dropped. This also applies to the
+   * first stream, which may follow an outage that this process did not see.
    */
   #beatsLeft = 0;
   /** Which registry the stream goes to; the next one after each failure. */
   #registry = 0;
   #attempt = 0;
   #state: 'idle' | 'connecting' | 'open' | 'backing-off' | 'stopped' = 'idle';
-  /** Failures since a stream last stood for a while. */
+  /** Failures since the last stable stream. */
   #failures = 0;
   #openedMs = 0;
   /** Whether the stream carries frames; undefined until the first attempt has ended either way. */
@@ -216,10 +216,7 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
     this.#due.reconnectMs = nowMs + backoffMs(rounds, random);
   }
 
-  /**
-   * Woken far too late: this process did not run. What arrived meanwhile is heard before anything is
-   * judged.
-   */
+  /** A very late wake-up means that this process was paused, so pending input is read before any timeout. */
   #allowForPause(nowMs: number): void {
     if (this.#wakeMs === undefined || nowMs - this.#wakeMs <= limits.lateWakeMs) return;
     const { silenceMs, askingMs } = this.#due;

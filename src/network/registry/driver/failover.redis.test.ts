@@ -84,7 +84,7 @@ it.each([
       await session.put('a-2', 'i2');
       expect(await session.ids()).toMatch(/a-1.*a-2/);
     });
-    // Only the connection that asks is left: the one that follows changes has moved too.
+    // Only this query's connection is left on the old primary, so the change feed has moved too.
     await within(5_000, async () =>
       expect(await old.command('CLIENT', 'LIST')).not.toMatch(/cmd=(xread|eval)/),
     );

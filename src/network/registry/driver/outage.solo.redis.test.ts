@@ -51,7 +51,7 @@ async function timed<T>(work: Promise<T>): Promise<{ readonly ms: number; readon
   return { ms: host.clock.nowMs() - startMs, outcome };
 }
 
-/** A put, a removal and a list all end in time, with a sentence. */
+/** Expects a put, a removal and a list to fail in time, each with an explanation. */
 async function expectUnavailable(session: StoreSession, why: RegExp): Promise<void> {
   const { store } = session.stage;
   const request = { service: 'a', id: 'a-1', incarnation: 'none' };
@@ -69,8 +69,8 @@ async function expectUnavailable(session: StoreSession, why: RegExp): Promise<vo
 const revisions = (watch: WatchSession): number[] =>
   watch.frames.flatMap((frame) => (frame.type === 'change' ? [frame.position.revision] : []));
 
-describe('while Redis is away', { timeout: 60_000 }, () => {
-  it('from the start, everything is refused, and all is well once it comes', async () => {
+describe('while Redis is down', { timeout: 60_000 }, () => {
+  it('rejects all operations from startup, and recovers when Redis starts', async () => {
     const server = await startServer();
     await server.kill();
     const session = await openSession(server.url);
@@ -85,20 +85,26 @@ describe('while Redis is away', { timeout: 60_000 }, () => {
     });
   });
 
-  it.each(['kill', 'pause'] as const)('after a %s, answers are in time and streams end', async (how) => {
-    const server = await startServer();
-    const session = await openSession(server.url);
-    await session.put('a-1', 'i1');
-    const watch = session.watch();
-    await server[how]();
-    await expectUnavailable(session, /^Redis at 127\.0\.0\.1:\d+ (cannot be used|did not respond within)/);
-    await until(() => expect(watch.ended).toMatch(/^Redis at/));
-    const said = watch.frames.length;
-    expect(session.watch().ended).toMatch(/^Redis at/);
-    expect(watch.frames).toHaveLength(said);
-  });
+  it.each(['kill', 'pause'] as const)(
+    'after a %s, fails requests in time and ends watches',
+    async (how) => {
+      const server = await startServer();
+      const session = await openSession(server.url);
+      await session.put('a-1', 'i1');
+      const watch = session.watch();
+      await server[how]();
+      await expectUnavailable(
+        session,
+        /^Redis at 127\.0\.0\.1:\d+ (cannot be used|did not respond within)/,
+      );
+      await until(() => expect(watch.ended).toMatch(/^Redis at/));
+      const said = watch.frames.length;
+      expect(session.watch().ended).toMatch(/^Redis at/);
+      expect(watch.frames).toHaveLength(said);
+    },
+  );
 
-  it('no lease runs out, and a watcher resumes where it was', async () => {
+  it('expires no lease, and lets a watcher resume from its position', async () => {
     const server = await startServer();
     const session = await openSession(server.url, 3_000);
     await session.put('a-1', 'i1');
@@ -116,7 +122,7 @@ describe('while Redis is away', { timeout: 60_000 }, () => {
     await until(() => expect(resumed.lines.at(-1)).toBe('e-2 remove a/a-1 i1 expired'));
   });
 
-  it('a short absence ends no stream, and no change is missed or told twice', async () => {
+  it('keeps watches open over a brief disconnect, with no missed or duplicate change', async () => {
     const server = await startServer();
     const [one, other] = [await openSession(server.url), await openSession(server.url)];
     const watch = one.watch();
@@ -133,7 +139,7 @@ describe('while Redis is away', { timeout: 60_000 }, () => {
 });
 
 describe('when Redis comes back', { timeout: 60_000 }, () => {
-  it('without its data, watchers get a new life that warms, and instances come back', async () => {
+  it('without its data, starts a new warming epoch in which instances re-register', async () => {
     const server = await startServer();
     const session = await openSession(server.url);
     await session.put('a-1', 'i1');
@@ -153,7 +159,7 @@ describe('when Redis comes back', { timeout: 60_000 }, () => {
     );
   });
 
-  it('with its data, the list stays and revisions start afresh, should some be lost', async () => {
+  it('with its data, keeps the list but starts a new epoch in case changes were lost', async () => {
     const server = await startServer('--appendonly', 'yes', '--appendfsync', 'always');
     const session = await openSession(server.url);
     await session.put('a-1', 'i1');
@@ -168,7 +174,7 @@ describe('when Redis comes back', { timeout: 60_000 }, () => {
     expect(await session.put('a-2', 'i1')).toBe('fenced by its removal');
   });
 
-  it('and its keys were deleted under it, it starts anew', async () => {
+  it('after FLUSHALL, starts a new epoch with an empty list', async () => {
     const server = await startServer();
     const session = await openSession(server.url);
     await session.put('a-1', 'i1');
@@ -180,7 +186,7 @@ describe('when Redis comes back', { timeout: 60_000 }, () => {
   });
 });
 
-describe('a Redis that takes no writes', { timeout: 60_000 }, () => {
+describe('a Redis that rejects writes', { timeout: 60_000 }, () => {
   const refused = (session: StoreSession, why: RegExp) =>
     until(async () => {
       const outcome: PutOutcome = await session.answerToPut('a-1', 'i1', { port: 9 });
@@ -190,7 +196,7 @@ describe('a Redis that takes no writes', { timeout: 60_000 }, () => {
   it.each([
     ['is full', ['CONFIG', 'SET', 'maxmemory', '1'], /is full: give it more maxmemory/],
     ['is a replica', ['REPLICAOF', '127.0.0.1', '1'], /is a read-only replica: name the primary/],
-  ])('because it %s is named as such', async (_, command, why) => {
+  ])('is reported with a remedy when it %s', async (_, command, why) => {
     const server = await startServer();
     const session = await openSession(server.url);
     await session.put('a-1', 'i1');
@@ -201,7 +207,7 @@ describe('a Redis that takes no writes', { timeout: 60_000 }, () => {
     expect(session.stage.events.filter(({ type }) => type === 'store-lost')).toHaveLength(1);
   });
 
-  it('because the password is wrong is named as such, without the password', async () => {
+  it('is reported when the password is wrong, without revealing the password', async () => {
     const server = await startServer('--requirepass', 'right-one');
     const wrong = await openSession(`redis://:wrong-one@127.0.0.1:${server.port}`);
     await expectUnavailable(wrong, /refuses the user or the password in REDIS_URL/);

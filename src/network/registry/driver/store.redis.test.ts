@@ -7,7 +7,7 @@ import { RedisStore } from './redis-store.ts';
 const holdMs = 3_000;
 const recoverMs = 1_000;
 
-// On the Redis at 127.0.0.1:6379, under keys of its own.
+// Uses the Redis at 127.0.0.1:6379, with a unique key prefix.
 storeAcceptance('Redis', async (options = {}) => {
   (await connectToRedis()).destroy();
   const address = ownAddress();
@@ -35,7 +35,7 @@ storeAcceptance('Redis', async (options = {}) => {
         await pass(2);
       }
     },
-    // Nobody asks Redis for as long as no registry is there.
+    // With no registry running, nothing calls Redis, which is how this store stalls.
     stall: async (ms) => {
       store.close();
       await pass(ms);

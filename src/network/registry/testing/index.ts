@@ -1,2 +1,2 @@
-/** A Redis of a test's own. */
+/** A private Redis server for tests. */
 export { RedisServer } from './redis-server.ts';

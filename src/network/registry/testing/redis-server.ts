@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { connectToRedis } from './redis.ts';
 
-/** A Redis process of a test's own, to be stopped, killed and started again. Needs `redis-server` in PATH. */
+/** A private Redis process that a test can pause, kill and restart. Needs `redis-server` in PATH. */
 export class RedisServer {
   readonly port: number;
   readonly #folder: string;
@@ -19,7 +19,7 @@ export class RedisServer {
     this.#options = options;
   }
 
-  /** `options` as on its command line. Without any, nothing outlives its process. */
+  /** `options` are command-line arguments. By default no data is persisted. */
   static async start(options: readonly string[] = []): Promise<RedisServer> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-redis-'));
     const server = new RedisServer(await freePort(), folder, options);
@@ -57,7 +57,7 @@ export class RedisServer {
     this.#process?.kill('SIGCONT');
   }
 
-  /** kill -9. */
+  /** Kills the process with SIGKILL. */
   async kill(): Promise<void> {
     const child = this.#process;
     this.#process = undefined;

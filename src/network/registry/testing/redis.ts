@@ -7,12 +7,12 @@ import { keyNames } from '../driver/redis/prologue.lua.ts';
 export const host = nodeHost({ faultsAllowed: true });
 export const redisUrl = 'redis://127.0.0.1:6379';
 
-/** Keys of a test's own on the Redis that tests use. */
+/** Returns the address of the test Redis with a unique key prefix. */
 export function ownAddress(): RedisAddress {
   return redisAddress(redisUrl, `holdfast:test:${randomBytes(6).toString('hex')}:`);
 }
 
-/** A client of the tests' own. Rejects, saying what to do, when there is no Redis. */
+/** Connects a client for the test itself. Rejects with instructions if Redis is not running. */
 export async function connectToRedis(url = redisUrl) {
   const client = createClient({ url, socket: { reconnectStrategy: false } });
   client.on('error', () => {});
@@ -25,7 +25,7 @@ export async function connectToRedis(url = redisUrl) {
   return client;
 }
 
-/** Takes a test's keys away again. */
+/** Deletes the keys with this prefix. */
 export async function removeKeys({ url, prefix }: RedisAddress): Promise<void> {
   const client = await connectToRedis(url);
   await client.del(keyNames.map((name) => prefix + name));

@@ -3,12 +3,12 @@ import { limits } from '../limits.ts';
 import { encodeFrame } from '../wire.ts';
 import { type MakeStoreStage, type OpenOptions, StoreSession } from './store-stage.ts';
 
-/** Long enough that a test on a busy machine does not lose one on the way. */
+/** A lease that is long enough not to expire during a test on a busy machine. */
 const longMs = 60_000;
 const shortMs = 1_000;
-/** Where time is real, a busy machine takes long over it. */
+/** Tests that use real time can be slow on a busy machine. */
 const testMs = 60_000;
-/** Each test has a stage of its own: those that mostly wait do so at the same time. */
+/** Each test has its own store, so those that mostly wait run concurrently. */
 const waiting = { timeout: testMs, concurrent: true };
 
 type Play = (session: StoreSession) => Promise<void>;
@@ -27,9 +27,9 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
   };
   const settled = { warmingMs: 0 };
 
-  describe(`RegistryStore, ${name}: what is listed`, { timeout: testMs }, () => {
+  describe(`RegistryStore, ${name}: listing`, { timeout: testMs }, () => {
     it(
-      'gives every change of content a revision, and a renewal none',
+      'assigns a revision to every change, but not to a renewal',
       on(longMs, settled, async (session) => {
         expect(await session.put('a-1', 'i1', { state: 'starting' })).toBe('listed at 1');
         expect(await session.put('a-1', 'i1', { state: 'ready' })).toBe('listed at 2');
@@ -45,7 +45,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'is listed as it was put, by service and in all',
+      'lists instances exactly as registered, by service and in total',
       on(longMs, settled, async (session) => {
         const extra = {
           zone: 'z',
@@ -75,7 +75,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'shows an instance as ejected for as long as it says so, and its successor as it is',
+      'lists an instance as ejected until a new incarnation replaces it',
       on(longMs, settled, async (session) => {
         await session.put('a-1', 'i1');
         const watch = session.watch();
@@ -113,7 +113,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'fences what is removed before it arrives',
+      'fences an incarnation whose removal arrives before its registration',
       on(longMs, settled, async (session) => {
         expect(await session.remove('a-1', 'i1')).toBe('not removed at 0');
         expect(await session.put('a-1', 'i1')).toBe('fenced by its removal');
@@ -121,7 +121,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'ignores a put that was overtaken',
+      'ignores a put with an older sequence number',
       on(longMs, settled, async (session) => {
         await session.put('a-1', 'i1', { state: 'ready' }, 1);
         await session.put('a-1', 'i1', { state: 'draining' }, 10);
@@ -132,7 +132,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'is at most so many instances',
+      'rejects new instances beyond instancesMax',
       on(longMs, settled, async (session) => {
         const { instancesMax } = limits;
         for (let first = 0; first < instancesMax; first += 500) {
@@ -146,7 +146,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'is at most so many bytes, and has room again when something is gone',
+      'rejects instances beyond the byte limits, until a removal frees space',
       on(longMs, settled, async (session) => {
         const metadata = { a: 'x'.repeat(11_000) };
         let count = 0;
@@ -173,7 +173,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
 
   describe(`RegistryStore, ${name}: leases`, waiting, () => {
     it(
-      'run out, and the incarnation may come back',
+      'expire without renewal, after which the same incarnation can register again',
       on(shortMs, settled, async (session) => {
         await session.put('a-1', 'i1');
         const watch = session.watch();
@@ -184,7 +184,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'that are renewed stay',
+      'do not expire while they are renewed',
       on(shortMs, settled, async (session) => {
         await session.answerToPut('a-2', 'i1', {}, undefined, 2 * shortMs);
         await session.keep(['a-1'], 3 * shortMs);
@@ -194,7 +194,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'let the living one back that late news of a dead one with a later clock had superseded',
+      'let a superseded incarnation return once its successor has expired',
       on(shortMs, settled, async (session) => {
         const living = '0mb2zzzzy-ffffffff';
         const dead = '0mb2zzzzz-00000002';
@@ -208,7 +208,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'do not run out by time in which nothing ran',
+      'do not count the time for which the store was paused',
       on(2 * shortMs, settled, async (session) => {
         await session.put('a-1', 'i1');
         await session.stage.stall(3 * shortMs);
@@ -220,7 +220,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'of most instances that run out together are held back, visibly and for a limited time',
+      'are held for a limited time, and reported, when most expire together',
       on(shortMs, settled, async (session) => {
         const { stage } = session;
         const dying = ['a-1', 'a-2', 'a-3', 'a-4', 'a-5'];
@@ -229,7 +229,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
         await session.keep(['a-6'], 2 * shortMs);
         expect(session.reports()).toEqual(['expiry-held']);
         const { held, instances } = await session.list();
-        // One may have run out by itself, a moment before the others.
+        // One lease may have expired on its own, just before the others.
         expect(held?.silent).toBeGreaterThanOrEqual(4);
         expect(held).toMatchObject({ silent: instances.length - 1, total: instances.length });
         expect(held?.remainingMs).toBeGreaterThan(0);
@@ -245,7 +245,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'held back wait a moment for stragglers once most are back',
+      'are held for a grace period once most instances have renewed again',
       on(shortMs, settled, async (session) => {
         const { stage } = session;
         const back = ['a-1', 'a-2', 'a-3', 'a-4', 'a-5'];
@@ -277,7 +277,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'goes on with every change once, of one service or of all, until it is ended',
+      'delivers each change once, for one service or all, until the watch is closed',
       on(longMs, settled, async (session) => {
         const [all, one, ended] = [session.watch(), session.watch('a'), session.watch()];
         ended.close();
@@ -293,7 +293,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'gives a snapshot to a position it does not know',
+      'sends a snapshot when the resume position is too old, ahead or of another epoch',
       on(longMs, { ...settled, historyMax: 4 }, async (session) => {
         for (let index = 0; index < 20; index++) await session.put('a-1', 'i1', { port: 1000 + index });
         const snapshot = ['e-20 snapshot [a/a-1]'];
@@ -306,7 +306,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'says that it warms, and when it has',
+      'marks the list as warming at startup, and then sends settled',
       on(longMs, { warmingMs: 3 * shortMs }, async (session) => {
         await session.put('a-1', 'i1');
         expect((await session.list()).warming).toBe(true);
@@ -320,7 +320,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'says a word now and then when there is nothing to say',
+      'sends keep-alives on an idle watch',
       on(longMs, settled, async (session) => {
         const watch = session.watch('quiet');
         await session.put('a-1', 'i1');

@@ -16,7 +16,7 @@ export interface OpenOptions {
   readonly historyMax?: number;
 }
 
-/** Where the stores' acceptance suite plays: one store, and how time passes for it. */
+/** The environment of the store acceptance suite: one store and control over its time. */
 export interface StoreStage {
   /** Its store, empty at first. After a stall it may be another object on the same leases. */
   readonly store: RegistryStore;
@@ -34,7 +34,7 @@ export interface StoreStage {
 
 export type MakeStoreStage = (options?: OpenOptions) => Promise<StoreStage>;
 
-/** A stage in few words; outcomes and frames are lines of text. */
+/** A concise test API for a store, which returns outcomes and frames as lines of text. */
 export class StoreSession {
   readonly stage: StoreStage;
   readonly leaseMs: number;
@@ -83,7 +83,7 @@ export class StoreSession {
     return outcome;
   }
 
-  /** `a-1 a-2` */
+  /** Returns the listed ids, separated by spaces: `a-1 a-2`. */
   async ids(service?: string): Promise<string> {
     const { instances } = await this.list(service);
     return instances
@@ -102,7 +102,7 @@ export class StoreSession {
     return { epoch: position.epoch, revision };
   }
 
-  /** Lets `ms` pass and keeps these alive. */
+  /** Keeps renewing these instances for `ms`. */
   async keep(ids: readonly string[], ms: number): Promise<void> {
     for (let left = ms; left > 0; left -= this.leaseMs / 4) {
       for (const id of ids) await this.put(id, 'i1');

@@ -12,7 +12,7 @@ import type { Change } from '../../watch-frame.ts';
 import { RedisConnection } from './connection.ts';
 import { RedisLeases } from './leases.ts';
 
-// On the Redis at 127.0.0.1:6379, under keys of its own.
+// Uses the Redis at 127.0.0.1:6379, with a unique key prefix.
 const address = ownAddress();
 const clockKey = `${address.prefix}state:now`;
 let tests: Awaited<ReturnType<typeof connectToRedis>>;
@@ -30,7 +30,7 @@ afterAll(async () => {
   await removeKeys(address);
 });
 
-/** The same decisions twice: in this process, and in Redis, whose time is a key. */
+/** Applies each operation to both the in-memory core and Redis, whose clock the test sets through a key. */
 class Both {
   readonly #core: LeasesCore;
   readonly #leases: RedisLeases;
@@ -87,7 +87,7 @@ class Both {
     expect(outcome.changes.map(({ revision }) => revision)).toEqual(
       this.#steps.flat().map((one) => one.revision),
     );
-    // What runs out in the same tick has an order in neither.
+    // Neither implementation defines an order for leases that expire in the same tick.
     let from = 0;
     for (const step of this.#steps) {
       const stored = outcome.changes.slice(from, from + step.length);
@@ -160,7 +160,7 @@ async function ticks(both: Both): Promise<void> {
 }
 
 describe('leases in Redis', { timeout: 60_000 }, () => {
-  it('decide as the core does, whatever the history', async () => {
+  it('make the same decisions as the in-memory core on random histories', async () => {
     const first = seedOf(import.meta.url);
     for (let seed = first; seed < first + 3; seed++) {
       await playHistory(seed).catch((error) => {
@@ -169,7 +169,7 @@ describe('leases in Redis', { timeout: 60_000 }, () => {
     }
   });
 
-  it('have no time that goes back, and none that jumps', async () => {
+  it('ignore backward and large forward jumps of the Redis clock', async () => {
     await removeKeys(address);
     const both = new Both();
     await both.pass(0);
@@ -191,14 +191,14 @@ describe('leases in Redis', { timeout: 60_000 }, () => {
       await tests.set(clockKey, String(wallMs));
       await leases.tick(connection, 'run');
     }
-    // 901 ms of it passed.
+    // Only 901 ms of the lease have counted as elapsed.
     expect((await leases.load(connection, 'run')).outcome.instances).toHaveLength(1);
     await tests.set(clockKey, String(1_000_000_001_000));
     await leases.tick(connection, 'run');
     expect((await leases.load(connection, 'run')).outcome.instances).toHaveLength(0);
   });
 
-  it('begin anew when keys of theirs are gone, and after a restart of Redis keep what it has', async () => {
+  it('start a new epoch when Redis restarts (keeping instances) or loses keys', async () => {
     await removeKeys(address);
     const lives = ['e1', 'e2', 'e3'];
     const { prefix } = address;

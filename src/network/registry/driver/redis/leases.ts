@@ -61,7 +61,7 @@ export class RedisLeases {
     this.#scripts = Object.fromEntries(sources);
   }
 
-  /** The name of the Redis process at the other end; it has another one after a restart. */
+  /** Returns the run id of the Redis process, which changes on a restart. */
   static async runOf(connection: RedisConnection): Promise<string> {
     const info = text.parse(await connection.call(['INFO', 'server']));
     return /^run_id:(\w+)/m.exec(info)?.[1] ?? '';
@@ -160,7 +160,7 @@ function decision({ word, outcome }: Reply<readonly unknown[]>, leaseMs: number)
   return { result, bound: z.enum(['instancesMax', 'instanceBytesMax', 'listBytesMax']).parse(more) };
 }
 
-/** Equal instances are equal texts: always the same fields in the same order, none empty. */
+/** Normalises the fields and their order, so that equal instances serialise to equal JSON. */
 function canonical(instance: Instance): Instance {
   const { id, incarnation, host, port, state, weight, zone } = instance;
   const entries = Object.entries(instance.metadata ?? {}).sort(([left], [right]) =>

@@ -7,7 +7,7 @@ import { RedisFailure, redisFailure } from './failures.ts';
 export interface LinkOptions {
   readonly host: Host;
   readonly address: RedisAddress;
-  /** Makes a new connection useful; what it rejects with ends it. */
+  /** Initialises a new connection. If it rejects, the connection is closed. */
   readonly prepare?: (connection: RedisConnection) => Promise<void>;
   readonly onUp?: (connection: RedisConnection) => void;
   readonly onDown?: (failure: RedisFailure) => void;

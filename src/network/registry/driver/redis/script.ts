@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { RedisConnection } from './connection.ts';
 
-/** @internal A script of Redis, by its text and by the name that Redis remembers it under. */
+/** @internal A Redis script: its source, and the digest under which Redis caches it. */
 export interface RedisScript {
   readonly source: string;
   readonly sha: string;

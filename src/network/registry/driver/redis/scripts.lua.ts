@@ -63,7 +63,7 @@ drop(service, id, lease, 'withdrawn')
 return word(1)
 `;
 
-/** Ends warming and drops what ran out. Says at the end what became of a mass expiry, if anything did. */
+/** Ends warming and drops expired leases. Its reply ends with any change of self-preservation. */
 const tick = ({ massExpiryHoldMs, massExpiryRecoverMs }: ScriptSettings): string => `
 if warm and clock >= warm then
   warm = nil
