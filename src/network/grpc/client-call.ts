@@ -57,7 +57,10 @@ export class StreamedCall implements ClientCall {
   #trailers: http2.IncomingHttpHeaders = {};
   #rawTrailers: readonly string[] = [];
   #cause: Error | undefined;
-  /** It waited for one of the streams that its peer allows at once when the connection broke. */
+  /**
+   * The call was still waiting for a free stream under the peer's concurrency limit when the connection
+   * broke.
+   */
   #wasQueued = false;
   #ended = false;
 
@@ -154,7 +157,7 @@ export class StreamedCall implements ClientCall {
 
   #brokenOff(): HoldfastError {
     const { where } = this.#line;
-    // An OK counts only with all that came before it.
+    // An OK status counts only if the whole response before it has arrived.
     if (this.#status !== undefined && this.#status.status !== 0) return errorOf(this.#status, where);
     if (this.#httpStatus !== 0 && this.#httpStatus !== 200) {
       const text = `${where} responded with HTTP status ${this.#httpStatus}.`;
@@ -183,7 +186,9 @@ export class StreamedCall implements ClientCall {
     this.#stream.close(NGHTTP2_CANCEL);
   }
 
-  /** Node ends a request before it resets it, and the peer would take what came for all of it. */
+  /**
+   * Node ends a request before it resets it, which would make the peer treat a partial request as complete.
+   */
   #neverEnd(): void {
     this.#stream._final = (done) => done();
   }

@@ -79,7 +79,7 @@ describe('a connection', () => {
     expect(all).toEqual(all.map(() => ({ error: undefined, bytes: 1_000_000 })));
   });
 
-  it('that is closed ends with its last call, also one that has only just begun', async () => {
+  it('closes gracefully after its last call, even one that has just started', async () => {
     const { port } = await serve((stream) => reply(stream, frameOf(Buffer.from('yes'))));
     const connection = connectionTo(port);
     expect((await ask(connection).ended).error).toBeUndefined();
@@ -90,11 +90,11 @@ describe('a connection', () => {
     await expect.poll(() => connection.closed).toBe(true);
   });
 
-  it('is given up when its peer is gone without a word', async () => {
+  it('is dropped when its peer silently disappears', async () => {
     const { port } = await serve((stream, headers) => {
       if (headers[':path'] === '/x') reply(stream, frameOf(Buffer.alloc(1)));
     });
-    // A network that swallows what it is given, once told to.
+    // A relay that drops all traffic once `open` is false.
     let open = true;
     const relay = createServer((socket) => {
       const onward = connect(port, '127.0.0.1');
@@ -114,7 +114,7 @@ describe('a connection', () => {
     expect(connection.usable).toBe(false);
   });
 
-  it('is kept when its peer is only slow', async () => {
+  it('stays open when a slow peer still acknowledges pings', async () => {
     const slow: http2.ServerHttp2Stream[] = [];
     const { port, server } = await serve((stream) => slow.push(stream));
     const connection = connectionTo(port);
@@ -140,8 +140,8 @@ describe('a connection', () => {
     expect((await other.ended).error).toBeUndefined();
   });
 
-  it('that does not come about in time has sent nothing', async () => {
-    // Its one place for connections that nobody accepts is taken: the kernel drops what comes after.
+  it('reports a connect timeout as not executed', async () => {
+    // The server is stopped and its accept backlog is filled, so the kernel drops further connections.
     const program = `
       const server = require('node:net').createServer().listen({ port: 0, host: '127.0.0.1', backlog: 1 });
       server.on('listening', () => process.stdout.write(String(server.address().port)));`;
@@ -163,7 +163,7 @@ describe('a connection', () => {
   it.each<[string, (socket: Socket) => void]>([
     ['is reset', (socket) => socket.resetAndDestroy()],
     ['ends', (socket) => socket.destroy()],
-  ])('that %s tells calls that were sent from those that waited', async (_, breakOff) => {
+  ])('marks only sent calls, not queued ones, as possibly executed when it %s', async (_, breakOff) => {
     const seen: unknown[] = [];
     const { port, sockets } = await serve((stream) => seen.push(stream), {
       settings: { maxConcurrentStreams: 1 },
@@ -179,8 +179,8 @@ describe('a connection', () => {
   });
 });
 
-describe('an answer', () => {
-  it('that is too long: the call was carried out all the same', async () => {
+describe('a response', () => {
+  it('fails the call as possibly executed when it exceeds the size limit', async () => {
     const prefix = Buffer.alloc(5);
     prefix.writeUInt32BE(limits.messageBytesMax + 1, 1);
     const { port } = await serve((stream) => reply(stream, prefix));
@@ -191,14 +191,14 @@ describe('an answer', () => {
   it.each<[string, http2.OutgoingHttpHeaders, string]>([
     ['a status', { ':status': 200, 'grpc-status': '10', 'grpc-retry-pushback-ms': '70' }, 'aborted'],
     ['an HTTP status', { ':status': 401 }, 'unauthenticated'],
-  ])('of %s alone is an answer', async (_, headers, code) => {
+  ])('counts as a server response when it has only %s', async (_, headers, code) => {
     const { port } = await serve((stream) => stream.respond(headers, { endStream: true }));
     const { error } = await ask(connectionTo(port)).ended;
     expect(error).toMatchObject({ code, answered: true, mayHaveExecuted: true });
     if (code === 'aborted') expect(error?.retryAfterMs).toBe(70);
   });
 
-  it('before the request has ended ends the call', async () => {
+  it('ends the call when it arrives before the request is complete', async () => {
     const closed = Promise.withResolvers<void>();
     const { port } = await serve((stream) => {
       stream.respond({ ':status': 200, 'grpc-status': '9' }, { endStream: true });
@@ -213,7 +213,7 @@ describe('an answer', () => {
 });
 
 describe('a call that is cancelled', () => {
-  it('does not look like one whose request has ended', async () => {
+  it('appears to the server as aborted, not as a completed request', async () => {
     const { promise, resolve } = Promise.withResolvers<string[]>();
     const begun = Promise.withResolvers<void>();
     const { port } = await serve((stream) => {

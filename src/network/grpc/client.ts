@@ -23,7 +23,7 @@ export class GrpcConnection implements Line {
   #connected = false;
   #usable = true;
   #isLeaving = false;
-  /** Running while it connects and while a PING is out. */
+  /** The timeout of connecting, or of an outstanding PING. */
   #timer: NodeJS.Timeout | undefined;
 
   /** `where` names the instance in errors. */
@@ -32,7 +32,7 @@ export class GrpcConnection implements Line {
     this.#authority = authorityOf(address);
     this.#socket = dial(address, { ALPNProtocols: ['h2'] });
     this.#scheme = isEncrypted(this.#socket) ? 'https' : 'http';
-    // Before the session's own listeners: with them all it knows of its streams is gone.
+    // Registered before the session's own listeners, which discard the state of its streams.
     this.#socket.on('error', (error) => this.#lost(error));
     this.#socket.on('close', () => this.#lost(undefined));
     this.#session = http2.connect(`http://${this.#authority}`, {
@@ -50,12 +50,14 @@ export class GrpcConnection implements Line {
     this.#session.once('close', () => this.#onClose());
   }
 
-  /** False once it failed, was closed or its peer takes no further calls: make another. */
+  /**
+   * False once the connection has failed, was closed or received GOAWAY. The caller must then open another.
+   */
   get usable(): boolean {
     return this.#usable && !this.#session.closed && !this.#session.destroyed;
   }
 
-  /** True when nothing is left of it. */
+  /** True once the connection has closed completely. */
   get closed(): boolean {
     return this.#session.destroyed;
   }
@@ -68,7 +70,7 @@ export class GrpcConnection implements Line {
     return this.#socket.bytesRead;
   }
 
-  /** `headers` are names in lower case and values in turn: node:http2 takes such a list as it is. */
+  /** `headers` is a flat list of lower-case names and values, which node:http2 accepts without conversion. */
   call(
     path: string,
     headers: readonly string[],
@@ -127,7 +129,7 @@ export class GrpcConnection implements Line {
     if (isBusy || this.bytesHeard !== bytesHeardBefore) return;
     const silent = new Error(`it said nothing for ${limits.pingTimeoutMs} ms`);
     this.#timer = setTimeout(() => {
-      // What came while this process was held up itself is read first.
+      // Input that arrived while this process was paused is read first.
       setImmediate(() => {
         this.#stopTimer();
         if (this.bytesHeard === bytesHeardBefore) this.#giveUp(silent);
@@ -160,7 +162,7 @@ export class GrpcConnection implements Line {
     this.#whenConnected = [];
   }
 
-  /** Learns of each call whether it had left: its stream is about to forget. */
+  /** Records for each call whether it was sent, before its stream loses that state. */
   #lost(error: Error | undefined): void {
     this.#failure ??= error;
     this.#usable = false;

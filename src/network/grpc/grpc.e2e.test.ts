@@ -85,7 +85,7 @@ const observe = (event: GrpcEvent): void => {
   events.push(event);
 };
 
-/** From now on this one answers. */
+/** Replaces the gRPC server that handles new calls. */
 function attach(next: GrpcServer): void {
   server.removeAllListeners('stream');
   next.attach(server);
@@ -102,7 +102,7 @@ async function statusOf(promise: Promise<unknown>): Promise<[number, string]> {
 }
 
 describe('health', () => {
-  it('answers Check for the server and its services', async () => {
+  it('reports the status of the server and its services through Check', async () => {
     for (const service of ['', 'echo']) {
       const reply = fromBinary(
         HealthCheckResponseSchema,
@@ -122,7 +122,7 @@ describe('health', () => {
     ]);
   });
 
-  it('tells watchers of each change, and ends with them', async () => {
+  it('streams each status change to a watcher until it cancels', async () => {
     const call = client().makeServerStreamRequest(
       '/grpc.health.v1.Health/Watch',
       same,
@@ -143,7 +143,7 @@ describe('health', () => {
     expect(grpc.callsUnderWay).toBe(0);
   });
 
-  it('ends a watch whose caller leaves', async () => {
+  it('ends a watch when its caller aborts', async () => {
     const controller = new AbortController();
     const { watch } = healthService(health, []).handlers as GrpcHandlers<typeof Health>;
     const call = { procedure: '', headers: {}, deadlineMs: undefined, signal: controller.signal };
@@ -223,21 +223,21 @@ describe('reflection', () => {
     }
   });
 
-  it.each(versions)('says what it does not know (%s)', async (version) => {
+  it.each(versions)('returns NOT_FOUND for an unknown symbol (%s)', async (version) => {
     const answer = await ask(version, { case: 'fileContainingSymbol', value: 'no.such.Thing' });
     expect(answer).toMatchObject({ case: 'errorResponse', value: { errorCode: 5 } });
   });
 });
 
 describe('bad input', () => {
-  it('names a procedure that does not exist', async () => {
+  it('returns UNIMPLEMENTED with the name of an unknown procedure', async () => {
     expect(await statusOf(unary('/no.Such/Thing', new Uint8Array()))).toEqual([
       12,
       'There is no procedure /no.Such/Thing.',
     ]);
   });
 
-  it('refuses a message that is none', async () => {
+  it('returns INVALID_ARGUMENT for a malformed message', async () => {
     expect(await statusOf(unary('/grpc.health.v1.Health/Check', Buffer.from([0xff, 0xff])))).toEqual([
       3,
       'The message is not a valid grpc.health.v1.HealthCheckRequest.',
@@ -276,7 +276,7 @@ describe('bad input', () => {
     ['an unknown flag', Buffer.from([7, 0, 0, 0, 0]), '13', 'compressed'],
     ['a compressed message without grpc-encoding', Buffer.from([1, 0, 0, 0, 0]), '13', 'compressed'],
     ['a length of 4 GiB', Buffer.from([0, 0xff, 0xff, 0xff, 0xff]), '8', 'over the limit'],
-  ])('%s: a clear status, and the next call is fine', async (_, body, status, words) => {
+  ])('rejects %s with a clear status, and serves the next call', async (_, body, status, words) => {
     const { headers } = await raw({}, body);
     expect(headers[':status']).toBe(200);
     expect(headers['grpc-status']).toBe(status);
@@ -287,7 +287,7 @@ describe('bad input', () => {
   it.each<[string, http2.OutgoingHttpHeaders]>([
     ['another content type', { 'content-type': 'text/plain' }],
     ['another method', { ':method': 'GET' }],
-  ])('%s: 415 that says what to do', async (_, headers) => {
+  ])('rejects %s with 415 and an explanation', async (_, headers) => {
     const reply = await raw(headers, undefined);
     expect(reply.headers[':status']).toBe(415);
     expect(JSON.parse(reply.body).error.message).toContain('speaks gRPC only');
@@ -307,7 +307,7 @@ describe('handlers', () => {
     server.on('stream', own.onStream);
   }
 
-  it('answer a HoldfastError with its code and message, any text', async () => {
+  it('return the code and Unicode message of a thrown HoldfastError', async () => {
     await serve(() => {
       throw new HoldfastError('failed_precondition', 'größer als 5 %\nnächste Zeile 🎈');
     });
@@ -334,7 +334,7 @@ describe('handlers', () => {
     });
   });
 
-  it('are turned away by admission, unless they ask how the server is', async () => {
+  it('are subject to load shedding, except for health checks', async () => {
     const refusal = new HoldfastError('resource_exhausted', 'Too many calls at once.', {
       retryAfterMs: 250,
     });
@@ -358,7 +358,7 @@ describe('handlers', () => {
 });
 
 describe('wire', () => {
-  it('cuts a stream into messages wherever it was split', () => {
+  it('reassembles messages however the byte stream is split', () => {
     const messages = ['', 'a', 'hello', 'x'.repeat(300)].map((text) => Buffer.from(text));
     const bytes = Buffer.concat(messages.map((message) => frameOf(message)));
     for (let size = 1; size < 20; size++) {
@@ -406,14 +406,14 @@ describe('wire', () => {
     expect(parseTimeout(value)).toBe(ms);
   });
 
-  it('writes timeouts it can read', () => {
+  it('formats timeouts that parse back to no more than the original', () => {
     for (const ms of [0, 0.4, 1, 999.9, 60_000, 99_999_999, 100_000_000]) {
       expect(parseTimeout(formatTimeout(ms))).toBeLessThanOrEqual(Math.max(1, ms));
     }
   });
 
   it.each(['plain, with (all) "sorts" of: signs/=?', 'ä 100 %', '🎈\n\t', 'lone \ud800 surrogate'])(
-    'carries the status message %j',
+    'round-trips the status message %j',
     (message) => {
       const encoded = encodeStatusMessage(message);
       expect(encoded).toMatch(/^[\x20-\x7e]*$/);

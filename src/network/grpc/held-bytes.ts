@@ -4,7 +4,7 @@ import { limits } from './limits.ts';
 export class HeldBytes {
   #bytes = 0;
 
-  /** A call holds `to` bytes now and held `from` before. False when all hold more than they may. */
+  /** Changes a call's share from `from` to `to` bytes. Returns false if the total exceeds the limit. */
   change(from: number, to: number): boolean {
     this.#bytes += to - from;
     return to <= from || this.#bytes <= limits.heldBytesMax;

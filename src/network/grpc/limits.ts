@@ -11,8 +11,9 @@ export const limits = {
   /** Calls in flight on one connection. */
   streamsPerConnectionMax: 1_000,
   /**
-   * Calls that a caller may cancel on one connection at once, and in each second after that, before it
-   * counts as an attack (CVE-2023-44487): as many as a service handles, for all may time out together.
+   * The burst and the per-second rate of cancellations on one connection before they count as an attack
+   * (CVE-2023-44487). It equals the number of calls that a service handles, because all may time out
+   * together.
    */
   streamResetBurst: 4_096,
   streamResetsPerS: 4_096,
@@ -26,7 +27,7 @@ export const limits = {
   streamWindowBytes: 512 * 1024,
   /** `grpc-message` on the wire, after percent-encoding. */
   statusMessageLengthMax: 2_000,
-  /** From a call's header to the end of its message, where it has one. */
+  /** The timeout from a call's headers to the end of its request message, if it has exactly one. */
   requestTimeoutMs: 60_000,
   /** How long the rest of a request is read after its response has been sent. */
   lingerMs: 1_000,

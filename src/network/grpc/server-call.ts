@@ -8,11 +8,11 @@ import type { GrpcCall } from './service.ts';
 import { contentType, parseTimeout, statusFields } from './wire.ts';
 
 /**
- * What a gRPC server reports: each call once, and what its handler threw where that is no HoldfastError.
+ * The events of a gRPC server: the end of each call, and any error of a handler other than a HoldfastError.
  * @internal
  */
 export type GrpcEvent =
-  /** `status` 1: the caller left. */
+  /** `status` is 1 if the caller cancelled. */
   | {
       readonly type: 'call-ended';
       readonly procedure: string;
@@ -24,7 +24,7 @@ export type GrpcEvent =
 
 export interface CallTerms {
   readonly clock: Clock;
-  /** For the message of a call that has exactly one. Default: see limits. */
+  /** The timeout for receiving a single request message. The default is `limits.requestTimeoutMs`. */
   readonly requestTimeoutMs?: number | undefined;
   readonly observe?: Observe<GrpcEvent> | undefined;
 }
@@ -60,7 +60,7 @@ export class ServerCall implements GrpcCall {
   #heldBytes = 0;
   #timer: Timer | undefined;
   #signal: AbortSignal | undefined;
-  /** Its timer runs for its message, not yet for its deadline. */
+  /** The timer currently covers the request message, not the deadline. */
   #awaitsMessage = false;
   #ended = false;
 
@@ -97,7 +97,7 @@ export class ServerCall implements GrpcCall {
     return this.#ended;
   }
 
-  /** Starts its time: all of it until the deadline, and that of its message where it has only one. */
+  /** Starts the timer for the deadline and, if the call has a single request message, for receiving that. */
   start(hasOneMessage: boolean): void {
     const { clock } = this.#terms;
     const leftMs =
@@ -111,7 +111,9 @@ export class ServerCall implements GrpcCall {
     this.#awaitsMessage = !isDeadline;
   }
 
-  /** So many bytes wait for the rest of their message. Over the server's bound the call fails. */
+  /**
+   * Records the buffered bytes of an incomplete message. The call fails if the server's limit is exceeded.
+   */
   holds(bytes: number): void {
     const fits = this.#held.change(this.#heldBytes, bytes);
     this.#heldBytes = bytes;
@@ -120,7 +122,7 @@ export class ServerCall implements GrpcCall {
     this.fail(new HoldfastError('resource_exhausted', text));
   }
 
-  /** Its one message is there: what is left is the deadline. */
+  /** Records that the request message has arrived, so that only the deadline still applies. */
   received(): void {
     if (!this.#awaitsMessage) return;
     this.#awaitsMessage = false;
@@ -168,7 +170,7 @@ export class ServerCall implements GrpcCall {
     if (this.#ended) return;
     this.#end(Number(fields['grpc-status']));
     const { stream } = this;
-    // Reset by its caller it is closed at once, and destroyed only when what came has been read.
+    // A stream that the caller reset is closed at once, but destroyed only after its data has been read.
     if (stream.closed) return;
     if (stream.headersSent) {
       stream.once('wantTrailers', () => this.#sendTrailers(fields));
@@ -179,7 +181,7 @@ export class ServerCall implements GrpcCall {
     this.#stopReading();
   }
 
-  /** Ends because its time is over. */
+  /** Ends the call because it has timed out. */
   expire(text: string): void {
     const begun = this.stream.headersSent;
     this.endWith(statusFields(new HoldfastError('deadline_exceeded', text)));
@@ -193,7 +195,7 @@ export class ServerCall implements GrpcCall {
     if (!this.#ended) this.#end(1);
   }
 
-  /** A handler that gives up because its caller did has nothing to report. */
+  /** Whether the error only reflects the caller's cancellation, and so need not be reported. */
   #isFarewell(error: unknown): boolean {
     return this.#ended && this.#signal?.aborted === true && (error as Error | null)?.name === 'AbortError';
   }
@@ -218,7 +220,7 @@ export class ServerCall implements GrpcCall {
     this.#ended = true;
     this.holds(0);
     this.#timer?.cancel();
-    // With something unread in it a stream that its caller resets would never be gone.
+    // A reset stream with unread data would never be destroyed.
     this.stream.resume();
     const { observe, clock } = this.#terms;
     if (observe === undefined) return;

@@ -20,7 +20,7 @@ interface Text {
   readonly value: string;
 }
 
-/** What answers the methods of `test.Subject` at the moment. */
+/** The current handlers of `test.Subject`, which tests replace. */
 const handlers = {
   ask: (request: Text, _call: GrpcCall): Text | Promise<Text> => request,
   async gather(requests: AsyncIterable<Text>, _call: GrpcCall): Promise<Text> {
@@ -97,7 +97,7 @@ async function statusOf(stream: http2.ClientHttp2Stream): Promise<unknown> {
 const idle = (): Promise<void> => new Promise((resolve) => grpc.whenIdle(resolve));
 const ends = (): unknown[] => events.map((event) => (event.type === 'call-ended' ? event.status : event));
 
-/** Once it has not grown for a moment. */
+/** Resolves once the count has stopped growing. */
 async function settled(count: () => number): Promise<void> {
   let before = -1;
   const grows = (): boolean => {
@@ -109,20 +109,20 @@ async function settled(count: () => number): Promise<void> {
   await expect.poll(grows, { interval: 50 }).toBe(false);
 }
 
-/** Resets a stream as it is; Node's own `close` says first that the request is whole. */
+/** Resets a stream without ending it. Node's own `close` marks the request as complete first. */
 function reset(stream: http2.ClientHttp2Stream): void {
   stream._final = (done) => done();
   stream.close(NGHTTP2_CANCEL);
 }
 
-describe('a caller that leaves', () => {
+describe('a caller that cancels', () => {
   it.each([
     ['a reset', reset],
     [
       "a reset after the end of the request, as Node's clients do",
       (stream: http2.ClientHttp2Stream) => stream.close(NGHTTP2_CANCEL),
     ],
-  ])('in the middle of its upload does not look like one that has finished: %s', async (_, leave) => {
+  ])('is not mistaken for a completed upload: %s', async (_, leave) => {
     const outcome = Promise.withResolvers<unknown>();
     const first = Promise.withResolvers<void>();
     handlers.gather = async (requests) => {
@@ -144,7 +144,7 @@ describe('a caller that leaves', () => {
     expect(ends()).toEqual([1]);
   });
 
-  it('with its connection is no failure of the handler', async () => {
+  it('is reported as cancelled, not as a handler failure, when its connection closes', async () => {
     const first = Promise.withResolvers<void>();
     handlers.gather = async (requests) => {
       for await (const _ of requests) first.resolve();
@@ -157,7 +157,7 @@ describe('a caller that leaves', () => {
     await expect.poll(ends).toEqual([1]);
   });
 
-  it('before its message has ended has called nothing', async () => {
+  it('does not invoke the handler if its request was incomplete', async () => {
     let called = 0;
     handlers.ask = (asked) => {
       called += 1;
@@ -172,7 +172,7 @@ describe('a caller that leaves', () => {
     expect([called, ends()]).toEqual([0, [1]]);
   });
 
-  it('before it is answered is reported so', async () => {
+  it('is reported as cancelled while the handler is still running', async () => {
     const asked = Promise.withResolvers<AbortSignal>();
     handlers.ask = ({ value }, { signal }) => {
       asked.resolve(signal);
@@ -186,7 +186,7 @@ describe('a caller that leaves', () => {
     expect(ends()).toEqual([1]);
   });
 
-  it('may do so with very many calls at once: the others on its connection go on', async () => {
+  it('can cancel 1,500 calls without affecting others on its connection', async () => {
     const waiting = Promise.withResolvers<Text>();
     handlers.ask = () => waiting.promise;
     const kept = request('Ask');
@@ -203,8 +203,8 @@ describe('a caller that leaves', () => {
   });
 });
 
-describe('time', () => {
-  it.each(['Ask', 'List'])('ends for a request that never ends (%s)', async (name) => {
+describe('timeouts', () => {
+  it.each(['Ask', 'List'])('times out a request that never completes (%s)', async (name) => {
     const stream = request(name);
     const closed = once(stream, 'close');
     stream.write(frame('x').subarray(0, 3));
@@ -215,7 +215,7 @@ describe('time', () => {
     expect(ends()).toEqual([4]);
   });
 
-  it.each(['Ask', 'List'])('for the request is not that of the answer (%s)', async (name) => {
+  it.each(['Ask', 'List'])('does not apply the request timeout to a slow handler (%s)', async (name) => {
     const late = (): Promise<void> => after(host.clock, 400);
     handlers.list = async function* (asked) {
       await late();
@@ -227,7 +227,7 @@ describe('time', () => {
     expect(await statusOf(stream)).toBe('0');
   });
 
-  it.each(['100m', '300m'])('ends at the deadline of the caller: %s', async (timeout) => {
+  it.each(['100m', '300m'])('aborts the handler at the deadline of the caller: %s', async (timeout) => {
     let deadlineMs: number | undefined;
     const aborted = Promise.withResolvers<void>();
     handlers.ask = (_asked, call) => {
@@ -246,7 +246,7 @@ describe('time', () => {
     expect(ends()).toEqual([4]);
   });
 
-  it('ends at the deadline for a stream that nobody reads', async () => {
+  it('ends a response stream at the deadline even if it is not read', async () => {
     handlers.list = async function* () {
       for (;;) yield { value: 'x'.repeat(100_000) };
     };
@@ -259,7 +259,7 @@ describe('time', () => {
 });
 
 describe('streams', () => {
-  it('wait for their reader, and leave no listener behind', async () => {
+  it('apply backpressure to the handler without leaking listeners', async () => {
     let yielded = 0;
     handlers.list = async function* () {
       for (; yielded < 200; yielded++) yield { value: 'x'.repeat(50_000) };
@@ -283,7 +283,7 @@ describe('streams', () => {
     expect(received).toBeGreaterThan(200 * 50_000);
   });
 
-  it('take no more than their handler reads', async () => {
+  it('apply backpressure to the client while the handler does not read', async () => {
     const go = Promise.withResolvers<void>();
     handlers.gather = async (requests) => {
       await go.promise;
@@ -308,7 +308,7 @@ describe('streams', () => {
     expect(await statusOf(stream)).toBe('0');
   });
 
-  it('may be answered before their end', async () => {
+  it('can get a response before the request has ended', async () => {
     handlers.gather = async (requests) => {
       for await (const { value } of requests) return { value };
       return { value: '' };
@@ -320,14 +320,14 @@ describe('streams', () => {
   });
 });
 
-describe('bounds', () => {
-  it('are told to the caller', () => {
+describe('server limits', () => {
+  it('are advertised to the client in the HTTP/2 settings', () => {
     expect(session.remoteSettings.maxConcurrentStreams).toBe(limits.streamsPerConnectionMax);
     expect(session.remoteSettings.initialWindowSize).toBe(limits.streamWindowBytes);
     expect(accepted.state.localWindowSize).toBe(limits.connectionWindowBytes);
   });
 
-  it('report a procedure that does not exist', async () => {
+  it('report a call to an unknown procedure under the name "unknown"', async () => {
     const stream = request('Nothing');
     stream.end(frame('x'));
     expect(await statusOf(stream)).toBe('12');
@@ -337,8 +337,8 @@ describe('bounds', () => {
   });
 });
 
-describe('what unfinished requests may hold', () => {
-  it('is bounded over all calls, and is free again when they end', async () => {
+describe('memory held by incomplete requests', () => {
+  it('is limited across all calls, and released when they end', async () => {
     const size = limits.messageBytesMax - 100;
     const half = Buffer.concat([frameOf(Buffer.alloc(size)).subarray(0, 5), Buffer.alloc(size - 10)]);
     const fitting = Math.floor(limits.heldBytesMax / half.length);
@@ -367,7 +367,7 @@ describe('the content type', () => {
     ['application/grpc-web', 415],
     ['application/grpcfoo', 415],
     ['application/json', 415],
-  ])('%s: %i', async (contentType, status) => {
+  ])('%s gets HTTP status %i', async (contentType, status) => {
     const stream = request('Ask', { 'content-type': contentType });
     stream.end(frame('x'));
     const [headers] = (await once(stream, 'response')) as [http2.IncomingHttpHeaders];

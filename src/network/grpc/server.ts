@@ -157,7 +157,7 @@ export class GrpcServer {
   }
 }
 
-/** gRPC-Web and gRPC with JSON are other protocols, whatever their names begin with. */
+/** gRPC-Web and gRPC with JSON are different protocols, although their content types share this prefix. */
 const protobufGrpc = /^application\/grpc(\+proto)?(;|$)/;
 
 /** Forwarded messages are not parsed, so they may have any format. */

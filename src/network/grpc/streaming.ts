@@ -34,7 +34,7 @@ export async function answerStream(
   call.finish();
 }
 
-/** The messages of a call as they come. Throws `cancelled` when they break off: what came is not all. */
+/** Yields the request messages of a call. Throws `cancelled` if the request is cut off before its end. */
 async function* messagesOf<I extends DescMessage>(call: ServerCall, desc: I): AsyncGenerator<object> {
   const { stream } = call;
   const reader = new FrameReader();
@@ -54,7 +54,7 @@ async function* messagesOf<I extends DescMessage>(call: ServerCall, desc: I): As
   } catch (error) {
     throw error instanceof HoldfastError ? error : brokenOff(error);
   }
-  // Node's clients end a request before they reset it, at once: the reset is about to be seen.
+  // Node's clients end a request just before they reset it, so wait one turn for a possible reset.
   await nextTurn();
   if (call.ended || stream.aborted || stream.rstCode !== 0) throw brokenOff(undefined);
   if (reader.unfinishedBytes > 0) {

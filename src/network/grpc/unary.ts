@@ -6,7 +6,7 @@ import { compressedFrameOf, FrameReader } from './wire.ts';
 
 export type UnaryHandler = (request: unknown, call: GrpcCall) => unknown;
 
-/** Exactly one message, then the end of the stream. */
+/** Reads exactly one message, followed by the end of the stream. */
 export function readOne(call: ServerCall, take: (message: Buffer) => void): void {
   const { stream } = call;
   const reader = new FrameReader();
@@ -43,7 +43,7 @@ export function answerOne(
   bytes: Buffer,
   call: ServerCall,
 ): void {
-  // It may have waited before its turn came.
+  // The call may have ended while it waited for its turn.
   if (call.ended) return;
   const reply = (result: unknown): void => {
     const { output } = method;

@@ -34,7 +34,7 @@ function framed(flag: 0 | 1, message: Uint8Array): Buffer {
   return frame;
 }
 
-/** Makes messages of the bytes of a call. */
+/** Splits the bytes of a call into messages. */
 export interface MessageReader {
   /** The sender's `grpc-encoding`; set before the first chunk. */
   encoding?: unknown;
@@ -55,10 +55,10 @@ export class FrameReader implements MessageReader {
   encoding: unknown;
   #chunks: Buffer[] = [];
   #bytes = 0;
-  /** With fewer bytes than this there is nothing to do: the next prefix, or all of the next message. */
+  /** The bytes needed to make progress: the next prefix, or the whole next message. */
   #wantedBytes = prefixBytes;
 
-  /** The messages that are whole now, in order. */
+  /** Returns the messages that this chunk completes, in order. */
   push(chunk: Buffer): Buffer[] {
     const messages: Buffer[] = [];
     this.#chunks.push(chunk);
@@ -144,7 +144,7 @@ function percentEncode(text: string): string {
   );
 }
 
-/** As it came, where it is not valid percent-encoding. */
+/** Decodes a status message. Invalid percent-encoding is returned unchanged. */
 export function decodeStatusMessage(value: string): string {
   try {
     return decodeURIComponent(value);

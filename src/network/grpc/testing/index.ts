@@ -15,7 +15,7 @@ export interface TextMethod {
 
 const text = '.google.protobuf.StringValue';
 
-/** A service for tests, without a proto file: its methods take texts and give texts. */
+/** Builds a test service without a proto file. Its methods take and return strings. */
 export function textService(fullName: string, methods: readonly TextMethod[]): DescService {
   const dot = fullName.lastIndexOf('.');
   const file = {
