@@ -2,7 +2,7 @@
 export const isToken = 1;
 /** The bytes of a header value (RFC 9110, 5.5): visible ASCII, space, tab and everything above ASCII. */
 export const isValue = 2;
-/** What a first line is made of: visible ASCII and space. */
+/** The bytes of a start line: visible ASCII and space. */
 export const isLine = 4;
 
 export const classes: Uint8Array = Uint8Array.from({ length: 256 }, (_, code) => {

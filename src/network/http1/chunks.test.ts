@@ -7,7 +7,7 @@ const head = 'POST / HTTP/1.1\r\nHost: shop\r\nTransfer-Encoding: chunked\r\n\r\
 const next = 'GET /next HTTP/1.1\r\nHost: shop\r\n\r\n';
 const read = (body: string): Outcome => readInAllSplits(head + body + next);
 
-describe('chunks', () => {
+describe('chunked encoding', () => {
   it.each([
     ['0\r\n\r\n', ''],
     ['5\r\nhello\r\n0\r\n\r\n', 'hello'],
@@ -16,7 +16,7 @@ describe('chunks', () => {
     ['A\r\nhelloworld\r\n00\r\n\r\n', 'helloworld'],
     ['00000000000f\r\n0\r\n\r\n0\r\n\r\nhello\r\n0\r\n\r\n', '0\r\n\r\n0\r\n\r\nhello'],
     ['1;a\r\nx\r\n0;b=c;d="e;\\"\t\xfc";f=g\r\n\r\n', 'x'],
-  ])('%j have the data %j', (body, data) => {
+  ])('decodes %j to %j', (body, data) => {
     const { messages, problem } = read(body);
     expect(problem).toBeUndefined();
     expect(messages.map((message) => [message.about.target, message.body])).toEqual([
@@ -43,20 +43,20 @@ describe('chunks', () => {
       '5;a\rb',
       '5;a\n',
     ],
-  ])('with the size %j are refused', (size) => {
+  ])('rejects the chunk size line %j', (size) => {
     const { messages, problem } = read(`${size}\r\nhello\r\n0\r\n\r\n`);
     expect([messages.length, problem?.status]).toEqual([1, 400]);
   });
 
   it.each(['hello0', 'hello!\r\n', 'hello\n', 'hello\r\r\n', 'hell\r\n'])(
-    'with data that do not fit their size, %j, are refused',
+    'rejects chunk data that does not match its size: %j',
     (data) => {
       const { messages, problem } = read(`5\r\n${data}0\r\n\r\n`);
       expect([messages.length, problem?.status]).toEqual([1, 400]);
     },
   );
 
-  it('have a bound for all extensions together', () => {
+  it('limits the total size of chunk extensions', () => {
     const small = { limits: { chunkExtensionBytesMax: 4 } };
     expect(readInAllSplits(`${head}1;a\r\nx\r\n1;a=b\r\nx\r\n0\r\n\r\n`, small).problem).toBeUndefined();
     expect(readInAllSplits(`${head}1;ab\r\nx\r\n1;a=b\r\nx\r\n0\r\n\r\n`, small).problem).toEqual({
@@ -65,7 +65,7 @@ describe('chunks', () => {
     });
   });
 
-  it('hand their data on without a copy', () => {
+  it('passes chunk data on without copying it', () => {
     const reader = new ChunkReader(new FieldNames(), limits);
     const pieces: Buffer[] = [];
     reader.reset();
@@ -78,7 +78,7 @@ describe('chunks', () => {
 });
 
 describe('a trailer', () => {
-  it('is read as fields are', () => {
+  it('is parsed like a header section', () => {
     const { messages } = read('0\r\nX-Sum: 1\r\nServer-Timing:  a \r\n\r\n');
     expect(messages[0]?.trailer).toEqual([
       ['x-sum', '1', 0],
@@ -90,12 +90,12 @@ describe('a trailer', () => {
   it.each([
     ...['Content-Length: 5', 'Transfer-Encoding: chunked', 'Host: other', 'Connection: close', 'X-Own: 1'],
     ...['content_length: 5', 'X_Own: 1', 'Keep-Alive: 1', 'X : 1', ' X: 1', 'X: 1\n', 'X', '\n'],
-  ])('with %j is refused', (line) => {
+  ])('is rejected when it contains %j', (line) => {
     const { messages, problem } = read(`0\r\n${line}\r\n\r\n`);
     expect([messages.length, problem?.status]).toEqual([1, 400]);
   });
 
-  it('has a bound of its own', () => {
+  it('is rejected with 431 beyond trailerBytesMax', () => {
     const long = `0\r\nX: ${'x'.repeat(60)}\r\n\r\n`;
     const small = { limits: { trailerBytesMax: 64 } };
     expect(readInAllSplits(head + long, small).problem?.status).toBe(431);

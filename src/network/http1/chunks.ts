@@ -23,7 +23,7 @@ export class ChunkReader {
   #phase: number = phase.size;
   #size = 0;
   #digits = 0;
-  /** Of this chunk, from its semicolon on; and the length of all of them. */
+  /** The current chunk's extension, from its semicolon on, and the total length of all extensions. */
   #extension = '';
   #extensionsLength = 0;
 
@@ -39,8 +39,8 @@ export class ChunkReader {
   }
 
   /**
-   * Hands on the data in `bytes` from `from` on, in pieces and without a copy. Returns where the body has
-   * ended in them, `incomplete` or `refused`.
+   * Passes the chunk data in `bytes`, starting at `from`, to `onData` without copying. Returns the offset at
+   * which the body ends, `incomplete` or `refused`.
    */
   take(bytes: Buffer, from: number, onData: (data: Buffer) => void): number {
     let at = from;

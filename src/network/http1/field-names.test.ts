@@ -4,7 +4,7 @@ import { FieldNames, field } from './index.ts';
 const names = new FieldNames({ 'x-forwarded-for': field.firstOwn, forwarded: field.firstOwn + 1 });
 const codeOf = (name: string): number => names.codeOf(`: ${name}:`, 2, name.length + 2);
 
-it('finds what it knows in any case', () => {
+it('recognises known header names case-insensitively', () => {
   expect(['Host', 'HOST', 'content-length', 'TrAnSfEr-EnCoDiNg'].map(codeOf)).toEqual([
     field.host,
     field.host,
@@ -15,13 +15,13 @@ it('finds what it knows in any case', () => {
   expect(['Keep-Alive', 'Proxy-Connection', 'Trailer'].map(codeOf)).toEqual(Array(3).fill(field.hop));
 });
 
-it('knows a name that others could take for another', () => {
+it('flags a known header name that is spelled with underscores', () => {
   expect(['Content_Length', 'transfer_encoding', 'X_Forwarded-For'].map(codeOf)).toEqual(
     Array(3).fill(field.lookalike),
   );
 });
 
-it('leaves the rest alone', () => {
+it('classifies all other header names as ordinary', () => {
   const others = ['Accept', 'Hosts', 'Hos', 'H', 'Content-Lengte', 'Content.Length', 'X-Forwarded-Foo'];
   expect(others.map(codeOf)).toEqual(others.map(() => field.ordinary));
 });

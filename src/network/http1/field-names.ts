@@ -40,7 +40,7 @@ export interface Known {
 /** Recognises the relevant headers without allocating a string for each name, since most are irrelevant. */
 export class FieldNames {
   readonly #byLength: (readonly Known[] | undefined)[] = [];
-  /** With every name that begins so. */
+  /** Matches every name that starts with this prefix. */
   readonly #prefix: Known | undefined;
 
   /** `own`: further names, in lower case, with their codes. */

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { connectionOptions, lengthOf, option } from './framing.ts';
 import { FieldNames, field, HeadReader, limits } from './index.ts';
 
-describe('a length', () => {
-  it('is a number in decimal digits', () => {
+describe('Content-Length', () => {
+  it('accepts only plain decimal digits without leading zeros', () => {
     expect(['0', '7', '10', '999999999999999'].map(lengthOf)).toEqual([0, 7, 10, 999_999_999_999_999]);
     for (const value of ['', '+1', '-1', '01', '0x1', '1 ', '1,1', '1.0', '\xb2', '1'.repeat(16)]) {
       expect(lengthOf(value), value).toBeUndefined();
@@ -11,7 +11,7 @@ describe('a length', () => {
   });
 });
 
-describe('Connection', () => {
+describe('the Connection header', () => {
   function read(value: string, ...fields: string[]) {
     const head = new HeadReader(new FieldNames({ 'x-own': field.firstOwn }), limits, 'trailer');
     head.take(Buffer.from([...fields, '', ''].join('\r\n')), 0);
@@ -20,7 +20,7 @@ describe('Connection', () => {
     return { options, hops };
   }
 
-  it('marks the fields it names, whatever their case, before it and behind', () => {
+  it('marks the headers that it names as hop-by-hop, in any case and position', () => {
     const fields = ['X-Secret: 1', 'A: 2', 'x-secret: 3', 'X-SECRET-NOT: 4'];
     expect(read('close , \tX-secret', ...fields)).toEqual({
       options: option.close,
@@ -28,18 +28,18 @@ describe('Connection', () => {
     });
   });
 
-  it('cannot take away what has a meaning', () => {
+  it('cannot mark Host, Content-Length or a custom known header as hop-by-hop', () => {
     expect(read('host, content-length, x-own', 'Host: a', 'Content-Length: 1', 'X-Own: 1').hops).toEqual(
       [],
     );
   });
 
-  it.each(['a,', ' '])('with thousands of %j is read in no time', (text) => {
+  it.each(['a,', ' '])('is parsed quickly with thousands of %j', (text) => {
     const fields = Array.from({ length: limits.fieldsMax }, (_, index) => `X-${index}: 1`);
     const value = `a${text.repeat(limits.headBytesMax / text.length)}b`;
     const before = process.threadCpuUsage();
     for (let n = 0; n < 5; n++) read(value, ...fields);
-    // It was half a second and more when each name, or the end of each white space, was looked for anew.
+    // Rescanning for each name or each run of white space would take half a second or more.
     expect(process.threadCpuUsage(before).user).toBeLessThan(150_000);
   });
 });

@@ -1,7 +1,7 @@
 import { field } from './field-names.ts';
 import type { HeadReader } from './head.ts';
 
-/** Length of a body that comes in chunks. */
+/** The body length that stands for a chunked body. */
 export const chunked = -1;
 /** The length of a response body that ends when the connection closes. */
 export const untilClose = -2;
@@ -26,14 +26,14 @@ export function lengthOf(value: string): number | undefined {
 }
 
 /**
- * Whether this Transfer-Encoding is the one there may be. Its white space goes on as it is, and to node:http
- * a tab is a part of the coding.
+ * Whether this Transfer-Encoding is exactly `chunked`. A tab is not allowed: white space is forwarded
+ * unchanged, and node:http treats a tab as part of the coding.
  */
 export function isChunked(head: HeadReader, index: number): boolean {
   return head.valueAt(index).toLowerCase() === 'chunked' && !head.hasTabAt(index);
 }
 
-/** What `Connection` says, as bits: it may come more than once. */
+/** The options of `Connection`, as bits, because the header may be repeated. */
 export const option = { close: 1, keepAlive: 2, upgrade: 4 } as const;
 
 /**

@@ -4,8 +4,8 @@ import { readInAllSplits } from './testing/splits.ts';
 
 const line = 'GET / HTTP/1.1\r\nHost: shop\r\n';
 
-describe('fields', () => {
-  it('lose the white space around them and keep what is in them', () => {
+describe('headers', () => {
+  it('are trimmed of surrounding white space and otherwise unchanged', () => {
     const { messages } = readInAllSplits(
       `${line}A:1\r\nB: \t 2 \t 3 \t \r\nC:\r\nD:  \t\r\nE: \xfc"\x80\r\n` +
         "x-OWN:\t4\r\n!#$%&'*+-.^_`|~9: :5:\r\n\r\n",
@@ -43,13 +43,13 @@ describe('fields', () => {
   for (const character of '\0\x01\x07\x0b\x0c\x1f\x7f') {
     refusedFields.push([`X: a${character}b`, /control character/]);
   }
-  it.each(refusedFields)('%j are refused', (fields, message) => {
+  it.each(refusedFields)('are rejected when malformed: %j', (fields, message) => {
     const { messages, problem } = readInAllSplits(`${line}${fields}\r\n\r\n`);
     expect(messages).toEqual([]);
     expect(problem).toEqual({ status: 400, message: expect.stringMatching(message) });
   });
 
-  it('end with two whole line ends, not with bare ones', () => {
+  it('must end with CRLF CRLF, not a bare CR or LF', () => {
     expect(readInAllSplits(`${line}\n`).problem?.status).toBe(400);
     expect(readInAllSplits(`${line}\r`)).toMatchObject({ messages: [], problem: undefined });
   });
@@ -63,7 +63,7 @@ describe('a head that is too large', () => {
     return rest.replace('X: ', `X: ${'x'.repeat(length - rest.length)}`);
   };
 
-  it('is refused from the first byte on that is too many', () => {
+  it('is rejected with 431 one byte over the limit', () => {
     expect(read(padded(64)).messages).toHaveLength(1);
     expect(read(padded(65)).problem).toEqual({
       status: 431,
@@ -71,25 +71,25 @@ describe('a head that is too large', () => {
     });
   });
 
-  it('is refused for its number of fields', () => {
+  it('is rejected with 431 when it has too many headers', () => {
     expect(read('GET / HTTP/1.1\r\nHost: a\r\nB:\r\n\r\n').messages).toHaveLength(1);
     expect(read('GET / HTTP/1.1\r\nHost: a\r\nB:\r\nC:\r\n\r\n').problem?.status).toBe(431);
   });
 
-  it('is told what part of it is', () => {
+  it('gets a specific error for an overlong target or method', () => {
     expect(read(`GET /${'a'.repeat(80)}`).problem?.status).toBe(414);
     expect(read('A'.repeat(80)).problem?.message).toMatch(/method that is too long/);
   });
 
-  it('is refused the same when more is wrong behind the bound', () => {
+  it('gets the same error whatever invalid bytes follow beyond the limit', () => {
     expect(read(`GET /${'a'.repeat(80)}\0`).problem?.status).toBe(414);
   });
 });
 
-describe('a reader', () => {
+describe('HeadReader', () => {
   const whole = Buffer.from(`${line}A: 1\r\nConnection: x\r\nB:2\r\nB: 3 \r\n\r\nrest`);
 
-  it('hands out the lines that are to be kept, as they came', () => {
+  it('returns the header lines verbatim, except those marked as dropped', () => {
     const head = new HeadReader(new FieldNames(), limits, 'request');
     expect(head.take(whole, 0)).toBe(whole.length - 'rest'.length);
     const dropped = (...codes: number[]): Uint8Array => {
@@ -104,7 +104,7 @@ describe('a reader', () => {
     expect(head.linesWithout(dropped(field.ordinary, field.host, field.connection, field.hop))).toBe('');
   });
 
-  it('knows whether a head has begun', () => {
+  it('does not count a leading empty line as the start of a head', () => {
     const head = new HeadReader(new FieldNames(), limits, 'request');
     expect([head.take(Buffer.from('\r\n'), 0), head.hasBegun]).toEqual([incomplete, false]);
     expect([head.take(Buffer.from('G'), 0), head.hasBegun]).toEqual([incomplete, true]);
@@ -112,7 +112,7 @@ describe('a reader', () => {
     expect(head.hasBegun).toBe(false);
   });
 
-  it('takes nothing more once it has refused', () => {
+  it('rejects all input after an error until it is reset', () => {
     const head = new HeadReader(new FieldNames(), limits, 'request');
     expect(head.take(Buffer.from('\rx'), 0)).toBe(refused);
     expect(head.take(Buffer.from('\n'), 0)).toBe(refused);

@@ -18,7 +18,7 @@ export const incomplete = -1;
 /** `take` has found a `problem`. */
 export const refused = -2;
 
-/** What comes next. */
+/** The element that the parser expects next. */
 const phase = {
   start: 0,
   emptyLine: 1,
@@ -31,7 +31,7 @@ const phase = {
   end: 8,
 } as const;
 
-/** How a head begins: an empty line may come before a request alone (RFC 9112, 2.2). */
+/** The initial phase. Only a request may be preceded by an empty line (RFC 9112, 2.2). */
 const starts = { request: phase.start, response: phase.line, trailer: phase.field } as const;
 
 /**
@@ -41,7 +41,7 @@ const starts = { request: phase.start, response: phase.line, trailer: phase.fiel
  * messages.
  */
 export class HeadReader {
-  /** The whole head, a character a byte (latin1). Undefined meaning until `take` has returned its end. */
+  /** The whole head as Latin-1. It is valid only after `take` has returned the end of the head. */
   text = '';
   /** Length of the first line, without its end. */
   lineLength = 0;
@@ -52,7 +52,7 @@ export class HeadReader {
   /** `stride` numbers per header: the start and end of its name and of its value, and the name's code. */
   readonly #places: Int32Array;
   readonly #start: number;
-  /** What the first line is made of: a reason may have any text. */
+  /** The byte class of the start line. A response's reason phrase may contain any text. */
   readonly #lineClass: number;
   #phase: number;
   #size = 0;
@@ -67,7 +67,7 @@ export class HeadReader {
     this.#phase = this.#start;
   }
 
-  /** Whether a part of a head has come. */
+  /** Whether any part of a head has arrived. */
   get hasBegun(): boolean {
     return this.#size > 0;
   }
@@ -82,12 +82,12 @@ export class HeadReader {
     this.#emptyLines = 0;
   }
 
-  /** Takes `bytes` from `from` on. Returns where the head has ended in them, `incomplete` or `refused`. */
+  /** Parses `bytes` starting at `from`. Returns the offset of the head's end, `incomplete` or `refused`. */
   take(bytes: Buffer, from: number): number {
     if (this.problem !== undefined) return refused;
     const start = this.#phase <= phase.emptyLine ? this.#skipEmptyLines(bytes, from) : from;
     if (start < 0 || start === bytes.length) return start < 0 ? start : incomplete;
-    // What is wrong must not depend on how the bytes arrive: nothing is looked at behind the bound.
+    // Bytes beyond the limit are never examined, so that the error does not depend on how input is split.
     const room = start + this.#limits.headBytesMax - this.#size;
     const end = this.#scan(bytes, start, room < bytes.length ? room : bytes.length);
     if (end === refused) return refused;
@@ -109,7 +109,7 @@ export class HeadReader {
     return this.text.slice(this.#places[at], this.#places[at + 1]).toLowerCase();
   }
 
-  /** Without the white space around it. */
+  /** Returns a header's value without surrounding white space. */
   valueAt(index: number): string {
     const at = index * stride;
     return this.text.slice(this.#places[at + 2], this.#places[at + 3]);
@@ -177,14 +177,14 @@ export class HeadReader {
     return at;
   }
 
-  /** Goes over the bytes up to `stop`. Places count from the head's first byte. */
+  /** Scans the bytes up to `stop`. Offsets are relative to the head's first byte. */
   #scan(bytes: Buffer, from: number, stop: number): number {
     const places = this.#places;
     const shift = this.#size - from;
     let next = this.#phase;
     let place = this.fieldCount * stride;
     let at = from;
-    // In the order in which they come: a whole head goes through without looking for its phase.
+    // The phases are in wire order, so a complete head passes through them without dispatching.
     while (at < stop) {
       if (next === phase.line) {
         at = skip(bytes, at, stop, this.#lineClass);
@@ -269,7 +269,7 @@ const stride = 5;
 
 const isSpace = (byte: number | undefined): boolean => byte === space || byte === tab;
 
-/** Where the first byte is that is not of the class. */
+/** Returns the offset of the first byte that is not in the class. */
 function skip(bytes: Buffer, from: number, stop: number, wanted: number): number {
   let at = from;
   while (at < stop && ((classes[bytes[at] as number] as number) & wanted) !== 0) at++;

@@ -3,7 +3,7 @@ export const limits = {
   /** Request line or status line, and headers, with their line ends. */
   headBytesMax: 32 * 1024,
   fieldsMax: 128,
-  /** Before a request: some clients send one behind a body (RFC 9112, 2.2). */
+  /** Empty lines allowed before a request. Some clients send one after a body (RFC 9112, 2.2). */
   emptyLinesMax: 2,
   /** Extensions of all chunks of a body together. */
   chunkExtensionBytesMax: 1024,

@@ -12,7 +12,7 @@ interface Seen {
   body: string;
 }
 
-/** What node:http makes of the bytes, which is what our services read with. */
+/** Parses the bytes with node:http, which is the parser that services use. */
 async function seenByNode(text: string): Promise<Seen[]> {
   const seen: Seen[] = [];
   const take = (request: IncomingMessage, response: ServerResponse): void => {
@@ -27,7 +27,7 @@ async function seenByNode(text: string): Promise<Seen[]> {
     });
   };
   const server = createServer({ requireHostHeader: false }, take);
-  // Otherwise it answers an Expect that it does not know by itself.
+  // Without this listener, node:http responds to an unknown Expect header itself.
   server.on('checkExpectation', take);
   const [ours, theirs] = duplexPair();
   server.emit('connection', theirs);
@@ -37,7 +37,7 @@ async function seenByNode(text: string): Promise<Seen[]> {
   return seen;
 }
 
-it('what we take, node:http takes for the same messages or refuses', async () => {
+it('node:http parses accepted requests identically or rejects them', async () => {
   let compared = 0;
   for (let seed = 1; seed <= 400; seed++) {
     const text = mutatedMessages(new Prng(seed), 'requests');

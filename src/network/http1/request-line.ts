@@ -6,8 +6,8 @@ const hash = 0x23;
 const dot = 0x2e;
 
 /**
- * Length of the method in a request line whose target ends at `targetEnd`, or 0 when it is none: one space
- * between its parts, a fragment nowhere.
+ * Returns the length of the method in a request line whose target ends at `targetEnd`, or 0 if the line is
+ * invalid. Its parts must be separated by single spaces, and it must not contain a fragment.
  */
 export function methodLengthOf(text: string, targetEnd: number): number {
   let at = 0;
@@ -30,7 +30,7 @@ const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
 interface Target {
   readonly target: string;
-  /** Only one in absolute form has it. */
+  /** Set only for a target in absolute form. */
   readonly host: string | undefined;
 }
 
@@ -50,6 +50,6 @@ const absoluteForm = /^https?:\/\/([^/?]+)(.*)$/i;
 const badTarget = 'The address is not valid: it begins with / or with http:// and a host.';
 
 /**
- * `uri-host [":" port]` (RFC 3986, 3.2), never empty (RFC 9110, 4.2.1): no user, path or white space. A comma
- * could stand there; it is what others make of two Hosts.
+ * `uri-host [":" port]` (RFC 3986, 3.2), never empty (RFC 9110, 4.2.1): no user, path or white space. The
+ * grammar allows a comma, but it is rejected because other parsers join two Host headers with one.
  */

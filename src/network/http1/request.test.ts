@@ -5,7 +5,7 @@ import { readInAllSplits } from './testing/splits.ts';
 const head = (...lines: string[]): string => `${lines.join('\r\n')}\r\n\r\n`;
 const get = (...fields: string[]): string => head('GET /a?b=c HTTP/1.1', 'Host: shop', ...fields);
 
-/** Of the only request, which must be whole. */
+/** Returns the parsed properties of the only request in the text, which must be complete. */
 function about(text: string): Readonly<Record<string, unknown>> {
   const { messages, problem, isBetween } = readInAllSplits(text);
   expect({ problem, isBetween, count: messages.length }).toEqual({
@@ -17,7 +17,7 @@ function about(text: string): Readonly<Record<string, unknown>> {
 }
 
 describe('a request', () => {
-  it('says what it wants, from whom, and what comes next', () => {
+  it('is parsed into method, target, host, body length and connection options', () => {
     expect(about(get('Accept: */*'))).toEqual({
       method: 'GET',
       target: '/a?b=c',
@@ -30,7 +30,7 @@ describe('a request', () => {
     });
   });
 
-  it('follows the other on its connection, with a body or without', () => {
+  it('can be pipelined, with or without a body', () => {
     const post = head('POST /b HTTP/1.1', 'Host: shop', 'Content-Length: 5');
     const chunks = head('PUT /c HTTP/1.1', 'Host: shop', 'Transfer-Encoding: Chunked');
     const text = `${get()}${post}GET /${chunks}3\r\nabc\r\n0\r\nX-Sum: 1\r\n\r\n\r\n${get()}`;
@@ -54,7 +54,7 @@ describe('a request', () => {
     ['CONNECT shop.example:443 HTTP/1.1', 'shop.example:443', 'other'],
     ['GET //a/http://b HTTP/1.1', '//a/http://b', 'other'],
     ['get /a\\b|{} HTTP/1.2', '/a\\b|{}', 'other'],
-  ])('%s', (line, target, host) => {
+  ])('yields the target and host of %s', (line, target, host) => {
     expect(about(head(line, 'Host: other'))).toMatchObject({ target, host });
   });
 
@@ -70,14 +70,14 @@ describe('a request', () => {
     expect(about(head(line, 'Host: shop', ...fields))).toMatchObject({ isKeptAlive });
   });
 
-  it('is for another protocol when Connection says so too', () => {
+  it('requests an upgrade only in HTTP/1.1 with Connection: Upgrade', () => {
     const fields = ['Upgrade: WebSocket', 'Connection: keep-alive, Upgrade'];
     expect(about(get(...fields))).toMatchObject({ upgrade: 'websocket', isKeptAlive: true });
     expect(about(get('Upgrade: websocket'))).toMatchObject({ upgrade: undefined });
     expect(about(head('GET / HTTP/1.0', ...fields))).toMatchObject({ upgrade: undefined });
   });
 
-  it('expects to be told to go on when it has a body and knows that word', () => {
+  it('expects 100 Continue only in HTTP/1.1 and with a body', () => {
     const expects = (version: string, length: number): unknown => {
       const lines = [`PUT / HTTP/${version}`, 'Host: shop', `Content-Length: ${length}`];
       return about(`${head(...lines, 'Expect: 100-Continue')}${'x'.repeat(length)}`).expectsContinue;
@@ -86,11 +86,11 @@ describe('a request', () => {
     expect(about(get('Expect: tea')).expectsContinue).toBe(false);
   });
 
-  it('in HTTP/1.0 needs no Host', () => {
+  it('needs no Host in HTTP/1.0', () => {
     expect(about('GET / HTTP/1.0\r\n\r\n')).toMatchObject({ isHttp10: true, host: undefined });
   });
 
-  it('may come behind an empty line or two, not behind a stream of them', () => {
+  it('may be preceded by at most two empty lines', () => {
     expect(about(`\r\n\r\n${get()}`)).toMatchObject({ target: '/a?b=c' });
     expect(readInAllSplits(`\r\n\r\n\r\n${get()}`).problem?.message).toMatch(/empty lines/);
   });
@@ -129,7 +129,7 @@ describe('a request is refused', () => {
     ['GET http://user@shop/ HTTP/1.1', /address is not valid/],
     ['CONNECT shop/a HTTP/1.1', /no host and port/],
   ];
-  it.each(refusedLines)('for its line %j', (line, message, status = 400) => {
+  it.each(refusedLines)('for the request line %j', (line, message, status = 400) => {
     const { messages, problem } = readInAllSplits(head(line, 'Host: shop'));
     expect(messages).toEqual([]);
     expect(problem).toEqual({ status, message: expect.stringMatching(message) });
@@ -142,7 +142,7 @@ describe('a request is refused', () => {
       [`Host: ${host}`],
       /not a host name/,
     ]),
-  ] as [string[], RegExp][])('for %j', (fields, message) => {
+  ] as [string[], RegExp][])('for the Host headers %j', (fields, message) => {
     const { messages, problem } = readInAllSplits(head('GET / HTTP/1.1', ...fields));
     expect(messages).toEqual([]);
     expect(problem).toEqual({ status: 400, message: expect.stringMatching(message) });
@@ -177,13 +177,13 @@ describe('a request is refused', () => {
     ['Transfer-Encoding: chunked', 'Transfer-Encoding: chunked'],
     ['Transfer-Encoding: chunked', 'Transfer-Encoding: identity'],
     ...[...codings, ...odd].map((value) => [`Transfer-Encoding: ${value}`]),
-  ])('for its framing %j', (...fields) => {
+  ])('for the invalid framing headers %j', (...fields) => {
     const text = head('POST / HTTP/1.1', 'Host: shop', ...fields);
     const { messages, problem } = readInAllSplits(`${text}hello`);
     expect([messages, problem?.status]).toEqual([[], 400]);
   });
 
-  it('for chunks in HTTP/1.0', () => {
+  it('for chunked encoding in HTTP/1.0', () => {
     const { problem } = readInAllSplits(head('POST / HTTP/1.0', 'Transfer-Encoding: chunked'));
     expect(problem).toEqual({ status: 400, message: 'HTTP/1.0 knows no Transfer-Encoding.' });
   });

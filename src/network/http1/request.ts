@@ -19,12 +19,12 @@ import { methodLengthOf, readOtherTarget } from './request-line.ts';
 export class RequestReader {
   readonly head: HeadReader;
   method = '';
-  /** In origin form, also when it came in absolute form; `*`; or what CONNECT wants to reach. */
+  /** The target in origin form (converted from absolute form), `*`, or the authority of a CONNECT. */
   target = '';
   isHttp10 = false;
-  /** Bytes, or `chunked`. */
+  /** The body length in bytes, or `chunked`. */
   bodyLength = 0;
-  /** Of a target in absolute form, else Host. Undefined in an HTTP/1.0 request without one. */
+  /** The host of an absolute-form target, or else the Host header. An HTTP/1.0 request may have neither. */
   host: string | undefined;
   /** Whether the client wants to go on using the connection. */
   isKeptAlive = true;
@@ -47,7 +47,7 @@ export class RequestReader {
     return this.problem === undefined ? end : refused;
   }
 
-  /** For the next request. */
+  /** Resets the reader for the next request. */
   reset(): void {
     this.head.reset();
   }
@@ -113,7 +113,7 @@ export class RequestReader {
     if (hasCoding && this.isHttp10) return malformed('HTTP/1.0 knows no Transfer-Encoding.');
     this.bodyLength = hasCoding ? chunked : (length ?? 0);
     this.isKeptAlive = staysOpen(options, this.isHttp10);
-    // An HTTP/1.0 client knows neither (RFC 9110, 7.8 and 10.1.1).
+    // Neither Upgrade nor Expect applies to HTTP/1.0 (RFC 9110, 7.8 and 10.1.1).
     this.upgrade = (options & option.upgrade) !== 0 && !this.isHttp10 ? upgrade : undefined;
     this.expectsContinue = expects && this.bodyLength !== 0 && !this.isHttp10;
     return undefined;
@@ -124,7 +124,7 @@ export class RequestReader {
     const read = readOtherTarget(this.method, this.target);
     if ('status' in read) return read;
     this.target = read.target;
-    // Host does not count then (RFC 9112, 3.2.2).
+    // An absolute-form target overrides the Host header (RFC 9112, 3.2.2).
     this.host = read.host ?? this.host;
     return undefined;
   }

@@ -8,7 +8,7 @@ const read = (method: string, ...lines: string[]): Outcome =>
 
 const about = (method: string, ...lines: string[]) => read(method, ...lines).messages[0]?.about;
 
-describe('an answer', () => {
+describe('a response', () => {
   const length = 'Content-Length: 5';
   const coding = 'Transfer-Encoding: chunked';
   const close = 'Connection: close';
@@ -28,7 +28,7 @@ describe('an answer', () => {
     ['GET', 'HTTP/1.1 204 No Content', [], 0, true],
     ['GET', 'HTTP/1.1 204 No Content', ['Content-Length: 0'], 0, true],
     ['GET', 'HTTP/1.1 100 Continue', [], 0, true],
-    // It may send what it announces.
+    // The server may send the body that it declares, so the connection cannot be reused.
     ['GET', 'HTTP/1.1 204 No Content', [length], 0, false],
     ['GET', 'HTTP/1.1 204 No Content', [coding], 0, false],
     ['GET', 'HTTP/1.1 103 Early Hints', [coding], 0, false],
@@ -41,13 +41,13 @@ describe('an answer', () => {
   });
 
   it.each(['HTTP/1.1 200', 'HTTP/1.1 200 ', 'HTTP/1.1 200 Tr\xe8s\tbien', 'HTTP/1.1 999 ?'])(
-    'may begin with %j',
+    'may have the status line %j',
     (line) => {
       expect(about('GET', line, length)?.status).toBeGreaterThanOrEqual(200);
     },
   );
 
-  it('follows the other: interim, with chunks, to the end of the connection', () => {
+  it('can follow another, whether interim, chunked, sized or ended by close', () => {
     const text = [
       'HTTP/1.1 100 Continue\r\n\r\n',
       `HTTP/1.1 200 OK\r\n${coding}\r\n\r\n2\r\nab\r\n0\r\n\r\n`,
@@ -60,7 +60,7 @@ describe('an answer', () => {
   });
 });
 
-describe('an answer is refused', () => {
+describe('a response is rejected', () => {
   it.each([
     'HTTP/1.1 20 OK',
     'HTTP/1.1 2000 OK',
@@ -74,7 +74,7 @@ describe('an answer is refused', () => {
     ' HTTP/1.1 200 OK',
     '200 OK',
     '',
-  ])('for its line %j', (line) => {
+  ])('for the status line %j', (line) => {
     expect(read('GET', line).problem?.message).toBe('The first line is not a status line.');
   });
 
@@ -86,14 +86,14 @@ describe('an answer is refused', () => {
     ['Content-Length: 5', 'Transfer-Encoding: chunked'],
     ['Transfer-Encoding: gzip, chunked'],
     ['Transfer-Encoding: chunked', 'Transfer-Encoding: chunked'],
-  ])('for its framing %j', (...fields) => {
+  ])('for the invalid framing headers %j', (...fields) => {
     const { messages, problem } = read('GET', 'HTTP/1.1 200 OK', ...fields);
     expect([messages, problem?.status]).toEqual([[], 400]);
-    // Also where there is no body: it says that something is wrong on the way.
+    // Invalid framing is rejected even without a body, because it indicates a faulty sender or proxy.
     expect(read('HEAD', 'HTTP/1.1 200 OK', ...fields).messages).toEqual([]);
   });
 
-  it('for chunks in HTTP/1.0, a fold, a control character', () => {
+  it('for chunked encoding in HTTP/1.0, a folded header or a control character', () => {
     expect(read('GET', 'HTTP/1.0 200 OK', 'Transfer-Encoding: chunked').messages).toEqual([]);
     expect(read('GET', 'HTTP/1.1 200 OK', 'X: 1', ' 2').messages).toEqual([]);
     expect(read('GET', 'HTTP/1.1 200 O\x00K').messages).toEqual([]);

@@ -21,7 +21,7 @@ const statusLine = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
 export class ResponseReader {
   readonly head: HeadReader;
   status = 0;
-  /** Bytes, `chunked` or `untilClose`. */
+  /** The body length in bytes, `chunked` or `untilClose`. */
   bodyLength = 0;
   /** Whether the server goes on using the connection. */
   isKeptAlive = true;

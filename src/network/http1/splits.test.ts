@@ -24,7 +24,7 @@ it.each([
     { limits: { headBytesMax: 90, fieldsMax: 3, trailerBytesMax: 12, chunkExtensionBytesMax: 3 } },
   ],
   ['answers', { answersTo: ['GET'] }],
-] as ['requests' | 'answers', ReadOptions][])('%s with %j: the same in all pieces', (kind, options) => {
+] as ['requests' | 'answers', ReadOptions][])('parses %s with %j in any split', (kind, options) => {
   let whole = 0;
   let refused = 0;
   forSeeds(2_000, (prng) => {
@@ -37,11 +37,11 @@ it.each([
       expectSame(outcome, outcomeOf(pieces, options), JSON.stringify(pieces.map(String)));
     }
   });
-  // Both must be tried often for this to say anything.
+  // The test is meaningful only if both valid and rejected inputs are frequent.
   if (process.env.HOLDFAST_SEED === undefined) expect(Math.min(whole, refused)).toBeGreaterThan(100);
 });
 
-it('what is passed on of a head is read as it was, without what was dropped', () => {
+it('forwarded header lines parse to the original headers minus the dropped ones', () => {
   const dropped = new Uint8Array(32);
   for (const code of [field.lookalike, field.connection, field.hop, field.te]) dropped[code] = 1;
   const names = new FieldNames();

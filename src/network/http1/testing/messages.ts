@@ -17,7 +17,7 @@ const names = new FieldNames({ 'x-own': 16 });
 
 /** A message as it was read. */
 export interface Message {
-  /** What its reader says of it, such as `method` and `target`. */
+  /** The parsed properties, such as `method` and `target`. */
   readonly about: Readonly<Record<string, unknown>>;
   /** Name, value and code. */
   readonly fields: readonly (readonly [string, string, number])[];
@@ -27,15 +27,15 @@ export interface Message {
 
 /** Reads the messages of one connection, heads and bodies, in whatever pieces they come. */
 export class MessageStream {
-  /** The last one may still be without its end. */
+  /** The messages so far. The last one may be incomplete. */
   readonly messages: Message[] = [];
   problem: Problem | undefined;
-  /** Messages that have come to their end. */
+  /** The number of complete messages. */
   whole = 0;
   readonly reader: RequestReader | ResponseReader;
   readonly #methods: readonly string[];
   readonly #chunks: ChunkReader;
-  /** Bytes of the body to come, `chunked` or `untilClose`; undefined between two messages. */
+  /** The remaining body bytes, `chunked` or `untilClose`; undefined between messages. */
   #left: number | undefined;
 
   /** With `answersTo`, reads the responses to requests with these methods. The last method repeats. */
@@ -46,7 +46,7 @@ export class MessageStream {
     this.#chunks = new ChunkReader(names, all);
   }
 
-  /** Whether everything that came belongs to messages that are whole. */
+  /** Whether all input so far belongs to complete messages. */
   get isBetween(): boolean {
     return this.problem === undefined && this.#left === undefined && !this.reader.head.hasBegun;
   }
@@ -115,7 +115,7 @@ export interface ReadOptions {
   readonly limits?: Partial<Http1Limits>;
 }
 
-/** What comes of these pieces; comparable. */
+/** Parses the pieces and returns a result that can be compared for equality. */
 export function outcomeOf(pieces: readonly Buffer[], options: ReadOptions = {}) {
   const stream = new MessageStream(options.answersTo, options.limits);
   for (const piece of pieces) stream.take(piece);

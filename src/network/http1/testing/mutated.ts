@@ -28,7 +28,7 @@ const bodies = [
   'GET /probe/inner HTTP/1.1\r\nHost: a\r\n\r\n',
 ];
 
-/** What makes a difference to one reader or the other. */
+/** Fragments on which HTTP parsers tend to disagree. */
 const troublesome = [
   ...[
     '\r',
@@ -51,8 +51,8 @@ const troublesome = [
 ];
 
 /**
- * Up to three messages in a row, most of them right, with a few bytes changed in some. `below`: what the
- * paths of the requests begin with, each with its own.
+ * Generates up to three consecutive messages, most of them valid and some with a few bytes changed. `below`
+ * is the prefix of the request paths, each of which is unique.
  */
 export function mutatedMessages(
   prng: Prng,
@@ -65,7 +65,7 @@ export function mutatedMessages(
   return mutated(prng, text);
 }
 
-/** With up to two places changed. */
+/** Returns the text with up to two random changes. */
 export function mutated(prng: Prng, text: string): string {
   let changed = text;
   for (let left = prng.below(3); left > 0; left--) {
@@ -83,7 +83,7 @@ function message(prng: Prng, kind: 'requests' | 'answers', below: string): strin
   for (let left = prng.below(4); left > 0; left--)
     head.push(pick(prng, prng.chance(0.1) ? doubtful : fields));
   const body = pick(prng, bodies);
-  // Mostly the framing that fits: else nearly nothing would be read to its end.
+  // The framing is usually correct, or hardly any message would be parsed to its end.
   if (body !== '' && prng.chance(0.9)) {
     head.push(
       /^\w+(?:;.*)?\r\n/.test(body) ? 'Transfer-Encoding: chunked' : `Content-Length: ${body.length}`,

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Outcome, outcomeOf, type ReadOptions } from './messages.ts';
 
-/** Reads the text (a character a byte) whole, byte by byte and in any two parts: it must not matter. */
+/** Parses the Latin-1 text whole, byte by byte and split at every offset, and expects the same outcome. */
 export function readInAllSplits(text: string, options: ReadOptions = {}): Outcome {
   const bytes = Buffer.from(text, 'latin1');
   const whole = outcomeOf([bytes], options);
