@@ -40,7 +40,7 @@ export class Credentials {
     if (tokens === undefined || authorization === undefined) return signed;
     const direct = (): Promise<Identity> =>
       tokens.verify(/^bearer +(\S+)$/i.exec(authorization)?.[1] ?? '');
-    // The keys of a new gateway may be unknown, and the token that it has seen proves the same.
+    // A new gateway's keys may still be unknown, so fall back on the bearer token that it forwarded.
     return signed === undefined ? direct() : signed.catch(direct);
   }
 

@@ -73,7 +73,7 @@ it('uses GATEWAYS in place of the registry, and sends revocations with the clust
   expect(() => open({ GATEWAYS: 'gateway:8000' })).toThrow(/^GATEWAYS must be .*"gateway:8000"/);
 });
 
-it('takes the address of a client only from a gateway', () => {
+it('trusts X-Forwarded-For only from a gateway', () => {
   const { gateways } = open({ GATEWAYS: '10.0.0.1:8000,[2001:db8::1]:8000' });
   const from = (remoteAddress: string, hops?: string) =>
     gateways.clientOf({ socket: { remoteAddress }, headers: hops ? { 'x-forwarded-for': hops } : {} });

@@ -4,7 +4,7 @@ import type { KeySet } from './keys.ts';
 
 export interface TokenContent {
   readonly user: string;
-  /** Whom it is for. */
+  /** The recipient that the token is meant for. */
   readonly audience: string;
   readonly lifetimeMs: number;
   /** Additional claims, by name. */

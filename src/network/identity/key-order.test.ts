@@ -5,8 +5,8 @@ import { limits } from './limits.ts';
 const { keyAnnouncedMs, keyRotationMs, tokenLifetimeMs } = limits;
 const at = (createdAtMs: number) => ({ createdAtMs });
 
-describe('keys', () => {
-  it('sign once others have had the time to fetch them', () => {
+describe('signing keys', () => {
+  it('are used only after verifiers have had time to fetch them', () => {
     const [old, next] = [at(0), at(keyRotationMs)];
     expect(keysInOrder([old, next], keyRotationMs + keyAnnouncedMs - 1)).toEqual([old, next]);
     expect(keysInOrder([old, next], keyRotationMs + keyAnnouncedMs)).toEqual([next, old]);
@@ -14,7 +14,7 @@ describe('keys', () => {
     expect(keysInOrder([], 5)).toEqual([]);
   });
 
-  it('follow each other, and are kept while a token of theirs is good', () => {
+  it('rotate on schedule, and are kept while their tokens may be valid', () => {
     expect([
       isKeyDue([], 0),
       isKeyDue([at(0)], keyRotationMs - 1),

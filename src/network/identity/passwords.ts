@@ -30,7 +30,7 @@ export class Passwords {
   readonly #cost: Argon2Cost;
   readonly #random: Random;
   readonly #observe: Observe<HashingEvent>;
-  /** Tried for users that do not exist. No password has it. */
+  /** Checked for unknown users, so that they take as long as known ones. No password matches it. */
   readonly #decoy: Hashed;
   #pending = 0;
 
@@ -60,7 +60,7 @@ export class Passwords {
     return timingSafeEqual(await this.#derive(password, cost, salt), hash);
   }
 
-  /** Whether it was made at another cost than the present one. */
+  /** Whether the hash was made with different cost parameters than the current ones. */
   isOutdated(stored: string): boolean {
     return costText(hashedIn(stored).cost) !== costText(this.#cost);
   }

@@ -10,7 +10,7 @@ import type { Identity } from './verifier.ts';
  */
 export const identityHeader = 'x-holdfast-identity';
 
-/** Claims about the token that a user brought, not about the user. */
+/** Claims that describe the user's token rather than the user. */
 const ofOneToken = new Set(['iss', 'sub', 'aud', 'exp', 'nbf', 'iat', 'jti']);
 
 interface Pass {
@@ -19,14 +19,13 @@ interface Pass {
 }
 
 /**
- * The gateway's word about each user for each service. One is made a while and used for all requests until
- * then.
- * @internal
+ * Caches the identity tokens that a gateway signs for each user and service. A token is reused for all
+ * requests until it is due for renewal. @internal
  */
 export class IdentityTokenCache {
   readonly #issuer: TokenIssuer;
   readonly #clock: Clock;
-  /** Gone with the identity they are about. */
+  /** The map is weak, so tokens are collected together with their identity. */
   readonly #passes = new WeakMap<Identity, Map<string, Pass>>();
 
   constructor(issuer: TokenIssuer, clock: Clock) {
@@ -34,7 +33,7 @@ export class IdentityTokenCache {
     this.#clock = clock;
   }
 
-  /** Undefined where it has to be made first. */
+  /** Returns the cached token, or undefined if `make` must be called first. */
   known(identity: Identity, service: string): string | undefined {
     const pass = this.#passes.get(identity)?.get(service);
     return pass !== undefined && this.#clock.nowMs() < pass.renewAtMs ? pass.token : undefined;

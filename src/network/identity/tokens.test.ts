@@ -12,7 +12,7 @@ import {
   TokenVerifier,
 } from './index.ts';
 
-/** Time that goes on when it is told to. */
+/** A clock that the test advances by hand. */
 class HandClock implements Clock {
   atMs = 1_700_000_000_123;
   nowMs = (): number => this.atMs;
@@ -53,7 +53,7 @@ const refused = async (verifier: TokenVerifier, token: string): Promise<string> 
   verifier.verify(token).then(() => 'accepted', codeOf);
 
 describe('a token', () => {
-  it('says who somebody is until it expires', async () => {
+  it('identifies its user until it expires', async () => {
     const { verifier, issue, clock } = await stage();
     const token = await issue({ claims: { role: 'admin' } });
     expect(verifier.known(token)).toBeUndefined();
@@ -67,7 +67,7 @@ describe('a token', () => {
     expect(await refused(verifier, token)).toBe('unauthenticated');
   });
 
-  it('is refused when anything about it is wrong', async () => {
+  it('is rejected when it is forged, malformed, or for another issuer or audience', async () => {
     const { verifier, issue, clock, keys } = await stage();
     const good = await issue();
     const [head, body, signature] = good.split('.') as [string, string, string];
@@ -105,7 +105,7 @@ describe('a token', () => {
     expect(await refused(verifier, good)).toBe('accepted');
   });
 
-  it('is verified once: good and bad ones are known by then', async () => {
+  it('has its verdict cached after one verification, whether valid or not', async () => {
     const { verifier, issue } = await stage();
     const token = await issue();
     const bad = `${token.slice(0, -4)}AAAA`;
@@ -114,7 +114,7 @@ describe('a token', () => {
     expect([verifier.known(token)?.user, verifier.known(bad)]).toEqual(['7', null]);
   });
 
-  it('stays known however many bad ones come, and few of these do', async () => {
+  it('stays cached during a flood of invalid tokens, whose own cache is bounded', async () => {
     const { verifier, issue } = await stage();
     const good = await issue();
     await verifier.verify(good);
@@ -124,7 +124,7 @@ describe('a token', () => {
     expect([verifier.known(bad(0)), verifier.known(bad(1_999))]).toEqual([undefined, null]);
   });
 
-  it('counts no more once its user is revoked; one issued after that does', async () => {
+  it('is rejected once its user is revoked, unless it was issued later', async () => {
     const { verifier, issue, clock } = await stage();
     const [first, second, other] = [
       await issue(),
@@ -143,8 +143,8 @@ describe('a token', () => {
   });
 });
 
-describe('keys', () => {
-  it('are fetched when one is new, and not for each token that names a false one', async () => {
+describe('public keys', () => {
+  it('are refetched after a rotation, but only once for a repeated unknown key', async () => {
     const { verifier, issue, keys, clock, fetched } = await stage();
     await verifier.verify(await issue());
     expect(fetched()).toBe(1);
@@ -157,7 +157,7 @@ describe('keys', () => {
       const token = await stranger.issue({ user: String(user), audience: 'shop', lifetimeMs: 60_000 });
       expect(await refused(verifier, token)).toBe('unauthenticated');
     }
-    // The false key causes one fetch.
+    // The unknown key causes one fetch.
     expect(fetched()).toBe(3);
   });
 
@@ -182,7 +182,7 @@ describe('keys', () => {
     expect(await refused(verifier, token)).toBe('accepted');
   });
 
-  it('go on counting while their issuer is away; without any nobody is recognised', async () => {
+  it('stay valid while the issuer is down; without any, verification is unavailable', async () => {
     const { verifier, issue, clock, answerKeys } = await stage();
     await verifier.verify(await issue());
     answerKeys(() => Promise.reject(new HoldfastError('unavailable', 'authen is away.')));
@@ -197,8 +197,8 @@ describe('keys', () => {
   });
 });
 
-describe('a pass', () => {
-  it('tells one service who asks, and is made anew before it expires', async () => {
+describe('an identity token', () => {
+  it('identifies the user to one service only, and is renewed before it expires', async () => {
     const { verifier, issue, clock } = await stage();
     const gatewayKeys = new KeySet([await createSigningKey()]);
     const passes = new IdentityTokenCache(new TokenIssuer('gateway', gatewayKeys, clock), clock);
