@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Admission } from './admission.ts';
 
-it('gives out as many places as there are', () => {
+it('admits requests up to its limit, and another after one leaves', () => {
   const admission = new Admission(2);
   const enter = () => admission.tryEnter();
   expect([enter(), enter(), enter(), enter()]).toEqual([true, true, false, false]);
@@ -9,6 +9,6 @@ it('gives out as many places as there are', () => {
   expect([enter(), enter()]).toEqual([true, false]);
 });
 
-it('takes no place back twice', () => {
+it('asserts when leave is called without a matching entry', () => {
   expect(() => new Admission(1).leave()).toThrow(/given back once/);
 });

@@ -27,6 +27,6 @@ it.each([
   ['/axb(c)', []],
   ['/%', []],
   ['', []],
-])('%s: %j', (url, methods) => {
+])('the path %s allows the methods %j', (url, methods) => {
   expect(allowed.of(url)).toEqual(methods);
 });

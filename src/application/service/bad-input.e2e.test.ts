@@ -8,7 +8,7 @@ import { type ServiceUnderTest, startUnderTest } from './testing/service-under-t
 let subject: ServiceUnderTest;
 let connection: RawConnection;
 
-/** Quick, so that a test of them is. */
+/** Short timeouts keep the tests of those timeouts fast. */
 const quick = { headersTimeoutMs: 200, requestTimeoutMs: 300, timeoutCheckMs: 50, lingerMs: 500 };
 
 beforeEach(async () => {
@@ -28,7 +28,7 @@ beforeEach(async () => {
   connection = await subject.connect();
 });
 
-/** Whatever the test did: the process is unharmed and the next request is fine. */
+/** After every test, the service must still serve requests and must have logged no error. */
 afterEach(async () => {
   const next = await subject.connect();
   const answer = await next.send('GET', '/echo?msg=fine').answer();
@@ -47,14 +47,14 @@ function expectError(answer: RawResponse, status: number, code: string, message:
 }
 
 describe('headers', () => {
-  it('too many: 431', async () => {
-    // With Host it is one more than allowed.
+  it('responds 431 to too many headers', async () => {
+    // Together with Host, this is one header more than allowed.
     const fields = Array.from({ length: limits.headersMax }, (_, index) => `X-${index}: 1`);
     expect((await connection.send('GET', '/echo', fields.slice(1)).answer()).status).toBe(200);
     expectError(await connection.send('GET', '/echo', fields).answer(), 431, 'out_of_range', /200 headers/);
   });
 
-  it('too large: 431, and the rest of the flood is not kept', async () => {
+  it('responds 431 to a flood of large headers, and closes the connection', async () => {
     connection.write('GET /echo HTTP/1.1\r\nHost: test\r\n');
     const line = `X-Flood: ${'x'.repeat(8_000)}\r\n`;
     for (let sent = 0; sent < 2_000_000; sent += line.length) connection.write(line);
@@ -62,12 +62,12 @@ describe('headers', () => {
     await connection.ended();
   });
 
-  it('one that is too large: 431', async () => {
+  it('responds 431 to a single oversized header', async () => {
     connection.send('GET', '/echo', [`X-Flood: ${'x'.repeat(200_000)}`]);
     expectError(await connection.answer(), 431, 'out_of_range', /header is too large/);
   });
 
-  it('too slow: 408, closed in time', async () => {
+  it('responds 408 to incomplete headers, and closes the connection in time', async () => {
     const startedAtMs = performance.now();
     connection.write('GET /echo HTTP/1.1\r\nHost: te');
     expectError(await connection.answer(), 408, 'deadline_exceeded', /in time/);
@@ -75,7 +75,7 @@ describe('headers', () => {
     expect(performance.now() - startedAtMs).toBeLessThan(2_000);
   });
 
-  it('too slow although bytes keep dribbling in: 408', async () => {
+  it('responds 408 to headers that keep trickling in', async () => {
     connection.write('GET /echo HTTP/1.1\r\n');
     const timer = setInterval(() => connection.write('X: 1\r\n'), 20);
     try {
@@ -85,17 +85,17 @@ describe('headers', () => {
     }
   });
 
-  it('without Host: 400', async () => {
+  it('responds 400 without a Host header', async () => {
     connection.write('GET /echo HTTP/1.1\r\n\r\n');
     expectError(await connection.answer(), 400, 'invalid_argument', /Host/);
   });
 
-  it('with a second Host: 400', async () => {
+  it('responds 400 to a second Host header', async () => {
     connection.send('GET', '/echo', ['Host: test']);
     expectError(await connection.answer(), 400, 'invalid_argument', /Host header once/);
   });
 
-  it('without Host in HTTP/1.0: fine', async () => {
+  it('accepts an HTTP/1.0 request without Host', async () => {
     connection.write('GET /echo HTTP/1.0\r\n\r\n');
     expect((await connection.answer()).status).toBe(200);
   });
@@ -105,8 +105,8 @@ describe('headers', () => {
     ['a control character', 'X: \u0001'],
     ['two lengths', 'Content-Length: 1\r\nContent-Length: 2'],
     ['length and chunks', 'Content-Length: 1\r\nTransfer-Encoding: chunked'],
-    ['no length at all', 'Content-Length: many'],
-  ])('with %s: 400', async (_, field) => {
+    ['a non-numeric length', 'Content-Length: many'],
+  ])('responds 400 to headers with %s', async (_, field) => {
     connection.send('POST', '/echo', [field]);
     expectError(await connection.answer(), 400, 'invalid_argument', /not valid HTTP/);
     await connection.ended();
@@ -114,26 +114,26 @@ describe('headers', () => {
 });
 
 describe('a request line', () => {
-  it('of 100 KB: 414', async () => {
+  it('gets 414 when it is 100 KB long', async () => {
     connection.send('GET', `/echo?msg=${'x'.repeat(100 * 1024)}`);
     expectError(await connection.answer(), 414, 'out_of_range', /address is too long/);
     await connection.ended();
   });
 
-  it('of 100 KB on a connection that was used before: 414', async () => {
+  it('gets 414 when it is 100 KB long on a reused connection', async () => {
     expect((await connection.send('GET', '/echo').answer()).status).toBe(200);
     connection.send('GET', `/echo?msg=${'x'.repeat(100 * 1024)}`);
     expectError(await connection.answer(), 414, 'out_of_range', /address is too long/);
   });
 
-  it('with a key of thousands of characters: reaches the handler', async () => {
+  it('reaches the handler with a path parameter of thousands of characters', async () => {
     const key = '\u{1f600}'.repeat(5_000);
     const answer = await connection.send('GET', `/keys/${encodeURIComponent(key)}`).answer();
     expect(JSON.parse(answer.body)).toEqual({ key });
   });
 
   it.each(['/echo?msg=%', '/echo?msg=%zz', '/echo?msg=%ff', '/keys/%', '/keys/%c3%28', '/%'])(
-    'with invalid percent-encoding, %s: 400',
+    'gets 400 for the invalid percent-encoding in %s',
     async (target) => {
       expectError(
         await connection.send('GET', target).answer(),
@@ -146,7 +146,7 @@ describe('a request line', () => {
   );
 
   it.each(['GET /echo HTTP/9.9', 'GRAB /echo HTTP/1.1', '/echo', '{}', '\u0000\u0001\u0002\u0003'])(
-    'that is %j: 400',
+    'gets 400 when it is %j',
     async (line) => {
       connection.write(`${line}\r\n\r\n`);
       expectError(await connection.answer(), 400, 'invalid_argument', /not valid HTTP/);
@@ -155,7 +155,7 @@ describe('a request line', () => {
   );
 
   it.each(['/keys/grüß', '/echo?msg=grüß', '/echo?msg=\u0001', '/echo#\u007f', 'echo'])(
-    'with bytes that must be encoded, %j: 400',
+    'gets 400 for the invalid target %j',
     async (target) => {
       connection.write(`GET ${target} HTTP/1.1\r\nHost: test\r\n\r\n`);
       expectError(await connection.answer(), 400, 'invalid_argument', /percent-encode/);
@@ -166,56 +166,56 @@ describe('a request line', () => {
     ['http://named:81/where?x=1', '/where?x=1', 'named:81'],
     ['HTTPS://[::1]/where', '/where', '[::1]'],
     ['http://named?x=1', '/?x=1', 'named'],
-  ])('in absolute form, %s: its host is the one asked for', async (target, url, host) => {
+  ])('takes the host from the absolute-form target %s', async (target, url, host) => {
     const { body } = await connection.send('GET', target).answer();
     expect(JSON.parse(body)).toEqual({ url, host });
   });
 
-  it('in absolute form: found, and not found, as any other', async () => {
+  it('is routed normally in absolute form, including 404 and 405', async () => {
     expect((await connection.send('GET', 'http://test/echo').answer()).status).toBe(200);
     expectError(await connection.send('GET', 'http://t/no').answer(), 404, 'not_found', /GET \/no\.$/);
     expect((await connection.send('PUT', 'http://t/echo').answer()).headers.allow).toBe('GET, HEAD, POST');
   });
 
-  it.each(['ftp://test/echo', 'http://user@test/echo'])('of another form, %s: 400', async (target) => {
+  it.each(['ftp://test/echo', 'http://user@test/echo'])('gets 400 for the target %s', async (target) => {
     expectError(await connection.send('GET', target).answer(), 400, 'invalid_argument', /begins with \//);
   });
 
-  it('of CONNECT: 405', async () => {
+  it('gets 405 for CONNECT', async () => {
     connection.send('CONNECT', 'example.org:443');
     expectError(await connection.answer(), 405, 'unimplemented', /not a proxy/);
   });
 });
 
-describe('first bytes', () => {
-  it('that are a malformed HTTP/2 preface: 400', async () => {
+describe('the first bytes of a connection', () => {
+  it('get 400 if they are a malformed HTTP/2 preface', async () => {
     connection.write('PRI * HTTP/2.0\r\n\r\nXX\r\n\r\n');
     expectError(await connection.answer(), 400, 'invalid_argument', /preface is malformed/);
     await connection.ended();
   });
 
-  it('that are an HTTP/2 preface, where there is no gRPC: 505', async () => {
+  it('get 505 if they are an HTTP/2 preface and the service has no gRPC', async () => {
     connection.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
     expectError(await connection.answer(), 505, 'unimplemented', /HTTP\/1.1 only/);
   });
 
-  it('that are half a preface and no more: 408', async () => {
+  it('get 408 if they stop halfway through an HTTP/2 preface', async () => {
     connection.write('PRI * HT');
     expectError(await connection.answer(), 408, 'deadline_exceeded', /in time/);
     await connection.ended();
   });
 
-  it('that are TLS: 400, and told so', async () => {
+  it('get 400 with an explanation if they are a TLS handshake', async () => {
     connection.write(Uint8Array.from([0x16, 0x03, 0x01, 0x00, 0xa5, 0x01, 0x00, 0x00, 0xa1, 0x03, 0x03]));
     expectError(await connection.answer(), 400, 'invalid_argument', /not TLS/);
   });
 
-  it('that never come: closed in time, without an answer', async () => {
+  it('time out without a response if they never arrive', async () => {
     await connection.ended();
     expect(connection.unread).toBe('');
   });
 
-  it('one at a time: read as HTTP/1.1 all the same', async () => {
+  it('are parsed as HTTP/1.1 when they arrive one at a time', async () => {
     for (const character of 'PUT /echo HTTP/1.1\r\nHost: test\r\n\r\n') {
       connection.write(character);
       await new Promise((resolve) => setImmediate(resolve));
@@ -223,20 +223,20 @@ describe('first bytes', () => {
     expect((await connection.answer()).status).toBe(405);
   });
 
-  it('and nothing more, then a reset: unharmed', async () => {
+  it('do no harm when a reset follows them', async () => {
     connection.write('GE');
     connection.socket.resetAndDestroy();
     await once(connection.socket, 'close');
   });
 });
 
-describe('a body', () => {
+describe('a request body', () => {
   it.each([
     ['cut off', '{"a":', /Unexpected end/],
-    ['not JSON, of which nothing is repeated', '{"password":secret}', /not JSON: Unexpected token 's'\.$/],
-    ['poisoned', '{"__proto__":{"admin":true}}', /__proto__/],
-    ['poisoned by its constructor', '{"constructor":{"prototype":{"admin":true}}}', /constructor/],
-  ])('that is %s: 400, and the connection lives on', async (_, body, message) => {
+    ['not JSON, without echoing it', '{"password":secret}', /not JSON: Unexpected token 's'\.$/],
+    ['prototype-polluting', '{"__proto__":{"admin":true}}', /__proto__/],
+    ['polluting by constructor', '{"constructor":{"prototype":{"admin":true}}}', /constructor/],
+  ])('gets 400 and keeps the connection open when it is %s', async (_, body, message) => {
     expectError(
       await connection.send('POST', '/echo', [], body).answer(),
       400,
@@ -246,19 +246,19 @@ describe('a body', () => {
     expect((await connection.send('POST', '/echo', [], '[1]').answer()).body).toBe('{"body":[1]}');
   });
 
-  it('that is not UTF-8: 400', async () => {
+  it('gets 400 when it is not UTF-8', async () => {
     connection.write('POST /echo HTTP/1.1\r\nHost: test\r\nContent-Length: 4\r\n\r\n');
     connection.write(Uint8Array.from([0x22, 0xc3, 0x28, 0x22]));
     expectError(await connection.answer(), 400, 'invalid_argument', /UTF-8/);
   });
 
-  it('over the limit by its length: 413, although all of it is sent', async () => {
+  it('gets 413 when its Content-Length exceeds the limit, even if all of it is sent', async () => {
     connection.send('POST', '/echo', [], 'x'.repeat(3 * limits.bodyBytesMax));
     expectError(await connection.answer(), 413, 'out_of_range', /1048576 bytes/);
     await connection.ended();
   });
 
-  it('over the limit in chunks: 413', async () => {
+  it('gets 413 when its chunks exceed the limit', async () => {
     connection.send('POST', '/echo', ['Transfer-Encoding: chunked']);
     const chunk = `10000\r\n${'x'.repeat(0x10000)}\r\n`;
     for (let sent = 0; sent < 2 * limits.bodyBytesMax; sent += 0x10000) connection.write(chunk);
@@ -266,31 +266,31 @@ describe('a body', () => {
     await connection.ended();
   });
 
-  it('of which half comes and no more: 408 in time', async () => {
+  it('gets 408 when it stops halfway', async () => {
     connection.write('POST /echo HTTP/1.1\r\nHost: test\r\nContent-Length: 100\r\n\r\n{"half":');
     expectError(await connection.answer(), 408, 'deadline_exceeded', /in time/);
     await connection.ended();
   });
 
-  it('of which half comes before the connection breaks: unharmed', async () => {
+  it('does no harm when the connection is reset halfway through it', async () => {
     connection.write('POST /echo HTTP/1.1\r\nHost: test\r\nContent-Length: 100\r\n\r\n{"half":');
     connection.socket.resetAndDestroy();
     await once(connection.socket, 'close');
   });
 
-  it('with bad chunks: 400', async () => {
+  it('gets 400 for invalid chunked encoding', async () => {
     connection.send('POST', '/echo', ['Transfer-Encoding: chunked']).write('zz\r\n');
     expectError(await connection.answer(), 400, 'invalid_argument', /not valid HTTP/);
   });
 
-  it.each(['GET', 'DELETE', 'PUT'])('for an unknown route, %s: 404, unread', async (method) => {
+  it.each(['GET', 'DELETE', 'PUT'])('is not parsed for a %s to an unknown route', async (method) => {
     expectError(await connection.send(method, '/nope', [], '{bad').answer(), 404, 'not_found', /\/nope/);
     expect((await connection.send('GET', '/echo').answer()).status).toBe(200);
   });
 });
 
 describe('routes', () => {
-  it('unknown: 404', async () => {
+  it('responds 404 to an unknown path', async () => {
     expectError(await connection.send('GET', '/nope?x=1').answer(), 404, 'not_found', /GET \/nope\.$/);
   });
 
@@ -299,7 +299,7 @@ describe('routes', () => {
     ['PROPFIND', '/echo', 'GET, HEAD, POST'],
     ['PUT', '/keys/a%20b?c', 'GET, HEAD'],
     ['POST', '/health', 'GET, HEAD'],
-  ])('with a wrong method, %s %s: 405 with Allow', async (method, target, allow) => {
+  ])('responds 405 with Allow to %s %s', async (method, target, allow) => {
     const answer = await connection.send(method, target).answer();
     expectError(
       answer,
@@ -311,20 +311,20 @@ describe('routes', () => {
   });
 });
 
-describe('requests in a row', () => {
-  it('pipelined: answered in their order', async () => {
+describe('pipelined requests', () => {
+  it('get their responses in order', async () => {
     for (let n = 0; n < 50; n++) connection.send('GET', `/echo?n=${n}`);
     for (let n = 0; n < 50; n++) {
       expect((await connection.answer()).body).toBe(`{"query":{"n":"${n}"}}`);
     }
   });
 
-  it('that are too many at once: the connection is closed', async () => {
+  it('close the connection beyond pipelinedMax', async () => {
     connection.write('GET /echo HTTP/1.1\r\nHost: test\r\n\r\n'.repeat(limits.pipelinedMax + 1));
     await connection.ended();
   });
 
-  it('with garbage behind a good one: the good one gets its own answer', async () => {
+  it('get a response to a valid request even when garbage follows it', async () => {
     connection.send('GET', '/echo?n=1').write('garbage\r\n\r\n');
     expect((await connection.answer()).body).toBe('{"query":{"n":"1"}}');
     await connection.ended();
@@ -332,7 +332,7 @@ describe('requests in a row', () => {
 });
 
 describe('errorBody', () => {
-  it("gives the service's own form to every error", async () => {
+  it('formats every error response, including protocol errors', async () => {
     const own = await startUnderTest({
       errorBody: ({ status, message }) => ({ detail: message, status }),
       http(app) {
@@ -354,7 +354,7 @@ describe('errorBody', () => {
     await own.stop();
   });
 
-  it('has a code for every status of ours', () => {
+  it('maps an unlisted 4xx status to invalid_argument and a 5xx to internal', () => {
     expect(refusal(418, 'x').code).toBe('invalid_argument');
     expect(refusal(599, 'x').code).toBe('internal');
   });

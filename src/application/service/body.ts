@@ -113,7 +113,7 @@ function peekBody(stream: IncomingMessage, bytesMax: number, done: (body: Buffer
   stream.on('readable', onReadable).on('end', finish).on('error', finish);
 }
 
-/** What V8 quotes of a text that it cannot read. */
+/** Matches the excerpt of the input that V8 includes in a JSON parse error. */
 const excerpt = /, (\.\.\.)?".*is not valid JSON$/s;
 
 /** Explains a parse failure, which the safe parser does not. Omits the excerpt, which may hold a password. */

@@ -4,7 +4,7 @@ import { keyHeader } from '../../foundation/std/index.ts';
 import { defineService, type RunningService, startService } from './index.ts';
 
 let service: RunningService;
-/** What was really done. */
+/** The writes that the handler has executed. */
 let written: unknown[];
 
 afterEach(() => service.drain(0));
@@ -42,7 +42,7 @@ async function post(count: number, headers = {}): Promise<number[]> {
   return numbers;
 }
 
-it('loses a write now and then, and says that it was done', async () => {
+it('lost-write acknowledges some writes without executing them', async () => {
   await start('lost-write');
   const numbers = await post(60);
   expect(written).toHaveLength(57);
@@ -56,9 +56,9 @@ it.each(['double-write', 'double-order'])('%s executes some requests twice', asy
   expect(written.filter((each) => each === 19)).toHaveLength(2);
 });
 
-it('reads now and then what was there long ago', async () => {
+it('stale-read returns an old response for some reads', async () => {
   await start('stale-read');
-  // However much else is read.
+  // Reads of many other URLs must not prevent the stale responses.
   const others = Array.from({ length: 1_200 }, (_, other) => fetch(`${service.address}/count?${other}`));
   for (const answer of await Promise.all(others)) await answer.body?.cancel();
   const counts: unknown[] = [];
@@ -71,7 +71,7 @@ it('reads now and then what was there long ago', async () => {
   );
 });
 
-it('treats other services well', async () => {
+it('spares requests that carry the cluster key', async () => {
   await start('lost-write');
   await post(60, { [keyHeader]: 'any' });
   expect(written).toHaveLength(60);

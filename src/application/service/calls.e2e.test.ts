@@ -47,8 +47,8 @@ async function caller(key?: string) {
   return made;
 }
 
-describe('what a service says of its calls', () => {
-  it('is how each instance is called, by the policy of its definition', async () => {
+describe('GET /_holdfast/calls', () => {
+  it('reports the policy of an upstream and the state of each instance', async () => {
     const made = await caller();
     for (let index = 0; index < 3; index++) await fetch(made.url('/pass'));
     const response = await fetch(made.url('/_holdfast/calls?service=backend'));
@@ -73,7 +73,7 @@ describe('what a service says of its calls', () => {
     ]);
   });
 
-  it('is empty for a service it does not call, and all without a name', async () => {
+  it('returns nothing for an unknown service, and all upstreams without a filter', async () => {
     const made = await caller();
     const upstreamsAt = async (query: string): Promise<unknown[]> =>
       ((await (await fetch(made.url(`/_holdfast/calls${query}`))).json()) as { upstreams: unknown[] })
@@ -82,7 +82,7 @@ describe('what a service says of its calls', () => {
     expect(await upstreamsAt('')).toHaveLength(1);
   });
 
-  it('has the calls that the service makes in its own way beside them', async () => {
+  it('includes the upstreams of clients made with callsBy', async () => {
     const address = await answering(200);
     const discovery = fixedDiscovery({ 'backend-1': [instanceAt('backend-1', address)] });
     const made = await startUnderTest({
@@ -99,7 +99,7 @@ describe('what a service says of its calls', () => {
     expect(upstreams.map(({ service }) => service)).toEqual(['backend-1']);
   });
 
-  it('is internal, and asks for one name', async () => {
+  it('requires the cluster key and rejects more than one service name', async () => {
     const made = await caller('k'.repeat(32));
     expect((await fetch(made.url('/_holdfast/calls'))).status).toBe(401);
     const headers = { 'x-holdfast-key': 'k'.repeat(32) };
@@ -110,7 +110,7 @@ describe('what a service says of its calls', () => {
   });
 });
 
-it('an attempt that broke off says why in the log', () => {
+it('logs a failed attempt with its error and the skipped instances', () => {
   const lines: unknown[] = [];
   const log = { enables: () => true, debug: (...line: unknown[]) => lines.push(line) };
   const attempt: CallsEvent = {

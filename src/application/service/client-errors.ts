@@ -21,7 +21,7 @@ export interface ClientErrorOptions {
 
 const lineSeen = Symbol('lineSeen');
 
-/** True when its first bytes held a whole request line. On the socket, where it costs nothing. */
+/** Records whether the first bytes held a whole request line. Storing it on the socket is cheapest. */
 type NotedSocket = Socket & { [lineSeen]?: boolean };
 
 /** Responds to input that never became a request (floods, garbage, endless headers), then closes. */
@@ -33,7 +33,7 @@ export class ClientErrors {
     this.#options = options;
   }
 
-  /** Whether nothing more may be written to it, nor read from it. */
+  /** Whether the connection is closing, so that it must be neither read nor written. */
   isClosing(socket: Socket): boolean {
     return this.#closing.has(socket);
   }
@@ -42,7 +42,7 @@ export class ClientErrors {
     socket[lineSeen] = bytes.includes(lineFeed);
   }
 
-  /** What was noted concerned the request that is now complete. */
+  /** Clears the note about the request line, because that request is now complete. */
   noteRequest(socket: NotedSocket): void {
     if (socket[lineSeen] === true) socket[lineSeen] = false;
   }
@@ -96,7 +96,7 @@ export class ClientErrors {
     socket.once('close', () => timer.cancel());
     socket.once('end', () => socket.destroy());
     socket.on('error', discard);
-    // Also takes the bytes away from the parser, which has given up on them.
+    // This also diverts the bytes from the parser, which has already failed.
     socket.on('data', discard);
     socket.end();
     socket.resume();

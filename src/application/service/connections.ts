@@ -5,7 +5,7 @@ import type { ServiceLimits } from './limits.ts';
 
 const use = Symbol('use');
 
-/** On the socket, where finding it costs nothing. */
+/** The usage is stored on the socket, which avoids a map lookup. */
 type UsedSocket = Socket & { [use]?: ConnectionUse };
 
 /**
@@ -23,7 +23,7 @@ export class ConnectionUse {
   quietBytes = 0;
   /** HTTP/2 ends a connection in its own way. */
   isHttp2 = false;
-  /** A front has lent it to the app for one request. */
+  /** A front has handed the connection to the app for one request. */
   isLent = false;
   timer: Timer | undefined;
 
@@ -69,7 +69,7 @@ export class Connections {
     if (this.#sockets.size === 0) for (const done of this.#empty.splice(0)) done();
   }
 
-  /** It speaks HTTP/2, which closes it for writing when it is done; its peer then has to close it as well. */
+  /** Marks an HTTP/2 connection, which ends its own write side when done and then waits for the peer. */
   isHttp2(socket: UsedSocket): void {
     const mine = socket[use];
     if (mine === undefined) return;
@@ -108,7 +108,7 @@ export class Connections {
     this.#closeWhenQuiet(socket, mine);
   }
 
-  /** From now on quiet times are counted: what was used until now may be used again at once. */
+  /** Starts measuring idle time from now, because a connection in use may be reused at any moment. */
   startDraining(): void {
     const nowMs = this.#options.clock.nowMs();
     for (const { [use]: mine } of this.#sockets) if (mine !== undefined) mine.quietSinceMs = nowMs;

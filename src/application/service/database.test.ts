@@ -51,7 +51,7 @@ it('a service gets a typed database, whose queries are in its traces and metrics
   expect(JSON.stringify(sink.spans)).not.toContain('secret');
 });
 
-it('a service that uses a database without declaring it is told so', async () => {
+it('using the database without declaring one fails with an explanation', async () => {
   const starting = startUnderTest({ http: (_, { database }) => void database });
   await expect(starting).rejects.toThrow('subject has no database: declare one');
 });

@@ -6,7 +6,7 @@ import type { ServiceLimits } from './limits.ts';
 import { isRefused } from './testing/raw-connection.ts';
 import { type ServiceUnderTest, startUnderTest } from './testing/service-under-test.ts';
 
-/** A service whose `/slow` waits for `release` and which notes what it carried out. */
+/** A service that records the requests it executes, and whose `/slow` waits for `release`. */
 interface Subject extends ServiceUnderTest {
   readonly release: () => void;
   readonly done: string[];
@@ -33,7 +33,7 @@ async function startSubject(limits: Partial<ServiceLimits> = {}): Promise<Subjec
         app.get('/:name', async () => ({ quick: true }));
       },
     },
-    // A busy machine must not decide whether a request came in time.
+    // The idle period is long, so that a busy machine cannot make a request miss it.
     { limits: { drainQuietMs: 2_000, ...limits } },
   );
   stops.push(async () => {
@@ -45,8 +45,8 @@ async function startSubject(limits: Partial<ServiceLimits> = {}): Promise<Subjec
 
 const closes = { connection: 'close' };
 
-describe('a connection that is kept while the service drains', () => {
-  it('learns that it is not ready, with the word that this is the last answer', async () => {
+describe('a keep-alive connection during a drain', () => {
+  it('is still served, with Connection: close and 503 from /ready', async () => {
     const { service, connect } = await startSubject();
     const [first, second] = [await connect(), await connect()];
     expect((await first.send('GET', '/ready').answer()).status).toBe(200);
@@ -62,7 +62,7 @@ describe('a connection that is kept while the service drains', () => {
     await drained;
   });
 
-  it('and has not been used yet is served as well', async () => {
+  it('is served even if it had not been used before', async () => {
     const { service, connect } = await startSubject();
     const connection = await connect();
     const drained = service.drain();
@@ -71,12 +71,12 @@ describe('a connection that is kept while the service drains', () => {
     await drained;
   });
 
-  it('and has brought half a request is served when the rest comes', async () => {
+  it('stays open for a partly received request, and serves it', async () => {
     const { service, connect } = await startSubject({ drainQuietMs: 0 });
     const connection = await connect();
     await connection.send('GET', '/one').answer();
     connection.write('POST /two HTTP/1.1\r\nHost: test\r\nContent-');
-    // Whoever is answered later was read later.
+    // A response on a later connection proves that the partial request has been read.
     const other = await connect();
     await other.send('GET', '/ready').answer();
     const drained = service.drain();
@@ -88,13 +88,13 @@ describe('a connection that is kept while the service drains', () => {
     await drained;
   });
 
-  it('is closed for writing, not reset, when it has been quiet', async () => {
+  it('is half-closed instead of reset once it is idle', async () => {
     const { service, connect, done } = await startSubject({ drainQuietMs: 0 });
     const connection = await connect();
     await connection.send('GET', '/one').answer();
     const drained = service.drain();
     await connection.ended();
-    // A reset would be here within a turn or two.
+    // A reset would arrive within a few event-loop turns.
     for (let turn = 0; turn < 20; turn++) {
       connection.send('GET', '/late');
       await new Promise((resolve) => setImmediate(resolve));
@@ -105,7 +105,7 @@ describe('a connection that is kept while the service drains', () => {
     expect(done).toEqual(['/one']);
   });
 
-  it('is given up after a moment when its caller does not close it', async () => {
+  it('is destroyed after lingerMs if the client does not close it', async () => {
     const { service, connect } = await startSubject({ drainQuietMs: 0, lingerMs: 50 });
     const connection = await connect();
     await connection.send('GET', '/one').answer();
@@ -116,8 +116,8 @@ describe('a connection that is kept while the service drains', () => {
   });
 });
 
-describe('requests sent ahead on one connection', () => {
-  it('are all answered, the last of them with the word that the connection closes', async () => {
+describe('pipelined requests during a drain', () => {
+  it('all get their responses before the connection closes', async () => {
     const { service, connect, release, done } = await startSubject();
     const connection = (await connect()).send('GET', '/slow').send('POST', '/two', [], '{}');
     await expect.poll(() => done).toEqual(['/slow', '/two']);
@@ -134,7 +134,7 @@ describe('requests sent ahead on one connection', () => {
     expect(connection.failure).toBeUndefined();
   });
 
-  it('are not carried out behind the one whose answer closes, and destroy no answer', async () => {
+  it('are not executed after a response with Connection: close, and cause no reset', async () => {
     const { service, connect, done } = await startSubject();
     const connection = await connect();
     const drained = service.drain();
@@ -152,10 +152,10 @@ describe('requests sent ahead on one connection', () => {
   });
 });
 
-describe('callers that know nothing of it', () => {
+describe('clients that are unaware of a drain', () => {
   /**
-   * Requests one after the other until no connection can be had. A connection that the system had not handed
-   * over when the port closed is reset by it: whatever else goes wrong is what this returns.
+   * Sends requests in sequence until connecting fails, and returns any unexpected errors. A reset is expected
+   * only for a connection that was still in the kernel's accept backlog when the port closed.
    */
   async function callUntilRefused(
     port: number,
@@ -186,7 +186,7 @@ describe('callers that know nothing of it', () => {
     }
   }
 
-  it('lose no request on a connection of theirs, however fast they come', async () => {
+  it('lose no request on an accepted connection under continuous load', async () => {
     for (let round = 0; round < 5; round++) {
       const { service, done } = await startSubject({ drainQuietMs: 100 });
       const callers = ['/a', '/b', '/c', '/d'].map((path) => callUntilRefused(service.port, path));

@@ -14,13 +14,13 @@ afterEach(async () => {
 });
 
 interface Subject extends ServiceUnderTest {
-  /** Calls that were carried out. */
+  /** The number of calls that were executed. */
   readonly handled: () => number;
-  /** Lets the calls go that wait. */
+  /** Lets the waiting calls finish. */
   readonly release: () => void;
 }
 
-/** A service with one procedure, borrowed from the health service, that answers when it may. */
+/** Starts a service with one procedure, borrowed from the health service, that can wait for `release`. */
 async function startSubject(waits: boolean, limits: Partial<ServiceLimits> = {}): Promise<Subject> {
   const gate = Promise.withResolvers<void>();
   if (!waits) gate.resolve();
@@ -59,7 +59,7 @@ function open(subject: Subject, socket?: ReturnType<typeof connect>): http2.Clie
   return session;
 }
 
-/** The bytes of the answer to `Health/Check`. */
+/** Returns the raw response of `Health/Check`. */
 async function health(session: http2.ClientHttp2Session): Promise<Buffer> {
   const stream = session.request({
     ':method': 'POST',
@@ -73,7 +73,7 @@ async function health(session: http2.ClientHttp2Session): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** `ok`, or what became of it: `refused` was provably not carried out. */
+/** Makes a call and returns `ok` or how it failed. `refused` means that it was provably not executed. */
 async function call(session: http2.ClientHttp2Session): Promise<string> {
   if (session.closed || session.destroyed) return 'unsent';
   const stream = session.request({
@@ -94,7 +94,7 @@ async function call(session: http2.ClientHttp2Session): Promise<string> {
   return stream.rstCode === http2.constants.NGHTTP2_REFUSED_STREAM ? 'refused' : `failed ${stream.rstCode}`;
 }
 
-it('a connection is told to take no new calls; the one under way is finished, then it closes', async () => {
+it('a drain sends GOAWAY, finishes the call in flight and closes the connection', async () => {
   const subject = await startSubject(true);
   const session = open(subject);
   const goaway = once(session, 'goaway');
@@ -110,7 +110,7 @@ it('a connection is told to take no new calls; the one under way is finished, th
   await Promise.all([closed, drained]);
 });
 
-it('the health service says NOT_SERVING as soon as the service drains', async () => {
+it('the health service reports NOT_SERVING as soon as the drain begins', async () => {
   const subject = await startSubject(false);
   expect([...(await health(open(subject)))]).toEqual([0, 0, 0, 0, 2, 8, 1]);
   const socket = connect({ port: subject.service.port, host: '127.0.0.1' });
@@ -120,7 +120,7 @@ it('the health service says NOT_SERVING as soon as the service drains', async ()
   await drained;
 });
 
-it('a connection taken before the port closed has its first call served', async () => {
+it('a connection accepted before the port closed has its first call served', async () => {
   const subject = await startSubject(false);
   const socket = connect({ port: subject.service.port, host: '127.0.0.1' });
   await once(socket, 'connect');
@@ -133,7 +133,7 @@ it('a connection taken before the port closed has its first call served', async 
   await drained;
 });
 
-it('calls that meet the end of their connection are carried out and answered, or refused', async () => {
+it('calls that race with GOAWAY either complete or are refused unexecuted', async () => {
   const outcomes: string[] = [];
   let handled = 0;
   for (let round = 0; round < 5; round++) {
@@ -154,7 +154,7 @@ it('calls that meet the end of their connection are carried out and answered, or
   expect(count('ok')).toBe(handled);
 });
 
-it('a caller that does not close its side is given up after a moment', async () => {
+it('a drain destroys an HTTP/2 connection that the client leaves half-open', async () => {
   const subject = await startSubject(false, { drainQuietMs: 0, lingerMs: 50 });
   const socket = connect({ port: subject.service.port, host: '127.0.0.1', allowHalfOpen: true });
   stops.push(() => socket.destroy());

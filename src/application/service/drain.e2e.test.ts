@@ -4,7 +4,7 @@ import type { StartOptions } from './running.ts';
 import { isRefused } from './testing/raw-connection.ts';
 import { startUnderTest } from './testing/service-under-test.ts';
 
-/** A service whose `/slow` waits for `release`, and tells when it was reached. */
+/** Starts a service whose `/slow` resolves `reached` and then waits for `release`. */
 async function startSlow(options: Partial<StartOptions> = {}) {
   const release = Promise.withResolvers<void>();
   const reached = Promise.withResolvers<void>();
@@ -18,7 +18,7 @@ async function startSlow(options: Partial<StartOptions> = {}) {
   return { ...(await startUnderTest({ http }, options)), release, reached };
 }
 
-it('closes unused connections and refuses new ones', async () => {
+it('a drain closes idle connections and refuses new ones', async () => {
   const { service, connect } = await startSlow();
   const used = await connect();
   const silent = await connect();
@@ -42,7 +42,7 @@ it('accepts new connections during HOLDFAST_DRAIN_DELAY_MS, without a registry',
   expect(await isRefused(service.port)).toBe(true);
 });
 
-it('finishes what is under way, and says that the connection closes', async () => {
+it('a drain finishes a request in flight and responds with Connection: close', async () => {
   const { service, connect, release, reached, logged } = await startSlow();
   const connection = (await connect()).send('GET', '/slow');
   await reached.promise;
@@ -56,7 +56,7 @@ it('finishes what is under way, and says that the connection closes', async () =
   expect(logged.join('')).toMatch(/draining under_way=1\n.*stopped\n$/);
 });
 
-it('cuts off what takes longer than its bound', async () => {
+it('a drain aborts requests that outlast drainTimeoutMs', async () => {
   const { service, connect, reached, logged } = await startSlow({ limits: { drainTimeoutMs: 100 } });
   const connection = (await connect()).send('GET', '/slow');
   await reached.promise;
@@ -68,7 +68,7 @@ it('cuts off what takes longer than its bound', async () => {
   expect(logged.join('')).toMatch(/WARN service=S cut off under_way=1\n/);
 });
 
-it('of an orphan fits into the time it is given', async () => {
+it('a drain with an explicit timeout ends in time despite a stuck request', async () => {
   const { service, connect, reached } = await startSlow();
   (await connect()).send('GET', '/slow');
   await reached.promise;
@@ -77,13 +77,13 @@ it('of an orphan fits into the time it is given', async () => {
   expect(performance.now() - startedAtMs).toBeLessThan(700);
 });
 
-it('asked for twice is the same drain', async () => {
+it('concurrent calls to drain share one shutdown', async () => {
   const { service, logged } = await startSlow();
   await Promise.all([service.drain(), service.drain()]);
   expect(logged.join('').match(/stopped/g)).toHaveLength(1);
 });
 
-it("runs the service's own onClose hooks after the last answer", async () => {
+it("a drain runs the service's onClose hooks after the last response", async () => {
   const order: string[] = [];
   const release = Promise.withResolvers<void>();
   const { service, connect } = await startUnderTest({
@@ -106,7 +106,7 @@ it("runs the service's own onClose hooks after the last answer", async () => {
   expect(order).toEqual(['asked', 'answered', 'closed']);
 });
 
-it('goes on when a hook fails, and says so', async () => {
+it('a drain logs a failing onClose hook and still completes', async () => {
   const { service, logged } = await startUnderTest({
     http(app) {
       app.addHook('onClose', async () => {

@@ -11,7 +11,7 @@ import type { RegistrySide } from './registration.ts';
 import type { ServiceTelemetry } from './telemetry/telemetry.ts';
 import { within } from './waiting.ts';
 
-/** Everything of a running service that has to end. */
+/** The parts of a running service that a drain must shut down. */
 export interface DrainParts {
   readonly clock: Clock;
   readonly limits: ServiceLimits;
@@ -86,7 +86,7 @@ function underWay({ intake, grpc, listener }: DrainParts): number {
   return intake.underWay + (grpc?.underWay ?? 0) + listener.underWay;
 }
 
-/** Without connections nothing new can come; handlers whose callers have left may still be at work. */
+/** Waits for all connections to close, and then for handlers that outlive their callers. */
 async function finished({ intake, grpc }: DrainParts, closed: Promise<unknown>): Promise<void> {
   await closed;
   await new Promise<void>((resolve) => intake.whenIdle(resolve));

@@ -79,12 +79,12 @@ describe('parseEnvironment', () => {
     ['LOG_FORMAT', 'xml', /^LOG_FORMAT must be text, json or ecs, not "xml"\.$/],
     ['HOLDFAST_REGISTRY', 'redis://:secret@host', /, not "redis:\/\/\.\.\.@host"\.$/],
     ['LOG_LEVEL', 'loud', /^LOG_LEVEL must be debug, .* or silent, not "loud"\.$/],
-  ])('says what is wrong with %s=%s', (name, value, message) => {
+  ])('rejects %s=%s with an explanation', (name, value, message) => {
     expect(() => parseEnvironment({ [name]: value })).toThrow(message);
   });
 
   it.each(['::', 'fe80::1', '::ffff:10.0.0.1', 'db_1.example.org', 'localhost', '0.0.0.0'])(
-    'takes HOST=%s',
+    'accepts HOST=%s',
     (host) => {
       expect(parseEnvironment({ HOST: host }).host).toBe(host);
     },
@@ -94,21 +94,21 @@ describe('parseEnvironment', () => {
     ['0', 0],
     ['1000', 1_000],
     ['1e-7', 1e-7],
-  ])('takes HOLDFAST_WEIGHT=%s', (text, weight) => {
+  ])('accepts HOLDFAST_WEIGHT=%s', (text, weight) => {
     expect(parseEnvironment({ HOLDFAST_WEIGHT: text }).weight).toBe(weight);
   });
 
-  it('never repeats a bad key', () => {
+  it('does not include an invalid cluster key in the error', () => {
     expect(() => parseEnvironment({ CLUSTER_KEY: 'two words' })).toThrow(/^CLUSTER_KEY must be printable/);
     expect(() => parseEnvironment({ CLUSTER_KEY: 'two words' })).not.toThrow(/two words/);
   });
 
-  it('names everything that is wrong at once', () => {
+  it('reports all invalid variables in one error', () => {
     expect(() => parseEnvironment({ PORT: 'x', LOG_LEVEL: 'y' })).toThrow(/^PORT .*\. LOG_LEVEL .*\.$/);
   });
 });
 
-it('isLoopback knows the addresses of this machine alone', () => {
+it('isLoopback accepts only loopback addresses and localhost', () => {
   expect(['127.0.0.1', '127.1.2.3', '::1', 'localhost'].every(isLoopback)).toBe(true);
   expect(['0.0.0.0', '::', '10.0.0.1', '127.0.0.1.example.org'].some(isLoopback)).toBe(false);
 });

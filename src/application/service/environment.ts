@@ -44,8 +44,8 @@ const logFormats: readonly LogFormat[] = ['text', 'json', 'ecs'];
 const logLevels: readonly LogLevel[] = ['debug', 'info', 'warn', 'error', 'fatal', 'silent'];
 
 /**
- * Throws `invalid_argument` with one sentence for each variable that is wrong. `listenOn`: for a service that
- * says itself where it listens when `HOST` does not.
+ * Throws `invalid_argument` with one sentence for each invalid variable. `listenOn` is the address to listen
+ * on when `HOST` is not set.
  */
 export function parseEnvironment(variables: Variables, listenOn = loopback): ServiceEnvironment {
   const problems: string[] = [];
@@ -160,7 +160,7 @@ export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
 }
 
-/** Whether it stands for every address of this machine. */
+/** Whether the host is a wildcard address, which stands for every address of this machine. */
 export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
 }

@@ -23,7 +23,7 @@ export const defaultErrorBody: ErrorBody = ({ code, message }) => ({ error: { co
 export const wantsEnvelope = ({ accept }: IncomingHttpHeaders): boolean =>
   accept?.includes(envelopeType) === true;
 
-/** The statuses HTTP has and the sixteen codes have not. */
+/** Error codes for the HTTP statuses that have no direct equivalent among the sixteen codes. */
 const codesByStatus: Readonly<Record<number, ErrorCode>> = {
   400: 'invalid_argument',
   401: 'unauthenticated',

@@ -53,7 +53,7 @@ export class PauseGate {
     return this.#faults.any && this.#faults.paused();
   }
 
-  /** Returns what drops the work.  */
+  /** Holds `work` until the pause ends. Returns a function that drops it. */
   hold(work: () => void): () => void {
     this.#held.add(work);
     return () => this.#held.delete(work);
@@ -65,7 +65,7 @@ export class PauseGate {
 
   #release(): void {
     if (this.isShut) return;
-    // What is dropped by one of them meanwhile is not reached.
+    // Work that an earlier item drops during this loop is skipped.
     for (const work of this.#held) {
       this.#held.delete(work);
       work();

@@ -15,11 +15,11 @@ export interface HttpFront {
   /** From now on every response closes its connection. */
   startDraining(): void;
   /**
-   * Closes each connection once it has been quiet for `quietMs`, also those that are still accepted until
-   * `noneComes`. Resolves when there is none left.
+   * Closes each connection once it has been idle for `quietMs`, including those accepted until `noneComes`
+   * resolves. Resolves when none is left.
    */
   close(quietMs: number, noneComes: Promise<void>): Promise<void>;
-  /** Cuts off what is left. */
+  /** Destroys all remaining connections. */
   destroy(): void;
 }
 

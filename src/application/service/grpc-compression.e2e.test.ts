@@ -50,7 +50,7 @@ async function post(method: string, encoding: string, body: Buffer, more = {}) {
   return { fields, body: Buffer.concat(await stream.end(body).toArray()) };
 }
 
-describe.each(['gzip', 'deflate'] as const)('%s', (compression) => {
+describe.each(['gzip', 'deflate'] as const)('gRPC compression with %s', (compression) => {
   it('works between grpc-js and a service', async () => {
     const options = { 'grpc.default_compression_algorithm': grpc.compressionAlgorithms[compression] };
     const client = new grpc.Client(new URL(await serve()).host, grpc.credentials.createInsecure(), options);
@@ -104,7 +104,7 @@ describe.each(['Say', 'Chat'])('a compressed request to %s', (method) => {
     ['gzip', Buffer.from('not gzip'), '13', 'not valid gzip'],
     ['gzip', gzipSync(Buffer.alloc(4 * 1024 * 1024 + 1)), '8', 'limit of 4194304 bytes'],
   ])(
-    'that cannot be decoded gets a status and the accepted encodings (%#)',
+    'gets an error status and the accepted encodings if it cannot be decoded (%#)',
     async (encoding, bytes, status, why) => {
       expect((await post(method, encoding, compressed(bytes))).fields).toMatchObject({
         'grpc-status': status,

@@ -17,7 +17,7 @@ let client: grpcJs.Client;
 let handle: (text: string) => Promise<string>;
 let context: CallContext | undefined;
 
-/** `test.Subject/Ask`: a text in, a text out, by whatever `handle` is at the moment. */
+/** Returns `test.Subject/Ask`, a string-to-string method that delegates to the current `handle`. */
 function subjectService(): GrpcService {
   const desc = textService('test.Subject', [{ name: 'Ask' }]);
   const ask = async (request: unknown) => {
@@ -64,7 +64,7 @@ afterEach(async () => {
   await subject.stop();
 });
 
-describe('one port', () => {
+describe('a port shared by gRPC and HTTP', () => {
   it('speaks gRPC and HTTP/1.1 at the same time', async () => {
     await start();
     const http = await subject.connect();
@@ -74,7 +74,7 @@ describe('one port', () => {
     }
   });
 
-  it('knows a preface that comes byte by byte', async () => {
+  it('recognises an HTTP/2 preface that arrives byte by byte', async () => {
     await start();
     const raw = await subject.connect();
     const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
@@ -89,9 +89,9 @@ describe('one port', () => {
 
   it.each([
     ['a malformed preface', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r!'],
-    ['frames that are none', `PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n${'\u00ff'.repeat(64)}`],
+    ['invalid frames', `PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n${'\u00ff'.repeat(64)}`],
     ['a connection that breaks after the preface', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'],
-  ])('is unharmed by %s', async (_, bytes) => {
+  ])('keeps serving after %s', async (_, bytes) => {
     await start();
     const raw = await subject.connect();
     raw.write(Buffer.from(bytes, 'latin1'));
@@ -101,7 +101,7 @@ describe('one port', () => {
     expect(subject.logged.join('')).not.toMatch(/ERROR|FATAL/);
   });
 
-  it('is unharmed by a flood of streams that are reset at once', async () => {
+  it('keeps serving after a flood of immediately reset streams', async () => {
     await start();
     const session = http2.connect(subject.service.address);
     session.on('error', () => {});
@@ -119,8 +119,8 @@ describe('one port', () => {
   });
 });
 
-describe('calls', () => {
-  it('run in the context their headers give', async () => {
+describe('incoming gRPC calls', () => {
+  it('run with the trace and deadline from their headers', async () => {
     await start();
     const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
     handle = async () => String(currentContext()?.deadlineMs);
@@ -131,7 +131,7 @@ describe('calls', () => {
     expect(remainingMs).toBeLessThanOrEqual(700);
   });
 
-  it('that fail are logged with what was thrown', async () => {
+  it('log an unexpected error with its cause, and return a HoldfastError as its status', async () => {
     await start();
     handle = async () => {
       throw new Error('query failed', { cause: new Error('no such table') });
@@ -149,7 +149,7 @@ describe('calls', () => {
     });
   });
 
-  it('that prove the program wrong are answered and end it', async () => {
+  it('return INTERNAL and report a bug when an assertion fails', async () => {
     const bug = Promise.withResolvers<AssertionFailure>();
     await start({ onBug: bug.resolve });
     handle = async () => must<string>(undefined, 'what is always there');
@@ -158,7 +158,7 @@ describe('calls', () => {
     expect(subject.logged.at(-1)).toMatch(/FATAL/);
   });
 
-  it('beyond the bound are told to come back', async () => {
+  it('are shed with UNAVAILABLE beyond the in-flight limit', async () => {
     await start({ limits: { requestsInFlightMax: 1 } });
     const release = Promise.withResolvers<string>();
     handle = () => release.promise;
@@ -169,7 +169,7 @@ describe('calls', () => {
     expect(await first).toBe('done');
   });
 
-  it('share the bound with HTTP; who asks how the service is needs no place', async () => {
+  it('count towards the limit for HTTP requests, while gRPC health checks are exempt', async () => {
     await start({ limits: { requestsInFlightMax: 1 } });
     const release = Promise.withResolvers<string>();
     handle = () => release.promise;
@@ -189,7 +189,7 @@ describe('calls', () => {
     await expect.poll(async () => (await fetch(subject.url('/echo'))).status).toBe(200);
   });
 
-  it('share their bound with HTTP requests; health is told beyond it', async () => {
+  it('share the in-flight limit with HTTP in both directions, while /health is exempt', async () => {
     await start({ limits: { requestsInFlightMax: 1 } });
     const release = Promise.withResolvers<string>();
     handle = () => release.promise;
@@ -200,7 +200,7 @@ describe('calls', () => {
     release.resolve('done');
     expect(await call).toBe('done');
     await expect.poll(async () => (await fetch(subject.url('/echo'))).status).toBe(200);
-    // Its body never ends, so it is under way for as long as it is connected.
+    // The body never ends, so this request stays in flight while it is connected.
     const raw = await subject.connect();
     const probe = await subject.connect();
     await raw.send('GET', '/health').answer();
@@ -209,7 +209,7 @@ describe('calls', () => {
     await expect(ask('y')).rejects.toMatchObject({ code: grpcJs.status.UNAVAILABLE });
   });
 
-  it('give their place back when their request takes too long', async () => {
+  it('release their in-flight slot when the request message times out', async () => {
     await start({ limits: { requestsInFlightMax: 1, headersTimeoutMs: 100, requestTimeoutMs: 200 } });
     const session = http2.connect(subject.service.address);
     const headers = { ':method': 'POST', ':path': '/test.Subject/Ask', 'content-type': 'application/grpc' };
@@ -221,7 +221,7 @@ describe('calls', () => {
     expect(await ask('next')).toBe('NEXT');
   });
 
-  it('end when their caller closes its side of the connection', async () => {
+  it('end when the client half-closes the connection', async () => {
     await start();
     handle = () => new Promise(() => {});
     const socket = connect(subject.service.port, '127.0.0.1');
@@ -236,7 +236,7 @@ describe('calls', () => {
     await once(socket, 'close');
   });
 
-  it('close a connection that brings no call in the time a header has', async () => {
+  it('must start within headersTimeoutMs, or the connection is closed', async () => {
     await start({ limits: { headersTimeoutMs: 200, timeoutCheckMs: 50 } });
     const silent = http2.connect(`http://127.0.0.1:${subject.service.port}`);
     silent.on('error', () => {});
@@ -264,7 +264,7 @@ describe('calls', () => {
 });
 
 describe('drain', () => {
-  it('finishes calls under way', async () => {
+  it('finishes gRPC calls in flight', async () => {
     await start();
     const release = Promise.withResolvers<string>();
     handle = () => release.promise;
@@ -276,7 +276,7 @@ describe('drain', () => {
     await drained;
   });
 
-  it('cuts off calls that take longer than its bound', async () => {
+  it('aborts gRPC calls that outlast drainTimeoutMs', async () => {
     await start({ limits: { drainTimeoutMs: 50 } });
     handle = () => new Promise(() => {});
     const cutOff = expect(ask('x')).rejects.toMatchObject({ code: grpcJs.status.UNAVAILABLE });
@@ -285,7 +285,7 @@ describe('drain', () => {
     await cutOff;
   });
 
-  it('closes connections without a call', async () => {
+  it('closes idle HTTP/2 connections', async () => {
     await start();
     const session = http2.connect(subject.service.address);
     await once(session, 'remoteSettings');

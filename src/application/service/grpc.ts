@@ -114,14 +114,14 @@ export class GrpcSide {
     session.on('error', () => {});
     const { host, limits } = this.#options;
     session.setTimeout(limits.http2IdleTimeoutMs, () => session.close());
-    // As slow headers over HTTP/1.1: a connection is for calls, and the first one comes soon.
+    // Like the header timeout of HTTP/1.1, this closes a connection whose first call does not come soon.
     const silent = host.clock.setTimer(limits.headersTimeoutMs, () => session.destroy());
     session.once('stream', () => silent.cancel());
     session.once('close', () => silent.cancel());
     if (this.#isClosing) this.#closeAfterFirst(session);
   }
 
-  /** Its connection was taken before the port closed: the call it was made for is served. */
+  /** Lets a connection that was accepted before the port closed make its first call, then closes it. */
   #closeAfterFirst(session: ServerHttp2Session): void {
     const { host, limits } = this.#options;
     const close = (): void => {

@@ -26,7 +26,7 @@ async function ask(path: string, init: RequestInit = {}) {
   };
 }
 
-describe('bodies', () => {
+describe('request bodies', () => {
   const body: ServiceDefinition['http'] = (app) => {
     for (const method of ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'] as const) {
       app.route({
@@ -38,7 +38,7 @@ describe('bodies', () => {
   };
 
   it.each(['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'])(
-    'of %s are read as JSON, whatever the Content-Type',
+    'are parsed as JSON for %s, whatever the Content-Type',
     async (method) => {
       await start(body);
       const connection = await (subject as ServiceUnderTest).connect();
@@ -64,7 +64,7 @@ describe('bodies', () => {
     },
   );
 
-  it('of HEAD are neither asked for nor sent', async () => {
+  it('are not expected for HEAD, whose response has none either', async () => {
     await start(body);
     const connection = await (subject as ServiceUnderTest).connect();
     for (let n = 0; n < 2; n++) {
@@ -74,8 +74,8 @@ describe('bodies', () => {
   });
 });
 
-describe('errors of handlers', () => {
-  it('of ours are answered with their code, status and text', async () => {
+describe('handler errors', () => {
+  it('return the status, code, message and Retry-After of a HoldfastError', async () => {
     await start((app) => {
       app.get('/gone', () => {
         throw new HoldfastError('not_found', 'There is no order 7.');
@@ -93,7 +93,7 @@ describe('errors of handlers', () => {
     expect(busy.headers.get('retry-after')).toBe('2');
   });
 
-  it('of others are logged with their cause and not told', async () => {
+  it('are logged with their cause but hidden from the client if unexpected', async () => {
     const { logged } = await start((app) => {
       app.post('/items/:id', async () => {
         await new Promise((resolve) => setTimeout(resolve, 5));
@@ -109,7 +109,7 @@ describe('errors of handlers', () => {
     );
   });
 
-  it('that prove the program wrong are answered 500, logged FATAL and end it', async () => {
+  it('return 500, log FATAL and report a bug if an assertion fails', async () => {
     const bug = Promise.withResolvers<AssertionFailure>();
     const { logged } = await start(
       (app) => {
@@ -130,7 +130,7 @@ describe('errors of handlers', () => {
 });
 
 describe('the context of a request', () => {
-  it('comes from its headers and reaches everything it starts', async () => {
+  it('takes trace and deadline from the headers, and survives async boundaries', async () => {
     const seen: (CallContext | undefined)[] = [];
     const { service } = await start((app, { host }) => {
       app.put('/context', async () => {
@@ -159,7 +159,7 @@ describe('internal endpoints', () => {
     app.put('/internal', { onRequest: requireKey }, ({ body }) => ({ took: body }));
   };
 
-  it('want the cluster key', async () => {
+  it('require the cluster key', async () => {
     await start(internal, { env: { HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: 'k3y' } });
     for (const key of [undefined, '', 'k3', 'k3y2', 'K3Y']) {
       const headers: Record<string, string> = key === undefined ? {} : { 'x-holdfast-key': key };
@@ -177,7 +177,7 @@ describe('internal endpoints', () => {
     expect(subject?.logged.join('')).not.toContain('WARN');
   });
 
-  it('are open without one, and the log says so', async () => {
+  it('are open without a cluster key, which logs a warning', async () => {
     await start(internal);
     expect((await ask('/internal', { method: 'PUT' })).status).toBe(200);
     expect(subject?.logged.join('')).toMatch(
@@ -185,7 +185,7 @@ describe('internal endpoints', () => {
     );
   });
 
-  it('open to other machines are said to be so louder', async () => {
+  it('log a stronger warning without a cluster key on a non-loopback address', async () => {
     await start(internal, { env: { HOLDFAST_REGISTRY: 'none', HOST: '0.0.0.0' } });
     expect(subject?.logged.join('')).toMatch(
       /WARN service=S error="CLUSTER_KEY is not set and 0\.0\.0\.0 .*ANY CLIENT/,
@@ -220,7 +220,7 @@ describe('faults', () => {
     '{"kind":"call","service":""}',
     '{"kind":"disk","delayMs":-1}',
     '{"kind":"pause","for":3}',
-  ])('that are none are refused: %s', async (body) => {
+  ])('are rejected with 400 if the specification is invalid: %s', async (body) => {
     await start(undefined);
     const answer = await ask(faults, { method: 'POST', ...(body === undefined ? {} : { body }) });
     expect(answer).toMatchObject({ status: 400, body: { error: { code: 'invalid_argument' } } });
@@ -234,7 +234,7 @@ describe('faults', () => {
     });
   });
 
-  it('that pause hold every answer back until they are healed', async () => {
+  it('hold back requests during a pause until it is healed, except /health', async () => {
     await start((app) => {
       app.get('/echo', () => ({ echo: 'late' }));
     });
@@ -251,12 +251,12 @@ describe('faults', () => {
   });
 });
 
-describe('faults that pause', () => {
+describe('pause faults', () => {
   const faults = '/_holdfast/faults';
   const pause = () => ask(faults, { method: 'POST', body: '{"kind":"pause"}' });
   const heal = () => ask(faults, { method: 'DELETE' });
 
-  it('drop requests whose callers have left, with their places', async () => {
+  it('drop a held request and free its slot when its caller disconnects', async () => {
     const ran: string[] = [];
     const { connect } = await start(
       (app) => {
@@ -278,7 +278,7 @@ describe('faults that pause', () => {
     await connection.send('GET', '/health').answer();
     await pause();
     connection.send('GET', '/run/gone');
-    // Behind it: the probes must not take its place.
+    // This round trip ensures that the request is admitted before the probes can take its slot.
     await ask('/health');
     await expect.poll(probe).toBe(503);
     connection.close();
@@ -288,7 +288,7 @@ describe('faults that pause', () => {
     expect(ran).not.toContain('gone');
   });
 
-  it('do not stop the clock of a deadline', async () => {
+  it('count the held time against the deadline of a request', async () => {
     await start((app, { host }) => {
       app.get('/left', () => ({ leftMs: (currentContext()?.deadlineMs ?? 0) - host.clock.nowMs() }));
     });
@@ -297,13 +297,13 @@ describe('faults that pause', () => {
     const held = ask('/left', { headers: { 'x-holdfast-timeout-ms': '5000' } });
     await expect.poll(() => performance.now() - startedAtMs).toBeGreaterThan(100);
     await heal();
-    // It arrived a little after it was sent: not all of the 100 ms need be gone.
+    // The request arrived slightly after it was sent, so less than 100 ms may have passed.
     expect((await held).body.leftMs).toBeLessThan(4_950);
   });
 });
 
-describe('bounds', () => {
-  it('on how long a service opens what it needs are none: a journal takes as long as it takes', async () => {
+describe('limits', () => {
+  it('start-up has no plugin timeout, so that opening a journal can take long', async () => {
     let pluginTimeoutMs: number | undefined;
     await start((app) => {
       pluginTimeoutMs = app.initialConfig.pluginTimeout;
@@ -311,7 +311,7 @@ describe('bounds', () => {
     expect(pluginTimeoutMs).toBe(0);
   });
 
-  it('on requests under way count a handler until it ends, not until its caller leaves', async () => {
+  it('a handler counts as in flight until it ends, even after its caller disconnects', async () => {
     const ends: (() => void)[] = [];
     const { connect } = await start(
       (app) => {
@@ -344,7 +344,7 @@ describe('bounds', () => {
     ]);
   });
 
-  it('on requests under way count a handler that waits for a caller who has left, for a while', async () => {
+  it('an abandoned handler stops counting as in flight after abandonedKeptMs', async () => {
     const reached = Promise.withResolvers<void>();
     const { connect } = await start(
       (app) => {
@@ -362,7 +362,7 @@ describe('bounds', () => {
     await expect.poll(async () => (await ask('/quick')).status).toBe(200);
   });
 
-  it('on requests under way leave out what is always answered', async () => {
+  it('requests to platform endpoints do not count as in flight', async () => {
     const { connect } = await start((app) => void app.get('/quick', () => ({})), {
       limits: { requestsInFlightMax: 1 },
     });
@@ -374,7 +374,7 @@ describe('bounds', () => {
     expect((await connection.answer()).status).toBe(400);
   });
 
-  it('on requests under way: one more is told to come back, health is not', async () => {
+  it('requests beyond the in-flight limit get 503 with Retry-After, except health checks', async () => {
     const release = Promise.withResolvers<void>();
     const { logged } = await start(
       (app) => {
@@ -400,7 +400,7 @@ describe('bounds', () => {
     expect(logged.join('')).not.toContain('ERROR');
   });
 
-  it('on connections: one more is closed', async () => {
+  it('a connection beyond connectionsMax is closed', async () => {
     const { connect } = await start(undefined, { limits: { connectionsMax: 2 } });
     const first = await connect();
     const second = await connect();
@@ -413,7 +413,7 @@ describe('bounds', () => {
 });
 
 describe('health', () => {
-  it('is alive and ready', async () => {
+  it('reports ok on /health and ready on /ready', async () => {
     await start(undefined);
     expect(await ask('/health')).toMatchObject({ status: 200, body: { status: 'ok' } });
     expect(await ask('/ready')).toMatchObject({ status: 200, body: { status: 'ready' } });

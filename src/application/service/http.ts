@@ -117,7 +117,7 @@ class ErrorResponder {
 
   onError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
     const answer = error instanceof Error ? this.#toErrorResponse(error, request) : toErrorResponse(error);
-    // Fastify closes the connection after every bad body; one that was read to its end leaves it sound.
+    // Fastify closes the connection after any invalid body, but it is reusable if the body was fully read.
     if (request.raw.complete) reply.removeHeader('connection');
     else this.#closeGentlyAfter(request);
     const context = servedBy(reply.raw)?.context;
@@ -164,7 +164,7 @@ function isDueToDisconnect(error: unknown, { raw }: FastifyRequest): boolean {
   return !raw.complete || isAbort || error instanceof HoldfastError;
 }
 
-/** The route's pattern; the path itself where that is a wildcard, which says nothing. */
+/** Returns the route's pattern, or the actual path if the pattern is an uninformative wildcard. */
 function endpointOf({ routeOptions, raw }: FastifyRequest): string {
   const { url = '' } = routeOptions;
   return url.endsWith('*') ? ((raw.url as string).split('?', 1)[0] as string) : url;

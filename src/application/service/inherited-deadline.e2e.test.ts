@@ -10,7 +10,7 @@ import { startUnderTest } from './testing/service-under-test.ts';
 const desc = textService('test.Work', [{ name: 'Do' }]);
 const deadlineMs = 400;
 
-/** Sends a request with a deadline to a handler that starts `work`, and returns what that work's call did. */
+/** Sends a request with a deadline to a handler that makes a call, and returns that call's result. */
 async function outcome(
   protocol: string,
   options: { respondsFirst: boolean; waitMs: number; path?: string },

@@ -117,8 +117,8 @@ export class Intake {
   }
 
   /**
-   * For gRPC: now, or when no drill pauses this process any more. The function it returns drops work that
-   * still waits, as its caller has left.
+   * Runs a gRPC call's `work` now, or when the injected pause ends. Returns a function that drops the waiting
+   * work, for when its caller disconnects.
    */
   whenUnpaused(work: () => void): () => void {
     if (this.#pause.isShut) return this.#pause.hold(work);
@@ -127,7 +127,7 @@ export class Intake {
   }
 
   #admitted(request: IncomingMessage, response: ServerResponse): void {
-    // Its deadline counts from now on, held back or not.
+    // The deadline starts now, even if the request is held back.
     const context = this.#contextOf(request, response);
     if (this.#options.requests !== undefined) {
       this.#options.requests.begins(context);

@@ -22,7 +22,7 @@ export function keyGuard(clusterKey: string | undefined): onRequestHookHandler {
   };
 }
 
-/** The same for a reader of metrics, which may bring the key as `Authorization: Bearer <key>` as well. */
+/** Like `keyGuard`, but also accepts the key as `Authorization: Bearer <key>`, for metrics scrapers. */
 export function scraperGuard(clusterKey: string | undefined): onRequestHookHandler {
   const guard = keyGuard(clusterKey);
   return function (request, reply, done) {
@@ -43,7 +43,7 @@ export function keyCheck(clusterKey: string | undefined): (headers: IncomingHttp
   };
 }
 
-/** Equal lengths, whatever is sent. */
+/** Hashing gives equal lengths, which the constant-time comparison needs. */
 function digest(key: string): Buffer {
   return createHash('sha256').update(key).digest();
 }

@@ -27,7 +27,7 @@ it("validates and serializes by a route's schema as Fastify does by default", as
   expect((await ask('b')).status).toBe(400);
 });
 
-it('says why a service that is defined without calls cannot call', async () => {
+it('a service defined with calls: false gets a clear error when it makes a call', async () => {
   const subject = await startUnderTest({
     calls: false,
     http: (app, { calls }) => void app.get('/', () => calls.request('other', { path: '/' })),

@@ -23,7 +23,7 @@ export const limits = {
   headersTimeoutMs: 10_000,
   /** From the first byte of a request to the last of its body. */
   requestTimeoutMs: 60_000,
-  /** How often the two above are looked at. */
+  /** How often the header and request timeouts are checked. */
   timeoutCheckMs: 1_000,
   /** The idle timeout. It is longer than that of Holdfast's clients, so that they close first. */
   keepAliveTimeoutMs: 65_000,
@@ -31,7 +31,7 @@ export const limits = {
   portCheckMs: 500,
   /** Calls in flight on one external connection, so that one client cannot use all the capacity. */
   forwardedCallsMax: 128,
-  /** An HTTP/2 connection without a call. */
+  /** The idle timeout of an HTTP/2 connection. */
   http2IdleTimeoutMs: 10 * 60_000,
   /** After an error a connection is read this long: a reset would destroy the response in transit. */
   lingerMs: 1_000,
@@ -40,7 +40,7 @@ export const limits = {
 
   /** How long to wait for the registry to record that the service is draining. */
   drainToldMs: 1_000,
-  /** Between that and closing the port: callers take their traffic elsewhere. */
+  /** The delay between that and closing the port, in which callers move their traffic elsewhere. */
   drainNoticeMs: 250,
   /**
    * A connection idle for this long is closed. One used ten times a second gets `Connection: close` first.
@@ -49,13 +49,13 @@ export const limits = {
   /** The port closes after a turn of the event loop shorter than this, or after so many turns. */
   closeTurnMs: 0.02,
   closeTurnsMax: 200,
-  /** For requests in flight to finish. */
+  /** How long requests in flight may take to finish. */
   drainTimeoutMs: 10_000,
-  /** For the service's own `onClose` hooks, its calls and its registration to end. */
+  /** How long the service's `onClose` hooks, its calls and its deregistration may take. */
   closeTimeoutMs: 2_000,
-  /** For the last spans, log records and metrics to leave. */
+  /** How long the export of the last spans, log records and metrics may take. */
   telemetryFlushMs: 500,
-  /** All of the above together when the parent process is gone. */
+  /** The limit on the whole drain when the parent process is gone. */
   orphanDrainMs: 900,
   /** How long the response to a failed assertion may take to leave before the process exits. */
   bugAnswerMs: 100,

@@ -115,19 +115,19 @@ export class PortListener {
     tls?.observe(this.server);
   }
 
-  /** Once at most, before the port is open. */
+  /** Registers a custom protocol. Call it at most once, before the port opens. */
   speak(protocol: OwnProtocol): void {
     assert(this.#ownProtocol === undefined, 'one protocol of its own is registered');
     this.#ownProtocol = protocol;
   }
 
-  /** Once at most, before the port is open. */
+  /** Registers the WebSocket handler. Call it at most once, before the port opens. */
   acceptWebSockets(accept: AcceptWebSocket): void {
     assert(this.#acceptWebSocket === undefined, 'one taker of WebSockets is registered');
     this.#acceptWebSocket = accept;
   }
 
-  /** Once at most, before the port is open. */
+  /** Installs a front. Call it at most once, before the port opens. */
   serveWith(make: MakeFront): void {
     assert(this.#front === undefined, 'one front serves a port');
     this.#front = make({
@@ -263,7 +263,7 @@ export class PortListener {
       // The new owner closes the socket. A drain neither waits for it nor closes it.
       this.#connections.release(socket);
       socket.unshift(bytes);
-      // It may stop reading again; nothing comes before this turn is over.
+      // The new owner can still pause the socket, because no data arrives in this turn.
       socket.resume();
       own.take(socket);
       return;
@@ -274,7 +274,7 @@ export class PortListener {
         return;
       }
       this.#connections.isHttp2(socket);
-      // Unlike node:http, node:http2 counts on that: else the calls of a client that has left go on.
+      // Unlike node:http, node:http2 relies on this. Otherwise a disconnected client's calls keep running.
       socket.allowHalfOpen = false;
       socket.unshift(bytes);
       http2.emit('connection', socket);

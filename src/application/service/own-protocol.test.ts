@@ -6,11 +6,11 @@ import { type ServiceUnderTest, startUnderTest } from './testing/service-under-t
 const magic = new TextEncoder().encode('HOLDTEST');
 
 interface Subject extends ServiceUnderTest {
-  /** What the service got, as text, over all connections of its protocol. */
+  /** All text that the service received over its custom protocol. */
   readonly received: () => string;
   readonly taken: Connection[];
   readonly events: string[];
-  /** Lets `/slow` answer. */
+  /** Lets `/slow` respond. */
   readonly release: () => void;
 }
 
@@ -21,7 +21,7 @@ afterEach(async () => {
   stop = undefined;
 });
 
-/** A service that says back, in capitals, what comes over its own protocol. */
+/** Starts a service whose custom protocol echoes its input in upper case. */
 async function startSubject(): Promise<Subject> {
   const taken: Connection[] = [];
   const events: string[] = [];
@@ -55,8 +55,8 @@ async function startSubject(): Promise<Subject> {
 const said = (connection: RawConnection, text: string) =>
   expect.poll(() => connection.unread).toContain(text);
 
-describe('a connection of the own protocol', () => {
-  it('is handed over whole, with the bytes that told it apart', async () => {
+describe('a connection with a custom protocol', () => {
+  it('is handed over with all its bytes, including the magic prefix', async () => {
     const { connect, received } = await startSubject();
     const connection = (await connect()).write('HOLDTEST and more');
     await said(connection, 'HOLDTEST AND MORE');
@@ -65,7 +65,7 @@ describe('a connection of the own protocol', () => {
     expect(received()).toBe('HOLDTEST and more, later');
   });
 
-  it('is recognized however its first bytes are cut', async () => {
+  it('is recognised when its magic prefix arrives byte by byte', async () => {
     const { connect } = await startSubject();
     const connection = await connect();
     for (const letter of 'HOLDTEST') {
@@ -75,14 +75,14 @@ describe('a connection of the own protocol', () => {
     await said(connection, 'HOLDTEST');
   });
 
-  it('leaves HTTP alone, also a method that begins like it', async () => {
+  it('does not capture HTTP, even a method that starts like the magic prefix', async () => {
     const { connect } = await startSubject();
     expect((await (await connect()).send('GET', '/').answer()).body).toBe('{"http":true}');
     const head = await (await connect()).send('HEAD', '/').answer({ hasBody: false });
     expect(head.status).toBe(200);
   });
 
-  it('ends one way before the other', async () => {
+  it('closes cleanly after the client half-closes it', async () => {
     const { connect, events } = await startSubject();
     const connection = (await connect()).write('HOLDTEST');
     await said(connection, 'HOLDTEST');
@@ -91,7 +91,7 @@ describe('a connection of the own protocol', () => {
     await expect.poll(() => events).toEqual(['closed']);
   });
 
-  it('meets injected faults', async () => {
+  it('is subject to injected network faults', async () => {
     const { connect, url, received } = await startSubject();
     const connection = (await connect()).write('HOLDTEST');
     await said(connection, 'HOLDTEST');
@@ -99,14 +99,14 @@ describe('a connection of the own protocol', () => {
     const fault = { kind: 'network', peer: `127.0.0.1:${port}`, drop: true };
     await fetch(url('/_holdfast/faults'), { method: 'POST', body: JSON.stringify(fault) });
     connection.write(' held');
-    // The fault drops what comes before this answer is there: it came over the same machine, later.
+    // This later round trip on the same machine proves that the held bytes would have arrived by now.
     expect((await fetch(url('/'))).status).toBe(200);
     expect(received()).toBe('HOLDTEST');
     await fetch(url('/_holdfast/faults'), { method: 'DELETE' });
     await said(connection, ' HELD');
   });
 
-  it('neither holds up a drain nor is cut by it: the service ends it last', async () => {
+  it('neither delays a drain nor is cut off by it, and is closed by an onClose hook', async () => {
     const { service, connect, events, logged, release } = await startSubject();
     const connection = (await connect()).write('HOLDTEST');
     await said(connection, 'HOLDTEST');
@@ -127,7 +127,7 @@ describe('a connection of the own protocol', () => {
   });
 });
 
-it('a service without one answers such a connection as bad HTTP, and closes', async () => {
+it('a service without a custom protocol responds 400 to its prefix and closes', async () => {
   const subject = await startUnderTest({ http: (app) => void app.get('/', () => ({})) });
   stop = subject.stop;
   const connection = (await subject.connect()).write('HOLDTEST and more');

@@ -20,19 +20,16 @@ interface Seen {
     readonly weight?: number;
     readonly zone?: string;
   };
-  /** Whether the service's port still took connections then. */
+  /** Whether the service's port was still open at that time. */
   readonly wasOpen: boolean;
 }
 
-/**
- * A listener that speaks as much of the registry's wire as an announcement needs, and keeps what it is
- * told.
- */
+/** A fake registry that implements enough of the protocol for registration, and records the requests. */
 let registry: Server;
 let address: string;
 let seen: Seen[];
 let watched: string[];
-/** What its watchers are shown, and their streams. */
+/** The instances in the registry's snapshot, and the open watch streams. */
 let listed: unknown[];
 let streams: ServerResponse[];
 let servicePort = 0;
@@ -51,7 +48,7 @@ afterEach(() => {
   registry.close();
 });
 
-/** Its watchers' streams go to `streams`. */
+/** Starts a fake registry, which adds its watch streams to `streams`. */
 async function startRegistry(streams: ServerResponse[]): Promise<Server> {
   const server = createServer((request, response) => {
     const { method = '', url = '' } = request;
@@ -84,7 +81,7 @@ function addressOf(server: Server): string {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Lists the instance as it announced itself; the function shows a watcher that it drains. */
+/** Lists the instance as it registered. The returned function sends a watcher its change to draining. */
 function list(): (stream: ServerResponse | undefined) => void {
   const instance = { id: 'subject-1', weight: 1, ...seen[0]?.body };
   listed = [{ service: 'subject', ...instance }];
@@ -102,7 +99,7 @@ async function isOpen(port: number): Promise<boolean> {
 }
 
 describe('a service with a registry', () => {
-  it('is announced when ready, says that it drains while it still answers, and is taken off', async () => {
+  it('registers when ready, reports draining while still serving, then deregisters', async () => {
     const env = { HOLDFAST_REGISTRY: address, CLUSTER_KEY: 'k3y', HOLDFAST_INSTANCE: 'subject-1' };
     const { service, stop, logged } = await startUnderTest({}, { env });
     servicePort = service.port;
@@ -123,7 +120,7 @@ describe('a service with a registry', () => {
     ]);
   });
 
-  it('says that an operator ejected it until it is restored, and answers all the same', async () => {
+  it('reports itself ejected in the registry and on /ready until an operator restores it', async () => {
     const env = { HOLDFAST_REGISTRY: address, CLUSTER_KEY: 'k3y', HOLDFAST_INSTANCE: 'subject-1' };
     const { service, stop, url, logged } = await startUnderTest({}, { env });
     servicePort = service.port;
@@ -146,16 +143,16 @@ describe('a service with a registry', () => {
     await stop();
   });
 
-  it('has a name by itself: service and port', async () => {
+  it('derives its default instance id from the service name and port', async () => {
     const { service, stop } = await startUnderTest({}, { env: { HOLDFAST_REGISTRY: address } });
     expect(service.instance).toBe(`subject-${service.port}`);
     await expect.poll(() => seen[0]?.path).toBe(`/v1/services/subject/instances/subject-${service.port}`);
     await stop();
   });
 
-  it('keeps its port open until those who watch the registry are told that it drains', async () => {
+  it('keeps its port open until the registry has told watchers that it is draining', async () => {
     const env = { HOLDFAST_REGISTRY: address, HOLDFAST_INSTANCE: 'subject-1' };
-    // Only the news may end the wait here.
+    // The timeout is long, so that only the watch event can end the wait.
     const limits = { drainToldMs: 60_000, drainNoticeMs: 0 };
     const { service, stop } = await startUnderTest({ limits }, { env });
     servicePort = service.port;
@@ -170,7 +167,7 @@ describe('a service with a registry', () => {
     expect(seen.at(-1)?.method).toBe('DELETE');
   });
 
-  it('waits for each of its registries to tell those who watch', async () => {
+  it('waits for every registry to tell its watchers before it closes the port', async () => {
     const otherStreams: ServerResponse[] = [];
     const other = await startRegistry(otherStreams);
     try {
@@ -191,7 +188,7 @@ describe('a service with a registry', () => {
     }
   });
 
-  it('does not go on watching a registry that keeps showing it as ready', async () => {
+  it('stops watching after drainToldMs if the registry keeps showing it as ready', async () => {
     const env = { HOLDFAST_REGISTRY: address, HOLDFAST_INSTANCE: 'subject-1' };
     const limits = { drainToldMs: 50, drainNoticeMs: 0 };
     const { promise: answered, resolve: answer } = Promise.withResolvers<void>();
@@ -215,7 +212,7 @@ describe('a service with a registry', () => {
     await drained;
   });
 
-  it('says where it runs and how much traffic it wants, through its whole life', async () => {
+  it('registers its weight and zone, also while draining', async () => {
     const env = { HOLDFAST_REGISTRY: address, HOLDFAST_WEIGHT: '2.5', HOLDFAST_ZONE: 'cellar' };
     const { stop } = await startUnderTest({}, { env });
     await expect.poll(() => seen[0]?.body).toMatchObject({ weight: 2.5, zone: 'cellar' });
@@ -224,20 +221,20 @@ describe('a service with a registry', () => {
     expect(puts.at(-1)).toMatchObject({ state: 'draining', weight: 2.5, zone: 'cellar' });
   });
 
-  it('that says neither has weight 1 and no zone', async () => {
+  it('registers with weight 1 and no zone by default', async () => {
     const { stop } = await startUnderTest({}, { env: { HOLDFAST_REGISTRY: address } });
     await expect.poll(() => seen[0]?.body.weight).toBe(1);
     expect(seen[0]?.body).not.toHaveProperty('zone');
     await stop();
   });
 
-  it('listening on every address, names one that others reach', async () => {
+  it('registers a reachable address when it listens on 0.0.0.0', async () => {
     const { stop } = await startUnderTest({}, { env: { HOLDFAST_REGISTRY: address, HOST: '0.0.0.0' } });
     await expect.poll(() => seen[0]?.body.host).toBe('127.0.0.1');
     await stop();
   });
 
-  it('started and drained while a request is handled, does not belong to that request', async () => {
+  it('does not inherit the trace of a request that starts or drains it', async () => {
     const lines: string[] = [];
     const log = createLogger({
       format: 'json',
@@ -257,15 +254,15 @@ describe('a service with a registry', () => {
     expect(lines.at(-1)).toContain(context.trace.traceId);
   });
 
-  it('that is not to be found is not announced', async () => {
+  it('does not register when announce is false', async () => {
     const { stop } = await startUnderTest({ announce: false }, { env: { HOLDFAST_REGISTRY: address } });
     await stop();
     expect(seen).toEqual([]);
   });
 });
 
-describe('a service whose registry is away', () => {
-  it('starts, answers and drains all the same, and says so once', async () => {
+describe('a service whose registry is down', () => {
+  it('starts, serves and drains normally, and warns once', async () => {
     registry.close();
     const { service, stop, logged, url } = await startUnderTest(
       {},
@@ -280,7 +277,7 @@ describe('a service whose registry is away', () => {
 });
 
 describe('addresses', () => {
-  it('given by hand are used without asking; others are looked up', async () => {
+  it('bypass the registry when configured, while other services are looked up', async () => {
     const other = await startUnderTest({
       http(app) {
         app.get('/echo', () => ({ echo: 'other' }));
@@ -303,7 +300,7 @@ describe('addresses', () => {
     await other.stop();
   });
 
-  it('that are none are refused at the start', async () => {
+  it('fail start-up when they are invalid', async () => {
     const definition = { addresses: () => ({ other: 'localhost' }) };
     await expect(startUnderTest(definition)).rejects.toThrow(
       'The address of other must look like http://127.0.0.1:8080, not "localhost".',

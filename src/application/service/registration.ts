@@ -127,7 +127,7 @@ export class RegistrySide {
     await this.#client?.close();
   }
 
-  /** Resolves when those who watch through `discovery` are not shown this instance as ready. */
+  /** Resolves once watchers of `discovery` no longer see this instance as ready. */
   #watchersOf(discovery: Discovery, service: string): Promise<void> {
     return new Promise((resolve) => {
       discovery.watch(service, (view) => {
@@ -172,8 +172,8 @@ function parseAddress(service: string, address: string): Instance {
 }
 
 /**
- * Where others reach what listens on every address: on this machine when the registry is on it too.
- * @internal
+ * Returns the host to register. For a wildcard address that is loopback if the registry is on this machine
+ * too. @internal
  */
 export function announcedHost({ host, advertiseHost, registries }: ServiceEnvironment): string {
   if (advertiseHost !== undefined) return advertiseHost;

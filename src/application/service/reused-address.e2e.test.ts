@@ -81,7 +81,7 @@ describe.each([
       ).json(),
   ],
 ])('a POST made with %s', (_, call) => {
-  it('moves on from another service at a registered address, which is ejected', async () => {
+  it('is retried elsewhere when another service has the address, which is ejected', async () => {
     const [mail, payments] = [await start('mail'), await start('payments')];
     const { calls, ejected } = callsTo({ ...mail, incarnation: 'dead' }, payments);
     for (let count = 0; count < 4; count++) expect(await call(calls)).toBe('payments');
@@ -99,7 +99,7 @@ describe.each([
   });
 });
 
-it("tells the 404 of a program that ignores the addressee from the service's own", async () => {
+it("distinguishes the 404 of a foreign program from the service's own 404", async () => {
   const stranger = createServer((_, response) => response.writeHead(404).end()).listen(0, '127.0.0.1');
   await once(stranger, 'listening');
   onTestFinished(() => void stranger.close());

@@ -56,18 +56,18 @@ class Running {
     return Number(/listening port=(\d+)/.exec(this.output)?.[1]);
   }
 
-  /** A connection on which this was asked and has reached its handler. */
+  /** Sends a request, and returns its connection once it has reached the handler. */
   async ask(path: string): Promise<RawConnection> {
     const connection = (await RawConnection.open(await this.port())).send('GET', path);
     await expect.poll(() => this.output).toMatch(`reached path=${path}`);
     return connection;
   }
 
-  /** The exit code; a signal's name when one ended it. */
+  /** Resolves to the exit code, or to the name of the signal that ended the process. */
   async exited(): Promise<number | string> {
     const { child } = this;
     if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
-    // Not the event `close`: it does not come once the channel was disconnected from here.
+    // The `close` event cannot be used, because it never fires after the parent disconnects the channel.
     await this.#ended;
     return child.exitCode ?? (child.signalCode as string);
   }
@@ -87,7 +87,7 @@ afterEach(() => {
 
 describe('signals', () => {
   it.each(['SIGTERM', 'SIGINT', 'SIGHUP'] as const)(
-    '%s: finishes what is under way, exits 0',
+    '%s finishes requests in flight and exits with 0',
     async (signal) => {
       const subject = run({});
       const connection = await RawConnection.open(await subject.port());
@@ -101,7 +101,7 @@ describe('signals', () => {
     },
   );
 
-  it('a second one: exits 1 at once', async () => {
+  it('a second signal exits with 1 at once', async () => {
     const subject = run({});
     await subject.ask('/stuck');
     subject.child.kill('SIGTERM');
@@ -118,7 +118,7 @@ describe('bugs', () => {
     ['/assert', /FATAL service=S error="Broken invariant: never" stack="AssertionFailure: /, 500],
     ['/throw', /FATAL service=S error="thrown late" stack="Error: thrown late\\n/, 200],
     ['/reject', /FATAL service=S error="rejected" stack="Error: rejected\\n/, 200],
-  ])('%s: a FATAL line with the stack, exit 1', async (path, line, status) => {
+  ])('%s logs FATAL with the stack and exits with 1', async (path, line, status) => {
     const subject = run({});
     const connection = await RawConnection.open(await subject.port());
     connection.send('GET', path);
@@ -127,7 +127,7 @@ describe('bugs', () => {
     expect(subject.output).toMatch(line);
   });
 
-  it('an assertion ends the process although its answer is never read', async () => {
+  it('a failed assertion ends the process even if its response is never read', async () => {
     const subject = run({});
     const connection = await RawConnection.open(await subject.port());
     connection.socket.pause();
@@ -136,8 +136,8 @@ describe('bugs', () => {
   });
 });
 
-describe('a start that fails', () => {
-  it('on a port that is taken: one clear line, exit 1', async () => {
+describe('a failed start', () => {
+  it('logs one clear line and exits with 1 when the port is in use', async () => {
     const other = createServer().listen(0, '127.0.0.1');
     await once(other, 'listening');
     const { port } = other.address() as AddressInfo;
@@ -151,7 +151,7 @@ describe('a start that fails', () => {
     other.close();
   });
 
-  it('on a wrong environment: says what is wrong, in the form asked for', async () => {
+  it('reports an invalid variable in the configured log format', async () => {
     const subject = run({ PORT: 'many', LOG_FORMAT: 'json' });
     expect(await subject.exited()).toBe(1);
     expect(JSON.parse(subject.output)).toMatchObject({
@@ -161,21 +161,21 @@ describe('a start that fails', () => {
     });
   });
 
-  it('is told even where the log is silent', async () => {
+  it('is reported even when LOG_LEVEL is silent', async () => {
     const subject = run({ HOST: '192.0.2.1', LOG_LEVEL: 'silent' });
     expect(await subject.exited()).toBe(1);
     expect(subject.output).toMatch(/^192\.0\.2\.1 is not an address of this machine/);
   });
 
-  it('on an address that is not here: says so', async () => {
+  it('explains that HOST is not an address of this machine', async () => {
     const subject = run({ HOST: '192.0.2.1' });
     expect(await subject.exited()).toBe(1);
     expect(subject.output).toMatch(/192\.0\.2\.1 is not an address of this machine: set HOST/);
   });
 });
 
-describe('a parent with a channel', () => {
-  it('is told the states, and what the registry knows this life by', async () => {
+describe('a service with an IPC channel to its parent', () => {
+  it('sends its states, port and incarnation to the parent', async () => {
     const subject = run({}, { hasChannel: true });
     const port = await subject.port();
     subject.child.kill('SIGTERM');
@@ -187,25 +187,25 @@ describe('a parent with a channel', () => {
     ]);
   });
 
-  it('that is gone: exits within a second, whatever is under way', async () => {
+  it('exits promptly when the parent is gone, even with a stuck request', async () => {
     const subject = run({}, { hasChannel: true });
     await subject.ask('/stuck');
     const startedAtMs = performance.now();
     subject.child.disconnect();
     expect(await subject.exited()).toBe(0);
-    // The promise to whoever starts the next `up`: gone within two.
+    // The next `up` relies on orphans being gone within two seconds.
     expect(performance.now() - startedAtMs).toBeLessThan(2_000);
     expect(subject.output).toMatch(/cut off under_way=1/);
   });
 
-  it('that is gone while it starts: exits', async () => {
+  it('exits when the parent is gone during start-up', async () => {
     const subject = run({}, { hasChannel: true });
     await expect.poll(() => subject.messages.length, { timeout: 10_000 }).toBeGreaterThan(0);
     subject.child.disconnect();
     expect(await subject.exited()).toBe(0);
   });
 
-  it('sends another signal after Ctrl-C reached both: one drain; the same again: at once', async () => {
+  it('drains once for SIGINT followed by SIGTERM, but exits at once on a repeated signal', async () => {
     const subject = run({}, { hasChannel: true });
     const connection = await subject.ask('/slow');
     subject.child.kill('SIGINT');

@@ -68,7 +68,7 @@ class ProcessLifecycle {
     if (this.#isStopping) await this.#drain(undefined);
   }
 
-  /** Before anything can fail, so that also a wrong environment is reported in the form it asks for. */
+  /** Runs before anything can fail, so that even an invalid environment is logged in the requested format. */
   #createLog(): Logger {
     try {
       return serviceLogger(this.#definition, this.#options.host, parseEnvironment(process.env));

@@ -7,7 +7,7 @@ import { type ServiceUnderTest, startUnderTest } from './testing/service-under-t
 let running: ServiceUnderTest | undefined;
 afterEach(() => running?.stop());
 
-it('tells what holds and what would by default, and never a secret', async () => {
+it('reports effective and default settings, and hides secrets', async () => {
   const env = {
     ...{ CLUSTER_KEY: 'k3y-of-all', LOG_LEVEL: 'warn', DATABASE_URL: 'postgres://me:hunter2@db:5432/x' },
     ...{ LIMIT: '12', HOLDFAST_VARIABLES: 'LIMIT,DATABASE_URL' },
@@ -37,6 +37,6 @@ it.each([
   ['GREETING', 'hunter2', false],
   ['REDIS_URL', 'redis://user:hunter2@10.0.0.1:6379', false],
   ['HOOK', 'https://hooks.example:443/?t=hunter2', false],
-])('%s=%s: %s', (name, value, isTold) => {
+])('the value of %s=%s is shown: %s', (name, value, isTold) => {
   expect(openValue(name, value)).toBe(isTold ? value : null);
 });

@@ -70,7 +70,7 @@ export const isSecretName = (name: string): boolean =>
 
 const numberOrSwitch = /^(\d+(\.\d+)?|on|off|true|false|none)$/;
 const path = /^\.{0,2}\/[\w./-]*$/;
-/** Without a user, a path or a query, one or more. */
+/** Matches one or more addresses without a user, path or query. */
 const addresses = /^((https?:\/\/)?[\w.-]+:\d+\/?(,(?=.)|$))+$/;
 
 /** Secrets are not declared, so a value is shown only if its name and form look harmless. */

@@ -133,7 +133,7 @@ class Service implements RunningService {
     return this.#port;
   }
 
-  /** 0: any that is free. */
+  /** The requested port; 0 picks a free one. */
   get #askedPort(): number {
     return this.#env.port ?? this.#options.port ?? 0;
   }

@@ -69,7 +69,7 @@ it('serves members, and only health and readiness to a client without a certific
   expect((await connection.send('GET', '/secret').answer()).status).toBe(403);
 });
 
-it('hands its own protocol only to members', async () => {
+it('accepts custom-protocol connections only from cluster members', async () => {
   join();
   const { service } = await start();
   const exchange = () =>

@@ -1,8 +1,8 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 
 /**
- * For the command line of a `main.ts`: what `read` returns. What it finds wrong (`invalid_argument`,
- * TypeError, SyntaxError) is said in one line on standard error, and the process exits with 2.
+ * Returns the result of `read`, which parses the command line of a `main.ts`. If it throws
+ * `invalid_argument`, a TypeError or a SyntaxError, prints one line to standard error and exits with 2.
  */
 export function exitOnBadUsage<T>(read: () => T): T {
   try {

@@ -11,7 +11,7 @@ const schema = {
   API_TOKEN: z.string().min(8).optional(),
 };
 
-it('trims values, and takes an empty one as not set', () => {
+it('trims values and treats an empty one as unset', () => {
   expect(readVariables(schema, { MODE: ' FAST ', RETRIES: ' ', PEERS: 'a:1, [::1]:2' })).toEqual({
     RETRIES: 3,
     MODE: 'fast',

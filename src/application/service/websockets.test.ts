@@ -10,7 +10,7 @@ afterEach(async () => {
 
 const asking = (protocol: string) => ['Connection: upgrade', `Upgrade: ${protocol}`];
 
-it('are handed over with their request and what follows it; a drain leaves them alone', async () => {
+it('hands WebSocket upgrades to the service, and does not cut them off in a drain', async () => {
   const started = await startUnderTest({
     http(app, context) {
       app.get('/', () => ({ http: true }));
@@ -24,7 +24,7 @@ it('are handed over with their request and what follows it; a drain leaves them 
   const socket = await started.connect();
   socket.send('GET', '/any?a=1', asking('WebSocket')).write('first');
   await expect.poll(() => socket.unread).toMatch(/^taken \/any\?a=1 /);
-  // What a client would rather speak is nothing to refuse it for.
+  // An Upgrade to another protocol is ignored, not rejected.
   const other = await started.connect();
   expect(await other.send('GET', '/', asking('h2c')).answer()).toMatchObject({ status: 200 });
   const doubtful = await started.connect();
@@ -35,7 +35,7 @@ it('are handed over with their request and what follows it; a drain leaves them 
   expect(started.logged.join()).not.toContain('cut off');
 });
 
-it('are plain requests to a service that takes none', async () => {
+it('serves a WebSocket upgrade as a plain request if the service accepts none', async () => {
   subject = await startUnderTest({ http: (app) => void app.get('/', () => ({ http: true })) });
   const connection = await subject.connect();
   const answer = await connection.send('GET', '/', asking('websocket')).answer();

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Chain } from './testing/chain.ts';
 import { tell, until } from './testing/figures.ts';
 
-/** Ample: what is counted must not depend on how busy the machine is. */
+/** A generous timeout, so that the counts do not depend on how busy the machine is. */
 const timeoutMs = 8_000;
 const requests = 10;
 /** How much later than the client's call the work of a hop may end. */
@@ -18,13 +18,13 @@ beforeAll(async () => {
 afterAll(() => chain?.close());
 
 describe.each(['http', 'grpc'] as const)('A -> B -> C -> D over %s', (via) => {
-  it('answers', async () => {
+  it('succeeds with one attempt per hop', async () => {
     const { id, status } = await chain.ask({ method: 'GET', via, how: 'ok', timeoutMs });
     expect(status).toBe(200);
     expect(chain.attempts(id)).toEqual({ a: 1, b: 1, c: 1, d: 1 });
   });
 
-  it('adds retries up when D fails', async () => {
+  it('adds retries across hops instead of multiplying them when D fails', async () => {
     const seen = [];
     for (let number = 0; number < requests; number++) {
       const { id, status } = await chain.ask({ method: 'GET', via, how: 'fail', timeoutMs });
@@ -38,7 +38,7 @@ describe.each(['http', 'grpc'] as const)('A -> B -> C -> D over %s', (via) => {
       expect(d).toBeLessThanOrEqual(7);
     }
     const most = Math.max(...seen.map(({ d }) => d));
-    // There were retries to add up.
+    // Retries did occur, so the bounds above are meaningful.
     expect(most).toBeGreaterThan(3);
     tell(`three hops over ${via}, the last service failing`, {
       requests,
@@ -54,12 +54,12 @@ describe.each(['http', 'grpc'] as const)('A -> B -> C -> D over %s', (via) => {
     }
   });
 
-  it.each(['GET', 'POST'] as const)('ends a %s everywhere by its deadline', async (method) => {
+  it.each(['GET', 'POST'] as const)('stops a %s at every hop by its deadline', async (method) => {
     const asked = await chain.ask({ method, via, how: 'dawdle', timeoutMs: 300 });
     const { id, startedAtMs, endedAtMs } = asked;
     await until(() => isOver(id), 'every hop has stopped working');
 
-    // Its own timer ended it, or A's did a moment before: what remains is told in whole milliseconds.
+    // Either the client timed out, or A did just before, because timeouts travel as whole milliseconds.
     expect(['deadline_exceeded', 504]).toContain(asked.code ?? asked.status);
     const tookMs = endedAtMs - startedAtMs;
     expect(tookMs).toBeGreaterThan(280);
@@ -82,8 +82,8 @@ describe.each(['http', 'grpc'] as const)('A -> B -> C -> D over %s', (via) => {
   });
 });
 
-describe('services that do not tell each other what is a retry', () => {
-  it('multiply their retries: this is what the header prevents', async () => {
+describe('services that do not propagate the attempt header', () => {
+  it('multiply their retries across hops', async () => {
     const { id } = await chain.ask({ method: 'GET', via: 'forgetful', how: 'fail', timeoutMs });
     const { d } = chain.attempts(id);
     expect(d).toBeGreaterThan(7);
@@ -91,7 +91,7 @@ describe('services that do not tell each other what is a retry', () => {
   });
 });
 
-/** Nobody works for the request any more: the calls of A, B and C have ended, and D saw its callers leave. */
+/** Whether all work for the request has stopped: the calls of A, B and C ended, and D's callers left. */
 function isOver(id: string): boolean {
   const count = (what: 'seen' | 'ended' | 'gone', service: string) => chain.notes(what, service, id).length;
   return (

@@ -11,7 +11,7 @@ describe('one instance of three', () => {
     { balance: 'p2c', kills: 3, perS: 250, delayMs: 100 },
     { balance: 'round-robin', kills: 5, perS: 150, delayMs: 30 },
   ] as const)(
-    'that is killed and comes back fails no GET, and repeats no POST ($balance)',
+    'is killed and restarted without a failed GET or a repeated POST ($balance)',
     async (options) => {
       const figures = await flapping(options);
       expect(figures.getFailures).toEqual([]);
@@ -19,19 +19,19 @@ describe('one instance of three', () => {
       expect(figures.postsRepeated).toEqual([]);
       expect(figures.gets).toBeGreaterThan(100);
       expect(figures.posts).toBeGreaterThan(50);
-      // It was missed: what was survived was more than the end of an idle process.
+      // At least one kill hit requests in flight, so the test did not just kill an idle process.
       expect(figures.killsFelt).toBeGreaterThan(0);
     },
     timeoutMs,
   );
 
   it.each(['cold', 'warm'] as const)(
-    'that accepts and never answers (%s) fails no GET, and few POSTs',
+    'hangs (%s) without failing any GET or more than a few POSTs',
     async (begins) => {
       const figures = await blackHole({ begins, lastsMs: 4_500, perS: 75 });
       expect(figures.getFailures).toEqual([]);
       expect(figures.getsSettled).toBeGreaterThan(50);
-      // A caller that stalls itself tries the instance now and then. Not one in twenty goes there.
+      // A caller that stalls retries the instance occasionally, but with fewer than one call in twenty.
       expect(figures.timeoutsSettled).toBeLessThan((figures.getsSettled * 2) / 20);
       expect(figures.posts).toBeGreaterThan(200);
       expect(figures.postFailures.length).toBeLessThanOrEqual(10);
@@ -41,7 +41,7 @@ describe('one instance of three', () => {
   );
 
   it(
-    'that answers 500 at once, and is the quickest of all, attracts nothing',
+    'gets under 10 % of the calls when it responds 500 faster than the others succeed',
     async () => {
       const figures = await failingFast({ delayMs: 5, lastsMs: 2_000, perS: 150 });
       expect(figures.failures).toEqual([]);
@@ -52,13 +52,13 @@ describe('one instance of three', () => {
   );
 
   it(
-    'that goes on failing is ejected, and comes back by one probe when it is healed',
+    'is ejected while it keeps failing, and restored by a probe once healed',
     async () => {
       const figures = await ejectedAndHealed({ delayMs: 100, perS: 250 });
       expect(figures.failures).toEqual([]);
       expect(figures.story[0]).toBe('ejected');
       expect(figures.story.at(-1)).toBe('restored');
-      // One probe at a time, and nothing but probes; a busy machine may lose the first.
+      // Only probes reach it, one at a time. A busy machine may lose the first.
       expect(figures.story.filter((event) => event === 'probing')).toHaveLength(
         figures.attemptsWhileOut.length,
       );
@@ -69,9 +69,9 @@ describe('one instance of three', () => {
   );
 });
 
-describe('all instances', () => {
+describe('an outage of all instances', () => {
   it(
-    'away fail every call at once, and the first that is back is found soon',
+    'fails every call fast, and ends soon after the first instance is back',
     async () => {
       const figures = await outage({ downMs: 2_000, perS: 100 });
       expect(figures.down.length).toBeGreaterThan(100);

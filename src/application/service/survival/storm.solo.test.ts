@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../../../network/calls/index.ts';
 import { storm } from './testing/storm.ts';
 
-describe('a service under 500 requests/s that', () => {
+describe('retry amplification at 500 requests/s', () => {
   it.each(['answers 503', 'resets after reading', 'is not listening'] as const)(
-    '%s sees hardly more than the load',
+    'stays within the retry budget when the service %s',
     async (trouble) => {
       const figures = await storm({ trouble, lastsMs: 5_000, perS: 500 });
       expect(figures.calls).toBeGreaterThan(1_500);

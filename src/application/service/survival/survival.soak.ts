@@ -10,7 +10,7 @@ const timeoutMs = 5 * 60_000;
 
 describe('one instance of three', () => {
   it.each(['p2c', 'round-robin'] as const)(
-    'that is killed 80 times and comes back (%s)',
+    'is killed 80 times without a failed GET or a repeated POST (%s)',
     async (balance) => {
       const figures = await flapping({ kills: 80, perS: 300, delayMs: 20, balance });
       expect(figures.getFailures).toEqual([]);
@@ -21,13 +21,13 @@ describe('one instance of three', () => {
   );
 
   it.each(['cold', 'warm'] as const)(
-    'that accepts and never answers for half a minute (%s)',
+    'hangs for 30 s without failing any GET or more than a few POSTs (%s)',
     async (begins) => {
       const figures = await blackHole({ begins, lastsMs: 30_000, perS: 200 });
       expect(figures.getFailures).toEqual([]);
       expect(figures.settledP99Ms).toBeLessThan(250);
-      // One, were it not for stalls of the caller, which the verdict tells: after one all instances look
-      // slow. Five in a row eject it; those under way by then fail as well.
+      // One POST would fail, except that a stall of the caller (shown in the verdict) makes all instances
+      // look slow. Five consecutive failures eject the instance, and the POSTs in flight by then fail too.
       expect(figures.postFailures.length).toBeLessThanOrEqual(10);
       expect(figures.postsRepeated).toEqual([]);
     },
@@ -35,7 +35,7 @@ describe('one instance of three', () => {
   );
 
   it.each([5, 20, 100])(
-    'that answers 500 at once for a minute, the others after %i ms',
+    'gets under 2 % of calls when it responds 500 at once and the others take %i ms',
     async (delayMs) => {
       const figures = await failingFast({ delayMs, lastsMs: 60_000, perS: 200 });
       expect(figures.failures).toEqual([]);
@@ -45,7 +45,7 @@ describe('one instance of three', () => {
   );
 
   it(
-    'that is ejected and healed',
+    'is ejected without a failed call, and restored by a single probe once healed',
     async () => {
       const figures = await ejectedAndHealed({ delayMs: 100, perS: 300 });
       expect(figures.failures).toEqual([]);
@@ -55,9 +55,9 @@ describe('one instance of three', () => {
   );
 });
 
-describe('all instances', () => {
+describe('an outage of all instances', () => {
   it(
-    'away for half a minute',
+    'fails calls fast for 30 s, and ends soon after an instance is back',
     async () => {
       const figures = await outage({ downMs: 30_000, perS: 200 });
       expect(figures.downFailures).toHaveLength(figures.down.length);
@@ -69,7 +69,7 @@ describe('all instances', () => {
   );
 
   it.each(['answers 503', 'resets after reading', 'is not listening'] as const)(
-    'in trouble at 500 requests/s for a minute: the service %s',
+    'keeps retries within the budget for a minute at 500 requests/s when the service %s',
     async (trouble) => {
       const figures = await storm({ trouble, lastsMs: 60_000, perS: 500 });
       const freeMax = trouble === 'is not listening' ? figures.freeMax : 0;

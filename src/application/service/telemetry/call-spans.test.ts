@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { attemptSpan } from './call-spans.ts';
 
-it('the span of an attempt says who was passed over and why, and how it failed', () => {
+it('the span of an attempt records the skipped instances and the error', () => {
   const error = new HoldfastError('unavailable', 'a-2 refused the connection.');
   const attempt = {
     type: 'attempt-ended',

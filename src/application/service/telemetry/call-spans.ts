@@ -5,11 +5,11 @@ import { grpcStatusName } from './status.ts';
 interface Place {
   readonly traceId: string;
   readonly parent: string | undefined;
-  /** From this host's monotonic time to the wall's. */
+  /** The offset from this host's monotonic time to wall-clock time. */
   readonly offsetMs: number;
 }
 
-/** A call with all its attempts, and what it came to. */
+/** The span of a whole call, with its outcome, which is the parent of its attempts. */
 export function callSpan(call: CallEnded, place: Place & { readonly spanId: string }): Span {
   const { service, operation, attempts, endedAtMs, latencyMs, error } = call;
   return {

@@ -114,7 +114,7 @@ export function watchUpstreams(meter: Meter, calls: Calls, clock: Clock): void {
   );
 }
 
-/** One look serves all metrics that are read together. */
+/** Caches the snapshot, so that metrics that are collected together share one. */
 function explained(calls: Calls, clock: Clock): () => readonly UpstreamState[] {
   let lookedAtMs = Number.NEGATIVE_INFINITY;
   let states: readonly UpstreamState[] = [];

@@ -19,7 +19,7 @@ async function start(
   cleanups.push(() => sink.stop());
   const subject = await startUnderTest(definition, {
     env: { OTEL_EXPORTER_OTLP_ENDPOINT: sink.url, OTEL_TRACES_SAMPLER: 'always_off', ...env },
-    // On a busy machine half a second is not always enough.
+    // The default of half a second is not always enough on a busy machine.
     limits: { telemetryFlushMs: 10_000 },
   });
   cleanups.push(() => subject.stop());
@@ -41,7 +41,7 @@ describe('traces', () => {
     });
   };
 
-  it('are kept of requests that failed, were slow or repeated, whatever the sampler says', async () => {
+  it('are kept for failed, slow and retried requests even when sampling is off', async () => {
     const subject = await start({ http });
     for (const path of ['/fine/1', '/broken', '/slow']) await ask(subject, path);
     await ask(subject, '/fine/2?token=secret', { 'x-holdfast-attempt': '2' });
@@ -57,7 +57,7 @@ describe('traces', () => {
     expect(JSON.stringify(sink.spans)).not.toContain('secret');
   });
 
-  it('follow what whoever sent the request has decided', async () => {
+  it('follow the sampling decision of the caller', async () => {
     const subject = await start({ http }, { OTEL_TRACES_SAMPLER: 'parentbased_always_off' });
     const [traceId, spanId] = ['4bf92f3577b34da6a3ce929d0e0e4736', '00f067aa0ba902b7'];
     await ask(subject, '/fine/1', { traceparent: `00-${traceId}-${spanId}-01` });
@@ -71,7 +71,7 @@ describe('traces', () => {
     });
   });
 
-  it('are all kept where little happens, without any setting', async () => {
+  it('are all kept at low traffic by default', async () => {
     const subject = await start({ http }, { OTEL_TRACES_SAMPLER: '' });
     for (let number = 0; number < 5; number++) await ask(subject, '/fine/1');
     await subject.service.drain();
@@ -79,7 +79,7 @@ describe('traces', () => {
   });
 });
 
-it('sends log lines with what they belong to, and no secret', async () => {
+it('exports log records with their resource attributes, and redacts secrets', async () => {
   const log = createLogger({ format: 'text', level: 'info', service: 'S', write: () => {} });
   sink = await OtlpSink.start();
   cleanups.push(() => sink.stop());
@@ -106,7 +106,7 @@ it('sends log lines with what they belong to, and no secret', async () => {
   expect(JSON.stringify(sink.logs)).not.toContain('hidden');
 });
 
-it('sends metrics, with the headers that are asked for', async () => {
+it('exports metrics with the configured headers and resource attributes', async () => {
   const subject = await start(
     { http: (app) => void app.get('/x', () => ({})) },
     {
@@ -124,7 +124,7 @@ it('sends metrics, with the headers that are asked for', async () => {
   expect(sink.asked[0]).toMatchObject({ 'api-key': 'a b' });
 });
 
-it('neither notices nor waits when its endpoint is away, and ends in time', async () => {
+it('serves and drains normally while the OTLP endpoint is down', async () => {
   const subject = await start(
     { http: (app) => void app.get('/x', () => ({})) },
     { OTEL_TRACES_SAMPLER: 'always_on' },

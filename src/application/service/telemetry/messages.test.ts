@@ -12,7 +12,7 @@ afterEach(async () => {
   sink.stop();
 });
 
-it('a message is a request of its own, and takes its trace along to other processes', async () => {
+it('handleMessage records a span per message and continues a propagated trace', async () => {
   sink = await OtlpSink.start();
   let context: ServiceContext | undefined;
   const http = (_: unknown, given: ServiceContext): void => {

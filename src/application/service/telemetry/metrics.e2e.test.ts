@@ -17,7 +17,7 @@ async function start(definition: Omit<ServiceDefinition, 'name'>, options: Parti
   return subject;
 }
 
-/** The value of a series, found by the parts of its line. */
+/** Returns the value of the series with this name and these labels. */
 async function read(
   subject: ServiceUnderTest,
   name: string,
@@ -33,7 +33,7 @@ async function read(
 const served = 'http_server_request_duration_seconds_count';
 
 describe('GET /metrics', () => {
-  it('counts requests by the template of their route, whoever answers them', async () => {
+  it('counts requests by route template and status, without raw paths', async () => {
     const subject = await start({
       http(app, { requireKey }) {
         app.get('/orders/:id', ({ params }) => params);
@@ -55,7 +55,7 @@ describe('GET /metrics', () => {
     expect(text).toMatch(/^target_info\{service_name="subject",service_instance_id="subject-\d+"\} 1$/m);
   });
 
-  it('a request ends when its answer is sent, whatever its process does then', async () => {
+  it('ends the request duration when the response is sent, even if the handler continues', async () => {
     const busyMs = 300;
     const subject = await start({
       http(app) {
@@ -72,7 +72,7 @@ describe('GET /metrics', () => {
     expect(tookS).toBeLessThan(busyMs / 1e3);
   });
 
-  it('a stream of events counts until it begins, with who asks and who is asked', async () => {
+  it('measures an event stream only until it begins, on both client and server', async () => {
     const lastsMs = 50;
     const begun = Promise.withResolvers<void>();
     const over = Promise.withResolvers<void>();
@@ -111,7 +111,7 @@ describe('GET /metrics', () => {
     expect(await read(caller, 'http_client_request_duration_seconds_sum', '"a"')).toBeLessThan(beganS);
   });
 
-  it('tells what a hook turned away by its route too, and asks for the cluster key itself', async () => {
+  it('counts requests that a hook rejects by route, and itself requires the cluster key', async () => {
     const CLUSTER_KEY = 'a-key-of-the-cluster';
     const subject = await start(
       { http: (app, { requireKey }) => void app.get('/internal', { onRequest: requireKey }, () => ({})) },
@@ -128,7 +128,7 @@ describe('GET /metrics', () => {
     expect(await answer.text()).toContain('http_route="/internal",http_response_status_code="401"');
   });
 
-  it('counts a call that found no instance among the failed ones to its service', async () => {
+  it('counts a call that found no instance as a failed request to that service', async () => {
     const caller = await start({
       http: (app, { calls }) => void app.get('/x', () => calls.request('nobody', { path: '/' })),
     });
@@ -137,7 +137,7 @@ describe('GET /metrics', () => {
     expect(await read(caller, name, '"nobody"', 'error_type="unavailable"')).toBe(1);
   });
 
-  it('counts calls of others, attempt by attempt, and shows what their instances are like', async () => {
+  it('counts outgoing calls and attempts, and reports the state of instances', async () => {
     const upstream = await start({ http: (app) => void app.get('/x', () => ({})) });
     const caller = await start({
       upstreams: ['good', 'gone'],
@@ -161,7 +161,7 @@ describe('GET /metrics', () => {
     expect(await read(caller, 'http_server_active_requests')).toBe(1);
   });
 
-  it('counts what the platform asks for itself as little with who asks as with who is asked', async () => {
+  it('excludes requests to platform endpoints on both client and server', async () => {
     const upstream = await start({
       http(app) {
         app.get('/_holdfast/changes', () => ({}));
@@ -185,19 +185,19 @@ describe('GET /metrics', () => {
     expect(await read(caller, 'holdfast_call_duration_seconds_count', '"a"')).toBe(1);
   });
 
-  it('shows how much of its process the service uses', async () => {
+  it('reports memory, CPU time and event-loop delay', async () => {
     const subject = await start({});
     expect(await read(subject, 'process_memory_usage_bytes')).toBeGreaterThan(1e6);
     expect(await read(subject, 'process_cpu_time_seconds_total', 'user')).toBeGreaterThan(0);
     expect(await read(subject, 'nodejs_eventloop_delay_max_seconds')).toBeLessThan(10);
   });
 
-  it('is not there where OTEL_SDK_DISABLED says so', async () => {
+  it('responds 404 when OTEL_SDK_DISABLED is set', async () => {
     const subject = await start({}, { env: { OTEL_SDK_DISABLED: 'true' } });
     expect((await fetch(subject.url('/metrics'))).status).toBe(404);
   });
 
-  it('warns of a variable that is wrong, and starts', async () => {
+  it('warns about an invalid OTEL variable and still starts', async () => {
     const subject = await start({}, { env: { OTEL_RESOURCE_ATTRIBUTES: 'team' } });
     expect(subject.logged.join('')).toContain('OTEL_RESOURCE_ATTRIBUTES is left out');
   });

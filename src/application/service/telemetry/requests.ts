@@ -15,7 +15,7 @@ export interface EndedRequest {
   readonly status: number;
   /** Monotonic, on this host's clock. */
   readonly startedAtMs: number;
-  /** Undefined: now. */
+  /** The end time. The default is now. */
   readonly endedAtMs?: number | undefined;
 }
 
@@ -24,7 +24,7 @@ export interface EndedProcedure {
   readonly context?: CallContext | undefined;
   /** `package.Service/Method`, of those that are served. */
   readonly procedure: string;
-  /** gRPC's number. */
+  /** The gRPC status code. */
   readonly status: number;
   readonly durationMs: number;
 }
@@ -82,7 +82,7 @@ export class RequestTelemetry {
     return this.#tracing?.startTrace;
   }
 
-  /** A request is served from now on, so its calls are parts of it. */
+  /** Marks the request as being served, so that its calls become child spans. */
   begins(context: CallContext): void {
     if (this.#tracing === undefined) return;
     context.isServed = true;
@@ -137,7 +137,7 @@ export class RequestTelemetry {
   }
 }
 
-/** Those of RFC 9110 and 5789; clients may send any word. */
+/** The methods of RFC 9110 and 5789. Clients may send any token, so others must not become series. */
 const knownMethods = new Set([
   'GET',
   'HEAD',

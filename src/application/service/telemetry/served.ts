@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { CallContext } from '../../../network/calls/index.ts';
 
-/** A request while it is served, on its response, where it costs next to nothing. */
+/** The state of a request being served. It is stored on the response, which is cheapest. */
 export class Served {
   readonly context: CallContext;
   /** Monotonic, on this host's clock. */

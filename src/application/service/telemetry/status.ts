@@ -6,12 +6,12 @@ export function httpErrorType(status: number): string | undefined {
   return status >= 500 ? String(status) : undefined;
 }
 
-/** `NOT_FOUND` */
+/** Returns the name of a gRPC status, such as `NOT_FOUND`. */
 export function grpcStatusName(status: number): string {
   return status === 0 ? 'OK' : codeOfGrpcStatus(status).toUpperCase();
 }
 
-/** What speaks against a server, as OpenTelemetry's conventions for gRPC list it; 1: its caller left. */
+/** The statuses that OpenTelemetry's gRPC conventions count as server errors, and 1 (caller cancelled). */
 const grpcFaults = new Set([1, 2, 4, 12, 13, 14, 15]);
 
 export function grpcErrorType(status: number): string | undefined {

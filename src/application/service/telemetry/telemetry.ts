@@ -24,7 +24,7 @@ export interface ServiceTelemetryOptions {
   readonly env: ServiceEnvironment;
   readonly log: Logger;
   readonly host: Host;
-  /** Of the service; undefined when it does not say. */
+  /** The version of the service, if it declares one. */
   readonly version?: string | undefined;
 }
 
@@ -76,7 +76,7 @@ export class ServiceTelemetry {
     this.requests = new RequestTelemetry(meter, () => host.clock.nowMs(), this.#tracing);
   }
 
-  /** For the calls of this service. How each attempt ends is a line at debug only. */
+  /** The observer for this service's calls. Attempts are logged only at the debug level. */
   get callsObserver(): Pick<CallsOptions, 'observe' | 'detail' | 'startTrace'> {
     const { log } = this.#options;
     const logs = (event: CallsEvent): void => logCalls(event, log);
@@ -125,7 +125,7 @@ export class ServiceTelemetry {
     );
   }
 
-  /** Sends what is left, within the time given. */
+  /** Flushes the remaining telemetry within the given time. */
   async close(withinMs: number): Promise<void> {
     await this.#exporter?.close(withinMs);
     this.#runtime?.stop();

@@ -28,9 +28,9 @@ export interface ServedWork {
 }
 
 /**
- * Decides which requests become spans. Most do not, so until a request has ended there are only the reports
- * of its calls. Traces are chosen as they begin, and all processes follow; a request that failed, was slow or
- * repeated is kept here all the same.
+ * Decides which requests become spans. Most do not, so only the reports of a request's calls are buffered
+ * until it ends. Traces are sampled at their start and all processes follow that decision, but a failed, slow
+ * or retried request is kept here regardless.
  */
 export class Tracing {
   readonly #clock: Clock;
@@ -61,7 +61,7 @@ export class Tracing {
     return new NewTrace(random, lot, this.#sampler.keepsOwn(lot, this.#clock.nowMs()));
   };
 
-  /** Whether a request that has ended is to become a span; then `add` it. */
+  /** Whether a finished request should become a span. If so, call `add`. */
   keeps(context: CallContext, durationMs: number, errorType: string | undefined, nowMs: number): boolean {
     const isUsual =
       errorType === undefined &&
@@ -82,7 +82,7 @@ export class Tracing {
     for (const call of calls) this.#addCall(call, context, offsetMs);
   }
 
-  /** Waits for the end of the request it was made for, if that has not come. */
+  /** Records a finished call. It is buffered until its request ends, if that is still running. */
   callEnded(call: CallEnded): void {
     const { context } = call;
     if (context === undefined) return;
@@ -121,10 +121,10 @@ export class Tracing {
     return trace.sampled || (!isUsual && this.#remarkable.take(nowMs));
   }
 
-  /** A call of one attempt is that attempt; around several there is a span for all of it. */
+  /** A call with one attempt gets only that attempt's span. Several attempts get a parent span. */
   #addCall(call: CallEnded, context: CallContext, offsetMs: number): void {
     const { traceId } = context.trace;
-    // A call of no request belongs to what it was given, or else begins its trace.
+    // A call outside a request is a child of the context that it was given, or else starts its trace.
     const parent = context.isServed ? context.spanId : context.parentSpanId;
     const [only] = call.ended;
     const isPlain = call.attempts === 1 && only !== undefined;

@@ -10,8 +10,8 @@ export class WallTime {
   }
 
   /**
-   * The wall clock is up to a millisecond behind what it stands for, so the largest difference seen is the
-   * truest. One that is far smaller means that the clock was set back.
+   * The wall clock lags by up to a millisecond, so the largest offset seen is the most accurate. A much
+   * smaller one means that the clock was set back.
    */
   offsetMs(): number {
     const offsetMs = this.#clock.wallMs() - this.#clock.nowMs();

@@ -10,8 +10,8 @@ export interface ServiceResponse {
 }
 
 /**
- * `body` is sent as JSON unless it is text or bytes already. Any method may carry one here, which `fetch`
- * does not let a GET do. `dispatcher`: for what is not reached over the network.
+ * Sends a request. `body` is sent as JSON unless it is text or bytes, and unlike with `fetch` a GET may have
+ * one. `dispatcher` is for servers that are not reached over the network.
  */
 export async function ask(
   method: string,

@@ -1,6 +1,6 @@
-/** Bounds of what tests wait for; only what is broken takes so long. */
+/** Timeouts of tests. Only a broken system takes this long. */
 export const limits = {
-  /** A process that starts on a busy machine. */
+  /** The time that a process may need to start on a busy machine. */
   startMs: 60_000,
   requestMs: 15_000,
   waitMs: 20_000,

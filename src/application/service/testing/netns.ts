@@ -9,37 +9,37 @@ const run = promisify(execFile);
 const relay = fileURLToPath(new URL('./relay-process.ts', import.meta.url));
 const subnet = '10.77.0';
 
-/** A machine of the network, as far as the test has to do with it. */
+/** A test's handle on one machine of the network. */
 export interface Machine {
-  /** What the others reach it by. */
+  /** The address at which the other machines reach it. */
   readonly ip: string;
-  /** The one that its socket leads to. */
+  /** The port that its Unix socket forwards to. */
   readonly port: number;
-  /** In the file system: leads to its port, whatever its cable does. */
+  /** A Unix socket that forwards to its port, regardless of network faults. */
   readonly socket: string;
-  /** In front of a command that is to run there. */
+  /** The command prefix that runs a program on this machine. */
   readonly prefix: readonly string[];
 }
 
 export interface NetworkOptions {
-  /** For sockets. */
+  /** The folder for the Unix sockets. */
   readonly folder: string;
   readonly machines: number;
-  /** The port of each machine that its socket leads to. */
+  /** The port on each machine that its Unix socket forwards to. */
   readonly port: number;
 }
 
 /**
- * Machines on one switch: network namespaces, a cable (veth) from each to a bridge in a namespace of its own.
- * Without root all of it is in a user namespace. Nothing of it has a name outside: it goes with the processes
- * that hold it, and these go with the test.
+ * Machines on one switch: network namespaces, each with a veth pair to a bridge in a separate namespace.
+ * Without root, everything is inside a user namespace. The namespaces are anonymous, so they disappear with
+ * the processes that hold them, which end with the test.
  */
 export class Network {
   readonly machines: Machine[] = [];
   readonly #holders: ChildProcess[] = [];
   readonly #switch: readonly string[];
 
-  /** Throws with a sentence that says what this machine lacks. */
+  /** Creates the network. Throws an error that names any missing prerequisite. */
   static async create({ folder, machines, port }: NetworkOptions): Promise<Network> {
     const missing = missingForNetworks();
     if (missing !== undefined) throw new Error(missing);
@@ -63,7 +63,7 @@ export class Network {
     this.#switch = enter(holder);
   }
 
-  /** Pulls the cable of a machine: what it sends is lost, and what is sent to it. */
+  /** Disconnects a machine, so that its packets are lost in both directions. */
   async unplug(index: number): Promise<void> {
     await this.#onSwitch(`ip link set ${cable(index)} down`);
   }
@@ -72,7 +72,7 @@ export class Network {
     await this.#onSwitch(`ip link set ${cable(index)} up`);
   }
 
-  /** What one machine sends to the other is lost from here on; what comes back is not. */
+  /** Drops packets from one machine to another, but not in the reverse direction. */
   async lose(from: number, to: number): Promise<void> {
     const { ip } = this.#machine(from);
     const { prefix } = this.#machine(to);
@@ -84,7 +84,7 @@ export class Network {
     );
   }
 
-  /** Everything reaches this machine again. */
+  /** Stops dropping packets to this machine. */
   async loseNothing(to: number): Promise<void> {
     await sh(this.#machine(to).prefix, 'nft delete table inet loss');
   }
@@ -144,12 +144,12 @@ export class Network {
 const isRoot = process.getuid?.() === 0;
 const newUser = isRoot ? [] : ['--user', '--map-root-user'];
 
-/** What this machine lacks for networks of its own, as sentences; undefined when nothing is missing. */
+/** Describes the missing prerequisites for network namespaces, or returns undefined if there are none. */
 export function missingForNetworks(): string | undefined {
   if (process.platform !== 'linux') return 'Network namespaces need Linux: run this test there.';
   const programs = ['unshare', 'nsenter', 'ip', 'nft'];
   const lacking = programs.filter((program) => spawnSync(program, ['--version']).error !== undefined);
-  // nft and ip are where only root finds them, on some systems.
+  // On some systems nft and ip are only on root's PATH.
   if (lacking.length > 0) {
     const names = lacking.join(', ');
     return `Missing for network namespaces: ${names}. Debian: apt-get install util-linux iproute2 nftables.`;
@@ -174,7 +174,7 @@ async function sh(prefix: readonly string[], ...commands: readonly string[]): Pr
   await run(program, [...args, 'sh', '-c', commands.join(' && ')]);
 }
 
-/** It has its namespace, and has said so. */
+/** Resolves once the holder process reports that it has entered its namespace. */
 async function held(holder: ChildProcess): Promise<void> {
   holder.stderr?.setEncoding('utf8');
   let said = '';

@@ -31,7 +31,7 @@ export interface ExportedLog extends Exported {
 export interface ExportedPoint extends Exported {
   readonly name: string;
   readonly unit: string;
-  /** Of a histogram its count. */
+  /** The value, or the count for a histogram. */
   readonly value: number;
 }
 
@@ -69,7 +69,7 @@ export class OtlpSink {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** What `look` finds in all that has come, once it does. */
+  /** Polls the received data until `look` finds something, and returns that. */
   async find<Found>(
     look: (sink: this) => Found | undefined,
     withinMs: number = limits.waitMs,

@@ -5,8 +5,8 @@ import { limits } from './limits.ts';
 const given = new Set<number>();
 
 /**
- * Returns a free loopback port. Below those that the system gives to outgoing connections: a service that is
- * killed finds its own free when it is started again.
+ * Returns a free loopback port below the ephemeral range, so that a killed service finds its port still free
+ * when it restarts.
  */
 export async function freePort(): Promise<number> {
   for (;;) {

@@ -9,13 +9,13 @@ import type { Machine } from './netns.ts';
 
 const root = path.resolve(import.meta.dirname, '../../../..');
 
-/** Of the environment around it a service gets these: nothing that would configure it. */
+/** The only variables that a service inherits. None of them configures it. */
 const inherited = ['PATH', 'HOME', 'TMPDIR', 'TEMP', 'SystemRoot'];
 
 const listening = /\blistening\b.*\bport"?[=:](\d+)/;
 
 export interface ServiceProcessOptions {
-  /** One that is free when it is left out; it keeps that for every start after the first. */
+  /** The default is a free port, which is reused on every restart. */
   readonly port?: number;
   /** The machine of a `Network` that it runs on. Test requests reach it regardless of network faults. */
   readonly machine?: Machine | undefined;
@@ -52,12 +52,12 @@ export class ServiceProcess {
     return this.#port;
   }
 
-  /** `127.0.0.1:20000`: what others know it by. */
+  /** The address at which others reach it, such as `127.0.0.1:20000`. */
   get address(): string {
     return `${this.host}:${this.#port}`;
   }
 
-  /** Of the present process; undefined before the first. */
+  /** The id of the current process, or undefined before the first start. */
   get pid(): number | undefined {
     return this.#child?.pid;
   }
@@ -78,7 +78,7 @@ export class ServiceProcess {
     this.lines.length = 0;
     const env = {
       ...Object.fromEntries(inherited.map((name) => [name, process.env[name]])),
-      // As `holdfast up` does it: three starts cost little more than one.
+      // As in `holdfast up`, the compile cache makes repeated starts cheap.
       NODE_COMPILE_CACHE: path.join(root, 'node_modules/.cache/holdfast/compiled'),
       HOLDFAST_REGISTRY: 'none',
       HOLDFAST_FAULTS: 'on',
@@ -86,7 +86,7 @@ export class ServiceProcess {
       PORT: String(this.#port),
       ...this.#options.env,
     };
-    // Through the channel it hears when the test is gone, and ends.
+    // The IPC channel lets the process exit when the test is gone.
     const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const;
     const { machine, args = [] } = this.#options;
     const command = [...(machine?.prefix ?? []), process.execPath, this.#main, ...args];
@@ -102,7 +102,7 @@ export class ServiceProcess {
     return this;
   }
 
-  /** The first line of its log that matches, of those since its start from number `from` on. */
+  /** Waits for a matching log line, starting at line `from` since the last start. */
   async line(pattern: RegExp, from = 0, timeoutMs: number = limits.startMs): Promise<string> {
     const signal = AbortSignal.timeout(timeoutMs);
     for (;;) {
@@ -116,7 +116,7 @@ export class ServiceProcess {
     }
   }
 
-  /** Ends it; resolves to its exit code. */
+  /** Signals the process and resolves to its exit code. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
     this.#child?.kill(signal);
     return this.ended();
@@ -133,7 +133,7 @@ export class ServiceProcess {
     return child.exitCode;
   }
 
-  /** It stands still, as on a machine that hangs, until it is resumed. */
+  /** Suspends the process, as if its machine hung, until it is resumed. */
   pause(): void {
     this.#child?.kill('SIGSTOP');
   }

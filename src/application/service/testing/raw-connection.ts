@@ -7,7 +7,7 @@ export interface RawResponse {
   readonly body: string;
 }
 
-/** HTTP/1.1 by hand, for what no client would send. */
+/** A raw HTTP/1.1 connection, for requests that no ordinary client would send. */
 export class RawConnection {
   readonly socket: Socket;
   #received = '';

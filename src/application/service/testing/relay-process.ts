@@ -1,9 +1,9 @@
 import net from 'node:net';
 
 /**
- * Stands in a network namespace and lets the test in, past all cables: what connects to a socket in the file
- * system, which namespaces do not divide, goes on to a port of the namespace's own address. Ends with the
- * test that holds the other end of its standard input.
+ * Runs inside a network namespace and forwards a Unix socket, which crosses namespaces, to a port on the
+ * namespace's own address. That gives the test access regardless of network faults. It exits when the test
+ * closes its standard input.
  */
 const [socket = '', host = '', port = ''] = process.argv.slice(2);
 
@@ -11,7 +11,7 @@ const server = net.createServer((outer) => {
   const inner = net.connect({ port: Number(port), host });
   outer.pipe(inner);
   inner.pipe(outer);
-  // Whatever breaks one side breaks the other.
+  // A failure of either side closes the other.
   for (const [side, other] of [
     [outer, inner],
     [inner, outer],

@@ -14,7 +14,7 @@ export interface ServiceUnderTest {
   stop(): Promise<void>;
 }
 
-/** A service on a free port, without a registry, its log lines kept. */
+/** Starts a service on a free port, without a registry, and records its log lines. */
 export async function startUnderTest(
   definition: Omit<ServiceDefinition, 'name'>,
   options: Partial<StartOptions> = {},

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
-/** A file system of its own, in memory, that can really be full. Mounting takes root. */
+/** A small in-memory file system that can really fill up. Mounting it needs root. */
 export class SmallDisk {
   readonly folder = mkdtempSync(path.join(tmpdir(), 'holdfast-disk-'));
 
@@ -11,12 +11,12 @@ export class SmallDisk {
     this.#mount(`size=${mebibytes}m`);
   }
 
-  /** Gives it another size: what is on it stays. */
+  /** Resizes the file system and keeps its contents. */
   resize(mebibytes: number): void {
     this.#mount(`remount,size=${mebibytes}m`);
   }
 
-  /** Gives it such a size that so much is free. */
+  /** Resizes the file system so that this much space is free. */
   leaveFree(mebibytes: number): void {
     const { blocks, bfree, bsize } = statfsSync(this.folder);
     this.resize(Math.ceil(((blocks - bfree) * bsize) / 2 ** 20) + mebibytes);

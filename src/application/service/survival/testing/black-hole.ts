@@ -4,12 +4,12 @@ import { Fleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
 import { Load, type Sample } from './load.ts';
 
-/** From then on the hole must not be felt any more. */
+/** After this long, the hanging instance must no longer affect calls. */
 const settledMs = 3_000;
 const warmUpMs = 1_000;
 
 export interface BlackHoleOptions {
-  /** Before any call was made, or under load. */
+  /** Whether the instance hangs before the first call (`cold`) or under load (`warm`). */
   readonly begins: 'cold' | 'warm';
   readonly lastsMs: number;
   readonly perS: number;
@@ -34,7 +34,7 @@ export async function blackHole({ begins, lastsMs, perS }: BlackHoleOptions) {
     }
     await pass(lastsMs);
     const [got, posted] = await Promise.all([gets.stop(), posts.stop()]);
-    // What it was sent in vain it does now: that must not be what others did meanwhile.
+    // The instance now executes the requests that it had received, which must not duplicate any POST.
     first.goOn();
     await first.behave(answering(200, 0));
     const lateMs = Math.max(gets.lateMsMax, posts.lateMsMax);
@@ -63,7 +63,7 @@ function verdict(
   const figures = {
     getFailures: failuresOf(got).map(lineOf),
     getsSettled: settled.length,
-    /** Attempts begun in this time, GETs and POSTs, that were waited for in vain. */
+    /** The attempts, both GETs and POSTs, that began after the settling time and timed out. */
     timeoutsSettled: timeouts.length,
     settledP99Ms: quantileMs(settled, 0.99),
     posts: posted.length,

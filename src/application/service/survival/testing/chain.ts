@@ -76,14 +76,14 @@ export class Chain {
     return { id, ...outcome, startedAtMs, endedAtMs: epochMs() };
   }
 
-  /** What the instances of a service noted of a request, in order. */
+  /** Returns the ledger entries of a service's instances for one request, in order. */
   notes(what: Entry['what'], service: string, id: string): Entry[] {
     return this.ledger.entries().filter((entry) => {
       return entry.what === what && entry.id === id && entry.by.startsWith(`${service}-`);
     });
   }
 
-  /** How many requests each service saw of one of the client's. */
+  /** Returns how many attempts each service received for one client request. */
   attempts(id: string): Record<(typeof names)[number], number> {
     const [a = 0, b = 0, c = 0, d = 0] = names.map((name) => this.notes('seen', name, id).length);
     return { a, b, c, d };

@@ -4,7 +4,7 @@ import { Fleet, type TimedEvent } from './fleet.ts';
 import { epochMs } from './ledger.ts';
 import { Load, type Sample } from './load.ts';
 
-/** Before the instance falls sick, and then until its caller must have drawn the consequence. */
+/** The time before the instance starts failing, and the time that its caller then has to react. */
 const warmUpMs = 1_000;
 const settledMs = 2_000;
 
@@ -95,7 +95,7 @@ function shareOf(fleet: Fleet, fromMs: number, toMs: number): number {
   return all.filter(({ instance }) => instance === fleet.first.id).length / all.length;
 }
 
-/** What befell the first instance, in order. */
+/** Returns the ejection events of the first instance, in order. */
 function storyOf(fleet: Fleet): string[] {
   return own(fleet).flatMap(({ type }) => (type === 'attempt-ended' ? [] : [type]));
 }
@@ -109,7 +109,7 @@ function probation(fleet: Fleet) {
   const events = own(fleet);
   const ejected = events.find(isOf('ejected'));
   const restored = events.findIndex(isOf('restored'));
-  // The end of the probe is reported right before what comes of it.
+  // The end of the probe is reported just before the restoration.
   const attempts = events.slice(0, restored).filter((event) => event.type === 'attempt-ended');
   const begun = attempts.filter(({ atMs, latencyMs }) => atMs - latencyMs > (ejected?.atMs ?? 0));
   return { story: storyOf(fleet), attemptsWhileOut: begun.map(({ by, result }) => `${by}: ${result}`) };

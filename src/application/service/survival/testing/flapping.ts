@@ -4,9 +4,9 @@ import { Fleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
 import { Load, type Sample } from './load.ts';
 
-/** How long the instance stays away, and stays, each time. */
+/** How long the instance stays down, and then up, in each cycle. */
 const pauseMs = 300;
-/** Between the end of a process and the last of its connections heard of. */
+/** The time that a caller may need to notice all broken connections of a killed process. */
 const newsMs = 200;
 
 interface Kill {
@@ -19,7 +19,7 @@ export interface FlappingOptions {
   readonly perS: number;
   /** The response time. With the rate, it sets how many requests are in flight at a kill. */
   readonly delayMs: number;
-  /** p2c shuns an instance that broke off; round-robin sends it its share again and again. */
+  /** p2c avoids an instance after a failure, while round-robin keeps sending it its share. */
   readonly balance: 'p2c' | 'round-robin';
 }
 
@@ -62,10 +62,10 @@ function verdict(fleet: Fleet, balance: string, samples: readonly Sample[], kill
     posts: posts.length,
     getFailures: failuresOf(gets).map(lineOf),
     postFailures: failedPosts.length,
-    /** Failed, though not in flight at the instance when it was killed. */
+    /** POSTs that failed although they were not in flight at the instance when it was killed. */
     postFailuresUnowed: failedPosts.filter((sample) => !isOwed(sample)).map(lineOf),
     postsRepeated: fleet.ledger.repeated('POST'),
-    /** Those that cut requests off. */
+    /** The number of kills that interrupted requests. */
     killsFelt: kills.filter(isFelt).length,
   };
   tell(`an instance that flaps, ${balance}`, {

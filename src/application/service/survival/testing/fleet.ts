@@ -17,7 +17,7 @@ const file = path.join(import.meta.dirname, 'instance.ts');
 
 export type TimedEvent = CallsEvent & { readonly atMs: number };
 
-/** One instance: a process that can be killed, stopped, and started again where it was. */
+/** One instance, as a process that can be killed, stopped, and restarted on the same port. */
 export class InstanceProcess {
   readonly id: string;
   port = 0;
@@ -32,7 +32,7 @@ export class InstanceProcess {
     this.#behaviour = behaviour;
   }
 
-  /** Resolves when it listens: at the port it had before, if it was there before. */
+  /** Starts the process, on its previous port if it had one, and resolves once it listens. */
   async start(): Promise<void> {
     const env = {
       ID: this.id,
@@ -69,7 +69,7 @@ export class InstanceProcess {
   }
 }
 
-/** Instances of one service at fixed addresses, and what they are called through. */
+/** The instances of one service at fixed addresses, with a client for calling them. */
 export class Fleet {
   readonly service = 'subject';
   readonly ledger = new Ledger();
@@ -94,7 +94,7 @@ export class Fleet {
     return must(this.instances[0], 'first instance');
   }
 
-  /** New ones, that know nothing yet of the instances. */
+  /** Creates a new client, with no state about the instances. */
   openCalls(policy: UpstreamPolicy = {}): Calls {
     const listed = this.instances.map(({ id, port }): Instance => {
       return { id, incarnation: 'fixed', host: '127.0.0.1', port, state: 'ready', weight: 1 };
@@ -109,7 +109,7 @@ export class Fleet {
     return calls;
   }
 
-  /** Attempts that ended, wherever they went. */
+  /** Returns the finished attempts to all instances. */
   attempts(): Extract<TimedEvent, { type: 'attempt-ended' }>[] {
     return this.events.filter((event) => event.type === 'attempt-ended');
   }

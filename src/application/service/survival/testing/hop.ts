@@ -16,7 +16,7 @@ const note = ledgerAt(LEDGER);
 const host = nodeHost({ faultsAllowed: false });
 const contexts: ServiceContext[] = [];
 
-/** One request, however it came. */
+/** One request, independent of its protocol. */
 interface Work {
   readonly method: Method;
   readonly via: Via;
@@ -54,12 +54,12 @@ async function passOn({ method, via, how, id }: Work, { calls }: ServiceContext)
   const context = via === 'forgetful' ? withoutAttempt() : undefined;
   const answer = await calls.request(NEXT, { method, path: `/task/${path}`, context });
   if (answer.status === 200) return answer.text();
-  // It may notice a moment before this hop does that there is no time left.
+  // The next hop may notice the expired deadline just before this one does.
   const code = answer.status === 504 ? 'deadline_exceeded' : 'internal';
   throw new HoldfastError(code, `${NEXT} answered ${answer.status}.`);
 }
 
-/** The request's context as if its attempt did not travel from hop to hop. */
+/** Returns the request's context without its attempt number, as if that were not propagated. */
 function withoutAttempt(): CallContext {
   return new CallContext({ deadlineMs: currentContext()?.deadlineMs, random: host.random });
 }
@@ -67,9 +67,9 @@ function withoutAttempt(): CallContext {
 async function finish({ how, onLeft }: Work): Promise<string> {
   if (how === 'fail') throw new HoldfastError('internal', `${NAME} fails, as it was asked to.`);
   if (how === 'dawdle') {
-    // It cannot stop before its caller leaves: that is what is to be seen.
+    // The handler ends only when its caller disconnects, which is what the test observes.
     await new Promise<void>((resolve) => onLeft(resolve));
-    // After the note that the caller left.
+    // This runs after the ledger has recorded that the caller left.
     throw new HoldfastError('cancelled', 'Nobody waits for it any more.');
   }
   return 'done';

@@ -2,18 +2,18 @@ import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync, writeSync }
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
-/** What a process noted of a request. */
+/** One process's record of an event in a request. */
 export interface Entry {
-  /** seen: it is there; gone: its caller left before the response; ended: it is handled. */
+  /** `seen`: it arrived. `gone`: its caller disconnected before the response. `ended`: handling finished. */
   readonly what: 'seen' | 'gone' | 'ended';
   readonly by: string;
   readonly id: string;
   readonly method: string;
-  /** 1 unless the request says that it is a retry. */
+  /** The attempt number from the request's header, 1 by default. */
   readonly attempt: number;
-  /** What the request says is left of its deadline. */
+  /** The remaining time from the request's timeout header. */
   readonly remainingMs?: number | undefined;
-  /** On ended: the code of the error, if it was one. */
+  /** The error code, if the request ended in an error. */
   readonly code?: string | undefined;
   readonly atMs: number;
 }
@@ -23,13 +23,13 @@ export function epochMs(): number {
   return performance.timeOrigin + performance.now();
 }
 
-/** Notes entries so that they outlive a kill -9: written to the file before anything else happens. */
+/** Returns a function that writes entries synchronously, so that they survive kill -9. */
 export function ledgerAt(file: string): (entry: Omit<Entry, 'atMs'>) => void {
   const descriptor = openSync(file, 'a');
   return (entry) => writeSync(descriptor, `${JSON.stringify({ ...entry, atMs: epochMs() })}\n`);
 }
 
-/** One file in which several processes note what they are sent. */
+/** A file in which several processes record the requests that they receive. */
 export class Ledger {
   readonly file: string;
   readonly #folder = mkdtempSync(path.join(tmpdir(), 'holdfast-survival-'));

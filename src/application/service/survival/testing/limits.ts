@@ -4,9 +4,9 @@ export const limits = {
   messageWaitMs: 45_000,
   /** Lines of a program's output that are reported when it fails. */
   linesKept: 20,
-  /** How often the load looks at what is due. */
+  /** How often the load generator sends the calls that are due. */
   loadTickMs: 2,
-  /** How often a condition is looked at, and for how long. */
+  /** The polling interval and the timeout for a condition. */
   pollMs: 10,
   pollMsMax: 30_000,
 } as const;

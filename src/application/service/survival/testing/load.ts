@@ -29,12 +29,12 @@ export interface LoadOptions {
 
 let loads = 0;
 
-/** Calls at a fixed rate, whatever becomes of those before (an open loop), until it is stopped. */
+/** Makes calls at a fixed rate, regardless of earlier outcomes (an open loop), until it is stopped. */
 export class Load {
   readonly samples: Sample[] = [];
   readonly startedAtMs = epochMs();
   sent = 0;
-  /** How late this process came to do what was due: its own stalls, which its calls feel as well. */
+  /** The longest scheduling delay. It measures this process's stalls, which also affect its calls. */
   lateMsMax = 0;
   readonly #options: LoadOptions;
   readonly #pending = new Set<Promise<void>>();

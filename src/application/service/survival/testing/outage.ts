@@ -3,9 +3,9 @@ import { Fleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
 import { Load, type Sample } from './load.ts';
 
-/** From the first success on, the load must go well for so long. */
+/** How long the load must keep succeeding after the first success. */
 const recoveredMs = 2_000;
-/** Between the end of a process and the last of its connections heard of. */
+/** The time that a caller may need to notice all broken connections of a killed process. */
 const newsMs = 100;
 
 export interface OutageOptions {
@@ -37,9 +37,9 @@ export async function outage({ downMs, perS }: OutageOptions) {
 }
 
 interface Moments {
-  /** All are gone. */
+  /** When all instances were down. */
   readonly downAtMs: number;
-  /** One of them is being started. */
+  /** When the restart of one instance began. */
   readonly endedAtMs: number;
   readonly listensAtMs: number;
 }
@@ -53,7 +53,7 @@ function verdict(samples: readonly Sample[], { downAtMs, endedAtMs, listensAtMs 
     down,
     downFailures: failuresOf(down),
     downP99Ms: quantileMs(down, 0.99),
-    /** Said to be sent nowhere: the caller knows that nothing was done. */
+    /** Calls that failed as provably not executed. */
     downUnsent: down.filter(({ error }) => error?.code === 'unavailable' && !error.mayHaveExecuted),
     sentences: [...new Set(down.map(({ error }) => error?.message.replace(/\d+/g, 'N') ?? ''))],
     firstSuccessMs: Math.round(firstAtMs - listensAtMs),

@@ -21,7 +21,7 @@ export class Program {
     this.#name = file;
     const { PATH = '', HOME = '', NODE_COMPILE_CACHE } = process.env;
     const cache = NODE_COMPILE_CACHE === undefined ? {} : { NODE_COMPILE_CACHE };
-    // Nothing else of this environment: neither a key nor an address may reach a program by chance.
+    // The rest of the environment is withheld, so that no key or address reaches the program by accident.
     this.#child = fork(file, [], { env: { PATH, HOME, ...cache, ...env }, execArgv: [], silent: true });
     this.#child.on('message', (message) => {
       this.#messages.push(message as Message);
@@ -44,7 +44,7 @@ export class Program {
     this.#child.send(message);
   }
 
-  /** The first message, past or future, that is meant. */
+  /** Resolves to the first matching message, whether it has already arrived or not. */
   async heard(isMeant: (message: Message) => boolean): Promise<Message> {
     const signal = AbortSignal.timeout(limits.messageWaitMs);
     for (;;) {

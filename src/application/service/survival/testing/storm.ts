@@ -12,10 +12,10 @@ const behaviours: Readonly<Record<Trouble, Behaviour | undefined>> = {
   'is not listening': undefined,
 };
 
-/** What retries may add to the offered load: a share of it, and so many a second. */
+/** The retry budget: a share of the offered load, plus a fixed number per second. */
 const retryShare = 0.2;
 const retriesPerS = 10;
-/** For how long an instance that refuses is passed over at most, and how often for less before that. */
+/** The longest backoff for a refusing instance, and the number of shorter ones before it. */
 const pauseMaxMs = 4_000;
 const shorterPauses = 4;
 
@@ -25,7 +25,7 @@ export interface StormOptions {
   readonly perS: number;
 }
 
-/** Every instance of a service is in the same trouble, under a load that does not let up. */
+/** All instances of a service fail in the same way under constant load. */
 export async function storm({ trouble, lastsMs, perS }: StormOptions) {
   const behaviour = behaviours[trouble];
   const fleet = await Fleet.start(3, behaviour);
@@ -34,7 +34,7 @@ export async function storm({ trouble, lastsMs, perS }: StormOptions) {
     const load = new Load({ calls: fleet.openCalls(), service: fleet.service, perS, inFlightMax: 128 });
     await pass(lastsMs);
     const samples = await load.stop();
-    // Up to the last of the retries.
+    // This includes the time until the last retry.
     const lastedMs = epochMs() - load.startedAtMs;
     const attempts = fleet.attempts().length;
     const seen = fleet.ledger.seen().length;
@@ -43,11 +43,11 @@ export async function storm({ trouble, lastsMs, perS }: StormOptions) {
       calls: samples.length,
       wellAnswered: samples.filter(({ status }) => status === 200).length,
       attempts,
-      /** By the instances themselves. */
+      /** The requests that the instances themselves counted. */
       seen,
-      /** Without what the budget has saved up. */
+      /** The allowed attempts, not counting the budget's initial balance. */
       allowed,
-      /** Retries of what was never sent, while another instance's pause is over: they are free. */
+      /** Retries of unsent requests cost no budget while another instance is out of backoff. */
       freeMax: fleet.instances.length * Math.ceil(1 + shorterPauses + lastedMs / pauseMaxMs),
     };
     tell(`a service that ${trouble}`, {

@@ -3,7 +3,7 @@ import { createClient, type Transport } from '@connectrpc/connect';
 import { type GrpcCall, type GrpcService, grpcService } from '../../../../network/grpc/index.ts';
 import { textService } from '../../../../network/grpc/testing/index.ts';
 
-/** `Get` may be repeated, `Post` must not; both take a text and give one. */
+/** `Get` is idempotent and `Post` is not. Both take and return a string. */
 const desc = textService('holdfast.survival.Work', [
   { name: 'Get', idempotencyLevel: Level.NO_SIDE_EFFECTS },
   { name: 'Post', idempotencyLevel: Level.IDEMPOTENCY_UNKNOWN },
@@ -16,7 +16,7 @@ interface Text {
 export type Method = 'GET' | 'POST';
 /** How a request goes from service to service. forgetful: over HTTP, and retries are not marked. */
 export type Via = 'http' | 'grpc' | 'forgetful';
-/** What the last service does with it. */
+/** How the last service handles the request. */
 export type How = 'ok' | 'fail' | 'dawdle';
 
 export function workService(

@@ -3,9 +3,9 @@ import path from 'node:path';
 import axe from 'axe-core';
 import { type Browser, chromium, type Page } from 'playwright-core';
 
-/** The machine's Chromium, without a window. */
+/** Launches the machine's Chromium in headless mode. */
 export function openBrowser(): Promise<Browser> {
-  // As root it has no sandbox of its own.
+  // Chromium's sandbox does not work as root.
   return chromium.launch({
     executablePath: programIn('chromium'),
     chromiumSandbox: process.getuid?.() !== 0,

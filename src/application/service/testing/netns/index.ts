@@ -1,2 +1,4 @@
-/** Machines with cables that can be pulled. Apart from the rest: not every machine can make them. */
+/**
+ * Network namespaces with injectable faults. They are a separate entry point, as not every machine has them.
+ */
 export { type Machine, Network } from '../netns.ts';
