@@ -44,7 +44,7 @@ export interface OpenOptions {
 }
 
 export interface DiskLock {
-  /** Once. */
+  /** Releases the lock. Call it only once. */
   release(done: Done<void>): void;
 }
 

@@ -8,10 +8,8 @@ interface Held {
 }
 
 /**
- * One direction of one connection or link, as injected faults leave it: actions pass on in their order, at
- * once, after the fault's delay, or, while it drops, not before it is healed (a stream cannot lose bytes and
- * go on).
- * @internal
+ * Applies injected faults to one direction of a connection or link. Actions run in order: at once, after the
+ * fault's delay, or, for a drop, once it is healed (a stream cannot lose bytes and continue). @internal
  */
 export class Lane {
   readonly #clock: Clock;
@@ -48,7 +46,7 @@ export class Lane {
     if (this.#timer === undefined) this.#schedule();
   }
 
-  /** Looks at the faults again: they have changed. Without one, what is held passes at once. */
+  /** Re-evaluates the faults after a change. If none is left, held actions run at once. */
   review(): void {
     if (this.#held.length > 0) this.#schedule();
   }

@@ -32,7 +32,7 @@ describe.each([
   ['a circular reference', loop, 'a.inner'],
   ['undefined in an array', [1, undefined], 'a.1'],
   ['a hole in an array', new Array(1), 'a.0'],
-])('%s', (_, a, field) => {
+])('a value that contains %s', (_, a, field) => {
   it('is refused with the name of its field', async () => {
     const schema = z.object({ a: z.any() });
     for (const result of [

@@ -10,6 +10,6 @@ it.each([
   ['2001:db8::', '2001:db8:0:0::/64'],
   ['fe80::1%eth0', 'fe80:0:0:0::/64'],
   ['64:ff9b::1.2.3.4', '64:ff9b:0:0::/64'],
-])('%s counts as %s', (address, key) => {
+])('maps the address %s to the key %s', (address, key) => {
   expect(addressKey(address)).toBe(key);
 });

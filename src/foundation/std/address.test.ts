@@ -5,7 +5,7 @@ it.each([
   ['127.0.0.1:8090', { host: '127.0.0.1', port: 8090 }],
   ['[::1]:1', { host: '::1', port: 1 }],
   ['größe.example:65535', { host: 'größe.example', port: 65_535 }],
-])('reads %s', (text, address) => {
+])('parses the address %s', (text, address) => {
   expect(readAddress(text)).toEqual(address);
 });
 
@@ -24,6 +24,6 @@ it.each([
   'a\u202e:80',
   '\ud800:80',
   `${'ä'.repeat(127)}:80`,
-])('takes %j for none', (text) => {
+])('rejects the address %j', (text) => {
   expect(readAddress(text)).toBeUndefined();
 });

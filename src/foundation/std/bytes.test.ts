@@ -8,7 +8,7 @@ function written(write: (writer: ByteWriter) => void): Buffer {
   return writer.take();
 }
 
-describe('a writer', () => {
+describe('ByteWriter', () => {
   it.each([
     [0, '00'],
     [127, '7f'],
@@ -35,7 +35,7 @@ describe('a writer', () => {
     expect(new ByteReader(bytes).text()).toBe(text);
   });
 
-  it('is empty again after what it wrote was taken, which is not written over', () => {
+  it('is empty after take, and never overwrites the bytes that were taken', () => {
     const writer = new ByteWriter(4);
     writer.id('0123456789abcdef');
     const first = writer.take();
@@ -46,8 +46,8 @@ describe('a writer', () => {
   });
 });
 
-describe('a reader', () => {
-  it('reads whatever a writer wrote', () => {
+describe('ByteReader', () => {
+  it('reads back random values that a ByteWriter wrote', () => {
     forSeeds(200, (prng) => {
       const number = randomNumber(prng);
       const text = randomText(prng);

@@ -184,7 +184,7 @@ export class ByteReader {
     return this.view(this.#bytes.length - this.#at);
   }
 
-  /** A number of things to come, each of at least `bytesMin`: no more than the rest could hold. */
+  /** Reads an item count, and checks that the remaining bytes can hold that many items of `bytesMin`. */
   count(bytesMin: number): number {
     const count = this.varint();
     if (count * bytesMin > this.#bytes.length - this.#at) {

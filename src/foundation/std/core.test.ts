@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Core, drive } from './index.ts';
 
-/** Answers each number with its halves, down to 1. */
+/** For each number above 1, returns its half and its negation as effects. */
 class Halves implements Core<number, number> {
   readonly seen: number[] = [];
 
@@ -20,7 +20,7 @@ describe('drive', () => {
     expect(effects).toEqual([2, -4, 4, -9]);
   });
 
-  it('queues an event handed in by an effect behind the effects still to run', () => {
+  it('queues a re-entrant event behind the remaining effects', () => {
     const core = new Halves();
     const effects: number[] = [];
     const handle = drive(core, (effect) => {
@@ -32,7 +32,7 @@ describe('drive', () => {
     expect(effects).toEqual([4, -8, 2, -4, 1, -2]);
   });
 
-  it('keeps the order of several events handed in at once', () => {
+  it('keeps the order of several re-entrant events', () => {
     const seen: string[] = [];
     const core: Core<string, string> = {
       step: (event) => {
@@ -48,7 +48,7 @@ describe('drive', () => {
     expect(seen).toEqual(['start', 'a1', 'a2', 'b1', 'b2']);
   });
 
-  it('takes a long chain of events without growing the stack', () => {
+  it('handles a long chain of re-entrant events without a stack overflow', () => {
     let left = 200_000;
     const handle = drive<number, number>({ step: (event) => (event > 0 ? [event - 1] : []) }, (effect) => {
       left = effect;
@@ -58,7 +58,7 @@ describe('drive', () => {
     expect(left).toBe(0);
   });
 
-  it('lets a bug out, and leaves nothing of that step behind for the next event', () => {
+  it('rethrows an exception and discards the events queued in that step', () => {
     const seen: string[] = [];
     const core: Core<string, string> = {
       step: (event) => {

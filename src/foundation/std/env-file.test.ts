@@ -37,7 +37,7 @@ it.each([
 });
 
 it.each(['A="x"y', 'A="{\\"a\\":1}"', "A='it's'", 'A="x"#y"', 'A="5\\" #2"'])(
-  'refuses %s, which would be cut',
+  'rejects %s, whose value would be truncated',
   (line) => {
     expect(() => parseEnvFile(Buffer.from(`\n${line}`))).toThrow('line 2: the value of A goes on after');
   },

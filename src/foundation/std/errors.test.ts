@@ -16,12 +16,12 @@ describe('error codes', () => {
     expect(numbers).toEqual(Array.from({ length: 16 }, (_, index) => index + 1));
   });
 
-  it('come back from their number', () => {
+  it('round-trip through their gRPC status, and other numbers map to unknown', () => {
     for (const code of codes) expect(codeOfGrpcStatus(errorCodes[code].grpc)).toBe(code);
     for (const status of [0, 17, -1, 2.5, Number.NaN]) expect(codeOfGrpcStatus(status)).toBe('unknown');
   });
 
-  it('are HTTP errors', () => {
+  it('all map to an HTTP status from 400 to 599', () => {
     for (const code of codes) {
       expect(errorCodes[code].httpStatus).toBeGreaterThanOrEqual(400);
       expect(errorCodes[code].httpStatus).toBeLessThan(600);
@@ -30,7 +30,7 @@ describe('error codes', () => {
 });
 
 describe('HoldfastError', () => {
-  it('means what its code means', () => {
+  it('takes its statuses and retry defaults from its code', () => {
     const error = new HoldfastError('unavailable', 'No instance is there.');
     expect(error).toBeInstanceOf(Error);
     expect(error.name).toBe('HoldfastError');
@@ -39,7 +39,7 @@ describe('HoldfastError', () => {
     expect('cause' in error).toBe(false);
   });
 
-  it('takes what its thrower knows better', () => {
+  it('lets options override the defaults of its code', () => {
     const cause = new Error('ECONNREFUSED');
     const error = new HoldfastError('unavailable', 'Refused.', {
       cause,
@@ -52,17 +52,17 @@ describe('HoldfastError', () => {
 });
 
 describe('describeError', () => {
-  it('tells the causes, outermost first', () => {
+  it('lists the causes, outermost first', () => {
     const root = new Error('connect ECONNREFUSED 127.0.0.1:8080');
     const error = new HoldfastError('unavailable', 'Cannot reach echo-a', { cause: root });
     expect(describeError(error)).toBe('Cannot reach echo-a: connect ECONNREFUSED 127.0.0.1:8080');
   });
 
-  it('says the same thing once', () => {
+  it('omits a cause that repeats the message', () => {
     expect(describeError(new Error('broken', { cause: new Error('broken') }))).toBe('broken');
   });
 
-  it('makes something of an error without text', () => {
+  it('falls back to the code, name or inner errors when the message is empty', () => {
     const refused = Object.assign(new Error(''), { code: 'ECONNREFUSED' });
     expect(describeError(refused)).toBe('ECONNREFUSED');
     expect(describeError(new TypeError(''))).toBe('TypeError');
@@ -70,7 +70,7 @@ describe('describeError', () => {
     expect(describeError(both)).toBe('refused ::1, refused 127.0.0.1');
   });
 
-  it('takes whatever was thrown', () => {
+  it('describes thrown values that are not errors', () => {
     expect(describeError('text')).toBe('text');
     expect(describeError(undefined)).toBe('');
     expect(describeError(null)).toBe('');
@@ -89,7 +89,7 @@ describe('describeError', () => {
     expect(describeError(Object.create(null))).toBe('{}');
   });
 
-  it('ends when causes go round in a circle', () => {
+  it('terminates on circular causes', () => {
     const error = new Error('one');
     const other = new Error('two', { cause: error });
     error.cause = other;

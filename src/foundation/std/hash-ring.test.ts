@@ -22,7 +22,7 @@ function shares(ring: HashRing): Map<string | undefined, number> {
 }
 
 describe('HashRing', () => {
-  it('has nobody for a key while it is empty', () => {
+  it('yields no member while it is empty', () => {
     expect([...new HashRing().from('x')]).toEqual([]);
     const ring = ringOf(['a']);
     ring.set(new Map());
@@ -41,7 +41,7 @@ describe('HashRing', () => {
     }
   });
 
-  it('moves only the keys of a member that comes or goes, about 1/n of them', () => {
+  it('moves about 1/n of the keys, and only those of a member that joins or leaves', () => {
     const ring = ringOf(names(10));
     const before = keys.map((key) => owner(ring, key));
     ring.set(evenly([...names(10), 'newcomer']));
@@ -54,7 +54,7 @@ describe('HashRing', () => {
     expect(keys.map((key) => owner(ring, key))).toEqual(before);
   });
 
-  it('is the same ring in whatever order its members came', () => {
+  it('maps keys identically whatever order the members were added in', () => {
     const one = ringOf(names(20));
     const other = ringOf(names(20).reverse());
     other.set(evenly(['passing', ...names(20)]));
@@ -62,12 +62,12 @@ describe('HashRing', () => {
     for (const key of keys.slice(0, 2_000)) expect([...one.from(key)]).toEqual([...other.from(key)]);
   });
 
-  it('gives every member once, clockwise', () => {
+  it('yields every member exactly once for a key', () => {
     const ring = ringOf(names(7));
     for (const key of keys.slice(0, 100)) expect([...ring.from(key)].sort()).toEqual(names(7));
   });
 
-  it('gives weight its share, and moves no other keys when it changes', () => {
+  it('assigns keys in proportion to weight, and moves no keys between other members', () => {
     const ring = new HashRing();
     const others = evenly(names(9));
     ring.set(others);
@@ -83,7 +83,7 @@ describe('HashRing', () => {
     expect(keys.map((key) => owner(ring, key))).toEqual(before);
   });
 
-  it('takes a thousand members at once, and one more, without standing still', () => {
+  it('moves few keys when a member joins a ring of a thousand', () => {
     const ring = ringOf(names(1_000));
     expect(ring.size).toBe(1_000);
     const before = keys.map((key) => owner(ring, key));

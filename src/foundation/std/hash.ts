@@ -1,8 +1,7 @@
 /**
- * A 32-bit hash of a text: FNV-1a over its UTF-16 code units, then MurmurHash3's finaliser, so that texts
- * that differ in one character land far apart. The same on every machine; without a seed that is kept
- * secret no defence against an adversary who picks texts that collide.
- * @internal
+ * A 32-bit hash of a text: FNV-1a over its UTF-16 code units, then MurmurHash3's finaliser, so that similar
+ * texts land far apart. It is the same on every machine. Without a secret seed it does not resist
+ * deliberately chosen collisions. @internal
  */
 export function hash32(text: string, seed = 0x811c9dc5): number {
   let hash = seed;

@@ -19,7 +19,7 @@ describe('Heap', () => {
     expect(heap.size).toBe(0);
   });
 
-  it('gives its items in order', () => {
+  it('pops its items in ascending order', () => {
     fc.assert(
       fc.property(fc.array(fc.integer()), (numbers) => {
         const heap = new Heap(before);
@@ -51,7 +51,7 @@ describe('Heap', () => {
     );
   });
 
-  it('retains what it is told to, in order', () => {
+  it('keeps only matching items on retain, and stays ordered', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 1000 })),

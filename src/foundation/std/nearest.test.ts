@@ -10,11 +10,11 @@ describe('nearest', () => {
     ['', ['ps'], undefined],
     ['anything', [], undefined],
     ['gatewya', ['gateway', 'registry'], 'gateway'],
-  ])('%s among %j', (word, candidates, expected) => {
+  ])('finds the closest match, if any, for %s among %j', (word, candidates, expected) => {
     expect(nearest(word, candidates)).toBe(expected);
   });
 
-  it('reads as a question after a sentence', () => {
+  it('formats a suggestion as " Did you mean ...?", or nothing without a match', () => {
     expect(didYouMean('pss', ['ps'])).toBe(' Did you mean ps?');
     expect(didYouMean('xyz', ['ps'])).toBe('');
   });

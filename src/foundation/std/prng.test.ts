@@ -9,14 +9,14 @@ describe('Prng', () => {
     expect(one.bytes(100)).toEqual(other.bytes(100));
   });
 
-  it('gives these very numbers: a recorded seed must replay for ever', () => {
+  it('produces fixed golden values, so that recorded seeds keep replaying', () => {
     const prng = new Prng(1);
     expect([prng.u32(), prng.u32(), prng.u32(), prng.u32()]).toEqual([
       393_288_148, 2_174_103_013, 3_814_759_091, 2_092_745_082,
     ]);
   });
 
-  it('gives others for another seed, near ones too', () => {
+  it('produces different numbers for different seeds, even adjacent ones', () => {
     const firsts = new Set<number>();
     for (let seed = 0; seed < 1000; seed++) firsts.add(new Prng(seed).u32());
     expect(firsts.size).toBe(1000);
@@ -24,13 +24,13 @@ describe('Prng', () => {
     expect(new Prng(-1).u32()).toBe(new Prng(0xffff_ffff).u32());
   });
 
-  it('is xoshiro128**, as its authors wrote it', () => {
+  it('matches the reference implementation of xoshiro128**', () => {
     const prng = new Prng(99);
     const reference = reference128(99);
     for (let draw = 0; draw < 10_000; draw++) expect(prng.u32()).toBe(reference());
   });
 
-  it('draws below a bound, every number about equally often', () => {
+  it('draws uniformly below a bound', () => {
     const prng = new Prng(7);
     const counts = new Array<number>(10).fill(0);
     for (let draw = 0; draw < 20_000; draw++) {
@@ -43,7 +43,7 @@ describe('Prng', () => {
     expect(prng.below(0)).toBe(0);
   });
 
-  it('takes its chances', () => {
+  it('returns true from chance with the given probability', () => {
     const prng = new Prng(8);
     let happened = 0;
     for (let draw = 0; draw < 10_000; draw++) if (prng.chance(0.3)) happened++;

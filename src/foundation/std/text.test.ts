@@ -15,7 +15,7 @@ it.each([
   expect(decodeTextFile(bytes)).toMatchObject({ text, isGuessed: false });
 });
 
-it('guesses a Western code page, and says so', () => {
+it('guesses a Western code page and marks the result as guessed', () => {
   const windows = decodeTextFile(latin1('name\r\nPok\xe9mon\x92s 5 \x80\r\n'));
   expect(windows).toEqual({ text, encoding: 'windows-1252', isGuessed: true });
   expect(decodeTextFile(latin1('name\rPok\x8emon\r')).text).toBe('name\rPokémon\r');
@@ -32,6 +32,6 @@ it.each([
   ['Shift JIS', latin1('name\n\x82\xa8\x82\xe0\x82\xbf\x82\xe1\n')],
   ['UTF-8 and Windows-1252 together', Buffer.concat([latin1('Pok\xe9mon\n'), Buffer.from('Bär\n')])],
   ['binary data', latin1('PK\n\0\0')],
-])('refuses %s with the line', (_name, bytes) => {
+])('rejects %s and names the line', (_name, bytes) => {
   expect(() => decodeTextFile(bytes)).toThrow(/^line 2 .* Save the file as UTF-8/);
 });

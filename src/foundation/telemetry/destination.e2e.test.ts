@@ -9,7 +9,7 @@ import { limits } from './limits.ts';
 
 const logModule = new URL('./log.ts', import.meta.url).href;
 
-/** A process that runs `code` with a logger to its standard output, which nobody reads yet. */
+/** Starts a process that runs `code` with a logger on its standard output, which is not read yet. */
 function start(code: string, format = 'text') {
   const script = `
     const { createLogger } = await import(${JSON.stringify(logModule)});
@@ -20,7 +20,7 @@ function start(code: string, format = 'text') {
   });
 }
 
-/** How many lines were lost, by the lines that tell of it. */
+/** Sums the counts in the notices about dropped lines. */
 function droppedIn(text: string): number {
   return [...text.matchAll(/count=(\d+)/g)].reduce((sum, [, count]) => sum + Number(count), 0);
 }
@@ -49,11 +49,11 @@ describe.each(['text', 'json'])('standard output, %s', (format) => {
 });
 
 describe('standard output', () => {
-  it('that nobody reads neither blocks nor grows, and says afterwards what was lost', async () => {
+  it('drops lines instead of blocking or growing while unread, and reports how many', async () => {
     const child = start(`
       const line = { msg: 'x'.repeat(1000) };
       for (let n = 0; n < 20_000; n++) log.info(line);
-      // Short ones leave no room for the line about those that were lost.
+      // Short lines fill the buffer completely, leaving no room for the notice about dropped lines.
       for (let n = 0; n < 1_000; n++) log.info({ n });
       const turned = await new Promise((resolve) => setTimeout(resolve, 1, 'turned'));
       process.stderr.write(turned + '\\n');
@@ -71,7 +71,7 @@ describe('standard output', () => {
     expect(written + droppedIn(text)).toBe(21_000);
   });
 
-  it('that nobody reads does not keep the process from ending', async () => {
+  it('does not keep the process from exiting while it is unread', async () => {
     const child = start(`
       for (let n = 0; n < 2000; n++) log.info({ msg: 'x'.repeat(1000) });
       setImmediate(() => process.exit(3));
@@ -80,7 +80,7 @@ describe('standard output', () => {
     expect(code).toBe(3);
   });
 
-  it('whose reader is gone does not keep the process from running and ending', async () => {
+  it('does not keep the process from running and exiting once its reader is gone', async () => {
     const child = start(`
       process.stdin.resume?.();
       for (let n = 0; n < 20; n++) {
@@ -97,7 +97,7 @@ describe('standard output', () => {
 });
 
 describe('a file', () => {
-  it('holds the lines in their order', async () => {
+  it('receives the lines in order', async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-log-'));
     const file = path.join(folder, 'log');
     const destination = openDestination(openSync(file, 'w'));
@@ -111,7 +111,7 @@ describe('a file', () => {
   });
 
   it.runIf(existsSync('/dev/full'))(
-    'on a full disk counts each line, also when the disk fills again',
+    'counts every line lost to a full disk, even when the disk fills again',
     async () => {
       const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-log-'));
       const file = path.join(folder, 'log');

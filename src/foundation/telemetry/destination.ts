@@ -44,7 +44,7 @@ function makeNonBlocking(): void {
     const stat = fstatSync(1);
     if (stat.isFIFO() || stat.isSocket()) void process.stdout;
   } catch {
-    // No standard output at all: the first write finds out.
+    // There is no standard output, which the first write will detect.
   }
 }
 
@@ -58,7 +58,7 @@ export class FileDestination implements LogDestination {
   onDropped: ((count: number) => void) | undefined;
   readonly #fd: number;
   #waiting = '';
-  /** Bytes on their way, from `#sent` on. */
+  /** The bytes being written; those before `#sent` are done. */
   #sending: Buffer | undefined;
   #sent = 0;
   #retry: NodeJS.Timeout | undefined;
@@ -99,8 +99,8 @@ export class FileDestination implements LogDestination {
   flushSync(): void {
     let rest = Buffer.from(this.#waiting);
     this.#waiting = '';
-    // Bytes that are with the operating system cannot be had back. They will be written; only their order
-    // with what follows here is not certain. Bytes it refused to take are still ours.
+    // Bytes already passed to the operating system will be written, though possibly out of order with what
+    // follows. Bytes that it refused must be written here.
     if (this.#retry !== undefined && this.#sending !== undefined) {
       clearTimeout(this.#retry);
       this.#retry = undefined;
@@ -137,7 +137,7 @@ export class FileDestination implements LogDestination {
       return;
     }
     this.#sending = undefined;
-    // Only after a success: a line about lines that were lost would be lost too, for ever.
+    // Drops are reported only after a success, or the notice itself would be lost, again and again.
     if (error === null) {
       this.#reported = 0;
       this.#reportDropped();

@@ -53,7 +53,7 @@ export class EcsLines {
       'error.message': error,
       'error.stack_trace': stack,
       labels: Object.fromEntries(
-        // A dot would make an object of it, and a number another type of field than a text.
+        // In Elasticsearch a dot would create a nested object, and a number a different field type.
         Object.entries(others).map(([name, value]) => [name.replaceAll('.', '_'), String(value)]),
       ),
     };

@@ -10,7 +10,7 @@ export interface JsonLinesOptions {
   readonly trace: () => LoggedTrace | undefined;
 }
 
-/** Names a line has of its own: a field may not write them a second time. */
+/** The names that every line uses itself, which a field must not duplicate. */
 const reserved = ['time', 'level', 'event', 'trace_id'];
 
 /**

@@ -10,9 +10,9 @@ export const limits = {
   logDepthMax: 5,
   /** Entries of one nested object or array that are shown. */
   logEntriesMax: 100,
-  /** Names of fields that are remembered, as secret or not, and as JSON. */
+  /** The most field names whose secrecy verdict and JSON form are cached. */
   fieldNamesKnownMax: 1_000,
-  /** How long a destination that takes no more bytes is left alone before the next try. */
+  /** The delay before retrying a destination that accepts no more bytes. */
   logRetryMs: 20,
   /** How long a process that ends waits for a slow destination to take the last lines. */
   logFlushTimeoutMs: 500,
@@ -30,12 +30,12 @@ export const limits = {
   callsPerRequestMax: 100,
   /** Spans or log records serialised as one row, which blocks the event loop for under a millisecond. */
   recordsInRowMax: 256,
-  /** Such rows that wait for their endpoint; of more the oldest is dropped. */
+  /** Rows waiting to be exported. Beyond this the oldest is dropped. */
   rowsWaitingMax: 32,
   recordsWaitingCharsMax: 16 * 1024 * 1024,
   /** Rows are sent together until a request has so many characters. */
   requestChars: 512 * 1024,
-  /** Requests up to this size are written to memory that is used again: almost all of them. */
+  /** Requests up to this size, which is almost all, use pooled buffers. */
   requestBytesKeptMax: 1024 * 1024,
   /** How long a record waits for its batch to fill. */
   exportDelayMs: 1_000,
@@ -47,10 +47,10 @@ export const limits = {
   /** Bytes of a backend's response that are read, and characters of it that are logged. */
   responseBytesMax: 64 * 1024,
   responseCharsLoggedMax: 300,
-  /** Between two warnings about the export of one signal. */
+  /** The minimum interval between warnings about the export of one signal. */
   exportWarningEveryMs: 60_000,
   /** Retryable failures in a row before the first warning: a collector that restarts is not worth one. */
   exportFailuresQuietMax: 2,
-  /** Between two reports of the metrics. */
+  /** The interval between metric exports. */
   metricsEveryMs: 10_000,
 } as const;

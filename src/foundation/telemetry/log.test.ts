@@ -28,7 +28,7 @@ function jsonOf(write: (log: Logger) => void): Record<string, unknown> {
 }
 
 describe('text lines', () => {
-  it('have the forms of the contract', () => {
+  it('match the documented format', () => {
     const { log, line } = capture('text');
     log.info({ endpoint: '/echo', status: 'ok', msg: 'hello', latency_ms: 0 });
     expect(line()).toBe(
@@ -60,13 +60,13 @@ describe('text lines', () => {
     expect(line()).toContain('error="echo-a cannot be reached: connect ECONNREFUSED 127.0.0.1:8080"');
   });
 
-  it('leave out undefined fields, quote what is no plain word, and name odd fields safely', () => {
+  it('omit undefined fields, quote special values and sanitise field names', () => {
     const { log, line } = capture('text');
     log.info({ a: undefined, b: null, c: true, d: 'two words', e: 'x=y', 'f g=': 1, h: 12n, i: '' });
     expect(line()).toMatch(/service=A b=null c=true d="two words" e="x=y" f_g_=1 h=12 i=""$/);
   });
 
-  it('keep user text readable but never let it act on a terminal or a line', () => {
+  it('keep Unicode text but escape line breaks and terminal control characters', () => {
     const { log, lines, line } = capture('text');
     log.info({
       msg: 'grüß 👩‍👩‍👧 "x"\n2026-02-03 ERROR service=A forged\u001b[2J\u009b\u2028\u202e',
@@ -100,7 +100,7 @@ describe('text lines', () => {
   });
 });
 
-it('ECS lines name everything as Elastic does, and keep the fields of a line as labels', () => {
+it('ECS lines use the Elastic field names, with custom fields as labels', () => {
   const { log, line } = capture('ecs');
   const error = new HoldfastError('unavailable', 'Nobody is there.');
   log.child({ peer: 'b' }).warn('calling', { 'a.b': 1, token: 'x', error, stack: 'at x' });
@@ -120,7 +120,7 @@ it('ECS lines name everything as Elastic does, and keep the fields of a line as 
 });
 
 describe('JSON lines', () => {
-  it('say the same as fields, with the trace', () => {
+  it('contain the level, time, service, fields and trace id', () => {
     expect(jsonOf((log) => log.info({ endpoint: '/echo', msg: 'hel\nlo', latency_ms: 0 }))).toEqual({
       level: 'INFO',
       time: '2026-02-03T19:19:40.123Z',
@@ -132,7 +132,7 @@ describe('JSON lines', () => {
     });
   });
 
-  it('give the phrase as event, and a field the line has already a name of its own', () => {
+  it('put the phrase in event, and rename a field that collides with a built-in one', () => {
     expect(jsonOf((log) => log.info('calling', { service: 'B', level: 3 }))).toMatchObject({
       level: 'INFO',
       service: 'A',
@@ -142,7 +142,7 @@ describe('JSON lines', () => {
     });
   });
 
-  it('survive what JSON cannot hold', () => {
+  it('handle bigints, invalid dates, bytes and circular references', () => {
     const circle: Record<string, unknown> = { big: 1n, at: new Date(Number.NaN), bytes: new Uint8Array(3) };
     circle.self = circle;
     const line = jsonOf((log) => log.info({ circle, big: 2n, none: undefined }));
@@ -190,7 +190,7 @@ describe.each(['text', 'json'] as const)('%s lines', (format) => {
     expect(line()).toContain(`(${1_000_000 - limits.logValueCharsMax} more characters)`);
   });
 
-  it('come only from their level up', () => {
+  it('are written only at or above the configured level', () => {
     const { log, lines } = capture(format, 'warn');
     log.debug({ n: 1 });
     log.info({ n: 2 });
@@ -205,7 +205,7 @@ describe.each(['text', 'json'] as const)('%s lines', (format) => {
     expect(silent.log.enables('fatal')).toBe(false);
   });
 
-  it('of a child carry its fields', () => {
+  it('include the fields of a child logger', () => {
     const { log, line } = capture(format);
     log.child({ instance: 'a-1', ticket: 's3cret' }).info({ n: 1 });
     expect(line()).toMatch(

@@ -85,15 +85,15 @@ const weights: Readonly<Record<LogLevel, number>> = {
   silent: Number.POSITIVE_INFINITY,
 };
 
-/** Whether the language itself has thrown the error, whose message then says little without a place. */
+/** Whether the runtime itself threw the error, in which case its message says little without a stack. */
 const isBug = (error: unknown): boolean =>
   error instanceof ReferenceError || (error instanceof TypeError && error.cause === undefined);
 
 const noFields: LogFields = {};
 
-/** Gets fields as they may be shown. */
+/** A line format. It receives fields that are already redacted and bounded. */
 interface Lines {
-  /** Returns what the line says as text, where it has made one: see `textOf`. */
+  /** Writes a line. Returns its text form (see `textOf`) if the format has built one. */
   write(level: Exclude<LogLevel, 'silent'>, phrase: string, fields: LogFields): string | undefined;
   child(fields: LogFields): Lines;
 }
@@ -134,7 +134,7 @@ class LevelLogger implements Logger {
   readonly #weightMin: number;
   readonly #destination: LogDestination;
   readonly #copies: Copies;
-  /** Those that all its lines carry. */
+  /** The fields that every line of this logger carries. */
   readonly #attributes: Attributes;
 
   constructor(

@@ -16,14 +16,14 @@ export interface LogRecord {
   readonly level: Exclude<LogLevel, 'silent'>;
   /** The line as a terminal shows it, without its time and level, and a space before it. */
   readonly text: string;
-  /** Its own, as they may be shown. */
+  /** The line's own fields, redacted and bounded. */
   readonly fields: LogFields;
-  /** Those that all lines of its logger carry. */
+  /** The fields that every line of its logger carries. */
   readonly bound: Attributes;
   readonly trace: LoggedTrace | undefined;
 }
 
-/** Each field a plain value, nested ones as JSON; after those of `bound`. */
+/** Returns `bound` followed by the fields, with nested values serialised as JSON. */
 export function plainFields(fields: LogFields, bound: Attributes): Attributes {
   const plain: Record<string, string | number | boolean> = { ...bound };
   for (const name in fields) {

@@ -5,11 +5,11 @@ const bareValue = /^[\w./:@%+,~*[\]-]+$/;
 const bareName = /^[\w.-]+$/;
 const barePhrase = /^[A-Za-z][\w-]*(?: [\w-]+)*$/;
 
-/** Always quoted: what users wrote and what errors say. */
+/** These fields hold user input or error messages, and are always quoted. */
 const quotedNames = new Set(['msg', 'error', 'stack']);
 
-// Characters JSON lets stand but a terminal obeys, or that turn round what follows: C1 controls, line and
-// paragraph separators, marks of direction, the byte order mark.
+// Characters that JSON leaves unescaped but that control a terminal or reverse text: C1 controls, line and
+// paragraph separators, directional marks and the byte order mark.
 const misleading = /[\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
 
 /**
@@ -56,7 +56,7 @@ function quoted(text: string): string {
 let secondShown = Number.NaN;
 let secondText = '';
 
-/** `2026-02-03 19:19:40`. Lines come many a second: its text is made once. */
+/** Formats `2026-02-03 19:19:40`. The text is cached, because many lines share a second. */
 function timestamp(wallMs: number): string {
   const second = Math.floor(wallMs / 1_000);
   if (second !== secondShown) {

@@ -6,7 +6,7 @@ import type { CertificateFiles, Credentials } from './files.ts';
 import { limits } from './limits.ts';
 
 export interface AcceptorOptions {
-  /** With a CA among them, clients are asked for a certificate. */
+  /** If the files include a CA, clients are asked for a certificate. */
   readonly files: CertificateFiles;
   /** A DNS name that a client's certificate must have. */
   readonly name?: string | undefined;
@@ -88,7 +88,7 @@ export class TlsAcceptor {
   }
 }
 
-/** The same for a TCP socket and the TLS socket on top of it. */
+/** Returns an id that is the same for a TCP socket and the TLS socket on top of it. */
 function idOf({ localAddress, localPort, remoteAddress, remotePort }: Socket): string {
   return `${localAddress} ${localPort} ${remoteAddress} ${remotePort}`;
 }

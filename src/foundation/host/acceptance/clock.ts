@@ -9,19 +9,19 @@ export interface ClockStage extends Stage {
 /** Registers the tests that every `Clock` must pass. */
 export function clockAcceptance(name: string, make: MakeStage<ClockStage>): void {
   describe(`Clock: ${name}`, () => {
-    it('never goes back and goes on', on(make, neverGoesBack));
-    it('shows a wall time that goes on', on(make, showsWallTime));
+    it('advances monotonic time and never goes back', on(make, neverGoesBack));
+    it('reports a plausible wall time that advances', on(make, showsWallTime));
     it('fires a timer once, after setTimer has returned', on(make, firesOnceLater));
     it('never fires early', on(make, neverFiresEarly));
     it('fires timers in the order they are due', on(make, firesInDueOrder));
     it('fires timers of the same moment in the order they were set', on(make, keepsOrderOfSetting));
     it('does not fire a cancelled timer', on(make, cancelledDoesNotFire));
     it('lets a timer cancel another that is due', on(make, cancelsAmongDue));
-    it('takes a cancel after the firing, twice, and from inside', on(make, cancelIsHarmless));
-    it('counts a negative delay as none', on(make, negativeIsZero));
-    it('does not fire what is due in a month, or never', on(make, farIsNotNow));
+    it('tolerates cancel after firing, twice, and inside the callback', on(make, cancelIsHarmless));
+    it('treats a negative delay as zero', on(make, negativeIsZero));
+    it('does not fire a timer with a huge or infinite delay early', on(make, farIsNotNow));
     it('lets a timer set the next one', on(make, chains));
-    it('forgets thousands of cancelled timers', on(make, manyCancelled));
+    it('fires only the live timer among thousands of cancelled ones', on(make, manyCancelled));
   });
 }
 
@@ -50,7 +50,7 @@ async function showsWallTime({ clock, until }: ClockStage): Promise<void> {
     fired = true;
   });
   await until(() => fired, 'the timer fires');
-  // A wall clock may be adjusted meanwhile; this much it is not.
+  // The wall clock may be adjusted meanwhile, but not by this much.
   expect(clock.wallMs() - startMs).toBeGreaterThan(25);
 }
 
@@ -95,7 +95,7 @@ async function firesInDueOrder({ clock, until }: ClockStage): Promise<void> {
   const fired: { readonly soonestMs: number; readonly latestMs: number }[] = [];
   const delaysMs = [12.5, 3.25, 30, 3, 12, 0.5, 22.75, 1, 12.25, 29.5];
   for (const delayMs of delaysMs) {
-    // Due somewhere in between; the two are nearly equal.
+    // The due time lies between these two nearly equal bounds.
     const due = { soonestMs: clock.nowMs() + delayMs, latestMs: 0 };
     clock.setTimer(delayMs, () => fired.push(due));
     due.latestMs = clock.nowMs() + delayMs;

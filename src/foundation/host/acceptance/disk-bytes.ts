@@ -21,7 +21,7 @@ export async function readsBack(stage: DiskStage): Promise<void> {
   ] as const) {
     const part = await succeed<Uint8Array>(stage, (done) => file.read(position, length, done));
     expectEqualBytes(part, bytes.subarray(position, position + length));
-    // The caller's to keep, and to change.
+    // The caller owns the array, so changing it must not affect the file.
     part.fill(0);
   }
   await succeed<void>(stage, (done) => file.write(100, new Uint8Array([1, 2, 3]), done));

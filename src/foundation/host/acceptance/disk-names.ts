@@ -10,7 +10,7 @@ export async function makesFolders(stage: DiskStage): Promise<void> {
   expect(await list(stage, `${folder}/a/b`)).toEqual(['c']);
   expect(await list(stage, deep)).toEqual([]);
   await write(stage, `${deep}/file`, 'deep');
-  // There already, with what is in it.
+  // Creating an existing folder succeeds and keeps its contents.
   await succeed<void>(stage, (done) => disk.makeDirectory(deep, done));
   await succeed<void>(stage, (done) => disk.makeDirectory(folder, done));
   expect(await read(stage, `${deep}/file`)).toBe('deep');
@@ -66,7 +66,7 @@ export async function renames(stage: DiskStage): Promise<void> {
   const bytes = await succeed<Uint8Array>(stage, (done) => old.read(0, 100, done));
   expect(new TextDecoder().decode(bytes)).toBe('old');
   await succeed<void>(stage, (done) => old.close(done));
-  // Onto itself.
+  // Renaming a file onto itself changes nothing.
   await succeed<void>(stage, (done) => disk.rename(`${folder}/current`, `${folder}/current`, done));
   expect(await read(stage, `${folder}/current`)).toBe('new bytes');
 }

@@ -6,6 +6,6 @@ export interface DiskStage extends Stage {
   readonly disk: Disk;
   /** An empty folder. */
   readonly folder: string;
-  /** Those of the disk's host, to be injected. */
+  /** The fault injector of the disk's host. */
   readonly faults: Faults;
 }

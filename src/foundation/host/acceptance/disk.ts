@@ -9,41 +9,41 @@ import { type MakeStage, on } from './stage.ts';
 /** Registers the tests that every `Disk` must pass in the absence of crashes. */
 export function diskAcceptance(name: string, make: MakeStage<DiskStage>): void {
   describe(`Disk: ${name}`, () => {
-    describe('names', () => {
-      it('makes folders with those above them', on(make, names.makesFolders));
-      it('makes no folder where a file is', on(make, names.makesNoFolderOverFile));
-      it('lists names', on(make, names.lists));
+    describe('files and folders', () => {
+      it('creates a folder and its missing parents', on(make, names.makesFolders));
+      it('fails to create a folder where a file exists', on(make, names.makesNoFolderOverFile));
+      it('lists the entries of a folder', on(make, names.lists));
       it('opens only existing files, and creates one on request', on(make, names.opens));
-      it('opens no folder as a file', on(make, names.opensNoFolder));
-      it('renames over an old file at once', on(make, names.renames));
+      it('refuses to open a folder as a file', on(make, names.opensNoFolder));
+      it('replaces an existing file atomically on rename', on(make, names.renames));
       it('renames between folders and whole folders', on(make, names.renamesBetweenFolders));
-      it('refuses renames that make no sense', on(make, names.refusesRenames));
+      it('rejects invalid renames with the right error kind', on(make, names.refusesRenames));
       it('removes files and empty folders', on(make, names.removes));
       it('keeps a removed file usable while it is open', on(make, names.keepsRemovedOpen));
       it('syncs a folder', on(make, names.syncsFolder));
     });
-    describe('bytes', () => {
-      it('reads what was written, and less only at the end', on(make, bytes.readsBack));
+    describe('file contents', () => {
+      it('reads back what was written, with short reads only at the end', on(make, bytes.readsBack));
       it('fills gaps with zeros', on(make, bytes.fillsGaps));
-      it('truncates both ways', on(make, bytes.truncates));
-      it('opens an existing file with its bytes', on(make, bytes.keepsBytes));
-      it('shows one file through two handles', on(make, bytes.twoHandles));
-      it('writes and reads nothing', on(make, bytes.nothing));
+      it('shrinks and extends a file with truncate', on(make, bytes.truncates));
+      it('keeps the contents when a file is reopened', on(make, bytes.keepsBytes));
+      it('shares the contents between two handles of one file', on(make, bytes.twoHandles));
+      it('accepts zero-length writes and reads', on(make, bytes.nothing));
       it('writes megabytes', on(make, bytes.megabytes));
-      it('works off many operations at once', on(make, bytes.manyAtOnce));
-      it('syncs', on(make, bytes.syncs));
-      it('writes through', on(make, bytes.writesThrough));
-      it('does nothing once closed', on(make, bytes.closed));
+      it('completes many concurrent writes and reads', on(make, bytes.manyAtOnce));
+      it('syncs an empty, a written and a truncated file', on(make, bytes.syncs));
+      it('reads back writes made through a write-through handle', on(make, bytes.writesThrough));
+      it('fails every operation on a closed file', on(make, bytes.closed));
       it('closes after the operations in flight', on(make, bytes.closesBehind));
     });
-    describe('room', () => {
-      it('fails what needs some while a fault says there is none', on(make, room.needsRoom));
-      it('keeps all else when a write fails', on(make, room.failsAlone));
+    describe('a full disk', () => {
+      it('fails only the operations that need space', on(make, room.needsRoom));
+      it('keeps all other data when a write fails', on(make, room.failsAlone));
     });
     describe('locks', () => {
-      it('has one holder at a time', on(make, locks.excludes));
-      it('are one for each file', on(make, locks.separate));
-      it('need a folder', on(make, locks.needFolder));
+      it('allows one holder at a time', on(make, locks.excludes));
+      it('are independent for different files', on(make, locks.separate));
+      it('fail with not-found in a missing folder', on(make, locks.needFolder));
     });
   });
 }

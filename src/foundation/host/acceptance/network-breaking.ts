@@ -35,7 +35,7 @@ export async function halfClose(stage: NetworkStage): Promise<void> {
 
 export async function bothEnd(stage: NetworkStage): Promise<void> {
   const pair = await connected(stage);
-  // Both at the same time, and each of them twice.
+  // Both sides end at the same time, and each does so twice.
   for (const end of [pair.client, pair.server, pair.client, pair.server]) {
     end.do((connection) => connection.end());
   }
@@ -43,7 +43,7 @@ export async function bothEnd(stage: NetworkStage): Promise<void> {
   expect(pair.client.events).toEqual(['opened', 'ended', 'closed']);
   expect(pair.server.events).toEqual(['ended', 'closed']);
   expect([pair.client.failure, pair.server.failure]).toEqual([undefined, undefined]);
-  // Whatever is done to a closed connection does nothing.
+  // Operations on a closed connection have no effect.
   pair.client.do((connection) => connection.destroy());
   pair.client.do((connection) => connection.end());
   pair.client.do((connection) => connection.setReading(false));
@@ -126,7 +126,7 @@ export async function breaksInTheMiddle(stage: NetworkStage): Promise<void> {
   };
   writeAll(pair.client, bytes, { pieceBytes: 50_000, end: false });
   await stage.until(() => pair.client.closes && pair.server.closes, 'both sides are closed');
-  // How much the systems had in their own buffers is unknown.
+  // The amount of data in the kernel buffers is unknown.
   const received = pair.server.bytes();
   expect(received.byteLength).toBeGreaterThan(1_000_000);
   expectEqualBytes(received, bytes.subarray(0, received.byteLength));

@@ -51,7 +51,7 @@ export async function freesItsPort(stage: NetworkStage): Promise<void> {
   const again = await listen(stage, { port });
   expect(again.listener.address.port).toBe(port);
   again.listener.close();
-  // The old connection is as good as before.
+  // The existing connection still works.
   pair.client.do((connection) => connection.write(new Uint8Array([1, 2, 3])));
   await stage.until(() => pair.server.receivedBytes === 3, 'the old connection goes on');
   await finish(stage, pair);

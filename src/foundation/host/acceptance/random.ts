@@ -4,7 +4,7 @@ import type { Random } from '../random.ts';
 /** Registers the tests that every `Random` must pass. */
 export function randomAcceptance(name: string, make: () => Random): void {
   describe(`Random: ${name}`, () => {
-    it('gives whole numbers of 32 bits, each bit set about half of the time', () => {
+    it('returns 32-bit integers with each bit set about half of the time', () => {
       const random = make();
       const set = new Array<number>(32).fill(0);
       const draws = 20_000;
@@ -17,7 +17,7 @@ export function randomAcceptance(name: string, make: () => Random): void {
       for (const count of set) expect(Math.abs(count - draws / 2)).toBeLessThan(4 * Math.sqrt(draws));
     });
 
-    it('gives fractions in [0, 1), evenly', () => {
+    it('returns uniformly distributed fractions in [0, 1)', () => {
       const random = make();
       const buckets = new Array<number>(10).fill(0);
       for (let draw = 0; draw < 20_000; draw++) {
@@ -29,7 +29,7 @@ export function randomAcceptance(name: string, make: () => Random): void {
       for (const count of buckets) expect(Math.abs(count - 2000)).toBeLessThan(400);
     });
 
-    it('gives as many bytes as requested, in an array of the caller', () => {
+    it('returns the requested number of bytes in an array that is never reused', () => {
       const random = make();
       for (const count of [0, 1, 3, 16, 4095, 4096, 4097, 70_000]) {
         expect(random.bytes(count).byteLength).toBe(count);

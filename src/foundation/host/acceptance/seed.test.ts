@@ -8,7 +8,7 @@ function seedWith(seed: string | undefined, file: string): { seed: number; lines
   return { seed: seedOf(pathToFileURL(file).href, surroundings), lines };
 }
 
-it('takes the seed that is given, and says how to replay it', () => {
+it('uses the SEED variable and prints the replay command', () => {
   const given = seedWith('42', 'src/network/calls/some.test.ts');
   expect(given).toEqual({
     seed: 42,
@@ -19,7 +19,7 @@ it('takes the seed that is given, and says how to replay it', () => {
   ]);
 });
 
-it('makes one when none is given, whose command gives it again', () => {
+it('generates a seed by default, which the printed command reproduces', () => {
   const made = seedWith(undefined, 'src/x.test.ts');
   const [, told] = /SEED=(\d+) /.exec(made.lines[0] ?? '') ?? [];
   expect(seedWith(told, 'src/x.test.ts').seed).toBe(made.seed);

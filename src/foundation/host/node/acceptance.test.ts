@@ -23,7 +23,7 @@ networkAcceptance('Node', () => ({
   server: host.network,
   client: host.network,
   host: '127.0.0.1',
-  // A name that no resolver has to be asked for.
+  // An invalid host name, which fails without a DNS query.
   nowhere: { host: 'no host', port: 80 },
   until: untilReal,
 }));
@@ -40,7 +40,7 @@ diskAcceptance('Node', (): DiskStage => {
 });
 
 it.runIf(process.platform === 'linux')(
-  'a folder that cannot be made is said to be none, in /proc too',
+  'makeDirectory fails with not-found under /proc instead of retrying for ever',
   async () => {
     const made = await new Promise<DiskOutcome<void>>((done) =>
       host.disk.makeDirectory('/proc/none/at/all', done),

@@ -6,7 +6,7 @@ import { nodeHost } from './index.ts';
 
 const entry = new URL('./index.ts', import.meta.url).href;
 
-/** What a process of its own prints, and how long it takes to end by itself. */
+/** Runs the code in a child process, and returns its output and how long it took to exit. */
 function runAlone(body: string): { readonly output: string; readonly tookMs: number } {
   const program = `
     const { nodeHost } = await import(${JSON.stringify(entry)});
@@ -22,7 +22,7 @@ function runAlone(body: string): { readonly output: string; readonly tookMs: num
   return { output: lines.slice(0, -1).join(' '), tookMs: Number(lines.at(-1)) };
 }
 
-describe('the clock of Node', () => {
+describe('NodeClock', () => {
   it('fires long and short timers in order among thousands that are cancelled', async () => {
     const { clock } = nodeHost({ faultsAllowed: false });
     const fired = [];
@@ -40,7 +40,7 @@ describe('the clock of Node', () => {
     expect(fired).toEqual(['first', 'second', 'short', 'long']);
   });
 
-  it('shows a wall time off by the injected faults, the monotonic one as it is', () => {
+  it('shifts wall time by injected clock faults, but not monotonic time', () => {
     const { clock, faults } = nodeHost({ faultsAllowed: true });
     const id = faults.inject({ kind: 'clock', offsetMs: 3_600_000 });
     faults.inject({ kind: 'clock', offsetMs: 1000 });
@@ -52,7 +52,7 @@ describe('the clock of Node', () => {
     expect(Math.abs(clock.wallMs() - Date.now())).toBeLessThan(500);
   });
 
-  it('fires outside the async context of whoever set the timer', async () => {
+  it('fires timers outside the async context in which they were set', async () => {
     const { clock } = nodeHost({ faultsAllowed: false });
     const storage = new AsyncLocalStorage<string>();
     const seen: (string | undefined)[] = [];

@@ -16,11 +16,10 @@ const stagedDelayMsMin = 10;
 const stagedMax = 512;
 
 /**
- * Time of the operating system. All timers stand in one queue ordered by due time, then by setting, behind
- * a single Node timer. That keeps three promises Node's own timers do not: none fires early by the clock's
- * own `nowMs` (Node cuts both the start and the delay to whole milliseconds), equal due times fire in the
- * order set, and delays over 2^31 ms are waited for. It is also cheaper for what calls do most: set and
- * cancel.
+ * The operating system's clock. All timers are in one queue, ordered by due time and then by creation, behind
+ * a single Node timer. That gives three guarantees that Node's timers lack: none fires early by `nowMs` (Node
+ * truncates the start and the delay to whole milliseconds), equal due times fire in creation order, and
+ * delays over 2^31 ms work. It also makes setting and cancelling, which calls do most, cheaper.
  */
 export class NodeClock implements Clock {
   readonly #faults: Faults;
@@ -94,7 +93,7 @@ export class NodeClock implements Clock {
 
   #fireDue(): void {
     this.#wake = undefined;
-    // Timers set from now on see a nearer wake-up than the one armed below, never none.
+    // Timers set from here on see a wake-up that is already earlier, so only the code below arms one.
     this.#wakeMs = Number.NEGATIVE_INFINITY;
     // Read once: a timer that sets the next one at zero delay must let input and output have their turn.
     const nowMs = performance.now();

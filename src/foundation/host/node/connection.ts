@@ -44,7 +44,10 @@ export class NodeConnection implements Connection {
     this.#inward = new Lane(options.clock, disturbance);
   }
 
-  /** Begins to pass on what happens. Apart from the constructor: `accept` needs the connection first. */
+  /**
+   * Starts delivering events. It is separate from the constructor because `accept` needs the connection
+   * first.
+   */
   attach(handlers: ConnectionHandlers): void {
     this.#handlers = handlers;
     const socket = this.#socket;
@@ -69,12 +72,12 @@ export class NodeConnection implements Connection {
     socket.on('close', () => this.#pass(0, () => this.#close(), true));
   }
 
-  /** Connects now, or when the fault that is in the way lets it. */
+  /** Connects now, or once the injected fault allows it. */
   open(): void {
     this.#send(0, () => this.#socket.connect({ host: this.remote.host, port: this.remote.port }));
   }
 
-  /** Looks at the faults again: they have changed. */
+  /** Re-evaluates the injected faults after a change. */
   review(): void {
     this.#outward.review();
     this.#inward.review();

@@ -36,7 +36,7 @@ const diskKinds: Readonly<Record<string, DiskFailure['kind']>> = {
   ENFILE: 'too-many-open',
 };
 
-/** `otherwise` is what a code without a kind of its own counts as. */
+/** Converts a socket error. `otherwise` is the kind for an error code that has no kind of its own. */
 export function networkFailure(error: Error, otherwise: NetworkFailure['kind']): NetworkFailure {
   const code = codeOf(error);
   return {

@@ -18,7 +18,7 @@ interface Line {
   close(): void;
 }
 
-/** A connection to a server that answers each byte with the next one. */
+/** Connects to a server that responds to each byte with that byte plus one. */
 async function dial(): Promise<Line> {
   let listener: Listener | undefined;
   let opened = false;
@@ -64,7 +64,7 @@ async function pass(ms: number): Promise<void> {
 }
 
 describe('network faults of the real host', () => {
-  it('moves nothing while a peer is dropped, and everything in order once it is healed', async () => {
+  it('holds all traffic while a peer is dropped, and delivers it in order once healed', async () => {
     const line = await dial();
     const id = host.faults.inject({ kind: 'network', peer: `127.0.0.1:${line.port}`, drop: true });
     line.connection.write(new Uint8Array([1]));
@@ -80,7 +80,7 @@ describe('network faults of the real host', () => {
     line.close();
   });
 
-  it('holds back the answers of a peer dropped meanwhile', async () => {
+  it('holds back a response when the peer is dropped after the request was sent', async () => {
     const line = await dial();
     line.connection.write(new Uint8Array([1]));
     const id = host.faults.inject({ kind: 'network', peer: '127.0.0.1', drop: true });
@@ -93,7 +93,7 @@ describe('network faults of the real host', () => {
     line.close();
   });
 
-  it('delays each way, in order', async () => {
+  it('delays traffic in both directions and keeps its order', async () => {
     const line = await dial();
     host.faults.inject({ kind: 'network', peer: `127.0.0.1:${line.port}`, delayMs: 25 });
     const startMs = host.clock.nowMs();
@@ -105,7 +105,7 @@ describe('network faults of the real host', () => {
     line.close();
   });
 
-  it('answers nothing while paused; connections stay', async () => {
+  it('delivers nothing while paused, and keeps connections open', async () => {
     const line = await dial();
     host.faults.inject({ kind: 'pause' });
     line.connection.write(new Uint8Array([1]));
@@ -118,7 +118,7 @@ describe('network faults of the real host', () => {
     line.close();
   });
 
-  it('makes the writer wait for what a fault holds back', async () => {
+  it('applies backpressure to the writer while a fault holds its data', async () => {
     const line = await dial();
     const id = host.faults.inject({ kind: 'network', peer: `127.0.0.1:${line.port}`, drop: true });
     let pieces = 0;
@@ -131,7 +131,7 @@ describe('network faults of the real host', () => {
     line.close();
   });
 
-  it('connects when the fault is healed, and gives up when destroyed before', async () => {
+  it('defers a connect until the fault is healed, unless it is destroyed first', async () => {
     const line = await dial();
     const address = { host: '127.0.0.1', port: line.port };
     host.faults.inject({ kind: 'network', peer: '127.0.0.1', drop: true });
@@ -175,7 +175,7 @@ async function opened(path: string): Promise<DiskFile> {
 describe('disk faults of the real host', () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-faults-'));
 
-  it('is full for whatever needs room, and for nothing else', async () => {
+  it('fails only the operations that need space during a disk-full fault', async () => {
     const path = join(folder, 'file');
     writeFileSync(path, 'before');
     const file = await opened(path);
@@ -193,7 +193,7 @@ describe('disk faults of the real host', () => {
     expect((await settled<void>((done) => file.close(done))).ok).toBe(true);
   });
 
-  it('takes its time', async () => {
+  it('delays each operation during a slow-disk fault', async () => {
     host.faults.inject({ kind: 'disk', delayMs: 30 });
     const startMs = host.clock.nowMs();
     const file = await opened(join(folder, 'slow'));
@@ -212,7 +212,7 @@ describe('disk faults of the real host', () => {
 });
 
 describe('faultsAllowedBy', () => {
-  it('lets faults in only where the environment says on', () => {
+  it('allows faults only when HOLDFAST_FAULTS is exactly "on"', () => {
     expect(faultsAllowedBy({ HOLDFAST_FAULTS: 'on' })).toBe(true);
     for (const value of [undefined, '', 'off', 'ON', '1', 'true']) {
       expect(faultsAllowedBy({ HOLDFAST_FAULTS: value })).toBe(false);

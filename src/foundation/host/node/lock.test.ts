@@ -18,7 +18,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A process that takes the lock, says so and lives on. */
+/** Starts a process that takes the lock, reports it and keeps running. */
 async function holder(): Promise<ChildProcess> {
   const program = `
     import { nodeHost } from ${JSON.stringify(hostPath)};
@@ -38,7 +38,7 @@ function lock(): Promise<DiskOutcome<DiskLock>> {
   return new Promise((settle) => disk.lock(path, settle));
 }
 
-it('keeps another process out until its holder is gone, killed or not', async () => {
+it('a file lock excludes other processes until its holder exits or is killed', async () => {
   for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
     const child = await holder();
     expect(await lock()).toMatchObject({ ok: false, failure: { kind: 'in-use' } });

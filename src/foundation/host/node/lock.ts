@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { DiskFailure, DiskLock, Done } from '../disk.ts';
 
-/** Locks that are held: one whose owner forgot it must not be collected and so let go. */
+/** References to all held locks, so that garbage collection cannot release one that its owner forgot. */
 const held = new Set<DatabaseSync>();
 
 /** SQLite error codes: another connection has locked the file; the file cannot be opened or created. */

@@ -108,7 +108,7 @@ class NodeListener implements Listener {
 
   close(done?: () => void): void {
     this.#server.close();
-    // The server's own callback waits for its open connections; the port is free with the handle.
+    // The server's own callback waits for open connections, but the port is free once the handle closes.
     if (done !== undefined) setImmediate(done);
   }
 }

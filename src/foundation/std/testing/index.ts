@@ -1,6 +1,6 @@
 import { Prng } from '../prng.ts';
 
-/** The variable of the environment that names the only seed to be tried. */
+/** The environment variable that selects a single seed to run. */
 const variable = 'HOLDFAST_SEED';
 
 /** Runs a check with many seeds. The first failure's error says how to replay that seed alone. */

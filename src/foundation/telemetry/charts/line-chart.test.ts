@@ -18,7 +18,7 @@ const chart = (values: readonly (readonly number[])[], hasOneScale = false): Lin
   ],
 });
 
-/** Where the points of the lines are, by line. */
+/** Returns the coordinates of each line's points. */
 function linesIn(svg: string): { readonly x: number; readonly y: number }[][] {
   return [...svg.matchAll(/<polyline points="([^"]+)"/g)].map(([, points = '']) =>
     points.split(' ').map((point) => {
@@ -28,7 +28,7 @@ function linesIn(svg: string): { readonly x: number; readonly y: number }[][] {
   );
 }
 
-/** Texts with their height, lowest on the page first. */
+/** Returns the point labels at this x position, from bottom to top. */
 function textsIn(svg: string, x: number): string[] {
   const found = [...svg.matchAll(/<text x="([\d.]+)" y="([\d.]+)"[^>]*paint-order[^>]*>([^<]+)</g)];
   return found
@@ -38,7 +38,7 @@ function textsIn(svg: string, x: number): string[] {
 }
 
 describe('a chart', () => {
-  it('has a title for everybody, a description, and its own background', () => {
+  it('has an accessible title and description, and its own background', () => {
     const svg = drawLineChart(chart([[1, 2]]));
     expect(svg).toContain('role="img"');
     expect(svg).toContain('<title id="title">Size &amp; &lt;weight&gt;</title>');
@@ -47,7 +47,7 @@ describe('a chart', () => {
     expect(svg.match(/aria-labelledby="([^"]+)"/)?.[1]).toBe('title description');
   });
 
-  it('draws points in proportion: 0 on the axis, twice the value twice as high', () => {
+  it('scales values linearly from zero, and spaces points evenly', () => {
     const [[zero, one, two] = []] = linesIn(drawLineChart(chart([[0, 100, 200]])));
     const height = (point = { x: 0, y: 0 }): number => (zero?.y ?? 0) - point.y;
     expect(height(one)).toBeGreaterThan(0);
@@ -55,7 +55,7 @@ describe('a chart', () => {
     expect((two?.x ?? 0) - (one?.x ?? 0)).toBeCloseTo((one?.x ?? 0) - (zero?.x ?? 0), 0);
   });
 
-  it('gives each panel its own scale, or all of them one', () => {
+  it('scales each panel separately unless hasOneScale is set', () => {
     const heightOf10 = (hasOneScale: boolean): number => {
       const [first, second] = linesIn(drawLineChart(chart([[0, 1_000]], hasOneScale)));
       return (first?.[0]?.y ?? 0) - (second?.[0]?.y ?? 0);
@@ -78,7 +78,7 @@ describe('a chart', () => {
 });
 
 describe('a panel', () => {
-  it('leaves out what was not measured, and has room for its title', () => {
+  it('omits missing values and shows its title', () => {
     const [row] = chart([[Number.NaN, 5]]).rows;
     const [panel] = row?.panels ?? [];
     if (row === undefined || panel === undefined) expect.fail('a panel');
@@ -90,13 +90,13 @@ describe('a panel', () => {
   });
 });
 
-describe('labels of points', () => {
+describe('point labels', () => {
   const labelsAt = (place: number, values: readonly (readonly number[])[]): string[] => {
     const svg = drawLineChart(chart(values));
     return textsIn(svg, linesIn(svg)[0]?.[place]?.x ?? 0);
   };
 
-  it('stand above each point, also of points that lie on each other', () => {
+  it('are shown for every point, even where points overlap', () => {
     expect(
       labelsAt(0, [
         [100, 100],
@@ -111,7 +111,7 @@ describe('labels of points', () => {
     ).toEqual(['100', '101']);
   });
 
-  it('say the same only once', () => {
+  it('show equal values only once', () => {
     expect(
       labelsAt(1, [
         [0, 46],
@@ -120,7 +120,7 @@ describe('labels of points', () => {
     ).toEqual(['46']);
   });
 
-  it('keep apart from each other', () => {
+  it('do not overlap when values are close', () => {
     const svg = drawLineChart(
       chart([
         [0, 100],
@@ -135,7 +135,7 @@ describe('labels of points', () => {
   });
 });
 
-it('has round ticks', () => {
+it('tickStep picks 1, 2 or 5 times a power of ten', () => {
   expect([0, 0.5, 7, 46, 100, 299, 6_939, 99_214].map(tickStep)).toEqual([
     1, 0.1, 2, 10, 20, 100, 2_000, 20_000,
   ]);

@@ -3,9 +3,8 @@ import { legend, line, mark, styleOf } from './series.ts';
 import { type Box, ink, picture, round, text, width } from './svg.ts';
 
 /**
- * Line charts as SVG: rows of panels, a panel for each thing that is varied. The places on the x axis stand
- * evenly apart, whatever their numbers.
- * @internal
+ * Line charts as SVG: rows of panels, with one panel per varied parameter. Positions on the x axis are evenly
+ * spaced, whatever their values. @internal
  */
 export interface LineChart {
   readonly title: string;
@@ -102,8 +101,8 @@ function drawPanel({ xLabel, places, values }: ChartPanel, box: Box, most: numbe
 }
 
 /**
- * The values at one place. Points so close that a label would hide the next of them share a stack of labels
- * above the highest: in the order of the values, each in the colour of its line.
+ * Draws the value labels at one x position. Points so close that their labels would overlap share a stack
+ * above the highest, ordered by value and each in the colour of its line.
  */
 function pointLabels(
   values: readonly (readonly number[])[],
@@ -138,7 +137,7 @@ function pointLabels(
 }
 
 interface Stack {
-  /** Of its highest point. */
+  /** The y position of the stack's highest point. */
   y: number;
   readonly labels: { readonly written: string; readonly index: number }[];
 }

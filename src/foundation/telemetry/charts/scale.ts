@@ -1,4 +1,4 @@
-/** 1, 2 or 5 times a power of ten: about five of them up to `most`. */
+/** Returns a tick interval of 1, 2 or 5 times a power of ten, for about five ticks up to `most`. */
 export function tickStep(most: number): number {
   if (most <= 0) return 1;
   const rough = most / 5;
@@ -7,7 +7,7 @@ export function tickStep(most: number): number {
   return factor * power;
 }
 
-/** As people write it: whole from ten on, two digits below. */
+/** Formats a number: whole from ten upwards, and with two significant digits below that. */
 export function written(value: number): string {
   const precision = Math.abs(value) < 10 ? { maximumSignificantDigits: 2 } : { maximumFractionDigits: 0 };
   return value.toLocaleString('en', precision);

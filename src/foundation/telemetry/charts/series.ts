@@ -35,11 +35,11 @@ export function mark(series: number, x: number, y: number): string {
 
 export interface Legend {
   readonly lines: readonly string[];
-  /** Where something may follow. */
+  /** The x position at which further content may start. */
   readonly right: number;
 }
 
-/** What the lines are called, on one line from `left` on; with marks where the lines have them. */
+/** Draws the series names on one line starting at `left`, with markers if the lines have them. */
 export function legend(
   names: readonly string[],
   start: number,

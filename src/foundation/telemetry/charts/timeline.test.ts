@@ -29,7 +29,7 @@ const pointsIn = (svg: string): number[][] =>
     .split(' ')
     .map((point) => point.split(',').map(Number));
 
-it('puts ten times the value as much higher each time, and the time evenly', () => {
+it('plots values on a logarithmic axis and time on a linear one', () => {
   const [[x0 = 0, y0 = 0] = [], [x1 = 0, y1 = 0] = [], [x2 = 0, y2 = 0] = []] = pointsIn(
     drawTimeline(timeline),
   );
@@ -38,14 +38,14 @@ it('puts ten times the value as much higher each time, and the time evenly', () 
   expect(y0 - y1).toBeGreaterThan(50);
 });
 
-it('marks what happened at its time, and says what it was', () => {
+it('draws a labelled marker at the time of an event', () => {
   const svg = drawTimeline(timeline);
   const [, [x] = []] = pointsIn(svg);
   expect(svg).toContain(`<path d="M${x} 112v190"`);
   expect(svg).toContain('>leader killed</text>');
 });
 
-it('names the sections that have room for it', () => {
+it('labels only the sections that are wide enough', () => {
   const svg = drawTimeline(timeline);
   expect(svg).toContain('>cache on</text>');
   expect(svg).not.toContain('cache off');
@@ -54,26 +54,26 @@ it('names the sections that have room for it', () => {
 const runsIn = (svg: string): string[][] =>
   [...svg.matchAll(/<polyline points="([^"]*)"/g)].map(([, all = '']) => all.split(' '));
 
-it('draws one line through a short time that was measured seldom, up to where it was not', () => {
+it('joins sparse, regular samples, and breaks the line at a missing one', () => {
   const points = [0, 0.5, 1, 1.5, 2.5, 3].map((atS) => ({ atS, value: 1 }));
   const svg = drawTimeline({ ...timeline, durationS: 25, series: [{ name: 'orders', points }] });
   expect(runsIn(svg).map((each) => each.length)).toEqual([4, 2]);
 });
 
-it('breaks a line where nothing was measured for a while, and draws a point that is alone', () => {
+it('breaks the line at a gap, and draws an isolated point as a dot', () => {
   const points = [0, 0.02, 1, 1.5, 1.52].map((atS) => ({ atS, value: 1 }));
   const runs = runsIn(drawTimeline({ ...timeline, series: [{ name: 'orders', points }] }));
   expect(runs.map((each) => each.length)).toEqual([2, 2, 2]);
   expect(runs[1]?.[0]).toBe(runs[1]?.[1]);
 });
 
-it('draws what has no points yet', () => {
+it('draws a series without points', () => {
   const svg = drawTimeline({ ...timeline, series: [{ name: 'orders', points: [] }] });
   expect(svg).toContain('>orders</text>');
   expect(svg).not.toMatch(/NaN|Infinity/);
 });
 
-it('writes numbers as short as they can be read', () => {
+it('formats numbers with two significant digits below ten, and whole above', () => {
   expect([0, 0.05, 0.314, 3.14, 31.4, 3_140].map(written)).toEqual([
     '0',
     '0.05',

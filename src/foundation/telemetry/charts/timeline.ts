@@ -36,7 +36,7 @@ export interface TimelineEvents {
 /** @internal */
 export interface TimelineSection {
   readonly startS: number;
-  /** One line below the other. */
+  /** The label's lines, from top to bottom. */
   readonly label: readonly string[];
 }
 
@@ -46,9 +46,9 @@ const legendTop = 44;
 const eventColors = ['#c62828', '#8a8f94'] as const;
 const characterWidth = 6.2;
 const labelHeight = 13;
-/** A line is broken where it has no point for such a share of the time, */
+/** A line is broken at a gap that exceeds both this share of the duration and `gapSteps`. */
 const gapShare = 1 / 60;
-/** and for so many times as long as most of its points are apart. */
+/** The shortest gap, as a multiple of the median interval between points. */
 const gapSteps = 1.5;
 
 export function drawTimeline(timeline: Timeline): string {
@@ -139,7 +139,7 @@ function timeAxis(durationS: number, xOf: (atS: number) => number): string[] {
   return lines;
 }
 
-/** One that is too narrow for its name has only its line. */
+/** Draws a section's boundary, and its label if there is room. */
 function drawSection({ label }: TimelineSection, left: number, right: number): string[] {
   const top = box.top - 9 - (label.length - 1) * labelHeight;
   const hasRoom = Math.max(...label.map((each) => each.length)) * characterWidth < right - left - 4;

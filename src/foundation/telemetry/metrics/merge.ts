@@ -10,7 +10,7 @@ export function mergeMetrics(threads: ReadonlyMap<string, readonly Metric[]>): M
         attributes: { ...point.attributes, 'holdfast.thread': thread },
       }));
       const points = [...(merged.get(metric.name)?.points ?? []), ...own];
-      // Of one name they are of one kind: the same code has made them.
+      // Metrics with the same name have the same kind, because the same code created them.
       merged.set(metric.name, { ...metric, points } as Metric);
     }
   }

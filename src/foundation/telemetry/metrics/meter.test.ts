@@ -30,7 +30,7 @@ describe('a meter', () => {
     expect(meter.collect()).toMatchObject([{ points: [{ buckets: [2, 2, 1], sum: 8 }] }]);
   });
 
-  it('gives who asks for a metric again the same one, and adds up who is read', () => {
+  it('returns the same metric when registered twice, and merges the readings of a gauge', () => {
     const meter = new Meter();
     expect(meter.histogram(seconds)).toBe(meter.histogram(seconds));
     const open = { name: 'open', unit: '1', description: '' };
@@ -39,7 +39,7 @@ describe('a meter', () => {
     expect(meter.collect()).toMatchObject([{ points: [{ value: 1 }, { value: 2 }] }]);
   });
 
-  it('has a bound on its series, whatever it is fed: further ones share one', () => {
+  it('limits the number of series, and counts the excess in one overflow series', () => {
     const meter = new Meter();
     const requests = meter.counter({ name: 'a', unit: '1', description: '' }, ['path', 'method']);
     for (let number = 0; number < limits.seriesMax + 10; number++) requests.of(`/${number}`, 'GET').add();
@@ -49,7 +49,7 @@ describe('a meter', () => {
   });
 });
 
-it('writes metrics as Prometheus reads them, with its own names and everything escaped', () => {
+it('writes the Prometheus text format, with converted names and escaped labels', () => {
   const meter = new Meter();
   meter.histogram(seconds, ['http.route'], [1, 2]).of('a "b"\\\n').record(1.5);
   meter.counter({ name: 'holdfast.shed', unit: '{request}', description: 'Shed.' }).of().add(2);

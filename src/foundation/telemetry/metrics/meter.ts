@@ -32,7 +32,7 @@ export interface OtherThreads {
  */
 export class Meter {
   readonly #metrics = new Map<string, { readonly owned?: unknown; readonly read: () => Metric }>();
-  /** For a service that has several. */
+  /** The other threads, if the service has several. */
   others: OtherThreads | undefined;
   readonly #readings = new Map<string, Reading[]>();
 
@@ -49,7 +49,7 @@ export class Meter {
     );
   }
 
-  /** `bounds` are the upper ones of the buckets, in the metric's unit, rising. */
+  /** `bounds` are the ascending upper bounds of the buckets, in the metric's unit. */
   histogram(
     info: MetricInfo,
     attributes: readonly string[] = [],

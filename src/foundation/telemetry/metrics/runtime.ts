@@ -59,7 +59,7 @@ function watchEventLoop(meter: Meter): ReturnType<typeof monitorEventLoopDelay> 
   delay.enable();
   const watch = (part: string, description: string, readNs: () => number): void => {
     const info = { name: `nodejs.eventloop.delay.${part}`, unit: 's', description };
-    // It measures from one tick to the next: what is left without the wait itself is the delay.
+    // The monitor measures the time between ticks, so its own interval is subtracted to get the delay.
     meter.gauge(info, [], (tell) => tell(Math.max(0, readNs() / 1e9 - resolutionMs / 1e3)));
   };
   watch('p50', 'Half the time the event loop was no later than this.', () => delay.percentile(50));

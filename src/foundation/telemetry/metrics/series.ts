@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import type { Attributes } from './metric.ts';
 
-/** Only ever grows. */
+/** A monotonically increasing count. */
 export class Counter {
   value = 0;
 
@@ -30,10 +30,10 @@ export class Histogram {
   }
 }
 
-/** Of an attribute; without one the series does not have it. */
+/** The value of an attribute. Undefined omits the attribute from the series. */
 export type Value = string | number | undefined;
 
-/** Where some values lead. Most attributes have the value that they had last time: that spares the lookup. */
+/** A node in the tree of attribute values. It caches the last lookup, because values mostly repeat. */
 class Branch<Series> {
   series: Series | undefined;
   #all: Map<Value, Branch<Series>> | undefined;

@@ -5,8 +5,8 @@ import { BatchProcessor, type Sent } from './batch-processor.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
-describe('an outlet', () => {
-  it('holds no more than it may, drops the oldest and counts them', async () => {
+describe('BatchProcessor', () => {
+  it('drops and counts the oldest records when its queue is full', async () => {
     const recordsMax = limits.rowsWaitingMax * limits.recordsInRowMax;
     const sent: string[] = [];
     const processor = new BatchProcessor({
@@ -26,7 +26,7 @@ describe('an outlet', () => {
     expect(sent.at(-1)).toBe(String(recordsMax));
   });
 
-  it('sends again what may come later, as it was, and nothing that was refused', async () => {
+  it('resends a retryable batch unchanged with the same key, but not a refused one', async () => {
     const asked: string[] = [];
     const keys: string[] = [];
     const answers: Sent[] = [{ outcome: 'later' }, { outcome: 'refused' }, { outcome: 'taken' }];
@@ -51,7 +51,7 @@ describe('an outlet', () => {
     expect(keys[2]).not.toBe(keys[0]);
   });
 
-  it('sends rows together until a request is large', async () => {
+  it('combines rows into one request up to requestChars', async () => {
     const sizes: number[] = [];
     const processor = new BatchProcessor<string>({
       ...host,
@@ -70,7 +70,7 @@ describe('an outlet', () => {
     expect(sizes).toEqual([requestChars + commas, requestChars + commas, 2 * (row + commas) + 1]);
   });
 
-  it('counts what was to come again as dropped when it ends', async () => {
+  it('counts records that await a retry as dropped when it closes', async () => {
     const asked = Promise.withResolvers<void>();
     const processor = new BatchProcessor({
       ...host,
@@ -87,7 +87,7 @@ describe('an outlet', () => {
     expect(processor.dropped).toBe(2);
   });
 
-  it('ends when it is late, whatever its endpoint does', async () => {
+  it('closes at its deadline even if the endpoint never responds', async () => {
     const processor = new BatchProcessor({
       ...host,
       textOf: String,

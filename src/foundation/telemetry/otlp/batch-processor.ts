@@ -13,19 +13,19 @@ export interface BatchProcessorOptions<Item> {
   readonly random: Random;
   readonly textOf: (record: Item) => string;
   /**
-   * Each row: the texts of its records, with commas between. Rows that may have been taken come again as they
-   * were, with the same key.
+   * Sends a batch. Each row is a comma-separated list of serialised records. A batch that may have been
+   * accepted is resent unchanged, with the same key.
    */
   readonly send: (rows: readonly string[], key: string) => Promise<Sent>;
 }
 
-/** Records that became a text together. */
+/** Records that were serialised together. */
 interface Row {
   readonly records: string;
   readonly count: number;
 }
 
-/** What is sent at once. */
+/** The rows of one request. */
 interface Batch {
   readonly key: string;
   readonly rows: readonly Row[];
@@ -38,7 +38,7 @@ interface Batch {
  */
 export class BatchProcessor<Item> {
   taken = 0;
-  /** The oldest go when there are too many: what is recent is worth more. */
+  /** The number of dropped records. The oldest are dropped first, because recent ones are worth more. */
   dropped = 0;
   refused = 0;
   readonly #options: BatchProcessorOptions<Item>;
@@ -67,7 +67,7 @@ export class BatchProcessor<Item> {
     else if (isFull && this.#chars >= limits.requestChars && this.#failures === 0) this.#wait(0);
   }
 
-  /** Sends what is there and ends, at the latest when it is `late`; what is left then is lost. */
+  /** Flushes and stops, at the latest when `late` resolves. Records that remain by then are lost. */
   async close(late: Promise<unknown>): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
@@ -79,7 +79,7 @@ export class BatchProcessor<Item> {
 
   async #sendAll(): Promise<void> {
     await this.#sending;
-    // An endpoint that is away now is not waited for.
+    // An endpoint that is currently failing is not waited for.
     while (this.#waiting.length > 0 && this.#failures === 0) await this.#send();
   }
 
@@ -102,7 +102,7 @@ export class BatchProcessor<Item> {
     return row;
   }
 
-  /** A request costs as much as what it takes to write hundreds of records. */
+  /** Combines rows, because a request costs as much as serialising hundreds of records. */
   #nextBatch(): Batch {
     const rows: Row[] = [];
     let chars = 0;
@@ -128,7 +128,7 @@ export class BatchProcessor<Item> {
     if (this.#fresh.length > 0) this.#write();
     const batch = this.#again ?? this.#nextBatch();
     const texts = batch.rows.map(({ records }) => records);
-    // Whatever goes wrong, telemetry is never why a service ends.
+    // No telemetry error may crash the service.
     const sent = await this.#options.send(texts, batch.key).catch((): Sent => ({ outcome: 'refused' }));
     this.#again = sent.outcome === 'later' ? batch : undefined;
     if (sent.outcome === 'later') {
@@ -142,7 +142,7 @@ export class BatchProcessor<Item> {
     this.#wait(this.#chars >= limits.requestChars ? 0 : limits.exportDelayMs);
   }
 
-  /** With full jitter, so that a whole fleet does not come at once when its collector is back. */
+  /** Full jitter keeps a whole fleet from retrying at once when its collector is back. */
   #backoffMs(): number {
     const ceilingMs = Math.min(limits.exportBackoffMaxMs, limits.exportDelayMs * 2 ** this.#failures);
     return limits.exportDelayMs + this.#options.random.fraction() * ceilingMs;

@@ -6,10 +6,10 @@ import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { Endpoint } from './endpoint.ts';
 
-it('sends each request as it is, whatever memory others were written to', async () => {
+it('sends each body intact when concurrent requests use pooled buffers', async () => {
   const got: string[] = [];
   const waiting: ServerResponse[] = [];
-  // Answers once two are there, so that both were under way together.
+  // The server responds only once two requests have arrived, so that both are in flight together.
   const server = createServer(async (request, response) => {
     got.push(await textOf(request));
     if (waiting.push(response) === 2) for (const each of waiting.splice(0)) each.end('{}');

@@ -21,7 +21,7 @@ export class Endpoint {
   readonly #target: ExportTarget;
   readonly #headers: Record<string, string>;
   readonly #timeoutMs: number;
-  /** Memory of requests that have ended. */
+  /** Buffers of finished requests, for reuse. */
   readonly #spare: Buffer[] = [];
   readonly #agent: Agent;
   readonly #http: Pick<typeof import('node:https'), 'Agent' | 'request'>;
@@ -47,8 +47,8 @@ export class Endpoint {
   }
 
   /**
-   * `pieces`: of the body as JSON. `key`: the same for the same body, by which our collector recognizes a
-   * request whose response was lost; other backends ignore it.
+   * Posts a JSON body given as `pieces`. `key` is the same for a resent body, which lets Holdfast's collector
+   * recognise a request whose response was lost. Other backends ignore it.
    */
   async post(pieces: readonly string[], key?: string): Promise<Posted> {
     const { url, protocol, compression } = this.#target;

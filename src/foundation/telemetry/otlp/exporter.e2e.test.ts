@@ -7,7 +7,7 @@ import { nodeHost } from '../../host/node/index.ts';
 import { Meter } from '../metrics/meter.ts';
 import { Exporter } from './exporter.ts';
 
-it('sends a batch again as it was, though the service has learnt its name since', async () => {
+it('resends a batch unchanged even if the resource attributes changed meanwhile', async () => {
   const resource: Record<string, string> = {};
   const bodies: string[] = [];
   const again = Promise.withResolvers<void>();

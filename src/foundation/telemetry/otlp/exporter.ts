@@ -72,19 +72,19 @@ export class Exporter {
     });
   }
 
-  /** Takes spans, which are made when they are written; undefined where none are wanted. */
+  /** Adds a span, which is built lazily when it is serialised. Undefined if traces are not exported. */
   get addSpan(): ((make: () => Span) => void) | undefined {
     const processor = this.#spans;
     return processor && ((make) => processor.add(make));
   }
 
-  /** Takes log records; undefined where none are wanted. */
+  /** Adds a log record. Undefined if logs are not exported. */
   get addLog(): ((record: LogRecord) => void) | undefined {
     const processor = this.#logs;
     return processor && ((record) => processor.add(record));
   }
 
-  /** Sends what is left, within the time given. */
+  /** Flushes the remaining telemetry within the given time. */
   async close(withinMs: number): Promise<void> {
     this.#timer?.cancel();
     this.#isClosed = true;
@@ -115,7 +115,7 @@ export class Exporter {
   }
 
   #processor<Item>(signal: Signal, textOf: (record: Item) => string): BatchProcessor<Item> {
-    // A batch that comes again is known by its bytes, whatever was learnt of the service in between.
+    // A resent batch must have the same bytes, even if the resource attributes changed in between.
     let batch: Batch | undefined;
     return new BatchProcessor({
       ...this.#options.host,

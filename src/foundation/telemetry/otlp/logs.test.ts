@@ -31,7 +31,7 @@ it('a log record has the fields of its logger, then its own, each name once', ()
   expect(attributesOf({}, {})).toEqual([]);
 });
 
-it('a record with half an emoji is valid all the same, and so are the others of its request', () => {
+it('a lone surrogate in a log record is replaced, so that the request stays valid', () => {
   const half = '\ud83d';
   const record = { wallMs: 1, level: 'info', text: ` ${half}`, bound: {}, trace: undefined } as const;
   const { body, attributes } = JSON.parse(logText({ ...record, fields: { [half]: `${half}x` } }));

@@ -3,7 +3,7 @@ import type { Attributes } from '../metrics/metric.ts';
 import { type LogRecord, plainFields, plainValue } from '../record.ts';
 import { attributesText, attributeText, quoted, unixNano } from './values.ts';
 
-/** By OpenTelemetry's numbers: the least of each level. */
+/** OpenTelemetry's severity numbers, using the lowest of each level's range. */
 const severities: Readonly<Record<Exclude<LogLevel, 'silent'>, string>> = {
   debug: '"severityNumber":5,"severityText":"DEBUG"',
   info: '"severityNumber":9,"severityText":"INFO"',
@@ -12,7 +12,7 @@ const severities: Readonly<Record<Exclude<LogLevel, 'silent'>, string>> = {
   fatal: '"severityNumber":21,"severityText":"FATAL"',
 };
 
-/** A LogRecord. */
+/** Serialises an OTLP LogRecord as JSON. */
 export function logText({ wallMs, level, text, fields, bound, trace }: LogRecord): string {
   const ids = trace && `"traceId":"${trace.traceId}","spanId":"${trace.spanId}",`;
   return (
@@ -21,11 +21,11 @@ export function logText({ wallMs, level, text, fields, bound, trace }: LogRecord
   );
 }
 
-/** As `attributesText(plainFields(fields, bound))`, with nothing made on the way: each request may log. */
+/** Equals `attributesText(plainFields(fields, bound))`, but allocates less, because every request may log. */
 function fieldsText(fields: LogFields, bound: Attributes): string {
   let text = '';
   for (const name in fields) {
-    // The line says otherwise than its logger.
+    // The line overrides a field of its logger.
     if (name in bound) return attributesText(plainFields(fields, bound));
     const value = fields[name];
     if (value !== null) text += attributeText(name, plainValue(value));
@@ -36,7 +36,7 @@ function fieldsText(fields: LogFields, bound: Attributes): string {
 
 const boundTexts = new WeakMap<Attributes, string>();
 
-/** Made once for all lines of a logger. */
+/** Serialises a logger's fields once for all its lines. */
 function boundText(bound: Attributes): string {
   let text = boundTexts.get(bound);
   if (text === undefined) {

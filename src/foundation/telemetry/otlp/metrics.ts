@@ -1,10 +1,10 @@
 import type { Attributes, Metric } from '../metrics/metric.ts';
 import { attributesText, unixNano } from './values.ts';
 
-/** AGGREGATION_TEMPORALITY_CUMULATIVE: what was lost on the way is in the next one. */
+/** AGGREGATION_TEMPORALITY_CUMULATIVE, with which the next export makes up for a lost one. */
 const cumulative = 2;
 
-/** The texts of their JSON, with commas between. */
+/** Serialises the metrics as comma-separated JSON objects. */
 export function metricsText(
   metrics: readonly Metric[],
   { startedAtMs, nowMs }: { readonly startedAtMs: number; readonly nowMs: number },

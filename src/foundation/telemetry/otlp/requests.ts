@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Attributes } from '../metrics/metric.ts';
 import { attributesText } from './values.ts';
 
-/** What comes around records: whose they are, and who made them, in OpenTelemetry's words the scope. */
+/** The envelope around each signal's records: their resource and instrumentation scope. */
 const forms = {
   'v1/traces': ['resourceSpans', 'scopeSpans', 'spans'],
   'v1/metrics': ['resourceMetrics', 'scopeMetrics', 'metrics'],
@@ -21,8 +21,8 @@ function versionIn(manifest: string): string {
 }
 
 /**
- * A request of OTLP, in pieces. Each row: the texts of some records' JSON, with commas between. They are not
- * put together here: a text of half a megabyte is made in vain when bytes are sent.
+ * Returns an OTLP request as pieces of text. Each row is a comma-separated list of JSON records. The pieces
+ * are not joined, because a half-megabyte string would be wasted when bytes are sent.
  */
 export function requestPieces(path: Path, attributes: Attributes, rows: readonly string[]): string[] {
   const [ofResources, ofScopes, all] = forms[path];

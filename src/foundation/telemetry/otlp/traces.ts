@@ -4,7 +4,7 @@ import { attributesText, quoted, unixNano } from './values.ts';
 const kinds: Readonly<Record<SpanKind, number>> = { internal: 1, server: 2, client: 3, consumer: 5 };
 const statusError = 2;
 
-/** A Span. */
+/** Serialises an OTLP Span as JSON. */
 export function spanText(span: Span): string {
   const { traceId, spanId, parentSpanId, name, kind, startMs, endMs, attributes, error } = span;
   const parent = parentSpanId === undefined ? '' : `"parentSpanId":"${parentSpanId}",`;

@@ -12,7 +12,7 @@ export function attributesText(attributes: Attributes): string {
   return `[${text.slice(1)}]`;
 }
 
-/** With a comma before it. Of few pieces: each costs more than the letters in it. */
+/** Serialises one attribute with a leading comma. It uses few concatenations, which dominate the cost. */
 export function attributeText(name: string, value: string | number | boolean): string {
   const start = startOf(name);
   if (typeof value === 'string') return `${start}stringValue":${quoted(value)}}}`;
@@ -23,8 +23,8 @@ export function attributeText(name: string, value: string | number | boolean): s
 }
 
 /**
- * As JSON. Half of a surrogate pair, as an emoji cut in two leaves it, is no text in UTF-8: a receiver would
- * refuse the whole request for it.
+ * Quotes a text as JSON. A lone surrogate, as in a truncated emoji, is replaced: it is not valid UTF-8, and a
+ * receiver would reject the whole request.
  */
 export const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
 
@@ -39,7 +39,7 @@ function startOf(name: string): string {
   return text;
 }
 
-/** Nanoseconds since the epoch, from milliseconds with fractions: more digits than a number has. */
+/** Converts fractional milliseconds to nanoseconds since the epoch, as text because a number is too small. */
 export function unixNano(ms: number): string {
   const whole = Math.floor(ms);
   return `${whole}${String(Math.floor((ms - whole) * 1e6)).padStart(6, '0')}`;

@@ -34,7 +34,7 @@ export class Sampler {
     this.#others = new PerSecond(settings.perSMax - settings.perSMin);
   }
 
-  /** A trace that begins here with a request. */
+  /** Decides on a trace that an incoming request starts here. */
   keepsNew(lot: number, nowMs: number): boolean {
     return this.#always.take(nowMs) || this.keepsOwn(lot, nowMs);
   }
@@ -55,9 +55,8 @@ export class Sampler {
 }
 
 /**
- * Lets so many through each second: at once if need be, and evenly where there are always more, so that no
- * part of a second goes unseen. It is the generic cell rate algorithm.
- * @internal
+ * A rate limiter (the generic cell rate algorithm). It allows a burst, and under sustained load admits events
+ * evenly, so that every part of a second is sampled. @internal
  */
 export class PerSecond {
   /** The interval that each event uses up. */
