@@ -3,7 +3,7 @@ import { checkTopology, pathText, resolveTopology } from './index.ts';
 
 const main = new URL('file:///main.ts');
 
-it('gives the services of a config free ports, a route each, and a system of their own', () => {
+it('puts directly listed services into one system, with free ports and a route each', () => {
   const { systems, processes, gateway } = resolveTopology({
     systems: [{ name: 'app', services: { old: { main, port: 1 } } }],
     services: {

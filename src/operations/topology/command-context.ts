@@ -15,11 +15,11 @@ export interface CommandContext {
   readonly dataFolder: string;
   /** Whether the topology runs now. */
   readonly running: boolean;
-  /** Shows how far it is: a share from 0 to 1, and a few words. */
+  /** Shows progress: a fraction from 0 to 1, and a short text. */
   progress(share: number, text: string): void;
-  /** A line to standard output. */
+  /** Prints a line to standard output. */
   print(line: string): void;
-  /** A line to standard error. */
+  /** Prints a line to standard error. */
   complain(line: string): void;
 }
 

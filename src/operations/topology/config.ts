@@ -15,7 +15,7 @@ export interface System<Name extends string = string> {
   readonly services: Readonly<Record<Name, Service>>;
   /** Maps paths of the gateway to services. */
   readonly routes?: readonly Route<NoInfer<Name>>[] | undefined;
-  /** Web pages that the gateway has for the system. */
+  /** Static web pages that the gateway serves for the system. */
   readonly pages?: readonly Page[] | undefined;
   /** Settings for all of these routes, and for the gateway's calls to the services. */
   readonly gateway?: GatewaySettings<NoInfer<Name>> | undefined;
@@ -33,9 +33,9 @@ export interface System<Name extends string = string> {
    */
   readonly demo?: ((context: DemoContext) => Promise<void>) | undefined;
   /**
-   * Command lines worth trying once it runs; `up` prints them under its table. `{echo-b}` stands for
-   * where the first instance of a service listens (`localhost:8081`), so do `{gateway}`, `{registry}`,
-   * `{collector}` and `{console}`.
+   * Suggested command lines, which `up` prints under its table. `{echo-b}` stands for the address of that
+   * service's first instance (`localhost:8081`). `{gateway}`, `{registry}`, `{collector}` and `{console}`
+   * work the same way.
    */
   readonly try?: readonly string[] | undefined;
 }
@@ -58,9 +58,9 @@ export interface Service {
   /** One zone for each instance, when they differ. There may be more of them than instances. */
   readonly zones?: readonly string[] | undefined;
   /**
-   * In a value `{address}` is where the instance listens, `{addresses}` where all of the service do,
-   * `{gateway}` where the gateway does, `{data}` a folder that the instances share. `{postgres}` and
-   * `{redis}` are URLs under `holdfast up --engines`; otherwise a variable that has one is left out.
+   * Environment variables. In a value, `{address}` is the instance's address, `{addresses}` those of all
+   * instances of the service, `{gateway}` the gateway's, and `{data}` a folder that the instances share.
+   * `{postgres}` and `{redis}` are URLs under `holdfast up --engines`. Otherwise their variable is omitted.
    */
   readonly env?: Readonly<Record<string, string>> | undefined;
   readonly args?: readonly string[] | undefined;
@@ -101,7 +101,7 @@ export interface DemoContext {
   addressOf(service: string): string;
   /** The key for internal endpoints. It is a secret: never print it. */
   readonly clusterKey?: string | undefined;
-  /** A line among those of `up`. */
+  /** Prints a line in the output of `up`. */
   print(line: string): void;
 }
 
@@ -111,8 +111,8 @@ export interface SystemLoad {
   /** The options and their help texts: `['--clients <count>', 'how many at the same time (5)']`. */
   readonly options?: readonly (readonly [flags: string, meaning: string])[] | undefined;
   /**
-   * Resolves to the exit code: 0 when all was well. An error it throws is printed in one line, exit code 1;
-   * for a HoldfastError `invalid_argument` it is 2.
+   * Resolves to the exit code, which is 0 on success. A thrown error is printed in one line, with exit code
+   * 1, or 2 for a HoldfastError with the code `invalid_argument`.
    */
   readonly run: (context: LoadContext) => Promise<number>;
 }
@@ -132,7 +132,7 @@ export interface LoadContext extends CommandContext {
 export interface ServerConfig {
   readonly port?: number | undefined;
   readonly env?: Readonly<Record<string, string>> | undefined;
-  /** Another program in its place that speaks the same wire. */
+  /** A replacement program that implements the same protocol. */
   readonly main?: URL | undefined;
   readonly deploy?: DeployOptions | undefined;
 }
@@ -144,7 +144,7 @@ export interface GatewayOptions<Name extends string = string>
     GatewaySettings<Name> {
   /** The gateway's zone. It prefers instances in the same zone. */
   readonly zone?: string | undefined;
-  /** Addresses and CIDRs of proxies in front of it, whose forwarded headers are believed. */
+  /** Addresses and CIDRs of proxies in front of the gateway, whose forwarded headers are trusted. */
   readonly trustedPeers?: readonly string[] | undefined;
 }
 
@@ -158,7 +158,7 @@ export interface Config<Systems extends readonly System[] = readonly System[]> e
   readonly registry?: ServerConfig | false | undefined;
   /** Port 8000 by default; false runs without one. */
   readonly gateway?: GatewayOptions<ServiceOf<Systems[number]>> | false | undefined;
-  /** Takes the services' telemetry in. Port 4318 by default; false runs without one. */
+  /** Ingests the services' telemetry. Port 4318 by default; false runs without one. */
   readonly collector?: ServerConfig | false | undefined;
   /** The web console, for observing and controlling the topology. Port 8600 by default; false disables it. */
   readonly console?: ServerConfig | false | undefined;
@@ -167,10 +167,10 @@ export interface Config<Systems extends readonly System[] = readonly System[]> e
   readonly production?: boolean | undefined;
 }
 
-/** Describes a system. It is returned as it is; `holdfast` checks it when it reads the topology. */
+/** Describes a system. The argument is returned unchanged, and checked when `holdfast` reads the topology. */
 export function defineSystem<const Name extends string>(system: System<Name>): System<Name> {
   return system;
 }
 
-/** The names of a system's services; of a union of systems, those of all. */
+/** The names of the services of a system, or of all systems in a union. */
 export type ServiceOf<Each> = Each extends System<infer Name> ? Name : never;

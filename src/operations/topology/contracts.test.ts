@@ -20,14 +20,14 @@ const list = {
 };
 const place = { ...list, methods: ['POST'], auth: 'required' };
 
-it('routes the public operations of a contract, and its health', () => {
+it("adds routes for a contract's public operations and the service's health", () => {
   expect(resolveTopology({ services, gateway }).gateway.routes).toEqual([health, place, list]);
   const main = new URL('file:///main.ts');
   const systems = [{ name: 'shop', services: { orders: { main, port: 0, api } } }];
   expect(resolveTopology({ systems, gateway }).gateway.routes).toEqual([place, list]);
 });
 
-it('lets a written route add terms to an operation, and keeps the health route', () => {
+it('merges an explicit route with its operation, and keeps the health route', () => {
   const routes = [{ path: '/orders', methods: ['POST'], service: 'orders', rateLimit: { perS: 5 } }];
   const merged = { ...place, rateLimit: { perS: 5 } };
   expect(resolveTopology({ services, gateway, routes }).gateway.routes).toEqual([merged, health, list]);
@@ -43,14 +43,14 @@ it('counts the operations below a prefix against the rate limit of its route', (
   expect(gateway.routes.at(-1)).toMatchObject({ path: '/orders', rateLimit: { perS: 5, name: '/shop/*' } });
 });
 
-it('reports a mistake at the contract', () => {
+it('reports an invalid contract at the api key of its service', () => {
   expect(() => resolveTopology({ services })).toThrow(/^services.orders.api: .*who issues the tokens/);
   expect(() => resolveTopology({ services: { shop: services.orders } })).toThrow(/shop.api: .*of orders/);
   const wrong = { orders: { module: './orders.ts', api: {} as never } };
   expect(() => resolveTopology({ services: wrong })).toThrow('defineApi');
 });
 
-it('takes the terms of routes from a contract with its own credentials', () => {
+it('derives route settings from a contract that has its own credentials', () => {
   const place = { http: 'POST /a', auth: 'required', idempotencyKey: 'header', timeoutMs: 9_000 } as const;
   const put = { http: 'PUT /b', upload: { bytesMax: 5 } } as const;
   const api = defineApi('orders', { place, put }, { credentials: { cookie: 'session' } });
@@ -61,7 +61,7 @@ it('takes the terms of routes from a contract with its own credentials', () => {
   ]);
 });
 
-it("routes operations below the contract's prefix, where a written route can add terms", () => {
+it("routes operations under the contract's prefix, merged with explicit routes", () => {
   const api = defineApi('orders', { list: { http: 'GET /orders' } }, { prefix: '/shop' });
   const routes = [{ prefix: '/shop', path: '/orders', methods: ['GET'], service: 'orders', timeoutMs: 9 }];
   const { gateway } = resolveTopology({ services: { orders: { module: './orders.ts', api } }, routes });

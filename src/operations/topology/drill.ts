@@ -7,7 +7,7 @@ import type { CommandContext, RunningInstance } from './command-context.ts';
 export interface SystemDrill<Name extends string = string> {
   /** The module of the clients, loaded when a drill begins: `() => import('./load/drill.ts')`. */
   readonly clients: () => Promise<{ readonly startClients: (context: DrillContext) => Promise<Clients> }>;
-  /** Services that keep data on disks and go by their clocks: for disk-full and clock-jump. */
+  /** Services that depend on their disks and clocks, which the disk-full and clock-jump drills target. */
   readonly stores?: readonly Name[] | undefined;
   /** Drills that take a whole service away for a while: `{ 'catalog-down': 'toystore-catalog' }`. */
   readonly outages?: Readonly<Record<string, Name>> | undefined;
@@ -46,11 +46,11 @@ export interface ClientOperation {
 
 /** The running clients of a drill. */
 export interface Clients {
-  /** Lets them finish what they have begun. Called once, also when the drill is stopped. */
+  /** Lets the clients finish their operations in flight. It is called once, even if the drill is stopped. */
   stop(): Promise<void>;
   /**
-   * Waits until the system has settled, and holds what they saw against what it promises. Called after
-   * `stop`, and not at all when the drill is stopped.
+   * Waits until the system has settled, and checks what the clients observed against its guarantees. It is
+   * called after `stop`, unless the drill was stopped.
    */
   check(): Promise<readonly Check[]>;
   /**

@@ -27,8 +27,8 @@ const barber = defineSystem({
   },
 });
 
-describe('what a topology tells the gateway', () => {
-  it('a system speaks for its own routes, the config for all', () => {
+describe('the gateway config of a topology', () => {
+  it("applies a system's defaults to its own routes, and the config's to all", () => {
     const other = defineSystem({
       name: 'other',
       services: { c: { main, port: 1 } },
@@ -62,13 +62,13 @@ describe('what a topology tells the gateway', () => {
     });
   });
 
-  it('pages of all systems go along', () => {
+  it('includes the static pages of the systems', () => {
     const page = { prefix: '/barber', files: '/srv/barber' };
     const shop = defineSystem({ ...barber, pages: [page] });
     expect(resolveTopology(defineConfig({ systems: [shop] })).gateway.pages).toEqual([page]);
   });
 
-  it('bounds are those of calls', () => {
+  it('has the same limits as the calls layer', () => {
     expect([limits.timeoutMsMax, limits.attemptsMax]).toEqual([
       callLimits.callTimeoutMsMax,
       callLimits.attemptsMax,
@@ -78,7 +78,7 @@ describe('what a topology tells the gateway', () => {
   });
 });
 
-/** What is wrong with these routes of one system, each `path: message`. */
+/** Returns the problems of these routes of one system, each as `path: message`. */
 function problemsOf(routes: readonly unknown[], gateway?: object): string[] {
   const services = { a: { main, port: 1 }, b: { main, port: 2 } };
   const resolution = checkTopology({ systems: [{ name: 's', services, routes, gateway }] });
@@ -86,7 +86,7 @@ function problemsOf(routes: readonly unknown[], gateway?: object): string[] {
   return resolution.problems.map(({ path, message }) => `${path.slice(2).join('.')}: ${message}`);
 }
 
-describe('routes that are wrong', () => {
+describe('gateway config validation', () => {
   const a: Route = { prefix: '/a', service: 'a' };
   it.each([
     [{ service: 'a' }, 'routes.1: needs a prefix such as "/echo-a", or a path such as "/users/:id"'],
@@ -123,7 +123,7 @@ describe('routes that are wrong', () => {
       { prefix: '/b', service: 'a', cors: { origins: ['x.example'] } },
       'cors.origins.0: must be an origin such as',
     ],
-  ])('%j', (route, expected) => {
+  ])('rejects the route %j', (route, expected) => {
     const problems = problemsOf([a, route], { services: { b: { balance: 'p2c' } } });
     expect(problems).toEqual([expect.stringContaining(expected)]);
   });
@@ -132,14 +132,14 @@ describe('routes that are wrong', () => {
     [{}, 'needs a service that issues the tokens, or a jwksUrl: one of them'],
     [{ service: 'a', jwksUrl: 'https://x.example/keys' }, 'one of them'],
     [{ jwksUrl: 'https://x.example/keys', issuer: 'x' }, 'needs issuer and audience beside a jwksUrl'],
-  ])('tokens of %j', (auth, expected) => {
+  ])('rejects the token source %j', (auth, expected) => {
     expect(problemsOf([a], { auth })).toEqual([expect.stringContaining(expected)]);
     expect(gatewayProblems({ routes: [], auth })).toEqual([
       { path: ['auth'], message: expect.stringContaining(expected) },
     ]);
   });
 
-  it('two systems that would let in the users of different issuers', () => {
+  it('rejects two systems with different token issuers, unless the config picks one', () => {
     const second = defineSystem({
       ...barber,
       name: 'second',
@@ -158,14 +158,14 @@ describe('routes that are wrong', () => {
     expect(checkTopology({ systems: [barber, second], gateway: { auth: { service: 'b' } } }).ok).toBe(true);
   });
 
-  it('settings for services that there are not', () => {
+  it('rejects settings for unknown services', () => {
     expect(problemsOf([a], { services: { c: {} }, auth: { service: 'd' } })).toEqual([
       'gateway.services.c: there is no service c. Did you mean a?',
       'gateway.auth.service: there is no service d. Did you mean a?',
     ]);
   });
 
-  it('a page where something else is already', () => {
+  it('rejects a page whose prefix is already in use', () => {
     const services = { a: { main, port: 1 } };
     const page = { prefix: '/a', files: '/srv/a' };
     const wrong = (pages: readonly unknown[], routes: readonly Route[] = []) => {
@@ -181,7 +181,7 @@ describe('routes that are wrong', () => {
     ]);
   });
 
-  it('one place may lead each method elsewhere', () => {
+  it('allows routes to share a path only if their methods differ', () => {
     const routes = [
       { ...a, methods: ['GET'] },
       { ...a, service: 'b', methods: ['POST', 'PUT'] },

@@ -12,13 +12,13 @@ export type Route<Name extends string = string> = RoutePlace &
      */
     readonly methods?: readonly string[] | undefined;
     /**
-     * Whether its requests may be sent twice; `with-key`: only those with an `Idempotency-Key`. By default so
-     * for the methods RFC 9110 9.2.2 names.
+     * Whether its requests may be retried. With `with-key`, only those with an `Idempotency-Key` may. The
+     * default is true for the idempotent methods of RFC 9110, 9.2.2.
      */
     readonly idempotent?: boolean | 'with-key' | undefined;
     /** Whether an attempt outlasts the default `attemptTimeoutMs`, and may win until `timeoutMs`. */
     readonly keepLateAttempts?: boolean | undefined;
-    /** Requests with the same one go to the same instance; the service is then balanced by ring-hash. */
+    /** Requests with the same key go to the same instance. The service is then balanced by ring-hash. */
     readonly hashBy?: HashBy | undefined;
   };
 
@@ -35,9 +35,12 @@ export type RouteTarget<Name extends string = string> =
 
 export type RoutePlace =
   | {
-      /** `/echo-a`: itself and all below it. Taken off once before a request is passed on. */
+      /**
+       * A prefix such as `/echo-a`, which matches itself and all paths below. It is stripped before
+       * forwarding.
+       */
       readonly prefix: string;
-      /** Leaves the prefix on. */
+      /** Forwards the path without stripping the prefix. */
       readonly keepPrefix?: boolean | undefined;
       /** Restricts the route to paths below the prefix that match this pattern: `/chat/:identifier`. */
       readonly path?: string | undefined;
@@ -54,7 +57,7 @@ export type RoutePlace =
 
 /** Static files that the gateway serves: a built web page. */
 export interface Page {
-  /** `/barbershop`: itself and all below it. */
+  /** A prefix such as `/barbershop`, which matches itself and all paths below. */
   readonly prefix: string;
   /**
    * Their folder, absolute or relative to the gateway's working directory. Its `index.html` is served for
@@ -71,7 +74,7 @@ export interface RouteTerms {
   readonly timeoutMs?: number | undefined;
   /** Timeout until the first byte of an attempt's response. */
   readonly attemptTimeoutMs?: number | undefined;
-  /** 1 for none but the first, never more than 3. */
+  /** The maximum number of attempts, from 1 (no retry) to 3. */
   readonly attemptsMax?: number | undefined;
   readonly rateLimit?: RateLimit | false | undefined;
   readonly bodyBytesMax?: number | undefined;
@@ -92,7 +95,7 @@ export interface RouteTerms {
 }
 
 export interface RateLimit {
-  /** Requests a second in the long run. */
+  /** The sustained rate in requests per second. */
   readonly perS: number;
   /** The burst size; `perS` by default. */
   readonly burst?: number | undefined;
@@ -115,7 +118,7 @@ export interface Cors {
   readonly headers?: readonly string[] | undefined;
   /** Response headers that scripts may read, besides the safelisted ones. */
   readonly exposedHeaders?: readonly string[] | undefined;
-  /** Whether cookies go along; not with `*`. */
+  /** Whether requests may carry cookies. This is not allowed with `*`. */
   readonly credentials?: boolean | undefined;
   /** Seconds for which a browser may cache the preflight response; 600 by default. */
   readonly maxAgeS?: number | undefined;
@@ -131,7 +134,7 @@ export interface ServicePolicy extends UpstreamPolicy {
    * Logs a line, once a second, while an instance gets more requests per second than this. False disables it.
    */
   readonly loadAlertPerS?: number | false | undefined;
-  /** Finds out how many calls the service can take at once, from how its latency changes. */
+  /** Adapts the service's concurrency limit to changes in its latency. */
   readonly adaptiveLimit?: boolean | undefined;
 }
 
@@ -166,6 +169,6 @@ export interface GatewaySettings<Name extends string = string> {
 export interface GatewayConfig extends GatewaySettings {
   readonly routes: readonly Route[];
   readonly pages?: readonly Page[] | undefined;
-  /** Addresses and CIDRs of proxies in front of the gateway, whose forwarded headers are believed. */
+  /** Addresses and CIDRs of proxies in front of the gateway, whose forwarded headers are trusted. */
   readonly trustedPeers?: readonly string[] | undefined;
 }

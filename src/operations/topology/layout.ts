@@ -13,7 +13,7 @@ export interface Laid {
   readonly problem?: Problem;
 }
 
-/** Every service and server of the config in starting order: instances named, ports given. */
+/** Lays out every service and server of the config in start order, with instance names and ports. */
 export function layOut(config: Config): Laid[] {
   const laid: Laid[] = [];
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';

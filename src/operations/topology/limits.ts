@@ -15,14 +15,14 @@ export const limits = {
   /** Maximum rate per second, and maximum burst, of a rate limit. */
   rateMax: 1_000_000,
   loadAlertPerSMax: 10_000,
-  /** As in the limits of calls. */
+  /** These match the limits of the calls layer. */
   timeoutMsMax: 3_600_000,
   attemptsMax: 3,
   inFlightMax: 4_096,
   queueLengthMax: 16_384,
   /** Maximum files followed to locate an error: the config, a system, and files that it takes data from. */
   filesFollowedMax: 20,
-  /** Between two requests of a default drill client, and the timeout of each. */
+  /** The interval between requests of a default drill client, and the timeout of each. */
   probePeriodMs: 20,
   probeTimeoutMs: 10_000,
 } as const;

@@ -17,7 +17,7 @@ export type LoadedTopology =
   | { readonly ok: false; readonly asked?: boolean; readonly lines: readonly string[] };
 
 /**
- * Reads a config file, checks it and works it out. Places are shown relative to the folder `from`.
+ * Reads, validates and resolves a config file. Locations are shown relative to the folder `from`.
  * @internal
  */
 export async function loadTopology(
@@ -56,7 +56,7 @@ export async function describeProblems(
   problems: readonly Problem[],
   from: string,
 ): Promise<string[]> {
-  // Only needed when something is wrong: a parser costs start-up time.
+  // The parser is loaded only on errors, because it costs start-up time.
   const { locate } = await import('./locate.ts');
   return problems.map(({ path, atKey, message }) => {
     const place = locate(file, path, atKey);
@@ -126,7 +126,7 @@ async function describeMissing(target: string, importer: string, message: string
   return `${shown(origin, from)}:${position.line}:${position.column} import '${specifier}': ${hint}`;
 }
 
-/** A path as a user reads it: relative when it is inside `from`. */
+/** Formats a path for display: relative if it is inside `from`. */
 function shown(file: string, from: string): string {
   const short = relative(from, file);
   return short.startsWith('..') || short === '' ? file : short;

@@ -17,7 +17,7 @@ const write = (name: string, lines: readonly string[]): string => {
   return file;
 };
 
-/** `file:line:column path`. */
+/** Formats a location as `file:line:column path`. */
 const place = (file: string, path: DataPath, atKey = false): string => {
   const found = locate(file, path, atKey);
   const at = found.position === undefined ? '' : `:${found.position.line}:${found.position.column}`;
@@ -70,12 +70,12 @@ describe('locate', () => {
     ],
     ['a spread', ['services', 'echo-b', 'port'], false, 'holdfast.config.ts:5:34 services.echo-b.port'],
     [
-      'what is not there',
+      'the parent of a missing key',
       ['services', 'echo-a', 'env', 'X'],
       false,
       'holdfast.config.ts:11:15 services.echo-a.env.X',
     ],
-    ['what code makes', ['gateway', 'port'], false, 'holdfast.config.ts:13:12 gateway.port'],
+    ['a computed value', ['gateway', 'port'], false, 'holdfast.config.ts:13:12 gateway.port'],
     [
       'a system',
       ['systems', 0, 'services', 'echo-a', 'port'],
@@ -83,7 +83,7 @@ describe('locate', () => {
       'system.ts:3:75 services.echo-a.port',
     ],
     ['a named export', ['systems', 1, 'name'], false, 'system.ts:5:30 name'],
-    ['no such system', ['systems', 2], false, 'holdfast.config.ts:8:12 systems.2'],
+    ['the list for a missing system', ['systems', 2], false, 'holdfast.config.ts:8:12 systems.2'],
     ['the root', [], false, 'holdfast.config.ts:7:16 '],
   ])('finds %s', (_, path, atKey, expected) => {
     const file = write('holdfast.config.ts', config);
@@ -96,13 +96,13 @@ describe('locate', () => {
     expect(place(file, ['systems'])).toBe('c.mjs:1:27 systems');
   });
 
-  it('gives the file alone when nothing can be found', () => {
+  it('returns only the file when the path cannot be located', () => {
     expect(place(write('a.ts', ['export const x = 1;']), ['systems'])).toBe('a.ts systems');
     expect(place(write('b.ts', ['export default {{{']), ['systems'])).toBe('b.ts systems');
     expect(place(join(folder, 'none.ts'), ['systems'])).toBe('none.ts systems');
   });
 
-  it('ends on a constant that means itself', () => {
+  it('terminates on circular constants', () => {
     const file = write('c.ts', ['const a = b;', 'const b = a;', 'export default { systems: a };']);
     expect(place(file, ['systems', 0])).toBe('c.ts:1:11 systems.0');
   });

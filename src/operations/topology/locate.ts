@@ -7,15 +7,15 @@ import type { DataPath } from './problem.ts';
 import { type Position, readSource, type SourceFile, startOf } from './syntax-tree.ts';
 
 /**
- * From a path in a config's data to the place in the source that wrote it. The value is followed as a reader
- * would: through `defineConfig({...})`, constants, spreads, and imports into the files of the systems. Where
- * the data comes from running code the walk ends, and the nearest place above it is given.
+ * Maps a path in a config's data to its location in the source. The value is followed through
+ * `defineConfig({...})`, constants, spreads, and imports into the files of the systems. If the data is
+ * computed at run time, the location of its nearest ancestor is returned.
  */
 export interface Place {
   readonly file: string;
-  /** Undefined when nothing of the path was found in the source: the file alone. */
+  /** Undefined if no part of the path was found, so that only the file is known. */
   readonly position?: Position | undefined;
-  /** The path inside `file`: an import on the way takes off what leads to it. */
+  /** The path within `file`. Following an import removes the part of the path that led to it. */
   readonly path: DataPath;
 }
 
@@ -100,7 +100,7 @@ class Walk {
       return element ? { source, node: element } : undefined;
     }
     if (node.type !== 'ObjectExpression') return undefined;
-    // The last one wins, as when it runs.
+    // The last property wins, as at run time.
     for (const property of [...(node as ObjectExpression).properties].reverse()) {
       if (property.type === 'SpreadElement') {
         const found = this.#child(this.#settle({ source, node: property.argument }), key);

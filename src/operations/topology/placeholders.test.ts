@@ -24,7 +24,7 @@ function environmentsOf(env: Readonly<Record<string, string>>): unknown[] {
   return fillPlaceholders(processes, { host: '127.0.0.1', dataFolder: '/d' }).map((spec) => spec.env);
 }
 
-it('an instance is told its own address and those of its whole service', () => {
+it('fills {address} and {addresses} for each instance', () => {
   expect(environmentsOf({ SELF: '{address}', ALL: '{addresses}' })).toEqual([
     { SELF: '127.0.0.1:9000', ALL: '127.0.0.1:9000,127.0.0.1:9002' },
     { SELF: '127.0.0.1:9002', ALL: '127.0.0.1:9000,127.0.0.1:9002' },
@@ -32,7 +32,7 @@ it('an instance is told its own address and those of its whole service', () => {
   ]);
 });
 
-it('they may stand anywhere in a value, more than once; other braces stay', () => {
+it('replaces placeholders anywhere in a value, and keeps other braces', () => {
   const [first] = environmentsOf({ A: 'http://{address}/{address}', B: '{"x":{}} {addres} {{address}}' });
   expect(first).toEqual({
     A: 'http://127.0.0.1:9000/127.0.0.1:9000',
@@ -40,7 +40,7 @@ it('they may stand anywhere in a value, more than once; other braces stay', () =
   });
 });
 
-it('they tell where the gateway is, if there is one, and which folder the instances share', () => {
+it('fills {gateway}, which is empty without a gateway, and {data}', () => {
   const env = { GATEWAYS: '{gateway}', FILE: '{data}/a.sqlite' };
   const system = { name: 'shop', services: { stock: { main, port: 9000, instances: 2, env } } };
   const filled = (gateway: { port: number } | false) =>

@@ -13,7 +13,7 @@ const pair = defineSystem({
   try: ['curl {echo-b}'],
 });
 
-/** The problems of a config of unknown shape, one `path: message` a line. */
+/** Returns the problems of an unvalidated config, each as `path: message`. */
 function problemsOf(value: unknown, systems?: readonly string[]): string[] {
   const resolution = checkTopology(value, { systems });
   if (resolution.ok) return [];
@@ -21,7 +21,7 @@ function problemsOf(value: unknown, systems?: readonly string[]): string[] {
 }
 
 describe('resolveTopology', () => {
-  it('names the instances, gives the ports, puts the registry first, and last those that watch', () => {
+  it('assigns names and ports, with the registry first and the console last', () => {
     const { processes, gateway, systems } = resolveTopology(defineConfig({ systems: [pair] }));
     expect(processes.map(({ role, service, instance, port }) => [role, service, instance, port])).toEqual([
       ['registry', 'registry', 'registry', 8500],
@@ -39,7 +39,7 @@ describe('resolveTopology', () => {
     ]);
   });
 
-  it('lets the topology change what a system defines', () => {
+  it("lets the config override a system's services", () => {
     const { processes } = resolveTopology(
       defineConfig({
         systems: [pair],
@@ -61,7 +61,7 @@ describe('resolveTopology', () => {
     ]);
   });
 
-  it('gives consecutive ports, and takes only as many of a list as there are instances', () => {
+  it('assigns consecutive ports, and ignores surplus ports in a list', () => {
     const system = defineSystem({
       name: 'many',
       services: { a: { main, port: 9000, instances: 3 }, b: { main, ports: [9100, 9200] } },
@@ -81,7 +81,7 @@ describe('resolveTopology', () => {
     ]);
   });
 
-  it('gives weights and zones, to each instance its own or all the same one', () => {
+  it('assigns weights and zones, per instance or per service', () => {
     const system = defineSystem({
       name: 'spread',
       services: {
@@ -116,7 +116,7 @@ describe('resolveTopology', () => {
     ]);
   });
 
-  it('takes only the systems asked for, with their routes', () => {
+  it('includes only the selected systems and their routes', () => {
     const other = defineSystem({ name: 'other', services: { c: { main, port: 9000 } } });
     const { processes, gateway } = resolveTopology({ systems: [pair, other] }, { systems: ['other'] });
     expect(processes.map(({ instance }) => instance)).toEqual([
@@ -129,17 +129,17 @@ describe('resolveTopology', () => {
     expect(gateway.routes).toEqual([]);
   });
 
-  it('throws everything that is wrong as one error', () => {
+  it('throws an error with the path of an invalid value', () => {
     const wrong = () => resolveTopology({ systems: [pair], services: { 'echo-a': { instances: 0 } } });
     expect(wrong).toThrow('services.echo-a.instances: must be a whole number from 1 to 64, not 0');
   });
 });
 
-describe('a config that is wrong', () => {
+describe('config validation', () => {
   const clash = defineSystem({ name: 'other', services: { 'echo-c': { main, port: 8081 } } });
 
   it.each<[string, unknown, string[]]>([
-    ['nothing', undefined, [': must be an object made by defineConfig, not undefined']],
+    ['undefined', undefined, [': must be an object made by defineConfig, not undefined']],
     ['no systems', {}, ['systems: must be a list of systems, not undefined']],
     [
       'a text for a number',
@@ -162,7 +162,7 @@ describe('a config that is wrong', () => {
       ['gatway: is not known here. Did you mean gateway?'],
     ],
     [
-      'unknown keys far off',
+      'several unknown keys',
       { systems: [pair], gateway: { zebra: 1, prot: 2 } },
       [
         'gateway.zebra: is not known here. Known: port, env, main, deploy, zone, defaults, services, auth, ' +
@@ -199,12 +199,12 @@ describe('a config that is wrong', () => {
       ['services.echo-b.instances: echo-b has 2 instances and 1 of the zones they need'],
     ],
     [
-      'too few zones where the system itself says both',
+      'too few zones in the system itself',
       { systems: [{ name: 's', services: { a: { main, port: 1, instances: 2, zones: ['x'] } } }] },
       ['systems.0.services.a.zones: a has 2 instances and 1 of the zones they need'],
     ],
     [
-      'a zone and a weight that are none',
+      'an invalid zone and weight',
       {
         systems: [pair],
         services: { 'echo-a': { zone: 'a b', weight: 1001 }, 'echo-b': { weight: '2' } },
@@ -229,7 +229,7 @@ describe('a config that is wrong', () => {
       ],
     ],
     [
-      'ports past the end',
+      'ports beyond 65535',
       { systems: [pair], services: { 'echo-a': { instances: 3, port: 65534 } } },
       ['services.echo-a.port: the last of 3 instances would have a port over 65535'],
     ],
@@ -242,7 +242,7 @@ describe('a config that is wrong', () => {
       ],
     ],
     [
-      'a port an instance grows into',
+      'a port clash caused by more instances',
       { systems: [pair], services: { 'echo-a': { instances: 2 } } },
       [
         'systems.0.services.echo-b.port: echo-a-2 and echo-b-1 would both listen on port 8081: ' +
@@ -293,7 +293,7 @@ describe('a config that is wrong', () => {
       ['systems.1.services.echo-a: the systems pair and p both define it: give one another name'],
     ],
     [
-      'a route to nothing',
+      'a route to an unknown service',
       { systems: [{ name: 's', services: {}, routes: [{ prefix: '/a', service: 'a' }] }] },
       ['systems.0.routes.0.service: there is no service a. No system defines a service.'],
     ],
@@ -345,7 +345,7 @@ describe('a config that is wrong', () => {
       ['systems.0.commands.1.name: two commands are called c'],
     ],
     [
-      'a load without run, with an option that is none and one that is taken',
+      'a load without run, and with malformed and reserved options',
       {
         systems: [{ ...pair, load: { summary: 's', options: [['-p', 'x'], ['--data <file>', 'x'], 'x'] } }],
       },
@@ -375,11 +375,11 @@ describe('a config that is wrong', () => {
       },
       ['systems.0.load.options.1: two options are called --a'],
     ],
-  ])('%s', (_, value, expected) => {
+  ])('rejects %s', (_, value, expected) => {
     expect(problemsOf(value)).toEqual(expected);
   });
 
-  it('says which systems there are when another is asked for', () => {
+  it('suggests or lists systems when an unknown one is selected', () => {
     expect(problemsOf({ systems: [pair] }, ['pai'])).toEqual([
       'systems: There is no system pai. Did you mean pair?',
     ]);

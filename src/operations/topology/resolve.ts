@@ -22,7 +22,7 @@ export type Resolution =
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /**
- * Works a config out. Throws `invalid_argument` with everything that is wrong, one problem a line.
+ * Resolves a config. Throws `invalid_argument` with all problems, one per line.
  * @internal
  */
 export function resolveTopology(config: AnyConfig, options: ResolveOptions = {}): Topology {
@@ -32,7 +32,7 @@ export function resolveTopology(config: AnyConfig, options: ResolveOptions = {})
   throw new HoldfastError('invalid_argument', lines.join('\n'));
 }
 
-/** @internal The same for a value of unknown shape, with the problems as data. */
+/** @internal Validates and resolves a value of unknown shape, and returns the problems as data. */
 export function checkTopology(value: unknown, options: ResolveOptions = {}): Resolution {
   const checked = checkShape(value);
   if (!checked.ok) return checked;
@@ -55,7 +55,7 @@ function resolve(config: Config, options: ResolveOptions): Resolution {
   ];
   if (problems.length > 0) return { ok: false, problems };
 
-  // Everything is laid out, also what was not chosen: a clash must not wait for the day it is.
+  // All systems are laid out, even unselected ones, so that a conflict is found before they are used.
   const chosen = new Set(
     options.systems?.length ? options.systems : config.systems.map(({ name }) => name),
   );

@@ -22,7 +22,7 @@ import {
   yesOrNo,
 } from './shape.ts';
 
-/** The shape of a config, key by key. What only shows across keys (clashes, references) is resolve.ts's. */
+/** The schema of a config, key by key. resolve.ts checks conflicts and references across keys. */
 
 const namePattern = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
 const isName = (value: unknown): boolean =>

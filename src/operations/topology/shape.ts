@@ -100,7 +100,7 @@ export function problemsOf(issue: Issue, prefix: DataPath = []): Problem[] {
     return issue.issues.map(({ message }) => ({ path, atKey: true, message }));
   }
   if (issue.code === 'invalid_union') {
-    // `{ ... } or false`: what is wrong with the object says more than that it is not false.
+    // For `{ ... } or false`, the object's problems are more useful than the fact that it is not false.
     return (issue.errors[0] ?? []).flatMap((inner) => problemsOf(inner, path));
   }
   return [{ path, message: issue.message }];

@@ -37,7 +37,7 @@ function quietly<T>(run: () => T): T {
 export interface Position {
   /** The line number, from 1. */
   readonly line: number;
-  /** The line number, from 1. */
+  /** The column number, from 1. */
   readonly column: number;
 }
 

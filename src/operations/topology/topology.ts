@@ -5,7 +5,7 @@ import type { ScenarioSource, SystemDrill } from './drill.ts';
 import type { GatewayConfig } from './gateway.ts';
 import type { NetworkConfig } from './network.ts';
 
-/** @internal A config worked out: every process that is to run, with everything it needs to be started. */
+/** @internal A resolved config: every process to run, with all that is needed to start it. */
 export interface Topology {
   readonly production: boolean;
   /** Undefined if the config does not set it. */

@@ -8,11 +8,11 @@ const theirs = 'https://telemetry.example';
 it.each<[string, ProcessSpec['role'], Partial<LaunchSettings>, Record<string, string>, string | undefined]>(
   [
     ['goes to the collector', 'service', {}, {}, ours],
-    ['of the registry too', 'registry', {}, {}, ours],
+    ['of the registry goes to the collector', 'registry', {}, {}, ours],
     ['goes where the environment says', 'service', { environment: { endpoint: theirs } }, {}, theirs],
     ['goes where the topology says', 'service', {}, { endpoint: theirs }, theirs],
-    ['stays where it is without a collector', 'service', { collector: undefined }, {}, undefined],
-    ['of the collector goes nowhere', 'collector', { environment: { endpoint: theirs } }, {}, undefined],
+    ['is not exported without a collector', 'service', { collector: undefined }, {}, undefined],
+    ['of the collector is not exported', 'collector', { environment: { endpoint: theirs } }, {}, undefined],
   ],
 )('telemetry %s', (_, role, changes, env, expected) => {
   const named = (given: NodeJS.ProcessEnv): Record<string, string> =>
