@@ -51,7 +51,7 @@ export interface DrillReport {
   readonly ok: boolean;
   readonly operations: number;
   readonly errors: number;
-  /** The first few of them. */
+  /** The messages of the first few errors. */
   readonly firstErrors: readonly string[];
   /** The longest wait of one client for a successful operation, including failed attempts. */
   readonly longestStallMs: number;

@@ -13,7 +13,7 @@ export interface ClusterPlace {
   readonly key: string;
 }
 
-/** It registers apart from the gateway whose thread it is. */
+/** The coordinator is a thread of the gateway, but registers under its own name. */
 const coordinator = 'gateway-coordinator';
 const waitMs = 3_000;
 

@@ -23,15 +23,15 @@ export interface ProcessRow {
   readonly host?: string;
   readonly incarnation?: string;
   readonly port: number;
-  /** Where it runs, and its share of the traffic; null where the topology does not say. */
+  /** The instance's zone and traffic weight, or null if the topology does not set them. */
   readonly zone: string | null;
   readonly weight: number | null;
   readonly state: ProcessState;
-  /** How often it was started again. */
+  /** The number of restarts. */
   readonly restarts: number;
-  /** Since when it is in this state: ISO 8601, UTC. From a registry: its start, or empty. */
+  /** When it entered this state, in ISO 8601 UTC. From a registry, this is its start time or empty. */
   readonly since: string;
-  /** Why it does not run, or ran into trouble before; null when there is nothing to say. */
+  /** Why the process is down or recently failed, or null if there is no problem. */
   readonly problem: string | null;
   /** Set for a `command` service, which has none of Holdfast's endpoints. */
   readonly external?: boolean;
@@ -80,9 +80,9 @@ export interface ActRequest {
 export interface ActResult {
   readonly instance: string;
   readonly ok: boolean;
-  /** One sentence. */
+  /** The result in one sentence. */
   readonly text: string;
-  /** The command that undoes it, or what stands in its way: `npx holdfast resume echo-a-1`. */
+  /** The command that undoes the action or removes its obstacle: `npx holdfast resume echo-a-1`. */
   readonly undo?: string | undefined;
 }
 
@@ -98,7 +98,7 @@ export interface DownResponse {
 /** A running system and its drills. */
 export interface SystemRow {
   readonly name: string;
-  /** One line; null when it says nothing. */
+  /** A one-line summary, or null if the system has none. */
   readonly summary: string | null;
   readonly services: readonly string[];
   readonly drills: readonly { readonly name: string; readonly summary: string }[];
