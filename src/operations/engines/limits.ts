@@ -11,7 +11,7 @@ export const limits = {
   busPortOffset: 10_000,
   portTriesMax: 1_000,
 
-  /** Between health checks of a node that is not ready, and of one that is. */
+  /** The health check intervals for a node that is starting, and for one that is ready. */
   startingPeriodMs: 200,
   checkPeriodMs: 1_000,
   queryTimeoutMs: 15_000,

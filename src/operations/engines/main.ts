@@ -34,7 +34,7 @@ if (owner !== undefined || (prefix.length > 0 && statSync(folder).uid !== 0)) {
 const options = { ...owner, cwd: folder, env: { PATH: process.env.PATH, HOME: folder } };
 if (node.cleanUp !== undefined) {
   const [script, ...args] = node.cleanUp;
-  // Its input ends when this process does, whichever way.
+  // The shell's stdin closes when this process exits, for whatever reason.
   const shell = ['-c', `read -r _; ${script}`, 'sh', ...args];
   spawn('/bin/sh', shell, { ...options, detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
 }

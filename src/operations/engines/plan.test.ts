@@ -23,12 +23,12 @@ it('names every missing program in one message, with the command that installs i
   );
 });
 
-it('refuses a topology that uses no engine, or that has taken its name', async () => {
+it('rejects a topology that uses no engine, or has a service named after one', async () => {
   await expect(planEngines(processesOf({}), folder, '')).rejects.toThrow('No service uses an engine');
   await expect(planEngines(processesOf(both, 'redis'), folder, '')).rejects.toThrow('another name');
 });
 
-it('fills the placeholders, or leaves their variables out without engines', () => {
+it('fills engine placeholders, or omits their variables without engines', () => {
   const specs = processesOf(both).filter(({ role }) => role === 'service');
   const place = { host: '127.0.0.1', dataFolder: folder };
   expect(fillPlaceholders(specs, place)[0]?.env).toEqual({ OTHER: '{constructor}' });
@@ -36,13 +36,13 @@ it('fills the placeholders, or leaves their variables out without engines', () =
   expect(filled?.env).toMatchObject({ DATABASE_URL: 'postgres/shop', CACHE_URL: 'redis/shop' });
 });
 
-it('keeps the ports and the password, and does not replace a damaged layout', async () => {
+it('keeps the ports and password across starts, and rejects a corrupt layout', async () => {
   expect(await openLayout(folder, [])).toEqual(await openLayout(folder, []));
   writeFileSync(join(folder, 'engines', 'layout.json'), '{');
   await expect(openLayout(folder, [])).rejects.toThrow('is missing or damaged');
 });
 
-it('discards an interrupted first start, and never a cluster that was in service', async () => {
+it('discards an interrupted bootstrap, but never a cluster that was in service', async () => {
   await openLayout(folder, []);
   const node = join(folder, 'engines', 'postgres-2');
   beginBootstrap(folder);
