@@ -7,7 +7,7 @@ import { limits } from './limits.ts';
 
 const { clock } = nodeHost({ faultsAllowed: false });
 
-/** Loads that end when the test says so. */
+/** Loads that the test completes manually. */
 class Loads {
   readonly #waiting: PromiseWithResolvers<string | undefined>[] = [];
   count = 0;
@@ -19,7 +19,7 @@ class Loads {
     return deferred.promise;
   };
 
-  /** The one that has waited longest. */
+  /** Completes the oldest pending load. */
   end(value: string | undefined): void {
     must(this.#waiting.shift(), 'a load under way').resolve(value);
   }
@@ -35,11 +35,11 @@ function start(entriesMax = 10): { readonly cache: Cache<string>; readonly loads
 
 const failing = (): Promise<never> => Promise.reject(new Error('loaded again'));
 
-/** Lets everything run that can. */
+/** Lets all pending promise callbacks run. */
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-describe('a cache', () => {
-  it('loads once, and keeps what does not exist as well', async () => {
+describe('Cache', () => {
+  it('loads a key once, and caches absent keys too', async () => {
     const { cache } = start();
     expect(await cache.read('Tux', async () => 'penguin')).toBe('penguin');
     expect(await cache.read('Tux', failing)).toBe('penguin');
@@ -51,7 +51,7 @@ describe('a cache', () => {
     expect([...cache.entries()]).toEqual([{ key: 'Tux', value: 'penguin', version: 1 }]);
   });
 
-  it('drops what was not used for longest, and nothing that exists for what does not', async () => {
+  it('evicts the least recently used entry, and never a value for an absent key', async () => {
     const { cache } = start(2);
     for (const key of ['a', 'b', 'a', 'c']) await cache.read(key, async () => key);
     for (const key of ['x', 'y', 'z']) await cache.read(key, async () => undefined);
@@ -59,7 +59,7 @@ describe('a cache', () => {
     expect(cache.statistics).toMatchObject({ existing: 2, absent: 2, evicted: 2 });
   });
 
-  it('drops one key or all', async () => {
+  it('invalidates one key, or clears all', async () => {
     const events: CacheEvent[] = [];
     const cache = new Cache<string>({ clock, entriesMax: 10, observe: (event) => events.push(event) });
     for (const key of ['a', 'b', 'c']) await cache.read(key, async () => 'old');
@@ -72,7 +72,7 @@ describe('a cache', () => {
     expect(await cache.read('b', async () => 'new')).toBe('new');
   });
 
-  it('knows a key that came to exist, and one that ceased to', async () => {
+  it('reloads a key that is created or deleted, after an invalidation', async () => {
     const { cache } = start();
     for (const value of [undefined, 'there', undefined]) {
       expect(await cache.read('a', async () => value)).toBe(value);
@@ -82,7 +82,7 @@ describe('a cache', () => {
     expect(cache.statistics).toMatchObject({ existing: 0, absent: 0 });
   });
 
-  it('keeps nothing under a key beyond all measure, nor without room', async () => {
+  it('caches nothing for an overlong key or with zero capacity', async () => {
     const long = 'k'.repeat(limits.keyCharactersMax + 1);
     const { cache } = start();
     await cache.read(long, async () => 'value');
@@ -95,8 +95,8 @@ describe('a cache', () => {
   });
 });
 
-describe('a slow load', () => {
-  it('never puts an old value back: slow read, invalidation, slow read ends', async () => {
+describe('a slow cache load', () => {
+  it('is not cached if its key was invalidated meanwhile', async () => {
     const { cache, loads } = start();
     const slow = cache.read('Tux', loads.load);
     cache.invalidate('Tux');
@@ -106,7 +106,7 @@ describe('a slow load', () => {
     expect(await cache.read('Tux', async () => '99 left')).toBe('99 left');
   });
 
-  it('ends after a newer one, and changes nothing', async () => {
+  it('does not overwrite the result of a newer load', async () => {
     const { cache, loads } = start();
     const slow = cache.read('Tux', loads.load);
     cache.clear();
@@ -116,7 +116,7 @@ describe('a slow load', () => {
     expect(await cache.read('Tux', failing)).toBe('99 left');
   });
 
-  it('is shared by who asks meanwhile, but not by who asks after an invalidation', async () => {
+  it('is shared by concurrent readers, but not by those after an invalidation', async () => {
     const { cache, loads } = start();
     const early = [cache.read('Tux', loads.load), cache.read('Tux', loads.load)];
     expect(loads.count).toBe(1);
@@ -131,8 +131,8 @@ describe('a slow load', () => {
   });
 });
 
-describe('a load that fails', () => {
-  it('fails the read it was called for, and the others try once more together', async () => {
+describe('a failed cache load', () => {
+  it('rejects its own read, and the other readers share one retry', async () => {
     const { cache, loads } = start();
     const reads = Array.from({ length: 4 }, () => cache.read('Tux', loads.load));
     const outcomes = Promise.allSettled(reads);
@@ -146,7 +146,7 @@ describe('a load that fails', () => {
     expect(told).toEqual(['failed', 'penguin', 'penguin', 'penguin']);
   });
 
-  it('is not repeated for ever, nor kept', async () => {
+  it('is retried only once, and its error is not cached', async () => {
     const { cache, loads } = start();
     const outcomes = Promise.allSettled(Array.from({ length: 4 }, () => cache.read('Tux', loads.load)));
     loads.fail('first');
@@ -158,7 +158,7 @@ describe('a load that fails', () => {
     expect(await cache.read('Tux', async () => 'penguin')).toBe('penguin');
   });
 
-  it('may throw at once', async () => {
+  it('rejects the read when the loader throws synchronously', async () => {
     const { cache } = start();
     const thrown = cache.read('Tux', () => {
       throw new Error('no such thing');
@@ -166,7 +166,7 @@ describe('a load that fails', () => {
     await expect(thrown).rejects.toThrow('no such thing');
   });
 
-  it('is repeated in the async context of its own read', async () => {
+  it('is retried in the async context of the retrying reader', async () => {
     const { cache, loads } = start();
     const context = new AsyncLocalStorage<string>();
     const seen: (string | undefined)[] = [];
@@ -185,8 +185,8 @@ describe('a load that fails', () => {
   });
 });
 
-describe('a cache that nobody tells of changes', () => {
-  it('is by-passed, and a load is shared only by who asked before it began', async () => {
+describe('a cache whose lease has expired', () => {
+  it('is bypassed, and shares a load only among reads that began before it', async () => {
     const { cache, loads } = start();
     await cache.read('Tux', async () => 'old');
     cache.trustUntil(Number.NEGATIVE_INFINITY);
@@ -201,7 +201,7 @@ describe('a cache that nobody tells of changes', () => {
     expect(cache.statistics.voided).toBe(2);
   });
 
-  it('keeps nothing from before, nor of what was loaded meanwhile, once it is told again', async () => {
+  it('discards old entries and in-flight loads when it is trusted again', async () => {
     const { cache, loads } = start();
     await cache.read('Gnu', async () => 'old');
     cache.trustUntil(Number.NEGATIVE_INFINITY);

@@ -6,7 +6,7 @@ import type { CacheEvent } from './events.ts';
 
 export interface CacheOptions {
   readonly clock: Clock;
-  /** Values kept, a whole number; as many keys under which nothing exists are kept besides. */
+  /** The maximum number of cached values, a whole number. Absent keys have a separate, equal capacity. */
   readonly entriesMax: number;
   readonly observe?: Observe<CacheEvent> | undefined;
 }
@@ -17,7 +17,7 @@ export interface CacheStatistics {
   readonly absent: number;
   readonly hits: number;
   readonly misses: number;
-  /** Fewer than `misses` where several reads have shared one. */
+  /** The number of loads, which is below `misses` when reads share a load. */
   readonly loads: number;
   /** Loads whose value was not cached, because it may have changed while they were in flight. */
   readonly voided: number;
@@ -27,7 +27,7 @@ export interface CacheStatistics {
 export interface CacheEntry<Value> {
   readonly key: string;
   readonly value: Value;
-  /** The higher, the later its load began. */
+  /** A higher version means that the load began later. */
   readonly version: number;
 }
 
@@ -87,7 +87,7 @@ export class Cache<Value> {
     });
   }
 
-  /** The same without promises, for programs that run on virtual time. `done` may be called at once. */
+  /** The callback form of `read`, for programs on virtual time. `done` may be called synchronously. */
   ask(key: string, load: Load<Value>, done: (loaded: Loaded<Value>) => void): void {
     const kept = this.#store.find(key, this.#nowMs());
     if (kept === undefined) {
@@ -103,7 +103,7 @@ export class Cache<Value> {
     this.#store.invalidate(key);
   }
 
-  /** Anything may have changed. */
+  /** Invalidates all keys. */
   clear(): void {
     this.#cleared(this.#store.clear());
   }
@@ -123,7 +123,7 @@ export class Cache<Value> {
     }
   }
 
-  /** A clock is read only where it matters. */
+  /** Reads the clock only if the cache's validity can expire. */
   #nowMs(): number {
     return this.#store.isAlwaysTrusted ? 0 : this.#clock.nowMs();
   }

@@ -5,7 +5,7 @@ import { World } from './testing/world.ts';
 
 const { leaseMs } = limits;
 
-/** What is far less than a lease. */
+/** A duration that is much shorter than a lease. */
 const soonMs = 20;
 
 function readingWorld(): World {
@@ -17,8 +17,8 @@ function readingWorld(): World {
 
 const hits = (world: World, name: string): number => world.reader(name).cache.statistics.hits;
 
-describe('caches that follow a source', () => {
-  it('drop what has changed before anybody is told of it', () => {
+describe('caches subscribed to an invalidation source', () => {
+  it('invalidate a changed key before the write is acknowledged', () => {
     const world = readingWorld();
     for (let value = 2; value < 20; value++) {
       expect(world.write('a')).toBeLessThan(soonMs);
@@ -27,7 +27,7 @@ describe('caches that follow a source', () => {
     expect(hits(world, 'one')).toBe(18);
   });
 
-  it('keep the rest', () => {
+  it('keep the entries of unchanged keys', () => {
     const world = readingWorld();
     world.write('b');
     world.simulation.runFor(60_000);
@@ -35,7 +35,7 @@ describe('caches that follow a source', () => {
     expect(hits(world, 'one')).toBe(1);
   });
 
-  it('serve nothing beyond their lease when they are cut off, and writers wait for no more than that', () => {
+  it('stop serving when a partition outlasts their lease, which bounds the write delay', () => {
     const world = readingWorld();
     const cut = world.simulation.partition([originName], ['one']);
     const waitedMs = world.write('a');
@@ -56,7 +56,7 @@ describe('caches that follow a source', () => {
     ).toEqual(['live', 'lapsed', 'live']);
   });
 
-  it('are cut off in one direction only, and serve nothing old all the same', () => {
+  it('serve no stale value during a one-way partition', () => {
     for (const [from, to] of [
       [originName, 'one'],
       ['one', originName],
@@ -68,7 +68,7 @@ describe('caches that follow a source', () => {
     }
   });
 
-  it('may have clocks of different rates', () => {
+  it('serve no stale value when clocks drift by 5 percent', () => {
     const world = readingWorld();
     world.simulation.host(originName).setClockRate(1.05);
     world.simulation.host('one').setClockRate(0.95);
@@ -80,12 +80,12 @@ describe('caches that follow a source', () => {
   });
 });
 
-describe('a process that was stopped for a while', () => {
-  it('serves nothing of before as the first thing it does', () => {
+describe('a paused cache process', () => {
+  it('serves no stale value right after it resumes', () => {
     const world = readingWorld();
     const { clock } = world.reader('one').host;
     const found: (number | undefined)[] = [];
-    // Due while it is stopped: it runs before anything that the network has brought meanwhile.
+    // This timer expires during the pause, so it runs before any message that arrived meanwhile.
     clock.setTimer(100, () => world.reader('one').read('a', (value) => found.push(value)));
     world.simulation.host('one').pause();
     expect(world.write('a')).toBeLessThan(leaseMs + soonMs);
@@ -96,7 +96,7 @@ describe('a process that was stopped for a while', () => {
     expect(world.ledger.problem).toBeUndefined();
   });
 
-  it('still holds back what is published when it was stopped for less than its lease', () => {
+  it('delays a write until it resumes, if the pause is shorter than its lease', () => {
     const world = readingWorld();
     world.simulation.host('one').pause();
     world.simulation.after(300, () => world.simulation.host('one').resume());
@@ -107,13 +107,13 @@ describe('a process that was stopped for a while', () => {
   });
 });
 
-describe('a source', () => {
-  it('that starts anew waits for the leases of its former life', () => {
+describe('InvalidationSource', () => {
+  it('waits after a restart until the leases of its previous incarnation expire', () => {
     const world = readingWorld();
     world.simulation.host(originName).crash('process');
     world.simulation.host(originName).restart();
     const { cache } = world.reader('one');
-    // What was written and not yet told when it died.
+    // This write was not yet published when the source crashed.
     world.ledger.write('a');
     expect([...cache.entries()]).toHaveLength(1);
     expect(world.write('a')).toBeGreaterThan(leaseMs / 2);
@@ -122,7 +122,7 @@ describe('a source', () => {
     expect(world.write('a')).toBeLessThan(soonMs);
   });
 
-  it('waits for a process that was killed, but not for one that has closed its feed', () => {
+  it('waits for the lease of a killed subscriber, but not of one that closed its feed', () => {
     const world = readingWorld();
     let isClosed = false;
     const { cache, feed } = world.reader('one');
@@ -144,7 +144,7 @@ describe('a source', () => {
     expect(lapsed).toHaveLength(1);
   });
 
-  it('closes once what was published is done', () => {
+  it('completes pending publications before it closes', () => {
     const world = readingWorld();
     const { source } = world.origin;
     const story: string[] = [];

@@ -22,9 +22,9 @@ export type FeedEvent =
   | { readonly type: 'link'; readonly event: LinkEvent }
   /** The cache is in use. */
   | { readonly type: 'live' }
-  /** The lease has run out: the cache is empty and by-passed. */
+  /** The lease has expired, so the cache is empty and bypassed. */
   | { readonly type: 'lapsed' }
-  /** Something was missed, so the cache was cleared. */
+  /** An invalidation was missed, so the cache was cleared. */
   | { readonly type: 'missed' }
   /** The source sent a malformed message, which was ignored. */
   | { readonly type: 'garbage'; readonly address: string };

@@ -6,7 +6,7 @@ import { Cache } from './index.ts';
 const keysCount = 1_000;
 const readsCount = 100_000;
 
-/** Zipf's law with exponent 1: the second key is asked for half as often as the first, and so on. */
+/** Zipf's law with exponent 1: the second key is read half as often as the first, and so on. */
 function zipf(): number[] {
   const weights = Array.from({ length: keysCount }, (_, index) => 1 / (index + 1));
   const sum = weights.reduce((total, weight) => total + weight, 0);
@@ -14,9 +14,9 @@ function zipf(): number[] {
 }
 
 /**
- * What a perfect LRU comes to when each read is independent of the last: Che's approximation (Che, Tung and
- * Wang, 2002), exact for large caches. A key is there if it was asked for within the time in which as many
- * different keys are asked for as there is room.
+ * The hit rate of an ideal LRU under independent reads: Che's approximation (Che, Tung and Wang, 2002), which
+ * is exact for large caches. A key is cached if it was read within the time it takes to read as many distinct
+ * keys as the cache holds.
  */
 function expectedHitRate(chances: readonly number[], room: number): number {
   const present = (time: number): number => chances.reduce((sum, p) => sum + 1 - Math.exp(-p * time), 0);
@@ -39,7 +39,7 @@ function draw(cumulated: readonly number[], at: number): number {
   return low;
 }
 
-it.each([10, 50, 200, 500])('hits as often as a perfect LRU with room for %i of 1,000 keys', (room) => {
+it.each([10, 50, 200, 500])('matches the hit rate of an ideal LRU that holds %i of 1,000 keys', (room) => {
   const chances = zipf();
   let sum = 0;
   const cumulated = chances.map((chance) => (sum += chance));

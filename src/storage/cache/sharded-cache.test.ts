@@ -15,8 +15,8 @@ function shards(...named: readonly string[]): Map<string, Cache<string>> {
 const placesOf = (cache: ShardedCache<string>): (string | undefined)[] =>
   keys.map((key) => cache.shardOf(key));
 
-describe('shards of a cache', () => {
-  it('have about the same number of keys each', () => {
+describe('ShardedCache', () => {
+  it('distributes keys evenly across its shards', () => {
     for (const count of [2, 4, 8, 16]) {
       const places = placesOf(new ShardedCache(shards(...names(count))));
       const shares = names(count).map((name) => places.filter((place) => place === name).length);
@@ -25,7 +25,7 @@ describe('shards of a cache', () => {
     }
   });
 
-  it('that come or go move about K/N keys, all of them to or from themselves', () => {
+  it('moves about K/N keys, all to the new shard, when a shard is added', () => {
     for (const count of [2, 4, 8, 16]) {
       const cache = new ShardedCache(shards(...names(count)));
       const before = placesOf(cache);
@@ -41,7 +41,7 @@ describe('shards of a cache', () => {
     }
   });
 
-  it('serve what is theirs', async () => {
+  it('stores each key only in the shard that owns it', async () => {
     const parts = shards('one', 'two');
     const cache = new ShardedCache(parts);
     for (const key of ['a', 'b', 'a', 'b'])
@@ -52,7 +52,7 @@ describe('shards of a cache', () => {
     }
   });
 
-  it('cost hits and no errors when they are lost', async () => {
+  it('treats a failed or missing shard as a miss', async () => {
     const events: ShardEvent[] = [];
     const lost: CacheShard<string> = { read: () => Promise.reject(new Error('connection refused')) };
     const cache = new ShardedCache(new Map([['lost', lost]]), (event) => events.push(event));
@@ -63,7 +63,7 @@ describe('shards of a cache', () => {
     expect(await cache.read('a', async () => 'value')).toBe('value');
   });
 
-  it('pass on what is the fault of a load, which is not repeated', async () => {
+  it('propagates a load error without retrying the load', async () => {
     let loads = 0;
     const load = async (): Promise<string> => {
       loads++;

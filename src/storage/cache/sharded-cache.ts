@@ -26,7 +26,7 @@ export class ShardedCache<Value> {
     this.set(shards);
   }
 
-  /** Makes these the shards, by name. */
+  /** Replaces the set of shards, which are keyed by name. */
   set(shards: ReadonlyMap<string, CacheShard<Value>>): void {
     this.#shards = new Map(shards);
     this.#ring.set(new Map([...shards.keys()].map((name) => [name, 1])));

@@ -38,7 +38,7 @@ function startSource(
   });
 }
 
-it('works over real connections', async () => {
+it('invalidates cache entries over real TCP connections', async () => {
   const { source, address } = await startSource('the key');
   const host = nodeHost({ faultsAllowed: false });
   const cache = new Cache<string>({ clock: host.clock, entriesMax: 10 });

@@ -41,13 +41,13 @@ class CacheSwarm implements Subject {
       simulation.host(name).boot((host) => {
         const reader = new CachedReader(simulation, host, name, this.#ledger);
         this.#lives.push(reader);
-        // By its own timers: the first thing a paused process does is to read what it kept.
+        // Reads use the host's own timers, so that a paused process reads its cache as soon as it resumes.
         this.#repeat(host.clock.setTimer.bind(host.clock), 20, () => reader.read(this.#key()));
       });
     }
   }
 
-  /** Of all lives. */
+  /** The statistics of all incarnations. */
   get statistics(): readonly CacheStatistics[] {
     return this.#lives.map(({ cache }) => cache.statistics);
   }
@@ -110,7 +110,7 @@ const scenario: Scenario = {
 
 const { SEED: given } = process.env;
 
-it('never serves what was overwritten, whatever goes wrong', { timeout: 200_000 }, () => {
+it('never serves an overwritten value under random faults', { timeout: 200_000 }, () => {
   const { failures } = runSeeds(scenario, {
     firstSeed: given === undefined ? 1 : Number(given),
     seeds: given === undefined ? 50 : 1,

@@ -14,7 +14,7 @@ export interface Kept<Value> {
 
 /** A caller that waits for the value of a key. */
 export interface Reader {
-  /** The version of the shelf when the read began. */
+  /** The store's version when the read began. */
   readonly since: number;
   /** Another reader's load has failed for this reader, which waits for at most one more. */
   isSecondTry: boolean;
@@ -65,7 +65,7 @@ export class CacheStore<Value, Each extends Reader> {
     return { existing, absent, loads: this.#version, voided: this.#voided, evicted: this.#evicted };
   }
 
-  /** Whether a clock matters at all. */
+  /** Whether the store is trusted indefinitely, so that no clock is needed. */
   get isAlwaysTrusted(): boolean {
     return this.#trustedUntilMs === Number.POSITIVE_INFINITY;
   }
@@ -137,7 +137,7 @@ export class CacheStore<Value, Each extends Reader> {
     this.#absent.delete(key);
   }
 
-  /** Returns how much was kept. */
+  /** Removes all entries, and returns their number. */
   clear(): number {
     const dropped = this.#existing.size + this.#absent.size;
     this.#fills.clear();

@@ -10,7 +10,7 @@ const granted = (number: number, askedMs = 0, nowMs = askedMs + 1): FollowerEven
 });
 const told = (number: number, ...keys: string[]): FollowerEvent => ({ type: 'told', number, keys });
 
-/** A follower that knows all up to number 7. */
+/** Returns a follower that has applied all invalidations up to number 7. */
 function following(): Follower {
   const follower = new Follower();
   follower.step({ type: 'up', session: 'first' });
@@ -21,8 +21,8 @@ function following(): Follower {
 const dropped = (effects: readonly FollowerEffect[]): unknown[] =>
   effects.flatMap((effect) => (effect.type === 'drop' ? [effect.keys] : []));
 
-describe('who follows a source', () => {
-  it('drops all it may have, confirms, and only then relies on its lease', () => {
+describe('cache Follower', () => {
+  it('clears the cache and confirms before it trusts its first lease', () => {
     const follower = new Follower();
     follower.step({ type: 'up', session: 'first' });
     expect(follower.isLive(0)).toBe(false);
@@ -35,7 +35,7 @@ describe('who follows a source', () => {
     expect(follower.isLive(100 + usedMs)).toBe(false);
   });
 
-  it('drops what it is told, and everything when a number is missing', () => {
+  it('drops the invalidated keys, and all keys after a gap in the numbers', () => {
     const follower = following();
     expect(follower.step(told(8, 'a', 'b'))).toEqual([
       { type: 'drop', keys: ['a', 'b'] },
@@ -45,13 +45,13 @@ describe('who follows a source', () => {
     expect(dropped(follower.step(told(11, 'd')))).toEqual([['d']]);
   });
 
-  it('finds by the next grant that the last number is missing', () => {
+  it('detects a missed last invalidation from the next grant', () => {
     const follower = following();
     expect(dropped(follower.step(granted(7, 10)))).toEqual([]);
     expect(dropped(follower.step(granted(8, 20)))).toEqual(['all']);
   });
 
-  it('keeps what it has when a link is back and nothing was missed', () => {
+  it('keeps its entries after a reconnect without missed invalidations', () => {
     const follower = following();
     follower.step({ type: 'up', session: 'first' });
     expect(follower.step(granted(7, 10))).toEqual([
@@ -60,13 +60,13 @@ describe('who follows a source', () => {
     ]);
   });
 
-  it('drops everything when the source has started anew, whatever its numbers say', () => {
+  it('clears the cache after a source restart, even if the numbers match', () => {
     const follower = following();
     follower.step({ type: 'up', session: 'second' });
     expect(dropped(follower.step(granted(7, 10)))).toEqual(['all']);
   });
 
-  it('has no use for a lease that took too long to come, nor for one it did not ask for', () => {
+  it('does not trust a grant that arrives too late or was not requested', () => {
     const follower = new Follower();
     follower.step({ type: 'up', session: 'first' });
     const types = (event: FollowerEvent): string[] => follower.step(event).map(({ type }) => type);
@@ -75,7 +75,7 @@ describe('who follows a source', () => {
     expect(follower.isLive(4_000)).toBe(false);
   });
 
-  it('loses nothing of a lease when an older grant comes behind', () => {
+  it('does not shorten its lease when an older grant arrives late', () => {
     const follower = following();
     follower.step(granted(7, 500));
     expect(follower.step(granted(7, 400, 600)).at(-1)).toEqual({ type: 'trust', untilMs: 500 + usedMs });

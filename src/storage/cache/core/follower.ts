@@ -71,8 +71,8 @@ export class Follower implements Core<FollowerEvent, FollowerEffect> {
   }
 
   /**
-   * `keys` is what has changed between the two numbers. What is confirmed already may have to be again: the
-   * link may have broken before that arrived.
+   * `keys` are the keys that changed between the two numbers. A confirmation may be repeated, because the
+   * link may have broken before it arrived.
    */
   #reach(from: number, to: number, keys: Changed): readonly FollowerEffect[] {
     const confirm = { type: 'confirm', number: to } as const;

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { forSeeds } from '../../../foundation/std/testing/index.ts';
 import { Lru } from './lru.ts';
 
-/** The same, straight from the definition: the last used first. */
+/** A reference model of an LRU: a list with the most recently used entry first. */
 class Model {
   readonly #room: number;
   entries: (readonly [string, number])[] = [];
@@ -30,7 +30,7 @@ class Model {
   }
 }
 
-it('does what the definition says', () => {
+it('Lru behaves like the reference model under random operations', () => {
   forSeeds(100, (prng) => {
     const room = prng.below(6);
     const lru = new Lru<number>(room);

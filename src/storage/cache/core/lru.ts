@@ -25,7 +25,7 @@ export class Lru<Value> {
     return this.#places.size;
   }
 
-  /** Counts as a use. */
+  /** Returns the value, and marks it as most recently used. */
   get(key: string): Value | undefined {
     const place = this.#places.get(key);
     if (place === undefined) return undefined;
@@ -36,7 +36,7 @@ export class Lru<Value> {
     return place.value;
   }
 
-  /** Whether another had to go for it. */
+  /** Stores the value. Returns whether another entry was evicted. */
   set(key: string, value: Value): boolean {
     const known = this.#places.get(key);
     if (known !== undefined) this.#unlink(known);

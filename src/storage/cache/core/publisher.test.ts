@@ -4,7 +4,7 @@ import { Publisher, type PublisherEffect } from './publisher.ts';
 
 const { leaseMs, subscribersMax } = limits;
 
-/** A publisher and what it does, in short. Unless it starts just now, nobody holds a former lease. */
+/** Drives a publisher, and formats its effects as strings. By default no earlier lease is still valid. */
 class Play {
   readonly publisher: Publisher;
   readonly done: string[] = [];
@@ -49,12 +49,12 @@ class Play {
   }
 }
 
-describe('what is published', () => {
-  it('is done at once when nobody has a lease', () => {
+describe('a published invalidation', () => {
+  it('completes immediately when no subscriber holds a lease', () => {
     expect(new Play().publish('x', 'a')).toEqual(['done x']);
   });
 
-  it('is done when every holder of a lease has confirmed it', () => {
+  it('completes when every lease holder has confirmed it', () => {
     const play = new Play();
     expect(play.ask('one')).toEqual(['grant one 0']);
     play.ask('two');
@@ -66,13 +66,13 @@ describe('what is published', () => {
     expect(play.publisher.isIdle).toBe(true);
   });
 
-  it('waits for no lease longer than it had to run then', () => {
+  it('waits only for the lease held when it was published, not for renewals', () => {
     const play = new Play();
     play.ask('slow');
     play.nowMs = 400;
     play.publish('x', 'a');
     expect(play.publisher.dueMs).toBe(leaseMs);
-    // It asks on and on, and confirms nothing.
+    // The subscriber keeps renewing its lease, but never confirms.
     expect(play.ask('slow')).toEqual(['grant slow 1']);
     expect(play.wake(leaseMs - 1)).toEqual([]);
     expect(play.wake(leaseMs)).toEqual(['done x']);
@@ -80,7 +80,7 @@ describe('what is published', () => {
     expect(play.publisher.dueMs).toBe(400 + leaseMs);
   });
 
-  it('waits for who was cut off, but not for who has said that it left', () => {
+  it('waits for a disconnected subscriber, but not for one that has left', () => {
     const play = new Play();
     play.ask('lost');
     play.ask('gone');
@@ -92,14 +92,14 @@ describe('what is published', () => {
     expect(play.publish('y', 'a')).toEqual(['lapsed lost', 'done y']);
   });
 
-  it('waits for leases that a former life may have granted', () => {
+  it('waits for leases that the previous incarnation may have granted', () => {
     const play = new Play(0);
     expect(play.publish('x', 'a')).toEqual([]);
     expect(play.publisher.dueMs).toBe(leaseMs);
     expect(play.wake(leaseMs)).toEqual(['done x']);
   });
 
-  it('may be nothing but the wish to wait for what was published before', () => {
+  it('waits only for earlier invalidations if it has no keys', () => {
     const play = new Play();
     play.ask('one');
     expect(play.publish('nothing')).toEqual(['done nothing']);
@@ -108,7 +108,7 @@ describe('what is published', () => {
     expect(play.confirm('one', 1)).toEqual(['done x', 'done nothing more']);
   });
 
-  it('is not confirmed by who confirms what is still to come', () => {
+  it('is not completed by a confirmation that preceded it', () => {
     const play = new Play();
     play.ask('one');
     play.confirm('one', 9);
@@ -117,8 +117,8 @@ describe('what is published', () => {
   });
 });
 
-describe('subscribers', () => {
-  it('are no more than their bound, and make room once their lease has run out', () => {
+describe('invalidation subscribers', () => {
+  it('are limited to subscribersMax, and an expired lease frees a slot', () => {
     const play = new Play();
     for (let index = 0; index < subscribersMax; index++) play.ask(`${index}`);
     expect(play.ask('late')).toEqual(['refused late']);

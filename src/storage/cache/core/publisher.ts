@@ -62,7 +62,7 @@ interface Publication {
  */
 export class Publisher implements Core<PublisherEvent, PublisherEffect> {
   readonly #subscribers = new Map<string, Subscriber>();
-  /** In the order of their numbers. */
+  /** The pending publications, in number order. */
   readonly #waiting = new Set<Publication>();
   readonly #formerUntilMs: number;
   #number = 0;
@@ -71,7 +71,7 @@ export class Publisher implements Core<PublisherEvent, PublisherEffect> {
     this.#formerUntilMs = nowMs + limits.leaseMs;
   }
 
-  /** Whether nothing that was published waits. */
+  /** Whether no publication is pending. */
   get isIdle(): boolean {
     return this.#waiting.size === 0;
   }
@@ -159,7 +159,7 @@ export class Publisher implements Core<PublisherEvent, PublisherEffect> {
     return effects;
   }
 
-  /** Forgets those whose lease has run out: whatever they still have, they know not to use it. */
+  /** Removes the subscribers whose lease has expired. They no longer use their cached entries. */
   #lapsed(nowMs: number): PublisherEffect[] {
     const effects: PublisherEffect[] = [];
     for (const [name, { leaseUntilMs }] of this.#subscribers) {

@@ -31,7 +31,7 @@ it('expires entries, and does not cache an absent value or a failed load', async
   expect(await cache.read('a', async () => 3)).toBe(3);
 });
 
-it('turns a failed shard, a corrupt entry and a failed check into misses, and reports one', async () => {
+it('treats a failed shard, a corrupt entry and a failed check as misses', async () => {
   const shard: Shard = {
     get: async (key) => (key === 'down' ? Promise.reject(new Error('down')) : key),
     set: () => Promise.reject(new Error('down')),

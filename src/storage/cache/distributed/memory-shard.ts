@@ -5,7 +5,7 @@ import type { Shard } from './shard.ts';
 /** A shard in the memory of this process. When it is full, it evicts the entry that was written first. */
 export class MemoryShard implements Shard {
   readonly #clock: Clock;
-  /** In the order of writing. */
+  /** The entries in write order. */
   readonly #entries = new Map<string, { readonly text: string; readonly untilMs: number }>();
 
   constructor(clock: Clock) {

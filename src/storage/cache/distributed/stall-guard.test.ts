@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { StallGuard } from './stall-guard.ts';
 
-it('takes a response that arrived while this process was paused', async () => {
+it('accepts a response that arrived while the event loop was blocked', async () => {
   const { port1, port2 } = new MessageChannel();
   onTestFinished(() => port1.close());
   const guard = new StallGuard('node', nodeHost({ faultsAllowed: false }).clock, 20);

@@ -136,7 +136,7 @@ export class InvalidationFeed {
   }
 }
 
-/** Undefined for what is no message of a source. */
+/** Returns undefined for an invalid message. */
 function eventOf(kind: number, payload: Uint8Array, nowMs: number): FollowerEvent | undefined {
   try {
     if (kind === messageKinds.grant) return { type: 'granted', ...decodeGrant(payload), nowMs };

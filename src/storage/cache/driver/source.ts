@@ -75,7 +75,7 @@ export class InvalidationSource {
     this.#arm();
   }
 
-  /** Waits for what was published, `leaseMs` at most, then closes the links. */
+  /** Waits up to `leaseMs` for pending publications, then closes the links. */
   close(done: () => void): void {
     this.#onClosed = done;
     this.#closeIdle();
@@ -145,7 +145,7 @@ export class InvalidationSource {
   }
 }
 
-/** Undefined for what is no message of a subscriber. */
+/** Returns undefined for an invalid message. */
 function eventOf(
   from: string,
   kind: number,

@@ -5,7 +5,7 @@ export class Ledger {
   readonly #written = new Map<string, number>();
   readonly #acknowledged = new Map<string, number>();
 
-  /** The values of a key are 1, 2, 3 and so on; before the first there is nothing. */
+  /** Returns a key's latest value. Values count up from 1, and an unwritten key is undefined. */
   written(key: string): number | undefined {
     return this.#written.get(key);
   }
@@ -24,7 +24,7 @@ export class Ledger {
     return this.#acknowledged.get(key) ?? 0;
   }
 
-  /** A read has ended that had to find at least `floor`. */
+  /** Checks a completed read, which had to return at least `floor`. */
   check(who: string, key: string, value: number, floor: number): void {
     if (value < floor) {
       this.problem ??= `${who} read ${value} of ${key}, though ${floor} was acknowledged before it asked`;

@@ -45,7 +45,7 @@ export class Origin {
     });
   }
 
-  /** Writes the next value; `done` when it may be spoken of. */
+  /** Writes the next value. Calls `done` when the write may be acknowledged. */
   write(key: string, done: () => void = () => {}): void {
     const value = this.#ledger.write(key);
     this.source.publish([key], () => {

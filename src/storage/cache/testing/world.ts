@@ -39,7 +39,7 @@ export class World {
     if (!this.simulation.runUntil(condition, 60_000)) throw new Error(`Ran 60 s in vain: ${what}.`);
   }
 
-  /** Writes, and returns how long it took until that could be spoken of. */
+  /** Writes, and returns how long it took until the write was acknowledged. */
   write(key: string): number {
     const startMs = this.simulation.nowMs;
     let isDone = false;
