@@ -3,7 +3,7 @@ import { createSimulation } from '../../verification/simulator/index.ts';
 import { AppendQueue, type Refusing } from './append-queue.ts';
 import { type Journal, makesRoom, openJournal } from './index.ts';
 
-/** The way to a real journal on a simulated disk. */
+/** Creates an AppendQueue over a real journal on a simulated disk. */
 function opened() {
   const simulation = createSimulation({ seed: 1 });
   const host = simulation.host('a');
@@ -40,8 +40,8 @@ function opened() {
   return { simulation, host, appends, told, durable };
 }
 
-describe('appends', () => {
-  it('that become durable together are told together, all of them once', () => {
+describe('AppendQueue', () => {
+  it('reports durable appends in batches, each exactly once', () => {
     const { simulation, appends, durable, told } = opened();
     for (let count = 0; count < 50; count++) appends.append(Buffer.alloc(10));
     expect(durable).toEqual([]);
@@ -51,17 +51,17 @@ describe('appends', () => {
     expect(told).toEqual([]);
   });
 
-  it('wait for a segment that is large enough, be nothing else appended or made durable meanwhile', () => {
+  it('retries an append that needs a larger segment, without any other activity', () => {
     const { simulation, appends, durable, told } = opened();
     for (let count = 0; count < 3; count++) appends.append(Buffer.alloc(1_000));
-    // The next segment is being made, of a size that is not enough for this one.
+    // The next segment is already being created, and is too small for this record.
     appends.append(Buffer.alloc(10_000));
     simulation.runFor(1_000);
     expect(told).toEqual(['busy', undefined]);
     expect(durable.reduce((sum, count) => sum + count, 0)).toBe(4);
   });
 
-  it('wait for room in their order, and the core hears that there is none, and when there is', () => {
+  it('holds appends while the disk is full, and signals when it fills and recovers', () => {
     const { simulation, host, appends, durable, told } = opened();
     host.setDiskFull(true);
     for (let count = 0; count < 50; count++) appends.append(Buffer.alloc(1_000));
@@ -74,7 +74,7 @@ describe('appends', () => {
   });
 });
 
-it('are at once as durable as they will be where nothing is kept', () => {
+it('reports appends as durable on the next turn when there is no journal', () => {
   const simulation = createSimulation({ seed: 1 });
   const durable: number[] = [];
   const appends = new AppendQueue({

@@ -7,7 +7,7 @@ export type Refusing = 'full' | 'busy' | undefined;
 /** @internal */
 export interface AppendsOptions {
   readonly clock: Clock;
-  /** Undefined where nothing is kept: what is appended is at once as durable as it will be. */
+  /** Undefined without persistence, in which case appends count as durable without being written. */
   readonly journal: Journal | undefined;
   /** Called with the number of further appends that have become durable. */
   readonly onDurable: (appends: number) => void;

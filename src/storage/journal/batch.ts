@@ -8,7 +8,7 @@ export class BatchMemory {
   bytes = new Uint8Array(initialBytes);
   view = new DataView(this.bytes.buffer);
 
-  /** Keeps the first `kept` bytes. */
+  /** Grows the buffer, and keeps its first `kept` bytes. */
   grow(kept: number, wanted: number): void {
     if (wanted <= this.bytes.byteLength) return;
     const grown = new Uint8Array(Math.max(wanted, this.bytes.byteLength * 2));
@@ -56,7 +56,7 @@ export class Batch {
     return this.memory.bytes.subarray(0, this.#length);
   }
 
-  /** Copies the record, and takes its place in the segment. */
+  /** Copies the record, and reserves its space in the segment. */
   add(payload: Uint8Array, sequence: number, durable: () => void): void {
     this.memory.grow(this.#length, this.#length + frameBytes + payload.byteLength);
     const end = writeFrame(this.memory, this.#length, { payload, sequence, opens: this.#length === 0 });

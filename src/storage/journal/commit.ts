@@ -72,7 +72,7 @@ export class GroupCommit {
     return last !== undefined && (this.held || !last.segment.ready);
   }
 
-  /** Calls `done` when all records before `position` are durable, or when nothing will be any more. */
+  /** Calls `done` when all records before `position` are durable, or when writing has stopped. */
   whenDurable(position: number, done: () => void): void {
     const last = this.#lastBefore(position);
     if (last === undefined || this.#stopped) done();
@@ -89,7 +89,9 @@ export class GroupCommit {
     for (const batch of left) for (const settled of batch.settled) settled();
   }
 
-  /** The segments of what was written last and of what is left. After `stop`, or when all is durable. */
+  /**
+   * Closes the segments of the last write and of the remaining batches. Call it after `stop`, or when idle.
+   */
   *close(): Steps<void> {
     if (this.#segment !== undefined) yield* this.#segment.close();
     for (const { segment } of this.#waiting) yield* segment.close();

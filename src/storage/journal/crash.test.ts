@@ -6,11 +6,11 @@ import { Subject } from './testing/subject.ts';
 interface Play {
   readonly simulation: Simulation;
   readonly subject: Subject;
-  /** Whether the story has been told to its end. */
+  /** Whether the workload has finished. */
   ended(): boolean;
 }
 
-/** Appends alone and together, over several segments, with a snapshot in the middle of it. */
+/** A workload of single and batched appends across several segments, with snapshots in between. */
 function play(seed: number): Play {
   const simulation = createSimulation({ seed, profile: calm, transcriptLines: 3 });
   let turns = 0;
@@ -33,8 +33,8 @@ function play(seed: number): Play {
 }
 
 /**
- * Starts again after a crash, has the power cut after so many events and once more when all has come to rest:
- * then nothing is left that was only seen and never on the medium.
+ * Restarts after a crash, and cuts the power after `cutAfter` events and again once the journal is idle.
+ * After that, no data remains that was readable but never durable.
  */
 function recover({ simulation, subject }: Play, cutAfter: number): string | undefined {
   subject.host.restart();
@@ -48,10 +48,10 @@ function recover({ simulation, subject }: Play, cutAfter: number): string | unde
   return subject.problem;
 }
 
-describe('a crash at any moment', () => {
+describe('a journal crash at any moment', () => {
   const seeds = [1, 2];
   it.each<CrashKind>(['power', 'process'])(
-    'loses nothing that was durable: %s',
+    'loses no durable record (%s crash)',
     { timeout: 120_000 },
     (kind) => {
       let crashes = 0;
@@ -66,12 +66,12 @@ describe('a crash at any moment', () => {
           crashes++;
         }
       }
-      // Enough that every operation has been cut short, and its completion too.
+      // This many crashes interrupt every operation, and its completion too.
       expect(crashes).toBeGreaterThan(200);
     },
   );
 
-  it('loses nothing when a snapshot has its name, and the name is not durable yet', {
+  it('loses nothing between the rename of a snapshot and the directory sync', {
     timeout: 120_000,
   }, () => {
     let crashes = 0;
@@ -83,7 +83,7 @@ describe('a crash at any moment', () => {
       };
       const reached = reach();
       if (reached.ended()) break;
-      // All that follows a killed process sees the name; a power cut at any moment of it may take it back.
+      // After a process crash the rename is visible, but a later power cut may still undo it.
       if (!reached.simulation.transcript().some((line) => line.includes('rename'))) continue;
       for (let cutAfter = 0; cutAfter < 60; cutAfter++) {
         const story = reach();
@@ -95,7 +95,7 @@ describe('a crash at any moment', () => {
     expect(crashes).toBeGreaterThan(400);
   });
 
-  it('tells a whole story when there is none', () => {
+  it('control case: without a crash, the workload finishes and takes snapshots', () => {
     const story = play(1);
     expect(story.simulation.runUntil(story.ended, 10_000)).toBe(true);
     expect(story.subject.problem).toBe(undefined);

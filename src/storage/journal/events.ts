@@ -10,9 +10,9 @@ export type JournalEvent =
       readonly bytes: number;
       readonly durationMs: number;
     }
-  /** The next segment is at hand: what was refused for want of it can be taken. */
+  /** The next segment is ready, so appends that were refused for lack of it can be retried. */
   | { readonly type: 'segment-made' }
-  /** A segment is begun. */
+  /** The journal has started a new segment. */
   | { readonly type: 'segment'; readonly number: number; readonly bytes: number }
   | {
       readonly type: 'snapshot';

@@ -3,7 +3,7 @@ import { simulated as begin, type SimulatedStage as Story } from './testing/simu
 import { damageFile, labels, names, type Opened, open, record, texts, tryOpen } from './testing/stage.ts';
 import { WatchedDisk } from './testing/watched-disk.ts';
 
-/** Appends until it is refused, and returns how many were taken. */
+/** Appends until the journal refuses, and returns the number of accepted records. */
 async function fill(at: Story, opened: Opened, from: number): Promise<number> {
   let taken = 0;
   for (;;) {
@@ -13,19 +13,19 @@ async function fill(at: Story, opened: Opened, from: number): Promise<number> {
     });
     if (!accepted) return taken;
     taken++;
-    // Room that was allocated is room: nothing is held.
+    // Preallocated space stays writable, so no record is held back.
     await at.until(() => durable, 'it is durable');
   }
 }
 
-describe('a write that fails', () => {
-  it('is the end: told once, nothing acknowledged any more, everything refused', async () => {
+describe('a failed journal write', () => {
+  it('is fatal: it is reported once, and nothing more is accepted or acknowledged', async () => {
     let ends = 0;
     for (let seed = 1; seed <= 60; seed++) {
       const at = begin(seed, { writeFailureChance: 0.05 });
       const disk = new WatchedDisk(at.host.disk);
       const { opened } = await tryOpen(at, { segmentBytes: 1024, disk });
-      // Whether it is over before it began, or later: nothing is left open.
+      // No file stays open, whether the failure occurs during opening or later.
       if (opened === undefined) expect(disk.openFiles, `seed ${seed}`).toBe(0);
       if (opened === undefined) continue;
       const { journal, fatal, events } = opened;
@@ -51,19 +51,19 @@ describe('a write that fails', () => {
       expect(told).toEqual(Array.from(told, (_, index) => index));
       expect(fatal.length).toBe(1);
       expect(events.filter((event) => event.type === 'fatal').length).toBe(1);
-      // What it holds can be let go of all the same.
+      // The journal can still be closed, which releases its resources.
       await opened.close();
       expect([disk.openFiles, disk.openAtRelease], `seed ${seed}`).toEqual([0, 0]);
     }
     expect(ends).toBeGreaterThan(20);
   });
 
-  it('has what it wrote to closed, in two segments as well, before it lets go of the folder', async () => {
+  it('closes the files of both active segments before the folder is unlocked', async () => {
     const at = begin(1, { latencyMsMin: 10, latencyMsMax: 20 });
     const disk = new WatchedDisk(at.host.disk);
     const opened = await open(at, { segmentBytes: 1024, disk });
     await opened.append(...labels(0, 6).map((label) => record(label, 100)));
-    // The next segment is ready: of these two go into this one, the others into that.
+    // The next segment is ready. Two of these records go into the current one, and the others into the next.
     at.simulation.runFor(1000);
     for (const label of labels(6, 10))
       opened.journal.append(record(label, 100), () => expect.unreachable());
@@ -73,7 +73,7 @@ describe('a write that fails', () => {
     expect([disk.openFiles, disk.openAtRelease]).toEqual([0, 0]);
   });
 
-  it('leaves nothing open where it fails at the start', async () => {
+  it('leaves no file open when it occurs while the journal opens', async () => {
     const at = begin(1);
     const disk = new WatchedDisk(at.host.disk);
     disk.failing = { write: 'io' };
@@ -85,7 +85,7 @@ describe('a write that fails', () => {
     await (await open(at, { disk })).close();
   });
 
-  it('ends a snapshot, and nothing else', async () => {
+  it('aborts only the snapshot when it occurs in a snapshot file', async () => {
     let failures = 0;
     for (let seed = 1; seed <= 60; seed++) {
       const at = begin(seed, { writeFailureChance: 0.08 });
@@ -102,8 +102,8 @@ describe('a write that fails', () => {
   });
 });
 
-describe('a sync of names that fails', () => {
-  it('is the end when a snapshot has just been put in its place', async () => {
+describe('a failed directory sync', () => {
+  it('is fatal right after a snapshot is renamed into place', async () => {
     const at = begin(1);
     const disk = new WatchedDisk(at.host.disk);
     const opened = await open(at, { disk });
@@ -116,8 +116,8 @@ describe('a sync of names that fails', () => {
   });
 });
 
-describe('a process without descriptors', () => {
-  it('refuses records while it can open no segment, and goes on', async () => {
+describe('a journal without free file descriptors', () => {
+  it('refuses records while it cannot open a segment, and then recovers', async () => {
     const at = begin(1);
     const disk = new WatchedDisk(at.host.disk);
     let opened = await open(at, { segmentBytes: 1024, disk });
@@ -128,7 +128,7 @@ describe('a process without descriptors', () => {
       ok: false,
       failure: { kind: 'too-many-open' },
     });
-    // Opened, it has its name made durable later, and is not written anew for that.
+    // The segment is open now. Its directory sync is retried without rewriting the file.
     disk.failing = { syncDirectory: 'too-many-open' };
     at.simulation.runFor(10_000);
     const { write } = disk.counts;
@@ -143,7 +143,7 @@ describe('a process without descriptors', () => {
     await opened.close();
   });
 
-  it('has a snapshot wait until its name can be made durable', async () => {
+  it('delays a snapshot until its directory sync succeeds', async () => {
     const at = begin(1);
     const disk = new WatchedDisk(at.host.disk);
     const opened = await open(at, { disk });
@@ -158,8 +158,8 @@ describe('a process without descriptors', () => {
   });
 });
 
-describe('a slow disk', () => {
-  it('has all records before a snapshot durable when the snapshot is done', async () => {
+describe('a journal on a slow disk', () => {
+  it('completes a snapshot only after all earlier records are durable', async () => {
     for (let seed = 1; seed <= 100; seed++) {
       const at = begin(seed, { latencyMsMax: 100 });
       const opened = await open(at, { segmentBytes: 65_536 });
@@ -178,11 +178,11 @@ describe('a slow disk', () => {
   });
 });
 
-describe('a disk without room to grow', () => {
-  it('has what was allocated used up, then refuses, and goes on when there is room', async () => {
+describe('a journal on a full disk', () => {
+  it('uses up its preallocated space, refuses appends, and resumes when space is free', async () => {
     const at = begin(1);
     let opened = await open(at, { segmentBytes: 1024 });
-    // Eight fit into a segment: the next one is made by now.
+    // Eight records fit into a segment, so the next one has been preallocated by now.
     await opened.append(...labels(0, 6).map((label) => record(label, 100)));
     at.simulation.runFor(100);
     at.host.setDiskFull(true);
@@ -201,7 +201,7 @@ describe('a disk without room to grow', () => {
     await opened.close();
   });
 
-  it('gives back what is whole when the tail is torn as well, with no room to keep it', async () => {
+  it('recovers the intact records of a torn tail, without a quarantine file', async () => {
     const at = begin(1);
     let opened = await open(at, { segmentBytes: 1024 });
     for (const label of labels(0, 5)) await opened.append(record(label, 100));
@@ -221,12 +221,12 @@ describe('a disk without room to grow', () => {
     await opened.close();
   });
 
-  it('holds what was taken for a segment that turned out to have no room, and nothing more', async () => {
+  it('holds the records accepted for an unallocated segment, and refuses further ones', async () => {
     const at = begin(3);
     let opened = await open(at, { segmentBytes: 1024 });
     at.host.setDiskFull(true);
     const told: string[] = [];
-    // Eight fit into the first segment; that there is no room for the next is not known yet.
+    // Eight records fit into the first segment. The lack of space for the next is not known yet.
     for (const label of labels(0, 12)) {
       expect(opened.journal.append(record(label, 100), () => told.push(label))).toBe(true);
     }
@@ -243,7 +243,7 @@ describe('a disk without room to grow', () => {
     await opened.close();
   });
 
-  it('can be opened, read and snapshots tried; room that they free is used', async () => {
+  it('can be opened, read and closed, and fails a snapshot cleanly', async () => {
     const at = begin(2);
     let opened = await open(at, { segmentBytes: 1024 });
     for (const label of labels(0, 30)) await opened.append(record(label, 100));
@@ -253,7 +253,7 @@ describe('a disk without room to grow', () => {
     expect(texts(opened.records)).toEqual(labels(0, 30));
     expect(await fill(at, opened, 30)).toBe(0);
     expect(await opened.snapshot(record('chunk'))).toMatchObject({ ok: false, failure: { kind: 'full' } });
-    // It does not wait for room that may never come when nothing is queued.
+    // With an empty queue, `close` does not wait for disk space.
     await opened.close();
     at.host.setDiskFull(false);
     opened = await open(at, { segmentBytes: 1024 });

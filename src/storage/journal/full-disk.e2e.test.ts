@@ -18,7 +18,7 @@ import { WatchedDisk } from './testing/watched-disk.ts';
 const blockBytes = 4096;
 const segmentBytes = 8 * blockBytes;
 
-/** Appends one after the other until there is no room; returns how many were taken. */
+/** Appends sequentially until the disk is full, and returns the number of accepted records. */
 async function fill(at: SimulatedStage, opened: Opened, bytes = 4000, pauseMs = 5): Promise<number> {
   let taken = 0;
   for (;;) {
@@ -27,7 +27,7 @@ async function fill(at: SimulatedStage, opened: Opened, bytes = 4000, pauseMs = 
     if (opened.journal.append(record(label, bytes), () => (durable = true))) {
       taken++;
       await at.until(() => durable, 'it is durable');
-      // None is given its place in a segment of which it is not known yet that it has no room.
+      // The pause keeps a record from being assigned to a segment whose allocation is about to fail.
       at.simulation.runFor(pauseMs);
     } else if (opened.journal.refusing === 'full') {
       return taken;
@@ -37,7 +37,7 @@ async function fill(at: SimulatedStage, opened: Opened, bytes = 4000, pauseMs = 
   }
 }
 
-/** What is read when it is opened again: of the snapshot, and behind it. */
+/** Reopens the journal, and checks the snapshot's chunks and the records after it. */
 async function expectKept(
   at: SimulatedStage,
   chunks: readonly string[],
@@ -53,8 +53,8 @@ function takesRecords(at: SimulatedStage, { journal }: Opened): Promise<void> {
   return at.until(() => journal.refusing === undefined, 'it takes records again');
 }
 
-describe('a disk with little room', () => {
-  it('is left what a segment would take in vain: a snapshot makes room with it', async () => {
+describe('a journal on a nearly full disk', () => {
+  it('releases a partly allocated segment, so that a snapshot can free space', async () => {
     const at = simulated(1, { roomBytes: 3 * segmentBytes + 4 * blockBytes });
     const opened = await open(at, { segmentBytes });
     for (let round = 0; round < 5; round++) {
@@ -68,7 +68,7 @@ describe('a disk with little room', () => {
     await expectKept(at, ['chunk'], ['later']);
   });
 
-  it('is tried again ever more rarely', async () => {
+  it('retries preallocation with a growing backoff', async () => {
     const at = simulated(1, { roomBytes: segmentBytes + 4 * blockBytes });
     const disk = new WatchedDisk(at.host.disk);
     const opened = await open(at, { segmentBytes, disk });
@@ -81,10 +81,10 @@ describe('a disk with little room', () => {
     await opened.close();
   });
 
-  it('is left to a snapshot while that is written', async () => {
+  it('suspends preallocation while a snapshot is written', async () => {
     const large = 1024 * blockBytes;
     const roomBytes = 2 * large + 900 * blockBytes;
-    // At moments at which a segment is being tried as well.
+    // The start times vary, so that some coincide with a preallocation attempt.
     for (let moment = 0; moment < 20; moment++) {
       const at = simulated(1, { roomBytes, latencyMsMin: 300, latencyMsMax: 400 });
       const opened = await open(at, { segmentBytes: large });
@@ -97,7 +97,7 @@ describe('a disk with little room', () => {
     }
   });
 
-  it('has the last segment replaced when it is full at the opening, too', async () => {
+  it('reclaims a last segment covered by a snapshot when it opens on a full disk', async () => {
     const at = simulated(1, { roomBytes: 2 * segmentBytes });
     let opened = await open(at, { segmentBytes });
     await opened.append(record('r0'));
@@ -114,7 +114,7 @@ describe('a disk with little room', () => {
     await expectKept(at, ['all'], ['r1']);
   });
 
-  it('has the last segment replaced as well, when a snapshot covers it', async () => {
+  it('reclaims the last segment once a snapshot covers it', async () => {
     const at = simulated(1, { roomBytes: segmentBytes + 4 * blockBytes });
     let opened = await open(at, { segmentBytes });
     for (let round = 0; round < 3; round++) {
@@ -126,7 +126,7 @@ describe('a disk with little room', () => {
     expect(taken).toBeGreaterThan(5);
     const { position } = opened.journal;
     await opened.close();
-    // Opened without room as well.
+    // The same holds when the journal is opened on the full disk.
     opened = await open(at, { segmentBytes });
     expect(texts(opened.chunks)).toEqual([`to ${position - taken}`]);
     expect(texts(opened.records)).toEqual(labels(position - taken, position));
@@ -152,11 +152,11 @@ describe('a disk with little room', () => {
     await expectKept(at, ['first'], labels(1, taken), { segmentBytes, olderSnapshots: 1 });
   });
 
-  it('is given just those records that have their place in a segment already', async () => {
+  it('shrinks a segment to the records already assigned to it', async () => {
     const at = simulated(1, { roomBytes: 2 * segmentBytes - blockBytes });
     const opened = await open(at, { segmentBytes });
     let durable = 0;
-    // Eight fit into the first segment; that there is no room for the next is not known yet.
+    // Eight records fit into the first segment. The lack of space for the next is not known yet.
     for (const label of labels(0, 10)) opened.journal.append(record(label, 4000), () => durable++);
     await at.until(() => durable === 10, 'all are durable');
     expect(await fill(at, opened)).toBe(0);
@@ -168,7 +168,7 @@ describe('a disk with little room', () => {
     await expectKept(at, ['all'], ['later']);
   });
 
-  it('is tried again after a snapshot that had to wait for those', async () => {
+  it('resumes appends after a snapshot that waited for a shrunken segment', async () => {
     const at = simulated(1, { roomBytes: 2 * segmentBytes - blockBytes });
     const opened = await open(at, { segmentBytes });
     for (const label of labels(0, 10)) opened.journal.append(record(label, 4000), () => {});
@@ -178,13 +178,13 @@ describe('a disk with little room', () => {
     await opened.close();
   });
 
-  it('has no snapshot wait for records that wait for its room', async () => {
+  it('aborts a snapshot instead of deadlocking with records that need its space', async () => {
     const large = 6 * 1024 * 1024;
     const at = simulated(1, { roomBytes: 2 * large + 16 * blockBytes });
     const opened = await open(at, { segmentBytes: large });
     let durable = 0;
     let taken = 0;
-    // As many as two segments hold: the second is only being made.
+    // These records fill two segments, of which the second is still being created.
     while (taken < 190) if (opened.journal.append(record('r', 65_536), () => durable++)) taken++;
     expect(await opened.snapshot(record('chunk', 200_000))).toMatchObject({
       ok: false,
@@ -200,7 +200,7 @@ describe('a disk with little room', () => {
   it('loses nothing that was durable, whenever the host crashes', () => {
     let snapshots = 0;
     for (let seed = 1; seed <= 15; seed++) {
-      // For some segments, and a little more for snapshots.
+      // The disk holds a few segments, and a little more for snapshots.
       const roomBytes = (15 + 8 * (seed % 4)) * blockBytes;
       const profile = { ...calm, disk: { ...calm.disk, roomBytes, latencyMsMax: 2 } };
       const simulation = createSimulation({ seed, profile });
@@ -230,7 +230,7 @@ describe('a disk with little room', () => {
       simulation.runUntil(() => subject.journal !== undefined, 10_000);
       expect([subject.problem, subject.journal === undefined], `seed ${seed}`).toEqual([undefined, false]);
       snapshots += subject.snapshots;
-      // Without an older snapshot to be kept there is always a way on.
+      // Unless an older snapshot must be kept, the journal can always make progress.
       lengthMax = 400;
       const goesOn = simulation.runUntil(() => subject.history.durable === lengthMax, 60_000);
       expect(goesOn || seed % 3 === 0, `seed ${seed}`).toBe(true);

@@ -37,7 +37,7 @@ export interface Journal {
    * queue is full; `stopped`: closed, or after `fatal`.
    */
   readonly refusing: Refusal | undefined;
-  /** Appended, and not durable yet. */
+  /** The bytes that are appended but not durable yet. */
   readonly queuedBytes: number;
   /** The position of the next record, which is the number of records ever appended. */
   readonly position: number;
@@ -133,7 +133,7 @@ export class OpenedJournal implements Journal {
       throw new StepFailure(this.#failure);
     }
     this.#preallocator.yields = true;
-    // Again: what a full disk can do without is more.
+    // Retires files again, because on a full disk the last segment may be removed too.
     if (this.#preallocator.full) yield* this.#retire();
     this.#started = true;
     this.#preallocator.yields = false;

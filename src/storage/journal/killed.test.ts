@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Lets a process append until it has printed so many numbers, kills it, and returns them all. */
+/** Lets a process append until it has printed `count` numbers, kills it, and returns all printed numbers. */
 async function appendAndKill(count: number): Promise<number[]> {
   const child = spawn(process.execPath, [program, folder, '16384'], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -41,7 +41,7 @@ function numbersInJournal(): Promise<number[]> {
   };
   return new Promise((settle, reject) => {
     const fatal = (failure: { message: string }): void => reject(new Error(failure.message));
-    // Nothing was torn: the system finished what it had begun.
+    // No write is torn, because the kernel completes the writes of a killed process.
     const options = { disk, clock, folder, fatal, onDamage: 'stop', segmentBytes: 16384 } as const;
     openJournal(options, { snapshot: take, record: take }, (outcome) => {
       if (outcome.ok) outcome.journal.close(() => settle(numbers));
@@ -50,7 +50,7 @@ function numbersInJournal(): Promise<number[]> {
   });
 }
 
-it('has all that a process called durable before it was killed', { timeout: 60_000 }, async () => {
+it('keeps every record reported as durable before a SIGKILL', { timeout: 60_000 }, async () => {
   let durable = -1;
   for (const count of [1, 100, 500, 50]) {
     const printed = await appendAndKill(count);

@@ -12,7 +12,7 @@ import { ask, attempt, run, StepFailure, type Steps } from './steps.ts';
 export interface JournalOptions {
   readonly disk: Disk;
   readonly clock: Clock;
-  /** The journal's own; made when it is missing, and locked as long as the journal is open. */
+  /** The journal's own folder. It is created if missing, and locked while the journal is open. */
   readonly folder: string;
   /**
    * How to handle damaged records, whether torn by a power cut or corrupted later. `stop`: the journal does
@@ -28,7 +28,7 @@ export interface JournalOptions {
   readonly fatal: (failure: DiskFailure) => void;
   /** 16 MiB by default. */
   readonly segmentBytes?: number | undefined;
-  /** Snapshots kept beside the newest, with the records since: what a damaged one can be replaced by. */
+  /** The number of older snapshots to keep, with their records, as a fallback for a damaged one. */
   readonly olderSnapshots?: 0 | 1 | undefined;
   readonly observe?: Observe<JournalEvent> | undefined;
 }

@@ -7,7 +7,7 @@ function powerCycle({ host }: Story): void {
   host.restart();
 }
 
-/** What is done to a journal of 24 records in three segments, and how many are left of them. */
+/** The kinds of damage to a journal of 24 records in three segments, and how many records survive each. */
 const damages = {
   'a record at the end': { left: 23, segment: 3, offset: 32 + 7 * 112 + 50 },
   'a record in the middle': { left: 9, segment: 2, offset: 32 + 112 + 50 },
@@ -41,7 +41,7 @@ describe.each(Object.keys(damages) as (keyof typeof damages)[])('the repair of %
     }
   });
 
-  it('can be cut short at any moment, and has been reported by then', async () => {
+  it('survives a power cut at any step, and the damage is still reported', async () => {
     for (let moment = 1; ; moment++) {
       const at = await damaged(1, damage);
       let ended = false;

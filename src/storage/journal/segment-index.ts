@@ -8,7 +8,7 @@ export interface Begun {
   readonly first: number;
 }
 
-/** The files that a journal's past is in: segments in order, and whole snapshots by position. */
+/** Tracks a journal's files: its segments in order, and its intact snapshots by position. */
 export class SegmentIndex {
   #segments: Begun[];
   #snapshots: number[];
@@ -40,15 +40,15 @@ export class SegmentIndex {
   }
 
   /**
-   * Removes what no recovery needs any more: the segments whose records lie before the oldest snapshot kept,
-   * and all but the newest snapshots. What cannot be removed now may be next time.
+   * Removes the files that recovery no longer needs: the segments before the oldest retained snapshot, and
+   * all but the newest snapshots. A failed removal is retried the next time.
    */
   *retire(place: Place & { readonly olderSnapshots: number }): Steps<void> {
     const { disk, folder, olderSnapshots } = place;
     const oldest = this.#snapshots.at(-1 - olderSnapshots);
-    // With too few snapshots the oldest beginning is the empty one: it needs all segments.
+    // With too few snapshots, the fallback is the empty state, which needs all segments.
     if (oldest === undefined) return;
-    // The next one's first record is the end of this one's.
+    // A segment ends at the first record of the next one.
     const isDone = (_: Begun, index: number): boolean =>
       (this.#segments[index + 1]?.first ?? this.#end) <= oldest;
     for (const segment of this.#segments.filter(isDone)) {

@@ -23,14 +23,14 @@ export class SegmentPreallocator {
   #nextNumber: number;
   /** The next segment, which is ready or being created. */
   #next: Segment | undefined;
-  /** Taken or not. */
+  /** The segment being created, whether or not it has been taken. */
   #making: Segment | undefined;
-  /** The disk is at it; not while a full one is given time. */
+  /** A disk operation is in flight. It is false while waiting to retry on a full disk. */
   #underWay = false;
   #retry: Timer | undefined;
   #retryMs: number = limits.fullRetryMs;
   #full = false;
-  /** The last one was made for the records it had already: the next is taken when it is there, not before. */
+  /** The last segment was shrunk to its assigned records, so the next can be taken only once it exists. */
   #isShort = false;
   #yields = false;
   #stopped = false;
@@ -46,7 +46,7 @@ export class SegmentPreallocator {
     return this.#full || this.#isShort;
   }
 
-  /** Nor for the records that have their place in it already. */
+  /** Whether the disk also lacks space for the records already assigned to that segment. */
   get holdsRecords(): boolean {
     return this.#full && this.#making !== undefined && this.#making.usedBytes > 0;
   }

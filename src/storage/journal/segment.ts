@@ -11,12 +11,15 @@ import { blockBytes, zeros } from './wire.ts';
  */
 export class Segment {
   readonly number: number;
-  /** Given to records, from the start on; 0 until the first has its place. At most `plannedBytes`. */
+  /**
+   * The bytes assigned to records, from the start of the file. It is 0 before the first record, and at most
+   * `plannedBytes`.
+   */
   usedBytes = 0;
   #plannedBytes: number;
-  /** There, zeros or records, and durable. */
+  /** The durable size of the file, including its zeros. */
   #sizeBytes = 0;
-  /** Zeros of `make` that are there already, and durable. */
+  /** The zeros that `make` has durably written so far. */
   #filledBytes = 0;
   #file: DiskFile | undefined;
 

@@ -3,9 +3,9 @@ import type { DiskFailure, DiskOutcome, Done } from '../../foundation/host/index
 type Operation = (done: Done<unknown>) => void;
 
 /**
- * Disk operations one after the other, written as a generator: each `yield*` waits for a completion. The
- * same as a chain of callbacks, with loops and `try` left as they are. It runs wherever the Disk runs, in
- * virtual time as well.
+ * A sequence of disk operations, written as a generator in which each `yield*` waits for a completion. It is
+ * equivalent to a chain of callbacks, but allows loops and `try`. It runs wherever the Disk does, including
+ * on virtual time.
  */
 export type Steps<T> = Generator<Operation, T, DiskOutcome<unknown>>;
 

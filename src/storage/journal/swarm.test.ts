@@ -7,8 +7,8 @@ import { journalScenario } from './testing/scenario.ts';
 const firstSeed = seedOf(import.meta.url);
 const seeds = process.env.SEED === undefined ? 60 : 1;
 
-describe('a journal on a disk where everything may go wrong', { timeout: 120_000 }, () => {
-  it('shows after each recovery what was durable, and nothing that was not appended', () => {
+describe('a journal under random disk faults', { timeout: 120_000 }, () => {
+  it('recovers every durable record, and none that was not appended', () => {
     const { runs, failures } = runSeeds(journalScenario(), { seeds, firstSeed });
     const [failure] = failures;
     if (failure !== undefined) {
@@ -18,14 +18,14 @@ describe('a journal on a disk where everything may go wrong', { timeout: 120_000
     expect(runs).toBe(seeds);
   });
 
-  it('does the same again from the same seed', () => {
+  it('gives the same trace for the same seed', () => {
     const { failures } = runSeeds(journalScenario(), { seeds: 3, firstSeed: 1, twice: true });
     expect(failures.map(describeFailure)).toEqual([]);
   });
 });
 
-/** Whether the simulation would find a journal that forgets something: the disk forgets it for it. */
-describe('a disk that lies is found out', { timeout: 120_000 }, () => {
+/** Checks that the simulation would catch a journal that omits a sync, by using a disk that omits it. */
+describe('the simulation detects a disk that breaks durability', { timeout: 120_000 }, () => {
   const lies: Record<string, (disk: Disk) => Partial<Disk>> = {
     'writes do not go through': (disk) => ({
       open: (path, { create }, done) => disk.open(path, { create }, done),
@@ -35,7 +35,7 @@ describe('a disk that lies is found out', { timeout: 120_000 }, () => {
     }),
   };
   const done0 = { ok: true, value: undefined } as const;
-  it.each(Object.entries(lies))('%s', (_, lie) => {
+  it.each(Object.entries(lies))('fails when %s', (_, lie) => {
     const scenario = journalScenario((disk) => overlaid(disk, lie(disk)));
     const { failures } = runSeeds(scenario, { seeds: 100, firstSeed: 1 });
     expect(failures.map((failure) => failure.message)).toHaveLength(1);

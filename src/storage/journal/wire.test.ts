@@ -4,11 +4,11 @@ import { createSimulation } from '../../verification/simulator/index.ts';
 import { damageFile, type JournalStage, open, readAll, record, succeed, texts } from './testing/stage.ts';
 import { holdsLaterWrite, readBlock, viewOf, writeBlock, writeFrame } from './wire.ts';
 
-// Journals out there look like this. Other bytes are another version: raise it, and go on reading this one.
+// Existing journals have these bytes. A format change must raise the version, and keep reading this one.
 const segment = [
   // HFsegmnt, version 1, segment 1, first record 0, checksum
   '48467365676d6e74 01000000 0100000000000000 0000000000000000 0d7796b5',
-  // checksum, length 3, record 0: one; it came with the header
+  // checksum, length 3, record 0: one; written together with the header
   '0e884877 03000000 00000000 6f6e65',
   // length 3, the first of its write, record 1: two
   'f70aa2e9 03000080 01000000 74776f',
@@ -45,8 +45,8 @@ function stage(): JournalStage {
   };
 }
 
-describe('the files of a journal', () => {
-  it('are written byte for byte as ever', async () => {
+describe('journal files', () => {
+  it('are written in exactly the version 1 format', async () => {
     const at = stage();
     const opened = await open(at, { segmentBytes: 256, olderSnapshots: 1 });
     await opened.append(record('one'));
@@ -65,7 +65,7 @@ describe('the files of a journal', () => {
     );
   });
 
-  it('are read as ever', async () => {
+  it('are read from the version 1 format', async () => {
     const at = stage();
     await succeed<void>(at, (done) => at.host.disk.makeDirectory('/data/journal', done));
     await damageFile(at, segmentName, 0, bytesOf(segment));
@@ -79,8 +79,8 @@ describe('the files of a journal', () => {
   });
 });
 
-describe('a block', () => {
-  it('is itself, zeros, wrong, or of a newer version', () => {
+describe('readBlock', () => {
+  it('distinguishes valid, zeroed, mismatched, truncated and corrupt blocks', () => {
     const bytes = new Uint8Array(32);
     expect(readBlock(bytes, 'HFsegmnt')).toEqual({ kind: 'zeros' });
     writeBlock(viewOf(bytes), 'HFsegmnt', 2 ** 53 - 1, 7);
@@ -92,7 +92,7 @@ describe('a block', () => {
   });
 });
 
-describe('what stands behind damage', () => {
+describe('holdsLaterWrite', () => {
   const frames = (sequences: readonly number[], opening: readonly number[]): Uint8Array => {
     const bytes = new Uint8Array(10_000);
     let end = 100;
@@ -104,10 +104,10 @@ describe('what stands behind damage', () => {
     return bytes;
   };
 
-  it('is taken for a later write when too much looks like one', () => {
+  it('returns true when too many apparent frames exceed the search limit', () => {
     const bytes = new Uint8Array(16 * 1024 * 1024);
     const view = viewOf(bytes);
-    // Headers of the largest records, in 64 KiB of a payload: each would be summed up.
+    // 64 KiB of payload mimic headers of maximum-size records, each of which would be checksummed.
     for (let offset = 0; offset < 65_536; offset += 12) {
       view.setUint32(offset, 1, true);
       view.setUint32(offset + 4, 0x8000_0000 + 8 * 1024 * 1024, true);
@@ -117,22 +117,22 @@ describe('what stands behind damage', () => {
     expect(holdsLaterWrite(bytes.subarray(0, 10_000), 5)).toBe(false);
   });
 
-  it('is a later write only when a whole record begins one, with a number that follows', () => {
+  it('finds only an intact frame that opens a write and has a later sequence number', () => {
     expect(holdsLaterWrite(frames([5, 6, 7], [7]), 4)).toBe(true);
     expect(holdsLaterWrite(frames([5, 6, 7], []), 4)).toBe(false);
-    // The damaged one itself, and one from before.
+    // The damaged frame itself and earlier frames do not count.
     expect(holdsLaterWrite(frames([4], [4]), 4)).toBe(false);
     expect(holdsLaterWrite(frames([3], [3]), 4)).toBe(false);
-    // One that cannot be: so many do not fit before it.
+    // This sequence number is impossible, because that many records do not fit before it.
     expect(holdsLaterWrite(frames([5000], [5000]), 4)).toBe(false);
-    // Beyond 32 bits as well.
+    // Sequence numbers beyond 32 bits work too.
     expect(holdsLaterWrite(frames([2 ** 32 + 1], [2 ** 32 + 1]), 2 ** 32 - 1)).toBe(true);
     const broken = frames([5], [5]);
     broken[120] = 9;
     expect(holdsLaterWrite(broken, 4)).toBe(false);
   });
 
-  it('is looked for in time even when it is rubbish', () => {
+  it('returns false for 4 MiB of random bytes without timing out', () => {
     const rubbish = new Prng(1).bytes(4 * 1024 * 1024);
     expect(holdsLaterWrite(rubbish, 17)).toBe(false);
   });

@@ -37,7 +37,7 @@ export type ReadBlock =
   | { readonly kind: 'newer'; readonly version: number }
   | { readonly kind: 'wrong'; readonly what: string };
 
-/** `what` is a phrase. A block cut off by the end of its file is wrong as well. */
+/** `what` describes the problem in a phrase. A truncated block is invalid too. */
 export function readBlock(bytes: Uint8Array, magic: Magic): ReadBlock {
   if (isZero(bytes)) return { kind: 'zeros' };
   if (bytes.byteLength < blockBytes) return { kind: 'wrong', what: 'a header that is cut off' };
@@ -74,7 +74,9 @@ export function frameLength(view: DataView, offset: number): number | undefined 
   return length > limits.recordBytesMax ? undefined : length;
 }
 
-/** Whether the frame at `offset` is the first of a write. Not that behind a header, which comes with it. */
+/**
+ * Whether the frame at `offset` opens a write. The frame after a header does not, as it shares that write.
+ */
 export function opensWrite(view: DataView, offset: number): boolean {
   return view.getUint32(offset + 4, true) >= openingBit;
 }

@@ -6,7 +6,7 @@ import { verifySnapshot } from './snapshot.ts';
 import type { Surveyed } from './survey.ts';
 import { walk } from './walk.ts';
 
-/** Where a replay begins: at a snapshot, or at the empty beginning. */
+/** Where a replay starts: at a snapshot, or at the empty state. */
 export type Beginning =
   | {
       readonly kind: 'found';
@@ -16,7 +16,7 @@ export type Beginning =
       /** Newer snapshots that cannot be used, the newest first. */
       readonly damage: readonly Damage[];
     }
-  /** None that all records up to the end can be replayed on. */
+  /** No starting point allows a replay of all records to the end. */
   | { readonly kind: 'lost'; readonly damage: Damage }
   | { readonly kind: 'newer'; readonly name: string };
 
@@ -54,7 +54,7 @@ export function* chooseBeginning(
   return beginning;
 }
 
-/** The first records are gone, and with them the snapshot that must have replaced them. */
+/** Reports damage if the first records are gone and no snapshot replaces them. */
 function missingSnapshot([first]: readonly Surveyed[]): Damage | undefined {
   if (first?.kind !== 'begun' || first.first === 0) return undefined;
   const file = segmentName(first.number);

@@ -6,19 +6,19 @@ import { blockBytes, frameBytes, frameLength, frameProblem, isZero, opensWrite, 
 export interface FramesEnd {
   /** Sequence number of the first frame that was not read. */
   readonly sequence: number;
-  /** Where it begins, or would. */
+  /** The offset of that frame, or where it would be. */
   readonly offset: number;
   /** The offset of the write that contained the last frame read. */
   readonly lastWrite: number;
-  /** Why no more can be read, a phrase; undefined at `until`, at zeros and at the end of the file. */
+  /** A phrase that says why reading stopped. Undefined at `until`, at zeros and at the end of the file. */
   readonly problem: string | undefined;
 }
 
 export type Visit = (payload: Uint8Array, sequence: number) => void;
 
 /**
- * Reads the frames of a file up to the one numbered `until` and not beyond: nothing there is missed, whatever
- * it is. The payloads are parts of what was read at a time.
+ * Reads the frames of a file up to the one numbered `until`. Any bytes beyond it are ignored. The payloads
+ * are views into the read buffer.
  */
 export function* readFrames(
   file: DiskFile,
@@ -41,7 +41,7 @@ export function* readFrames(
       const problem = isZero(bytes.subarray(visited.length)) ? undefined : 'a record that is cut off';
       return { sequence, offset, lastWrite, problem };
     }
-    // Read again from its start, and whole.
+    // The truncated frame is read again from its start, in full.
     wanted = Math.max(limits.readBytes, visited.cutBytes);
   }
   return { sequence, offset, lastWrite, problem: undefined };

@@ -36,8 +36,8 @@ export interface Replay {
   /** The chunks of the newest whole snapshot in their order, before all records. */
   snapshot(chunk: Uint8Array): void;
   /**
-   * The records from the snapshot's position on, in their order. `bytes` is a part of a megabyte read at
-   * once, which it keeps alive: copy what is kept for long.
+   * Receives the records from the snapshot's position on, in order. `bytes` is a view that keeps a 1 MiB read
+   * buffer alive, so copy whatever is kept for long.
    */
   record(bytes: Uint8Array, position: number): void;
 }

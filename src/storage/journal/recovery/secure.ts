@@ -6,9 +6,9 @@ import type { LastWrite } from './walk.ts';
 
 /**
  * Makes the last write durable before recovery builds on it. It may be readable without being on the medium:
- * its process was killed before it went through, or it failed and the system kept in memory what it could not
- * write (Rebello et al., "Can Applications Recover from fsync Failures?", 2020). A sync would not help in the
- * second case, so it is written again. All writes before it had gone through when it began.
+ * its process was killed before it completed, or it failed and the kernel kept the unwritten pages in memory
+ * (Rebello et al., "Can Applications Recover from fsync Failures?", 2020). A sync would not help in the
+ * second case, so it is written again. All earlier writes were durable when it began.
  */
 export function* secure({ disk, folder }: Place, { number, from, to }: LastWrite): Steps<void> {
   const path = `${folder}/${segmentName(number)}`;

@@ -5,7 +5,7 @@ import { type Place, withFile } from '../place.ts';
 import { ask, type Steps } from '../steps.ts';
 import { blockBytes, isZero, readBlock } from '../wire.ts';
 
-/** A segment with records, or with what should have been some. */
+/** A segment that has records, or is damaged where it should have some. */
 export type Surveyed =
   | { readonly kind: 'begun'; readonly number: number; readonly first: number }
   | { readonly kind: 'damaged'; readonly number: number; readonly what: string };

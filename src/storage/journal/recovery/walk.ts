@@ -17,7 +17,7 @@ export interface Walked {
   readonly damaged: readonly Surveyed[];
 }
 
-/** Bytes of a segment. */
+/** The byte range of a write in a segment. */
 export interface LastWrite {
   readonly number: number;
   readonly from: number;
@@ -25,9 +25,9 @@ export interface LastWrite {
 }
 
 /**
- * Reads the records from `position` on. It starts in the last segment that begins no later; what lies before
- * is not needed. Each segment has to begin where the one before it ends: so nothing can be missing between
- * two of them, whatever their numbers.
+ * Reads the records from `position` on, starting in the last segment that begins at or before it. Each
+ * segment must begin where the previous one ends, so no record can be missing between them, whatever their
+ * numbers.
  */
 export function* walk(
   place: Place,
@@ -76,7 +76,7 @@ function* readSegment(
   if (first > expected) return unread(`records ${expected} to ${first - 1} are missing before it`);
   if (first < expected) return unread(`it begins with record ${first}, which was read before`);
   return yield* withFile(place, segmentName(segment.number), function* (file) {
-    // Only the last one ends by itself.
+    // A segment ends where the next one begins. Only the last one is read to its end.
     const until = next?.kind === 'begun' ? next.first : Number.POSITIVE_INFINITY;
     const end = yield* readFrames(file, { first, until }, visit);
     if (end.problem !== undefined) return end;

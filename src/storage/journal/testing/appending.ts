@@ -87,7 +87,7 @@ export async function segments(stage: JournalStage): Promise<void> {
   let opened = await open(stage);
   for (const label of labels(0, 200)) await opened.append(record(label, 300));
   expect(opened.counted('segment')).toBe(16);
-  // One is ready ahead of need at the most.
+  // At most one segment is preallocated.
   expect((await names(stage, '.segment')).length).toBeLessThanOrEqual(17);
   await opened.close();
   opened = await open(stage);

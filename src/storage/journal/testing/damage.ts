@@ -13,7 +13,7 @@ import {
   tryOpen,
 } from './stage.ts';
 
-/** Bytes of a record in a segment: its frame and 100. */
+/** The size of a record in a segment: its frame header and 100 bytes of payload. */
 const stepBytes = 112;
 const headerBytes = 32;
 
@@ -25,7 +25,7 @@ function offsetOf(index: number): number {
   return headerBytes + index * stepBytes;
 }
 
-/** Writes `r0` to the one before `rN`, each in a write of its own unless they come `together`. */
+/** Writes the records numbered `from` up to but excluding `to`, one per write unless `together` is set. */
 async function fill(stage: JournalStage, from: number, to: number, together = false): Promise<void> {
   const opened = await open(stage, { segmentBytes: 1024 });
   const records = labels(from, to).map((label) => record(label, 100));
@@ -53,7 +53,7 @@ export async function isDescribed(stage: JournalStage): Promise<void> {
 
 export async function whereItIs(stage: JournalStage): Promise<void> {
   await fill(stage, 0, 4);
-  // The first of these is a write of its own, the others are one.
+  // The first of these records gets its own write, and the others share one.
   await fill(stage, 4, 8, true);
   await damageFile(stage, segmentName(2), offsetOf(3) + 20);
   expect(await damageOf(stage)).toMatchObject({ where: 'tail', position: 7 });
@@ -75,11 +75,11 @@ export async function everyByte(stage: JournalStage): Promise<void> {
     expect(damage, `byte ${offset}`).toMatchObject({ offset: offsetOf(1), position: 1, where: 'middle' });
     await damageFile(stage, segmentName(1), 0, bytes);
   }
-  // Zeros in its place, as of a sector that was never written.
+  // The record is replaced by zeros, like a sector that was never written.
   await damageFile(stage, segmentName(1), offsetOf(1), new Uint8Array(stepBytes));
   expect(await damageOf(stage)).toMatchObject({ position: 1, where: 'middle' });
   await damageFile(stage, segmentName(1), offsetOf(1), bytes.subarray(offsetOf(1)));
-  // One that is there twice, and one in another's place.
+  // The first record is duplicated into the place of the second.
   const first = bytes.subarray(offsetOf(0), offsetOf(1));
   await damageFile(stage, segmentName(1), offsetOf(1), first);
   expect((await damageOf(stage)).what).toBe('record 0 where 1 should be');
@@ -115,7 +115,7 @@ export async function takesLaterSegments(stage: JournalStage): Promise<void> {
   const quarantine = await names(stage, '.damaged');
   expect(quarantine.slice(0, 3)).toEqual([2, 3, 4].map((number) => `${segmentName(number)}.damaged-1`));
   await opened.append(record('r10'));
-  // Not one whose number was used before: what is kept aside stays what it was.
+  // The new segment has a fresh number, so that it cannot be confused with a quarantined one.
   const used = (await names(stage, '.segment')).filter((name) => name.endsWith('.segment'));
   expect(used.length).toBe(3);
   expect(Number.parseInt(used.at(-1) ?? '', 10)).toBeGreaterThan(
@@ -141,7 +141,7 @@ export async function headers(stage: JournalStage): Promise<void> {
     });
     await damageFile(stage, segmentName(2), offset);
   }
-  // That of another segment.
+  // The header is replaced by that of another segment.
   const other = await readAll(stage, segmentName(1));
   await damageFile(stage, segmentName(2), 0, other.subarray(0, headerBytes));
   expect((await damageOf(stage)).what).toBe('the header of segment 1');
@@ -175,12 +175,12 @@ export async function missingSegment(stage: JournalStage): Promise<void> {
 export async function slack(stage: JournalStage): Promise<void> {
   await fill(stage, 0, 3);
   await fill(stage, 3, 6);
-  // After the records of the first segment, in zeros that are never read.
+  // The damage is after the records of the first segment, in zeros that are never read.
   await damageFile(stage, segmentName(1), offsetOf(3) + 200);
   const opened = await open(stage);
   expect(texts(opened.records)).toEqual(labels(0, 6));
   await opened.close();
-  // At the very end it may be what is left of a write.
+  // In the last segment, such bytes may be the remains of a torn write.
   await damageFile(stage, segmentName(2), offsetOf(3) + 200);
   const damage = await damageOf(stage);
   expect(damage).toMatchObject({ offset: offsetOf(3), where: 'tail', position: 6 });

@@ -8,7 +8,7 @@ export class History {
   /** The record appended at each position. The last ones may or may not have survived. */
   #appended: string[] = [];
   #durable = 0;
-  /** Whether bytes may rot: then records may be lost, but not in silence. */
+  /** Whether the disk may corrupt bytes. Records may then be lost, but the loss must be reported. */
   readonly #rots: boolean;
 
   constructor(options: { readonly rots: boolean }) {
@@ -23,7 +23,7 @@ export class History {
     return this.#durable;
   }
 
-  /** Everything before a position, for a snapshot. */
+  /** Returns all records before a position, for a snapshot. */
   before(position: number): readonly string[] {
     return this.#appended.slice(0, position);
   }
@@ -32,14 +32,14 @@ export class History {
     return this.#appended.push(label) - 1;
   }
 
-  /** Undefined, or what is wrong with that. */
+  /** Records an acknowledgement. Returns a violation, or undefined. */
   reportedDurable(position: number): string | undefined {
     if (position !== this.#durable) return `Record ${position} is durable before ${this.#durable} is.`;
     this.#durable++;
     return undefined;
   }
 
-  /** Undefined, or what is wrong with that. From here on it is the truth. */
+  /** Checks the recovered records, which become the new history. Returns a violation, or undefined. */
   recovered(shown: readonly string[], damage: readonly Damage[]): string | undefined {
     const wrong = this.#problemOf(shown, damage);
     this.#appended = [...shown];

@@ -7,7 +7,7 @@ export async function refuses(stage: JournalStage): Promise<void> {
   await first.append(record('r0'));
   await first.close();
   const fault = faults.inject({ kind: 'disk', full: true });
-  // The past can be read all the same.
+  // Existing records are still readable on a full disk.
   const opened = await open(stage);
   expect(texts(opened.records)).toEqual(['r0']);
   for (let round = 0; round < 3; round++) {
@@ -58,7 +58,7 @@ export async function endsSnapshot(stage: JournalStage): Promise<void> {
   expect(opened.counted('snapshot-failed')).toBe(1);
   expect(await names(stage, 'snapshot')).toEqual([]);
   await opened.append(record('r1'));
-  // Full in the middle of it.
+  // This time the disk fills up in the middle of the snapshot.
   let chunks = 0;
   let outcome: unknown;
   opened.journal.snapshot(

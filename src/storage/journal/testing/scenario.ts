@@ -7,7 +7,7 @@ import {
 } from '../../../verification/simulator/index.ts';
 import { Subject } from './subject.ts';
 
-/** In one run: every recovery reads them all again. */
+/** The records per run are limited, because every recovery reads them all. */
 const recordsMax = 1000;
 
 /** A replaced disk is a different journal, which is a matter for the replication layer. */
@@ -25,7 +25,7 @@ const kinds: readonly FaultKind[] = [
   'corruption',
 ];
 
-/** One journal under load on a disk where everything may go wrong. */
+/** One journal under load, on a disk with every kind of fault. */
 export function journalScenario(disk?: (disk: Disk) => Disk): Scenario {
   return {
     name: 'journal',

@@ -22,7 +22,7 @@ export async function replace(stage: JournalStage): Promise<void> {
   const outcome = await opened.snapshot(record('one'), record('two'));
   const [name = ''] = await names(stage, '.snapshot');
   expect(outcome).toEqual({ ok: true, position: 100, bytes: (await readAll(stage, name)).byteLength });
-  // The one in use, and the next.
+  // Only the current segment and the preallocated one remain.
   expect((await names(stage, '.segment')).length).toBeLessThanOrEqual(2);
   await opened.append(record('r100'));
   await opened.close();
@@ -125,7 +125,7 @@ export async function bytesSince(stage: JournalStage): Promise<void> {
   await opened.close();
 }
 
-/** Snapshots at 20 and 40 of 60 records. */
+/** Writes 60 records, with snapshots at positions 20 and 40. */
 async function prepare(stage: JournalStage, olderSnapshots: 0 | 1): Promise<void> {
   const opened = await open(stage, { olderSnapshots });
   for (const label of labels(0, 60)) {
@@ -150,7 +150,7 @@ export async function fallBack(stage: JournalStage): Promise<void> {
   expect(damage).toMatchObject([{ file: newest, offset: 32, where: 'snapshot', position: 40 }]);
   expect(opened.events[0]).toEqual({ type: 'damage', damage: damage[0] });
   await opened.close();
-  // Only once: it is kept aside.
+  // The damage is reported only once, because the file is quarantined.
   expect(await names(stage, '.damaged')).toEqual([`${newest}.damaged-1`]);
   const next = await open(stage, { olderSnapshots: 1 });
   expect(next.outcome.recovered).toMatchObject({ damage: [], snapshotPosition: 20, records: 40 });
@@ -177,7 +177,7 @@ export async function beginning(stage: JournalStage): Promise<void> {
   await opened.snapshot(record('all'));
   await opened.close();
   await damageFile(stage, '0000000000000005.snapshot', 45);
-  // The records from the first on are there, and what they began with.
+  // Recovery falls back to the snapshot at position 0 and all records after it.
   opened = await open(stage);
   expect([texts(opened.chunks), texts(opened.records)]).toEqual([['sent'], labels(0, 5)]);
   await opened.close();
@@ -191,7 +191,7 @@ export async function beginning(stage: JournalStage): Promise<void> {
 export async function noFallBack(stage: JournalStage): Promise<void> {
   await prepare(stage, 0);
   await damageFile(stage, newest, 45);
-  // Left out would be everything: that is not for a journal to decide.
+  // Truncating would discard all data, which the journal must not decide by itself.
   for (const onDamage of ['stop', 'truncate'] as const) {
     expect(await damageOf(stage, { onDamage })).toMatchObject({
       file: newest,

@@ -9,7 +9,7 @@ import {
   type SnapshotOutcome,
 } from '../index.ts';
 
-/** Where the tests of a journal play: a host, an empty folder on its disk, and a way to let time pass. */
+/** The fixture of a journal test: a host, an empty folder on its disk, and a way to let time pass. */
 export interface JournalStage {
   readonly host: Pick<Host, 'disk' | 'clock' | 'faults'>;
   readonly folder: string;
@@ -19,7 +19,7 @@ export interface JournalStage {
   close?(): void;
 }
 
-/** A journal that has been opened, and what came of it. */
+/** An open journal, with its replayed data and its events. */
 export class Opened {
   readonly journal: Journal;
   readonly outcome: Extract<OpenOutcome, { ok: true }>;
@@ -127,7 +127,7 @@ export async function open(stage: JournalStage, options: TestOptions = {}): Prom
   throw new Error(outcome.ok ? 'It is open.' : outcome.failure.message);
 }
 
-/** The damage because of which the journal is not opened. */
+/** Returns the damage that prevents the journal from opening. */
 export async function damageOf(stage: JournalStage, options: TestOptions = {}): Promise<Damage> {
   const { outcome } = await tryOpen(stage, { onDamage: 'stop', ...options });
   if (outcome.ok || outcome.failure.kind !== 'damaged') throw new Error('No damage is found.');
@@ -145,14 +145,14 @@ export async function succeed<T>(stage: JournalStage, begin: (done: Done<T>) => 
   throw new Error(`${settled.failure.kind}: ${settled.failure.message}`);
 }
 
-/** Names in the journal's folder with this in them, in order. */
+/** Lists the file names in the journal's folder that contain `part`, in order. */
 export async function names(stage: JournalStage, part: string): Promise<string[]> {
   const { disk } = stage.host;
   const all = await succeed<readonly string[]>(stage, (done) => disk.list(`${stage.folder}/journal`, done));
   return all.filter((name) => name.includes(part)).sort();
 }
 
-/** Lets `change` have its way with a file of the journal. */
+/** Opens a file of the journal, and passes it to `change`. */
 export async function withFile<T>(
   stage: JournalStage,
   name: string,
@@ -172,7 +172,7 @@ export async function readAll(stage: JournalStage, name: string): Promise<Uint8A
   );
 }
 
-/** Writes over bytes of a file; flips the bits of one where none are given. */
+/** Overwrites bytes of a file, or flips the bits of one byte if none are given. */
 export async function damageFile(
   stage: JournalStage,
   name: string,
@@ -202,7 +202,7 @@ export function texts(records: readonly Uint8Array[]): string[] {
   return records.map(textOf);
 }
 
-/** `r0` to the one before `rN`. */
+/** Returns the labels `r<from>` up to but excluding `r<to>`. */
 export function labels(from: number, to: number): string[] {
   return Array.from({ length: to - from }, (_, index) => `r${from + index}`);
 }

@@ -8,7 +8,7 @@ export interface SubjectOptions {
   readonly simulation: Simulation;
   readonly segmentBytes: number;
   readonly olderSnapshots: 0 | 1;
-  /** Whether bytes may rot. */
+  /** Whether the disk may corrupt stored bytes. */
   readonly rots: boolean;
   /** The workload, run each time the journal has opened. */
   readonly work: (journal: Journal, host: Host) => void;
@@ -16,7 +16,7 @@ export interface SubjectOptions {
   readonly disk?: ((disk: Disk) => Disk) | undefined;
 }
 
-/** A program that keeps a journal on a simulated host, which may crash, and a memory that does not. */
+/** A program with a journal on a simulated host that may crash. Its history survives the crashes. */
 export class Subject {
   readonly host: SimulatedHost;
   readonly history: History;
@@ -26,9 +26,9 @@ export class Subject {
   problem: string | undefined;
   /** Undefined while it is being opened, or is down. */
   journal: Journal | undefined;
-  /** Nothing can be opened any more: what rotted cannot be done without. */
+  /** Set when the journal can no longer be opened, because indispensable data is corrupt. */
   lost: OpenFailure | undefined;
-  /** Reported since it was open last. */
+  /** The damage reported since the journal was last open. */
   #damage: Damage[] = [];
   openings = 0;
   snapshots = 0;
@@ -43,7 +43,7 @@ export class Subject {
     this.host.boot((host) => this.#start(host));
   }
 
-  /** Appends one record of some size; false: refused. */
+  /** Appends one record of random size. Returns false if it is refused. */
   append(bytesMax: number): boolean {
     const { journal, history } = this;
     if (journal === undefined) return false;
@@ -128,7 +128,7 @@ export class Subject {
     });
   }
 
-  /** As a service that cannot go on: it exits and is started again. */
+  /** Simulates a service after a fatal error: it exits and is restarted. */
   #die(): void {
     const { simulation } = this.#options;
     this.journal = undefined;

@@ -12,12 +12,12 @@ type Operation = 'open' | 'write' | 'syncDirectory';
 /** A disk that counts open files and operations, and fails selected operations. */
 export class WatchedDisk implements Disk {
   readonly #disk: Disk;
-  /** The next operations of a kind fail like this, until it is taken back. */
+  /** Operations of these kinds fail with the given error until the entry is removed. */
   failing: Partial<Record<Operation, DiskFailure['kind']>> = {};
   readonly counts = { open: 0, write: 0, syncDirectory: 0 };
   /** Files that are open now. */
   openFiles = 0;
-  /** How many were open when a lock was let go of; the most of all times. */
+  /** The highest number of files that were open when a lock was released. */
   openAtRelease = 0;
 
   constructor(disk: Disk) {
@@ -80,7 +80,7 @@ export class WatchedDisk implements Disk {
     };
   }
 
-  /** Takes the time of one that does not. */
+  /** Fails the operation if it is selected, with the latency of a successful one. */
   #fails<T>(operation: Operation, done: Done<T>): boolean {
     this.counts[operation]++;
     const kind = this.failing[operation];

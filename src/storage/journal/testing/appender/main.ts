@@ -31,7 +31,7 @@ openJournal(
     const appendNext = (): void => {
       const number = journal.position;
       const accepted = journal.append(encode(number), () => {
-        // At once, and not through a stream that a kill would empty unread.
+        // The write is synchronous, because a kill would discard the buffer of a stream.
         writeSync(1, `${number}\n`);
         appendNext();
       });
