@@ -128,7 +128,7 @@ describe('up --watch', { timeout: 2 * startMs }, () => {
 });
 
 describe('a service that crashes right after it is ready', { timeout: startMs }, () => {
-  it('is not reported as ready', async () => {
+  it('up does not report the crash-looping service as ready', async () => {
     project(`words: { module: './words.ts' }`, {
       'words.ts': `export default { name: 'words', http(app) {
         app.addHook('onReady', async () => { setTimeout(() => { throw new Error('no worker'); }, 100); });

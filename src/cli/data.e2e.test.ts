@@ -18,7 +18,7 @@ function stopped(name: string, content: string): void {
 }
 
 describe('up.json', { timeout: waitMs }, () => {
-  it('is restored by the running up after it is corrupted or removed', async () => {
+  it('a running up restores its run file after it is corrupted or removed', async () => {
     folder = new TestFolder(configText(services));
     const up = await folder.up();
     writeFileSync(place('up.json'), 'x');
@@ -31,7 +31,7 @@ describe('up.json', { timeout: waitMs }, () => {
     expect(await folder.run('down')).toMatchObject({ code: 0, out: expect.stringMatching(/^Stopped 3/) });
   });
 
-  it('is reported when corrupt, and does not prevent the next up from starting', async () => {
+  it('a corrupt run file is reported, and does not prevent the next up from starting', async () => {
     stopped('up.json', '{"id": 7}');
     const { code, err } = await folder.run('ps');
     expect([code, err]).toEqual([
@@ -61,26 +61,26 @@ describe('cluster.key', { timeout: waitMs }, () => {
   const mend = 'remove it, and the next holdfast up makes a new one.\n';
   const rule = 'one line of 1 to 512 printable ASCII characters without spaces';
 
-  it.each(['', 'one\ntwo\n', 'ключ'])('is rejected when its content is invalid: %j', async (content) => {
+  it.each(['', 'one\ntwo\n', 'ключ'])('up rejects the invalid key file %j', async (content) => {
     stopped('cluster.key', content);
     const { code, out, err } = await folder.run('up');
     expect([code, out, err]).toEqual([1, '', `${place('cluster.key')} holds no key (${rule}): ${mend}`]);
   });
 
-  it('is rejected when it is a directory', async () => {
+  it('up rejects a key file that is a directory', async () => {
     folder = new TestFolder(configText(services));
     mkdirSync(place('cluster.key'), { recursive: true });
     expect((await folder.run('up')).err).toBe(`${place('cluster.key')} cannot be read (EISDIR): ${mend}`);
   });
 
-  it('is also validated when it comes from CLUSTER_KEY', async () => {
+  it('up rejects an invalid CLUSTER_KEY variable', async () => {
     folder = new TestFolder(configText(services));
     const up = folder.start(['up'], { CLUSTER_KEY: 'two words' });
     expect((await up.exit).code).toBe(1);
     expect(up.err).toBe(`CLUSTER_KEY in the environment must be ${rule}: set it so, or unset it.\n`);
   });
 
-  it('is named as the cause when it is changed or removed while up runs', async () => {
+  it('commands explain a key file that was changed or removed while up runs', async () => {
     folder = new TestFolder(configText(services));
     const up = await folder.up();
     const stop = `Put the old key back, or stop it with: kill ${up.pid}\n`;

@@ -186,7 +186,7 @@ describe('holdfast drill', { timeout: testMs }, () => {
   it.each([
     ['production: true', /^This is a production topology: nothing is broken here on purpose\.\n$/],
     ['faults: false', /^Faults are off here: /],
-  ])('is refused with %s', async (setting, expected) => {
+  ])('refuses to inject faults with %s', async (setting, expected) => {
     const other = new TestFolder(configText(twoServices, setting));
     try {
       await other.up();

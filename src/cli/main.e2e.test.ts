@@ -32,7 +32,7 @@ describe('holdfast --help', { timeout: waitMs }, () => {
       'await new Promise((resolve) => setTimeout(resolve, 60_000));',
       /takes longer than 2 s to load/,
     ],
-  ])('is printed even when the config %s', async (_, config, trouble) => {
+  ])('prints the help even when the config %s', async (_, config, trouble) => {
     folder = new TestFolder(config);
     const { code, out } = await folder.run('--help');
     expect(code).toBe(0);

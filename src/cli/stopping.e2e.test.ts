@@ -112,7 +112,7 @@ describe('a killed up', { timeout: waitMs }, () => {
     expect(runs(process.pid)).toBe(true);
   });
 
-  it('can be replaced on the same ports while its children are still exiting', async () => {
+  it('a new up takes over the ports while the old children are still exiting', async () => {
     const [port, other] = await freePorts(2);
     folder = new TestFolder(
       configText(`'echo-a': { main, port: ${port}, env: { MODE: 'deaf' } }, b: { main, port: ${other} }`),
@@ -136,19 +136,19 @@ describe("a service's child process", { timeout: waitMs }, () => {
     return { up, pid: Number(/child pid=(\d+)\n/.exec(up.out)?.[1]) };
   };
 
-  it('ends when the service exits', async () => {
+  it('a grandchild process ends when its service exits', async () => {
     const { pid } = await grandchild();
     process.kill((await folder.row('echo-a-1')).pid ?? 0, 'SIGTERM');
     await gone([pid], 2000);
   });
 
-  it('ends on holdfast down', async () => {
+  it('a grandchild process ends on holdfast down', async () => {
     const { pid } = await grandchild();
     await folder.run('down');
     await gone([pid], 0);
   });
 
-  it('ends when up is killed', async () => {
+  it('a grandchild process ends when up is killed', async () => {
     const { up, pid } = await grandchild();
     up.child.kill('SIGKILL');
     await gone([pid], 2500);

@@ -8,7 +8,7 @@ let folder: TestFolder;
 afterEach(() => folder.close());
 
 describe('a port that is taken', { timeout: waitMs }, () => {
-  it('is reported with the owning process and a remedy', async () => {
+  it('up names the process that holds the port, and a remedy', async () => {
     const server = createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => server.once('listening', resolve));
     const { port } = server.address() as AddressInfo;
@@ -30,7 +30,7 @@ describe('a data folder that cannot be written', { timeout: waitMs }, () => {
   it.each([
     ['below a file', (path: string) => join(path, 'holdfast.config.ts', 'data'), 'ENOTDIR'],
     ['in /proc', () => '/proc/holdfast', 'ENOENT'],
-  ])('is reported in a one-line error: %s', async (_, place, code) => {
+  ])('up fails with a one-line error for a data folder %s', async (_, place, code) => {
     folder = new TestFolder(configText(twoServices));
     const data = place(folder.path);
     const { code: exitCode, out, err } = await folder.run('up', '--data', data);

@@ -17,7 +17,7 @@ export interface Task {
   readonly command: string;
 }
 
-/** The parent answers every report except a failure with the next seed, or with null if none is left. */
+/** The parent responds to every report except a failure with the next seed, or null if none is left. */
 export type Report =
   | { readonly type: 'ready' }
   | { readonly type: 'passed'; readonly result: SeedResult }

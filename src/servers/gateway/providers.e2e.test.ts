@@ -73,21 +73,21 @@ async function serve(alg = 'ES256', keysPath = '/keys') {
 
 describe("an identity provider's token", () => {
   it.each(['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA'])(
-    'is accepted when signed with %s',
+    'accepts a token signed with %s',
     async (alg) => {
       const { sign, ask } = await serve(alg);
       expect((await ask(await sign())).status).toBe(200);
     },
   );
 
-  it('is accepted without iat, without kid, and with a numeric sub', async () => {
+  it('accepts a token without iat, without kid, or with a numeric sub', async () => {
     const { sign, ask } = await serve();
     for (const token of [sign({ iat: undefined }), sign({}, { kid: undefined }), sign({ sub: 7 })]) {
       expect((await ask(await token)).status).toBe(200);
     }
   });
 
-  it('is rejected after a revocation if it has no iat', async () => {
+  it('rejects a token without iat after a revocation', async () => {
     const { front, sign, ask, logged } = await serve();
     await fetch(front.url('/_holdfast/revocations/ann'), { method: 'POST' });
     expect((await ask(await sign({ iat: undefined }))).status).toBe(401);
@@ -106,7 +106,7 @@ describe("an identity provider's token", () => {
     expect((await post(session, headers, frameOf(new Uint8Array()))).trailers?.['grpc-status']).toBe('0');
   });
 
-  it('is forwarded when it is small, unless the route says otherwise', async () => {
+  it('forwards a small token to the service, unless forwardToken is false', async () => {
     const { sign, ask } = await serve();
     const token = await sign();
     expect(await (await ask(token)).json()).toHaveProperty('authorization', `Bearer ${token}`);

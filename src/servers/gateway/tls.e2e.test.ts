@@ -118,7 +118,7 @@ it('serves a renewed certificate without a restart', async () => {
   await expect.poll(served, { timeout: 10_000 }).toBe('renewed');
 });
 
-it('reaches an https:// upstream by name from a route and from a call, and names a bad certificate', async () => {
+it('reaches an https:// upstream from routes and calls, and explains a bad certificate', async () => {
   const server = createServer(web.issue('api'), (request, response) => response.end(request.headers.host));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   afterwards(() => server.close().closeAllConnections());

@@ -84,7 +84,7 @@ describe('a registry outage', { timeout: 60_000, concurrent: true }, () => {
 });
 
 describe('a hundred watchers', { timeout: 60_000, concurrent: true }, () => {
-  it('all see each change, and all reconnect after a registry restart', async () => {
+  it('every watcher sees each change, and reconnects after a registry restart', async () => {
     const first = await RegistryUnderTest.start();
     const watchers = Array.from({ length: 100 }, () => startClient([first.address]));
     await until(() => expect(watchers.every(({ shown }) => shown === '')).toBe(true));

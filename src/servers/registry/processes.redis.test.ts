@@ -97,7 +97,7 @@ function startClient(registries: readonly RegistryProcess[], watch = 'a'): Clien
 }
 
 describe('two registries on one Redis', { timeout: 60_000 }, () => {
-  it('let a watch resume at the other registry, and after both have restarted', async () => {
+  it('a watch resumes at the other registry, and after both have restarted', async () => {
     const [one, two] = await Promise.all([RegistryProcess.start(), RegistryProcess.start()]);
     const watch = one.watch();
     const elsewhere = two.watch();
@@ -123,7 +123,7 @@ describe('two registries on one Redis', { timeout: 60_000 }, () => {
     expect(names(again)).not.toContain('snapshot');
   });
 
-  it("keep a client's view stable when one dies and when both restart", async () => {
+  it("a client's view stays stable when one registry dies and when both restart", async () => {
     const both = await Promise.all([RegistryProcess.start(), RegistryProcess.start()]);
     const [one, two] = both;
     const owner = startClient(both, 'other');

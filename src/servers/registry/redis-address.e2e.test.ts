@@ -11,7 +11,7 @@ describe("the registry's Redis settings", { timeout: 60_000 }, () => {
       { HOLDFAST_REDIS_PREFIX: 'with space' },
       /^HOLDFAST_REDIS_PREFIX must be printable ASCII/,
     ],
-  ])('are rejected without leaking the password: %s', async (REDIS_URL, more, sentence) => {
+  ])('rejects an invalid setting without leaking the password: %s', async (REDIS_URL, more, sentence) => {
     const error = await RegistryUnderTest.start({ variables: { REDIS_URL, ...more } }).catch(
       (thrown) => thrown,
     );
@@ -19,7 +19,7 @@ describe("the registry's Redis settings", { timeout: 60_000 }, () => {
     expect(error.message).not.toMatch(/sec(%)?ret/);
   });
 
-  it('may name an unreachable Redis: the registry logs a warning and returns 503', async () => {
+  it('starts with an unreachable Redis, logs a warning and returns 503', async () => {
     const registry = await RegistryUnderTest.start({
       variables: { REDIS_URL: 'redis://user:secret@127.0.0.1:1/2' },
     });

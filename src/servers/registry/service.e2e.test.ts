@@ -157,7 +157,7 @@ describe('the cluster key', () => {
   const body = { incarnation: 'i1', host: '127.0.0.1', port: 8080, state: 'ready' };
   const path = '/v1/services/a/instances/a-1';
 
-  it('is needed for every write, and nothing changes without it', async () => {
+  it('rejects every write without the cluster key, and changes nothing', async () => {
     const locked = await RegistryUnderTest.start({ key: 'secret' });
     try {
       for (const headers of [{}, { 'x-holdfast-key': 'wrong' }]) {

@@ -166,7 +166,7 @@ async function idlers(count: number, requests = 1): Promise<readonly Socket[]> {
 }
 
 describe('watchers', () => {
-  it('are disconnected when they stop reading, without affecting others, and can resume', async () => {
+  it('a watcher that stops reading is disconnected, can resume, and delays no other', async () => {
     await start();
     const slow = watch();
     const quick = watch();
@@ -190,7 +190,7 @@ describe('watchers', () => {
     await until(() => expect(resumed.events.at(-1)?.data.revision).toBe(revision));
   });
 
-  it('share the memory of an unread snapshot', async () => {
+  it('stalled watchers share the memory of their unread snapshot', async () => {
     await start({ warmingMs: 0 });
     await fill(400);
     const beforeBytes = process.memoryUsage.rss();
@@ -200,7 +200,7 @@ describe('watchers', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it('are disconnected, furthest behind first, when the total backlog is too large', async () => {
+  it('the watchers furthest behind are disconnected when the total backlog is too large', async () => {
     await start({ warmingMs: 0 });
     await fill(700);
     const all: Socket[] = [];
@@ -219,7 +219,7 @@ describe('watchers', () => {
     for (const socket of all) socket.destroy();
   });
 
-  it('are disconnected with their pipelined streams if they read a snapshot too slowly', async () => {
+  it('a watcher that reads its snapshot too slowly loses all its pipelined streams', async () => {
     await start({ warmingMs: 0, watcherTakeMs: 500 });
     await fill(700);
     const reading = watch();
@@ -231,7 +231,7 @@ describe('watchers', () => {
     expect(reading.closed).toBe(false);
   });
 
-  it('are closed when the registry stops, without delaying the shutdown', async () => {
+  it('watch streams are closed when the registry stops, without delaying the shutdown', async () => {
     await start();
     const raws = Array.from({ length: 10 }, () => watch());
     await until(() => expect(raws.every((raw) => raw.events.length === 1)).toBe(true));

@@ -96,7 +96,7 @@ describe('Cache', () => {
 });
 
 describe('a slow cache load', () => {
-  it('is not cached if its key was invalidated meanwhile', async () => {
+  it('does not cache a load whose key was invalidated meanwhile', async () => {
     const { cache, loads } = start();
     const slow = cache.read('Tux', loads.load);
     cache.invalidate('Tux');
@@ -116,7 +116,7 @@ describe('a slow cache load', () => {
     expect(await cache.read('Tux', failing)).toBe('99 left');
   });
 
-  it('is shared by concurrent readers, but not by those after an invalidation', async () => {
+  it('shares a load among concurrent readers, but not across an invalidation', async () => {
     const { cache, loads } = start();
     const early = [cache.read('Tux', loads.load), cache.read('Tux', loads.load)];
     expect(loads.count).toBe(1);
@@ -146,7 +146,7 @@ describe('a failed cache load', () => {
     expect(told).toEqual(['failed', 'penguin', 'penguin', 'penguin']);
   });
 
-  it('is retried only once, and its error is not cached', async () => {
+  it('retries a failed load only once, and does not cache the error', async () => {
     const { cache, loads } = start();
     const outcomes = Promise.allSettled(Array.from({ length: 4 }, () => cache.read('Tux', loads.load)));
     loads.fail('first');
@@ -166,7 +166,7 @@ describe('a failed cache load', () => {
     await expect(thrown).rejects.toThrow('no such thing');
   });
 
-  it('is retried in the async context of the retrying reader', async () => {
+  it('retries a failed load in the async context of the retrying reader', async () => {
     const { cache, loads } = start();
     const context = new AsyncLocalStorage<string>();
     const seen: (string | undefined)[] = [];
@@ -186,7 +186,7 @@ describe('a failed cache load', () => {
 });
 
 describe('a cache whose lease has expired', () => {
-  it('is bypassed, and shares a load only among reads that began before it', async () => {
+  it('bypasses the cache, and shares a load only among reads that began before it', async () => {
     const { cache, loads } = start();
     await cache.read('Tux', async () => 'old');
     cache.trustUntil(Number.NEGATIVE_INFINITY);

@@ -18,7 +18,7 @@ function readingWorld(): World {
 const hits = (world: World, name: string): number => world.reader(name).cache.statistics.hits;
 
 describe('caches subscribed to an invalidation source', () => {
-  it('invalidate a changed key before the write is acknowledged', () => {
+  it('every cache drops a changed key before the write is acknowledged', () => {
     const world = readingWorld();
     for (let value = 2; value < 20; value++) {
       expect(world.write('a')).toBeLessThan(soonMs);
@@ -27,7 +27,7 @@ describe('caches subscribed to an invalidation source', () => {
     expect(hits(world, 'one')).toBe(18);
   });
 
-  it('keep the entries of unchanged keys', () => {
+  it('a cache keeps the entries of unchanged keys', () => {
     const world = readingWorld();
     world.write('b');
     world.simulation.runFor(60_000);
@@ -35,7 +35,7 @@ describe('caches subscribed to an invalidation source', () => {
     expect(hits(world, 'one')).toBe(1);
   });
 
-  it('stop serving when a partition outlasts their lease, which bounds the write delay', () => {
+  it('a partitioned cache stops serving when its lease ends, which bounds the write delay', () => {
     const world = readingWorld();
     const cut = world.simulation.partition([originName], ['one']);
     const waitedMs = world.write('a');
@@ -56,7 +56,7 @@ describe('caches subscribed to an invalidation source', () => {
     ).toEqual(['live', 'lapsed', 'live']);
   });
 
-  it('serve no stale value during a one-way partition', () => {
+  it('a cache serves no stale value during a one-way partition', () => {
     for (const [from, to] of [
       [originName, 'one'],
       ['one', originName],
@@ -68,7 +68,7 @@ describe('caches subscribed to an invalidation source', () => {
     }
   });
 
-  it('serve no stale value when clocks drift by 5 percent', () => {
+  it('a cache serves no stale value when clocks drift by 5 percent', () => {
     const world = readingWorld();
     world.simulation.host(originName).setClockRate(1.05);
     world.simulation.host('one').setClockRate(0.95);

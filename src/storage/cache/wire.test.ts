@@ -15,7 +15,7 @@ import {
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 describe('cache invalidation messages', () => {
-  it('keep their wire format', () => {
+  it('keeps the wire format of each message', () => {
     expect(messageKinds).toEqual({ ask: 1, grant: 2, told: 3, confirm: 4, leave: 5 });
     expect(hex(encodeNumber(300))).toBe('ac02');
     expect(hex(encodeGrant({ askedMs: 300, leaseMs: 1_000, number: 7 }))).toBe('ac02e80707');
@@ -23,7 +23,7 @@ describe('cache invalidation messages', () => {
     expect(hex(encodeTold(7, Array(limits.keysToldMax + 1).fill('k')))).toBe('0701');
   });
 
-  it('round-trip through encoding and decoding', () => {
+  it('round-trips each message through encoding and decoding', () => {
     expect(decodeNumber(encodeNumber(2 ** 40))).toBe(2 ** 40);
     const grant = { askedMs: 12, leaseMs: 34, number: 56 };
     expect(decodeGrant(encodeGrant(grant))).toEqual(grant);
@@ -31,7 +31,7 @@ describe('cache invalidation messages', () => {
     expect(decodeTold(encodeTold(3, keys))).toEqual({ number: 3, keys });
   });
 
-  it('fall back to invalidating all keys beyond the size limits', () => {
+  it('invalidates all keys when a message would exceed the size limits', () => {
     const all = { number: 3, keys: 'all' };
     expect(decodeTold(encodeTold(3, Array(limits.keysToldMax).fill('k'))).keys).toHaveLength(
       limits.keysToldMax,
@@ -40,7 +40,7 @@ describe('cache invalidation messages', () => {
     expect(decodeTold(encodeTold(3, ['k'.repeat(limits.charactersToldMax + 1)]))).toEqual(all);
   });
 
-  it('are either decoded or rejected with MalformedBytes, for random input', () => {
+  it('either decodes random input or throws MalformedBytes', () => {
     forSeeds(2_000, (prng) => {
       const bytes = prng.bytes(prng.below(12));
       for (const decode of [decodeNumber, decodeGrant, decodeTold]) {

@@ -19,7 +19,7 @@ async function fill(at: Story, opened: Opened, from: number): Promise<number> {
 }
 
 describe('a failed journal write', () => {
-  it('is fatal: it is reported once, and nothing more is accepted or acknowledged', async () => {
+  it('reports one fatal error, and accepts and acknowledges nothing afterwards', async () => {
     let ends = 0;
     for (let seed = 1; seed <= 60; seed++) {
       const at = begin(seed, { writeFailureChance: 0.05 });
@@ -103,7 +103,7 @@ describe('a failed journal write', () => {
 });
 
 describe('a failed directory sync', () => {
-  it('is fatal right after a snapshot is renamed into place', async () => {
+  it('stops the journal when it follows the rename of a snapshot', async () => {
     const at = begin(1);
     const disk = new WatchedDisk(at.host.disk);
     const opened = await open(at, { disk });
@@ -243,7 +243,7 @@ describe('a journal on a full disk', () => {
     await opened.close();
   });
 
-  it('can be opened, read and closed, and fails a snapshot cleanly', async () => {
+  it('opens, replays and closes on a full disk, and fails a snapshot cleanly', async () => {
     const at = begin(2);
     let opened = await open(at, { segmentBytes: 1024 });
     for (const label of labels(0, 30)) await opened.append(record(label, 100));

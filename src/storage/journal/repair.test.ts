@@ -28,7 +28,7 @@ async function damaged(seed: number, damage: keyof typeof damages): Promise<Stor
 describe.each(Object.keys(damages) as (keyof typeof damages)[])('the repair of %s', (damage) => {
   const left = labels(0, damages[damage].left);
 
-  it('is durable as soon as the journal is open', async () => {
+  it('the repair is durable as soon as the journal is open', async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const at = await damaged(seed, damage);
       const opened = await open(at, { onDamage: 'truncate' });

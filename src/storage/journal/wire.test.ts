@@ -46,7 +46,7 @@ function stage(): JournalStage {
 }
 
 describe('journal files', () => {
-  it('are written in exactly the version 1 format', async () => {
+  it('writes segments and snapshots in exactly the version 1 format', async () => {
     const at = stage();
     const opened = await open(at, { segmentBytes: 256, olderSnapshots: 1 });
     await opened.append(record('one'));
@@ -65,7 +65,7 @@ describe('journal files', () => {
     );
   });
 
-  it('are read from the version 1 format', async () => {
+  it('reads segments and snapshots in the version 1 format', async () => {
     const at = stage();
     await succeed<void>(at, (done) => at.host.disk.makeDirectory('/data/journal', done));
     await damageFile(at, segmentName, 0, bytesOf(segment));

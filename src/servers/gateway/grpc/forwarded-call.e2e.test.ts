@@ -68,7 +68,7 @@ describe('forwarded gRPC call', () => {
     expect((await answer).value).toBe('400');
   });
 
-  it('is cancelled at the instance when the client cancels it', async () => {
+  it("propagates the client's cancellation to the instance", async () => {
     const begun = Promise.withResolvers<void>();
     const instance = await stage.instance({
       async say(text, { signal }) {
@@ -151,7 +151,7 @@ describe('forwarded gRPC call', () => {
     await expect(answers.next()).rejects.toMatchObject({ code: 'unavailable', answered: true });
   });
 
-  it('is retried on another instance when one is down or refuses the stream', async () => {
+  it('retries on another instance when one is down or refuses the stream', async () => {
     const gone = await stage.instance();
     gone.kill();
     const refusing = await stage.instance();

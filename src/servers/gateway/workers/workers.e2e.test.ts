@@ -84,14 +84,14 @@ class Clients {
 }
 
 describe('gateway workers', { timeout: 60_000 }, () => {
-  it('share one rate limit per client', async () => {
+  it('all workers share one rate limit per client', async () => {
     const { url } = await threeWorkers({ rateLimit: { perS: 0.001, burst: 20 } });
     const statuses = await Promise.all(Array.from({ length: 60 }, () => askAnew(`${url}/up/x`)));
     expect(statuses.filter((status) => status === 200)).toHaveLength(20);
     expect(statuses.filter((status) => status === 429)).toHaveLength(40);
   });
 
-  it('report the metrics of all workers in each scrape', async () => {
+  it('each scrape reports the metrics of all workers', async () => {
     const { url } = await threeWorkers({ rateLimit: false });
     await Promise.all(Array.from({ length: 60 }, () => askAnew(`${url}/up/x`)));
     const told = await (await fetch(`${url}/metrics`)).text();
@@ -101,7 +101,7 @@ describe('gateway workers', { timeout: 60_000 }, () => {
     expect(each.reduce((sum, count) => sum + count, 0)).toBe(60);
   });
 
-  it('drain together without losing a request', async () => {
+  it('all workers drain without losing a request', async () => {
     const gateway = await threeWorkers({ rateLimit: false });
     const clients = new Clients(gateway.url);
     await clients.getAnswers(200);
@@ -109,7 +109,7 @@ describe('gateway workers', { timeout: 60_000 }, () => {
     expect(await clients.failures()).toEqual([]);
   });
 
-  it('hand a shared port over to a new gateway without losing a request', async () => {
+  it('a new gateway takes over a shared port without losing a request', async () => {
     const { port: upstream } = await instance((_, response) => setTimeout(() => response.end('{}'), 5));
     const port = await freePort();
     const env = {
@@ -130,7 +130,7 @@ describe('gateway workers', { timeout: 60_000 }, () => {
     expect(await clients.failures()).toEqual([]);
   });
 
-  it('are restarted after a failure', async () => {
+  it('a failed worker is restarted', async () => {
     const taken = createServer().listen(0, '127.0.0.1');
     await once(taken, 'listening');
     const { port } = taken.address() as AddressInfo;
@@ -154,7 +154,7 @@ describe('gateway workers', { timeout: 60_000 }, () => {
     [{ HOLDFAST_WORKERS: 'two' }, 'HOLDFAST_WORKERS must be'],
     [{ HOLDFAST_WORKERS: '2', PORT: '0' }, 'Several workers need a port'],
     [{ HOLDFAST_SHARE_PORT: 'yes' }, 'HOLDFAST_SHARE_PORT must be on or off'],
-  ])('reject the invalid environment %j', (variables, message) => {
+  ])('rejects the invalid environment %j', (variables, message) => {
     expect(() => readPortSharing(variables)).toThrow(message);
   });
 });

@@ -5,7 +5,7 @@ const lab = (allow?: string, listensOn = '127.0.0.1') =>
   new KeylessAccess({ auth: 'lab', allow, listensOn });
 
 describe('registration without a cluster key', () => {
-  it('is denied outside lab mode, even for hosts in REGISTER_ALLOW', () => {
+  it('denies keyless registration outside lab mode, even for hosts in REGISTER_ALLOW', () => {
     const access = new KeylessAccess({
       auth: undefined,
       allow: '10.0.0.0/8,localhost',
@@ -16,7 +16,7 @@ describe('registration without a cluster key', () => {
   });
 
   it.each(['127.0.0.1', '127.200.3.4', '::1', '::ffff:7f00:1', 'localhost'])(
-    'is allowed in lab mode for the loopback host %s',
+    'allows the loopback host %s in lab mode',
     (host) => {
       expect(lab().isLab).toBe(true);
       expect(lab().mayRegister(host)).toBe(true);
@@ -36,11 +36,11 @@ describe('registration without a cluster key', () => {
     'localhost.',
     'x.localhost',
     '127.0.0.1.example',
-  ])('is denied in lab mode for the non-loopback host %s', (host) => {
+  ])('denies the non-loopback host %s in lab mode', (host) => {
     expect(lab().mayRegister(host)).toBe(false);
   });
 
-  it('is allowed for the names, addresses and CIDRs in REGISTER_ALLOW', () => {
+  it('allows the names, addresses and CIDRs in REGISTER_ALLOW', () => {
     const access = lab(' 10.1.0.0/16, 192.168.7.9 ,Chat.Example,[2001:db8::1],fd00::/8,, ');
     const allowed = ['10.1.2.3', '::ffff:a01:203', '192.168.7.9', 'chat.example', '2001:db8::1', 'fd12::1'];
     for (const host of [...allowed, '127.0.0.1']) expect(access.mayRegister(host), host).toBe(true);

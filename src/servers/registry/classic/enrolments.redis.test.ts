@@ -69,11 +69,11 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
   const idsKept = async (enrolments: RedisEnrolments): Promise<readonly number[]> =>
     (await kept({ enrolments, settle })).map(({ port }) => port);
 
-  it('are limited to enrolmentsMax', async () => {
+  it('refuses enrolments beyond enrolmentsMax', async () => {
     await fillsUp({ enrolments: await open(), settle });
   });
 
-  it('share one limit across registries that add concurrently', async () => {
+  it('enforces one limit across registries that add concurrently', async () => {
     const both = [await open(), await open()];
     const { enrolmentsMax } = limits;
     const outcomes = await Promise.all(
@@ -84,7 +84,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     for (const enrolments of both) expect(await idsKept(enrolments)).toHaveLength(enrolmentsMax);
   });
 
-  it('are immediately visible and removable at every registry', async () => {
+  it('makes an enrolment immediately visible and removable at every registry', async () => {
     const [one, other] = [await open(), await open()];
     await one.add(enrolment(1));
     expect(await kept({ enrolments: other, settle })).toEqual([enrolment(1)]);
@@ -94,7 +94,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     expect(await idsKept(other)).toEqual([]);
   });
 
-  it('time out when Redis does not respond, and report that the outcome is unknown', async () => {
+  it('times out when Redis does not respond, and reports that the outcome is unknown', async () => {
     const [enrolments, way] = await openThrough();
     await enrolments.add(enrolment(1));
     way.loseAnswers();
@@ -124,7 +124,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     await vi.waitFor(async () => expect(await idsKept(enrolments)).toEqual([1, 2]), { timeout: 15_000 });
   });
 
-  it('fail immediately when Redis refuses connections', async () => {
+  it('fails immediately when Redis refuses connections', async () => {
     prefix = ownPrefix();
     const address = redisAddress('redis://127.0.0.1:1', prefix);
     const store = new RedisStore({ host, address });
@@ -140,7 +140,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     expect(await enrolments.list()).toMatchObject({ result: 'failed' });
   });
 
-  it('are restored by the first registry that notices that Redis has lost them', async () => {
+  it('restores the enrolments when a registry notices that Redis has lost them', async () => {
     const [one, other] = [await open(), await open()];
     await one.add(enrolment(1));
     await one.add(enrolment(2));
@@ -156,7 +156,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     expect(await idsKept(one)).toEqual([3]);
   });
 
-  it('are reported as damaged when an entry in Redis is invalid', async () => {
+  it('reports damage when an entry in Redis is invalid', async () => {
     const enrolments = await open();
     await enrolments.add(enrolment(1));
     const damaged = JSON.stringify({ ...enrolment(2), host: 'http://evil.example' });

@@ -55,7 +55,7 @@ enrolmentsAcceptance('in a file of a simulated disk', async () => {
 });
 
 describe('enrolments in memory', () => {
-  it('are limited to enrolmentsMax', async () => {
+  it('refuses enrolments beyond enrolmentsMax', async () => {
     await fillsUp({ enrolments: new MemoryEnrolments(), settle });
   });
 });
@@ -63,7 +63,7 @@ describe('enrolments in memory', () => {
 describe('file enrolments under disk failures and power cuts', () => {
   const seeds = Array.from({ length: 25 }, (_, index) => index + 1);
 
-  it.each(seeds)('keep exactly the acknowledged changes (seed %i)', async (seed) => {
+  it.each(seeds)('keeps exactly the acknowledged changes (seed %i)', async (seed) => {
     const prng = new Prng(seed);
     const disk = { ...calm.disk, writeFailureChance: 0.05, syncFailureChance: 0.05 };
     const simulation = createSimulation({ seed, profile: { ...calm, disk } });
@@ -104,7 +104,7 @@ describe('file enrolments under disk failures and power cuts', () => {
     expect(failed).toBeGreaterThan(0);
   });
 
-  it('report a full disk, and leave no temporary file behind', async () => {
+  it('reports a full disk, and leaves no temporary file behind', async () => {
     const simulation = createSimulation({ seed: 1 });
     const run = settleIn(simulation);
     const simulated = simulation.host('registry');
@@ -137,7 +137,7 @@ describe('a corrupt enrolments file', () => {
     }
   };
 
-  it('is detected after any bit flip, quarantined, and reported by name', async () => {
+  it('detects any bit flip, quarantines the file, and reports its name', async () => {
     await withFolder(async (folder, file) => {
       const first = await FileEnrolments.open(host, folder, noDamage);
       await first.add(enrolment(1));
@@ -168,7 +168,7 @@ describe('a corrupt enrolments file', () => {
     ],
     ['too long', (whole: Buffer) => Buffer.concat([whole, Buffer.alloc(2 * 1024 * 1024, ' ')])],
     ['other JSON', () => Buffer.from('{"version":1}')],
-  ])('is detected when it is %s, and registration continues', async (_, damage) => {
+  ])('detects a file that is %s, and keeps accepting registrations', async (_, damage) => {
     await withFolder(async (folder, file) => {
       const first = await FileEnrolments.open(host, folder, noDamage);
       await first.add(enrolment(1));

@@ -131,7 +131,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
   );
 
   it(
-    'stops after DELETE, and does not resume after a registry restart',
+    'stops probing after DELETE, and does not resume after a registry restart',
     on(async (stage) => {
       const server = await stage.registered('chat');
       await vi.waitFor(() => expect(server.requests.length).toBeGreaterThan(0), patience);
@@ -160,7 +160,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
   );
 
   it(
-    'stops after DELETE even while the instance is unlisted',
+    'stops probing after DELETE even while the instance is unlisted',
     on(async (stage) => {
       const server = await stage.registered('chat');
       const [{ id }] = await stage.listed('chat');
@@ -208,7 +208,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
   );
 
   it(
-    'stops when a process registers the same id with a lease',
+    'stops probing when a process registers the same id with a lease',
     on(async (stage) => {
       await stage.registered('authen');
       const [{ id }] = await stage.listed('authen');

@@ -40,7 +40,7 @@ describe('registry processes on one Redis', { timeout: 90_000, concurrent: true 
     });
 
   it(
-    'keep probing the instances of a killed registry until they are deregistered',
+    'another registry keeps probing the instances of a killed one until they are deregistered',
     shared(async (stage, env) => {
       const [one, two] = [stage.spawn(env), stage.spawn(env)];
       await Promise.all([one.address(), two.address()]);
@@ -74,7 +74,7 @@ describe('registry processes on one Redis', { timeout: 90_000, concurrent: true 
   );
 
   it(
-    'all stop probing when an instance is deregistered at a registry that has not seen it yet',
+    'all registries stop probing an instance deregistered at one that has not seen it yet',
     shared(async (stage, env) => {
       const [one, two] = [stage.spawn(env), stage.spawn(env)];
       await Promise.all([one.address(), two.address()]);

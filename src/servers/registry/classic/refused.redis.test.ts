@@ -45,7 +45,7 @@ const keptElsewhere = async (): Promise<readonly string[]> =>
   (await kept({ enrolments: elsewhere, settle: (result) => result })).map(({ id }) => id);
 
 describe('a registration whose Redis response is lost', { timeout: 60_000 }, () => {
-  it('is rejected and rolled back, and can be retried', async () => {
+  it('rejects and rolls back the registration, and accepts a retry', async () => {
     const registration = parseRegistration({ host: server.host, type: 'authen' });
     way.loseAnswers();
     const refused = await classic.register(registration);

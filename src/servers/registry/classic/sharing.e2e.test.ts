@@ -67,7 +67,7 @@ const on = onStage(async () => {
 
 describe('two registries with shared storage', { timeout: 60_000, concurrent: true }, () => {
   it(
-    'list an instance under one incarnation, and either keeps it listed alone',
+    'both registries use one incarnation, and either keeps the instance listed alone',
     on(async (stage) => {
       await stage.register();
       const incarnation = await stage.incarnationListed();
@@ -87,7 +87,7 @@ describe('two registries with shared storage', { timeout: 60_000, concurrent: tr
   );
 
   it(
-    'both stop probing an instance that is deregistered at one of them',
+    'both registries stop probing an instance that is deregistered at one of them',
     on(async (stage) => {
       await stage.register();
       await stage.server.die();

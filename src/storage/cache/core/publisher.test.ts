@@ -108,7 +108,7 @@ describe('a published invalidation', () => {
     expect(play.confirm('one', 1)).toEqual(['done x', 'done nothing more']);
   });
 
-  it('is not completed by a confirmation that preceded it', () => {
+  it('ignores a confirmation of an invalidation that is not published yet', () => {
     const play = new Play();
     play.ask('one');
     play.confirm('one', 9);
@@ -118,7 +118,7 @@ describe('a published invalidation', () => {
 });
 
 describe('invalidation subscribers', () => {
-  it('are limited to subscribersMax, and an expired lease frees a slot', () => {
+  it('refuses subscribers beyond subscribersMax, until a lease expires', () => {
     const play = new Play();
     for (let index = 0; index < subscribersMax; index++) play.ask(`${index}`);
     expect(play.ask('late')).toEqual(['refused late']);
