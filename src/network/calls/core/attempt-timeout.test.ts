@@ -62,7 +62,7 @@ describe('attempt timeout', () => {
   });
 
   it.each([
-    ['may not be repeated', {}],
+    ['is not idempotent', {}],
     ['belongs to a retry', { ...idempotent, isWithinRetry: true }],
     ['is a stream', { ...idempotent, isStream: true }],
   ] as const)('does not apply to a call that %s', (_, terms) => {
@@ -92,13 +92,13 @@ describe('attempt timeout', () => {
     ],
     ['the other is ejected', (upstream: Upstream) => upstream.eject('a2')],
     [
-      'the other asked for time',
+      'the other sent Retry-After',
       (upstream: Upstream) => {
         upstream.endpoint('a2').avoidFor(5_000, upstream.nowMs);
       },
     ],
     [
-      'the other has no room',
+      'the other is at its limit',
       (upstream: Upstream) => {
         for (let index = 0; upstream.inFlight('a2') !== limits.inFlightMax; index++) {
           upstream.call(`held ${index}`, { timeoutMs: 60_000 });

@@ -19,8 +19,8 @@ function servePattern(upstream: Upstream, pattern: string, count: number, everyM
 
 describe('circuit breaker thresholds', () => {
   it.each([
-    ['answers with an error', failed],
-    ['refuses to work', overloaded],
+    ['returns an error', failed],
+    ['is overloaded', overloaded],
     ['breaks off', brokenOff],
   ] as const)('opens on the fifth consecutive failure of an instance that %s', (_, outcome) => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));

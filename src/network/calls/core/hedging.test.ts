@@ -94,7 +94,7 @@ describe('hedging', () => {
   });
 
   it.each([
-    ['may not be repeated', { idempotent: false, hedge: true }],
+    ['is not idempotent', { idempotent: false, hedge: true }],
     ['belongs to a retry', { ...hedged, isWithinRetry: true }],
     ['is a stream', { ...hedged, isStream: true }],
     ['does not ask for it', { idempotent: true }],
@@ -116,7 +116,7 @@ describe('hedging', () => {
     ],
     ['there is no other instance', (upstream: Upstream) => upstream.know(instances('a1'))],
     [
-      'the other has no room',
+      'the other is at its limit',
       (upstream: Upstream) => {
         for (let index = 0; upstream.inFlight('a2') !== limits.inFlightMax; index++) {
           upstream.call(`held ${index}`, { timeoutMs: 60_000 });

@@ -3,22 +3,22 @@ import { failsMoreThan, isNoChance } from './outlier.ts';
 
 describe('failure rate compared with peers', () => {
   it.each([
-    ['one that only fails, beside good peers', [0, 5], [20, 0], true],
-    ['the same beside as many good attempts', [0, 10], [10, 0], true],
-    ['the same when nothing is known of the peers', [0, 5], [0, 0], false],
-    ['many failures with nothing known of the peers', [0, 30], [0, 0], true],
-    ['a single failure beside many good ones', [0, 1], [1_000, 0], true],
-    ['a single failure beside few good ones', [0, 1], [4, 0], false],
-    ['poison: all fail alike', [0, 20], [0, 60], false],
-    ['poison now and then', [14, 6], [40, 20], false],
+    ['only failures, with healthy peers', [0, 5], [20, 0], true],
+    ['ten failures against ten peer successes', [0, 10], [10, 0], true],
+    ['five failures without peer samples', [0, 5], [0, 0], false],
+    ['many failures without peer samples', [0, 30], [0, 0], true],
+    ['one failure against many peer successes', [0, 1], [1_000, 0], true],
+    ['one failure against few peer successes', [0, 1], [4, 0], false],
+    ['poison requests that fail everywhere', [0, 20], [0, 60], false],
+    ['occasional poison requests', [14, 6], [40, 20], false],
     ['most of the peers failing too', [0, 20], [10, 50], false],
     ['half of the peers failing too', [0, 30], [40, 40], true],
-    ['half of its attempts, beside good peers', [10, 10], [60, 0], true],
-    ['clearly more, but by less than a quarter', [700, 300], [1_000, 80], false],
-    ['by more than a quarter with many attempts', [700, 300], [1_000, 20], true],
-    ['by more than a quarter with too few to be sure', [3, 2], [9, 1], false],
+    ['half failing, with healthy peers', [10, 10], [60, 0], true],
+    ['a significant excess below 25 points', [700, 300], [1_000, 80], false],
+    ['an excess above 25 points, many samples', [700, 300], [1_000, 20], true],
+    ['an excess above 25 points, too few samples', [3, 2], [9, 1], false],
     ['fewer failures than the peers have', [19, 1], [10, 10], false],
-    ['nothing known of itself', [0, 0], [10, 0], false],
+    ['no samples of its own', [0, 0], [10, 0], false],
     ['no failure at all', [20, 0], [20, 0], false],
   ] as const)('detects outliers: %s', (_, [good, bad], [peersGood, peersBad], isOutlier) => {
     expect(failsMoreThan({ good, bad }, { good: peersGood, bad: peersBad })).toBe(isOutlier);
@@ -27,14 +27,14 @@ describe('failure rate compared with peers', () => {
 
 describe('consecutive failures compared with peers', () => {
   it.each([
-    ['beside peers that never fail', 5, [20, 0], true],
-    ['few, beside few good attempts', 3, [20, 0], false],
-    ['few, beside many good attempts', 3, [1_000, 0], true],
-    ['with nothing known of the peers', 5, [0, 0], false],
-    ['many with nothing known of the peers', 8, [0, 0], true],
-    ['poison: a third of all fails', 10, [200, 100], false],
-    ['more than poison explains', 13, [200, 100], true],
-    ['everybody fails', 1_000, [0, 1_000], false],
+    ['five, with peers that never fail', 5, [20, 0], true],
+    ['three, against few peer successes', 3, [20, 0], false],
+    ['three, against many peer successes', 3, [1_000, 0], true],
+    ['five, without peer samples', 5, [0, 0], false],
+    ['eight, without peer samples', 8, [0, 0], true],
+    ['ten, when a third of peer calls fail', 10, [200, 100], false],
+    ['thirteen, when a third of peer calls fail', 13, [200, 100], true],
+    ['any number, when all peers fail', 1_000, [0, 1_000], false],
   ] as const)('decides whether a run of failures is significant: %s', (_, inARow, [good, bad], isNone) => {
     expect(isNoChance(inARow, { good, bad })).toBe(isNone);
   });

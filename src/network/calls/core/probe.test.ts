@@ -114,8 +114,8 @@ describe('probe', () => {
   });
 
   it.each([
-    ['a good answer', ok],
-    ['a refusal of this caller', limited],
+    ['a success', ok],
+    ['a rate-limit response', limited],
   ] as const)('closes the breaker with %s', (_, outcome) => {
     const upstream = probing();
     upstream.nowMs += 1;

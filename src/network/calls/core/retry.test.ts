@@ -159,10 +159,10 @@ describe('retry', () => {
     ['a transport failure', brokenOff, true],
     ['an error of the instance', failed, true],
     ['an overloaded instance', overloaded, true],
-    ['a refusal of this caller', limited, true],
+    ['a rate-limit response', limited, true],
     ['a request that cannot be sent', unsendable, false],
-    ['an answer that is too large', tooLarge, false],
-    ['a good answer', ok, false],
+    ['an oversized response', tooLarge, false],
+    ['a success', ok, false],
   ] as const)('decides whether to retry an idempotent call after %s', (_, outcome, isRepeated) => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', { idempotent: true });

@@ -25,14 +25,19 @@ describe('preferred zone', () => {
   it.each([
     ['a caller without a zone', undefined, ['a/1', 'b/2'], '1 2'],
     ['an even spread', 'a', ['a/1', 'a/2', 'b/3', 'b/4'], '1 2'],
-    ['nobody near', 'c', ['a/1', 'b/2'], '1 2'],
-    ['nobody near that is usable', 'a', ['-a/1', 'b/2'], '2'],
-    ['half a fair share near', 'a', ['a/1', 'b/2', 'b/3', 'b/4'], '1'],
-    ['less than half a fair share near', 'a', ['a/1', 'b/2', 'b/3', 'b/4', 'b/5'], '1 2 3 4 5'],
+    ['no local instance', 'c', ['a/1', 'b/2'], '1 2'],
+    ['no usable local instance', 'a', ['-a/1', 'b/2'], '2'],
+    ['half a fair share in the local zone', 'a', ['a/1', 'b/2', 'b/3', 'b/4'], '1'],
+    [
+      'less than half a fair share in the local zone',
+      'a',
+      ['a/1', 'b/2', 'b/3', 'b/4', 'b/5'],
+      '1 2 3 4 5',
+    ],
     ['a fair share by weight', 'a', ['a/1:4', 'b/2', 'b/3', 'b/4', 'b/5'], '1'],
-    ['half of those near usable', 'a', ['a/1', '-a/2', 'b/3', 'b/4'], '1'],
-    ['less than half of those near usable', 'a', ['a/1', '-a/2', '-a/3', 'b/4', 'b/5', 'b/6'], '1 4 5 6'],
-    ['less than half of the weight near usable', 'a', ['a/1', '-a/2:3', 'b/3:4'], '1 3'],
+    ['half of local ones usable', 'a', ['a/1', '-a/2', 'b/3', 'b/4'], '1'],
+    ['under half of local ones usable', 'a', ['a/1', '-a/2', '-a/3', 'b/4', 'b/5', 'b/6'], '1 4 5 6'],
+    ['under half of the local weight usable', 'a', ['a/1', '-a/2:3', 'b/3:4'], '1 3'],
     ['instances without a zone as a zone of their own', 'a', ['a/1', '/2', '/3', '/4'], '1'],
   ] as const)('selects the preferred instances for %s', (_, zone, names, expected) => {
     expect(preferred(zone, ...names)).toBe(expected);

@@ -336,7 +336,7 @@ describe('typed gRPC clients', () => {
       'in the middle of a message',
     ],
     [
-      'a message that is none',
+      'a malformed message',
       (stream) => {
         stream.respond({ ':status': 200 }, { waitForTrailers: true });
         stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
