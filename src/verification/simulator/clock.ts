@@ -44,14 +44,14 @@ export class MachineClock {
     this.#wallAheadMs += byMs;
   }
 
-  /** The machine's milliseconds in a true one from now on: 1.0001 runs fast by a ten-thousandth. */
+  /** Sets how many milliseconds the clock advances per true millisecond: 1.0001 runs fast by 0.01 %. */
   setRate(rate: number): void {
     this.#sinceMs = this.nowMs();
     this.#sinceUs = this.#timeline.nowUs;
     this.#rate = rate;
   }
 
-  /** A power cut: the monotonic clock starts again, the wall clock went on. */
+  /** Restarts the monotonic clock after a power cut. The wall clock has kept running. */
   reboot(startMs: number): void {
     this.#wallAheadMs += this.nowMs() - startMs;
     this.#sinceUs = this.#timeline.nowUs;
@@ -59,7 +59,7 @@ export class MachineClock {
     this.#floorMs = startMs;
   }
 
-  /** Virtual microseconds until the clock shows `dueMs`, not less. */
+  /** Returns the virtual microseconds until the clock reads at least `dueMs`. */
   untilUs(dueMs: number): number {
     return Math.ceil(((dueMs - this.nowMs()) * 1000) / this.#rate);
   }
@@ -109,7 +109,7 @@ export class SimulatedClock implements Clock {
     // `!(a > b)` also turns NaN into 0.
     const waitMs = delayMs > 0 ? delayMs : 0;
     let dueMs = nowMs + waitMs;
-    // The sum may be rounded down: a program that subtracts again must not find that too little has passed.
+    // The sum may be rounded down, but a program that subtracts must never see less than the full delay.
     while (dueMs - nowMs < waitMs) dueMs += dueMs * Number.EPSILON;
     if (dueMs < Number.POSITIVE_INFINITY) this.#arm(timer, dueMs, fire);
     return timer;

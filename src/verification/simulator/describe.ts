@@ -1,6 +1,6 @@
 import { TraceHash } from './trace.ts';
 
-/** A message as one line: text as it is, bytes by length and hash, the rest as JSON. */
+/** Formats a message as one line: text unchanged, bytes by length and hash, and anything else as JSON. */
 export function describeMessage(message: unknown): string {
   if (typeof message === 'string') return message;
   if (message instanceof Uint8Array) return describeBytes(message);

@@ -21,7 +21,7 @@ export type CrashKind = 'process' | 'power';
 
 /** Damage to a disk other than the effects of a power cut. */
 export type DiskDamage =
-  /** A sector of that file has rotted. */
+  /** A sector of that file was corrupted. */
   | { readonly kind: 'rot'; readonly atMs: number; readonly path: string }
   /** The disk was replaced: everything that became durable after `sinceMs` is gone. */
   | { readonly kind: 'replaced'; readonly atMs: number; readonly sinceMs: number };
@@ -91,7 +91,7 @@ export class SimulatedHost implements Host, Node {
     return this.#process.life.paused;
   }
 
-  /** Whether it has a program, and a restart means something. */
+  /** Whether the host has a program to run on restart. */
   get booted(): boolean {
     return this.#program !== undefined;
   }
@@ -116,7 +116,7 @@ export class SimulatedHost implements Host, Node {
     program(this.#present);
   }
 
-  /** Ends it. Of a process already ended, only the power can still be cut. */
+  /** Crashes the host. If its process has already ended, only a power cut has any effect. */
   crash(kind: CrashKind): void {
     if (this.up) {
       this.#world.recorder.record(this.name, 'crash', kind);
@@ -159,7 +159,7 @@ export class SimulatedHost implements Host, Node {
     this.#world.timeline.resume(this.#process.life);
   }
 
-  /** The wall clock shows this much more, or less. */
+  /** Shifts the wall clock forwards or backwards. */
   jumpClock(byMs: number): void {
     this.#world.recorder.record(this.name, 'clock', `${byMs} ms`);
     this.#machineClock.jump(byMs);
@@ -204,8 +204,8 @@ export class SimulatedHost implements Host, Node {
   }
 
   /**
-   * Sends a datagram: it may be lost, come twice, or late. One to a host that does not exist (yet) is lost.
-   * The message must not change any more.
+   * Sends a datagram, which may be lost, duplicated or delayed. It is lost if the host does not exist yet.
+   * The message must not be modified afterwards.
    */
   send(to: string, message: unknown): void {
     if (!this.up) return;

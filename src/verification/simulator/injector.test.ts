@@ -26,13 +26,13 @@ function struck(schedule: Partial<FaultSchedule>, seed = 1): { simulation: Simul
 const count = (lines: readonly string[], pattern: RegExp): number =>
   lines.filter((line) => pattern.test(line)).length;
 
-describe('the schedule of faults', () => {
-  it('does nothing when it is calm', () => {
+describe('the fault schedule', () => {
+  it('injects no faults with the calm profile', () => {
     const { kinds } = struck({});
     expect(count(kinds, /disk/)).toBe(kinds.length);
   });
 
-  it('partitions and mends, both ways and one way', () => {
+  it('creates and heals both symmetric and one-way partitions', () => {
     const { kinds } = struck({ partitionEveryMs: 300, partitionMsMax: 200, asymmetricChance: 0.5 });
     expect(count(kinds, /partition .*<->/)).toBeGreaterThan(3);
     expect(count(kinds, /partition .* ->/)).toBeGreaterThan(3);
@@ -41,7 +41,7 @@ describe('the schedule of faults', () => {
     expect(started).toBeGreaterThan(20);
   });
 
-  it('crashes hosts that have a program, never more at once than it may, and restarts them', () => {
+  it('crashes and restarts only booted hosts, at most downHostsMax at a time', () => {
     const schedule = { crashEveryMs: 100, downMsMax: 1000, powerChance: 0.5, downHostsMax: 2 };
     const { simulation, kinds } = struck(schedule);
     expect(count(kinds, /crash +power/)).toBeGreaterThan(3);
@@ -59,7 +59,7 @@ describe('the schedule of faults', () => {
     expect(simulation.hosts.every((host) => host.up)).toBe(true);
   });
 
-  it('pauses, clogs, fills disks and moves clocks', () => {
+  it('pauses hosts, clogs links, fills disks and shifts clocks, until healed', () => {
     const { simulation, kinds } = struck({
       pauseEveryMs: 500,
       pauseMsMax: 300,
@@ -80,7 +80,7 @@ describe('the schedule of faults', () => {
     expect(simulation.recorded).toBe(before);
   });
 
-  it('damages no more hosts than it may', () => {
+  it('damages the disks of at most damagedHostsMax hosts', () => {
     const damages = {
       corruptEveryMs: 300,
       crashEveryMs: 300,

@@ -72,7 +72,7 @@ export class Injector {
     this.#timers.add(timer);
   }
 
-  /** Two groups that do not hear each other, or one that is not heard. */
+  /** Partitions the hosts into two groups, in both directions or in one. */
   #partition(): void {
     const names = this.#shuffled(this.#simulation.hosts.map((host) => host.name));
     if (names.length < 2) return;
@@ -141,7 +141,7 @@ export class Injector {
     if (host !== undefined) this.#images.set(host.name, host.diskImage());
   }
 
-  /** Damage that replication has to make good strikes a bounded number of hosts. */
+  /** Damage that only replication can repair is limited to a bounded number of hosts. */
   #mayDamage(host: SimulatedHost): boolean {
     return this.#damaged.has(host.name) || this.#damaged.size < this.#schedule.damagedHostsMax;
   }

@@ -13,14 +13,14 @@ export const limits = {
   segmentBytesMax: 32 * 1024,
   /** Bytes a connection's receiving side holds before its sender has to wait. */
   receiveBytesMax: 256 * 1024,
-  /** First wait for an acknowledgement; doubled at each further try up to the second. */
+  /** The initial retransmission timeout, which doubles with each retry up to the maximum. */
   retransmitMsMin: 100,
   retransmitMsMax: 2000,
   /** A connection fails after waiting this long for a response without receiving anything. */
   silenceMsMax: 10_000,
   /** A closed connection goes on acknowledging its peer's end for this long. */
   lingerMs: 30_000,
-  /** Bytes that reach a disk whole or not at all, nearly always. */
+  /** The unit that a disk nearly always writes atomically. */
   sectorBytes: 512,
   /** Disk space is allocated in blocks of this size. */
   blockBytes: 4096,

@@ -12,12 +12,12 @@ export interface Station {
   disturbance(peer: Station): { readonly delayMs: number; readonly drop: boolean } | undefined;
 }
 
-/** From a host to itself: never lost, never out of order. */
+/** The latency from a host to itself. Such packets are never lost or reordered. */
 const loopbackUs = 20;
 
 /**
- * Carries packets: they take a seeded time, get lost, come twice, overtake one another, wait at a clogged
- * link and are gone at a cut one. Both the datagrams and the byte streams travel here.
+ * Carries the packets of both datagrams and byte streams. They have a seeded latency, may be lost, duplicated
+ * or reordered, wait at a clogged link and are dropped at a cut one.
  */
 export class Packets {
   readonly #timeline: Timeline;

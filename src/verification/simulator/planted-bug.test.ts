@@ -27,7 +27,7 @@ interface Send {
 
 class Primary implements Core<Received | 'tick', Send> {
   readonly #hasty: boolean;
-  /** Undefined until the backup has told what was there before this life. */
+  /** Undefined until the backup has sent the state from before this incarnation. */
   #ids: Set<number> | undefined;
   readonly #unconfirmed = new Map<number, string>();
 
@@ -148,19 +148,19 @@ describe('the planted bug', () => {
     const text = failure === undefined ? '' : describeFailure(failure);
     expect(text).toContain('Acknowledged, and lost');
     expect(text).toContain('Replay: npm run sim');
-    // The command shows the very same run.
+    // The replay command reproduces exactly the same run.
     const again = runScenario(scenario(true), failure?.seed ?? 0);
     expect(again).toEqual(failure);
   });
 
-  it('is gone in the mended program', () => {
+  it('is not reported for the fixed program', () => {
     const { failures, runs, events } = runSeeds(scenario(false), { seeds: 60 });
     expect(failures).toEqual([]);
     expect(runs).toBe(60);
     expect(events).toBeGreaterThan(10_000);
   });
 
-  it('fails for the same seeds whenever it is run, with the same traces', () => {
+  it('fails for the same seeds, with the same traces, on every run', () => {
     const run = (): string[] => {
       const hashes: string[] = [];
       runSeeds(scenario(true), {

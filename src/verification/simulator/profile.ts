@@ -13,12 +13,12 @@ export interface NetworkProfile {
   readonly latencyMsMin: number;
   readonly latencyMsMax: number;
   readonly lossChance: number;
-  /** A packet comes a second time, up to `strayMsMax` later: a replay. */
+  /** The chance that a packet is delivered a second time, up to `strayMsMax` later. */
   readonly duplicateChance: number;
   /** The chance that a packet is delayed by up to `strayMsMax`, so that later ones overtake it. */
   readonly reorderChance: number;
   readonly strayMsMax: number;
-  /** A stream's bytes are cut into packets at a random place. */
+  /** The chance that a stream's bytes are split into packets at a random position. */
   readonly splitChance: number;
   /** A stream that gets no acknowledgement for this long is aborted. */
   readonly silenceMsMax: number;
@@ -28,7 +28,7 @@ export interface DiskProfile {
   readonly latencyMsMin: number;
   readonly latencyMsMax: number;
   readonly readFailureChance: number;
-  /** A failed write has written any part. */
+  /** The chance that a write fails, in which case any part of it may have been written. */
   readonly writeFailureChance: number;
   /**
    * A failed sync may have dropped what it should have made durable: a later one does not bring it back.
@@ -67,7 +67,7 @@ export interface FaultSchedule {
   readonly clockJumpMsMax: number;
   readonly diskFullEveryMs: number;
   readonly diskFullMsMax: number;
-  /** A sector of a file of a host rots. */
+  /** The mean time between corruptions of a file's sector. */
   readonly corruptEveryMs: number;
   /** Hosts that corruption, wipe and restore may strike in one run, all together. */
   readonly damagedHostsMax: number;

@@ -31,7 +31,7 @@ function failureOf(result: RunResult): RunFailure {
 const settled: Subject = { unsettled: () => undefined };
 
 describe('runScenario', () => {
-  it('goes through both phases', () => {
+  it('runs the safety phase, stops the load, waits for convergence, then gets the verdict', () => {
     const phases: string[] = [];
     const result = runScenario(
       scenario((simulation) => {
@@ -54,7 +54,7 @@ describe('runScenario', () => {
     expect(result.traceHash).toMatch(/^[0-9a-f]{16}$/);
   });
 
-  it('fails at the very event that breaks an invariant', () => {
+  it('fails at the first event that breaks an invariant', () => {
     let value = 0;
     const failure = failureOf(
       runScenario(
@@ -77,7 +77,7 @@ describe('runScenario', () => {
     expect(failure.replay).toBe('npm run sim -- --scenario=tried --seed=1');
   });
 
-  it('takes whatever is thrown for a failure, with its stack', () => {
+  it('reports an exception as a failure, with its stack', () => {
     const failure = failureOf(
       runScenario(
         scenario((simulation) => {
@@ -93,7 +93,7 @@ describe('runScenario', () => {
     expect(describeFailure(failure)).toContain('run.test.ts');
   });
 
-  it('fails what does not converge, and what does not stand up to the verdict', () => {
+  it('fails a run that does not converge or whose verdict finds a problem', () => {
     const never = scenario(() => ({ unsettled: () => 'Two differ.' }));
     expect(failureOf(runScenario(never, 1)).message).toBe(
       'Not converged 0.5 s after everything healed: Two differ.',
@@ -109,7 +109,7 @@ describe('runSeeds', () => {
     verdict: () => (simulation.seed % 2 === 1 ? 'Odd.' : undefined),
   }));
 
-  it('stops at the first failure, or after as many as it is told', () => {
+  it('stops at the first failure, or after failuresMax failures', () => {
     expect(runSeeds(oddFails, { seeds: 10, firstSeed: 2 })).toMatchObject({
       runs: 2,
       failures: [{ seed: 3 }],
@@ -119,7 +119,7 @@ describe('runSeeds', () => {
     expect(all.failures.map((failure) => failure.seed)).toEqual([1, 3, 5, 7, 9]);
   });
 
-  it('finds out what is not deterministic', () => {
+  it('detects a non-deterministic scenario when it runs each seed twice', () => {
     let run = 0;
     const restless = scenario((simulation) => {
       run++;

@@ -21,7 +21,7 @@ export type RunResult =
       readonly message: string;
       /** The error that was thrown, when one was. */
       readonly error: unknown;
-      /** The one command that shows it again. */
+      /** The command that replays the failure. */
       readonly replay: string;
       /** The last lines of the trace. */
       readonly transcript: readonly string[];
@@ -37,7 +37,7 @@ export interface RunOptions {
 export interface SeedsOptions extends RunOptions {
   /** How many seeds to run. */
   readonly seeds: number;
-  /** The first of them; 1 by default. */
+  /** The first seed; 1 by default. */
   readonly firstSeed?: number | undefined;
   /** Runs each seed a second time and fails it when the traces differ. */
   readonly twice?: boolean | undefined;
@@ -114,7 +114,7 @@ export function describeFailure(failure: RunFailure): string {
   ].join('\n');
 }
 
-/** An invariant that does not hold: the way out of the middle of a run. */
+/** Thrown to abort a run when an invariant is violated. */
 class Broken extends Error {}
 
 function play(scenario: Scenario, simulation: Simulation): string | undefined {

@@ -13,7 +13,7 @@ function withNetwork(network: Partial<NetworkProfile>): FaultProfile {
   return { ...calm, network: { ...calm.network, ...network } };
 }
 
-/** Host b writes down what it gets; host a sends the numbers from 0, one each millisecond. */
+/** Host a sends the numbers from 0, one per millisecond, and host b records what it receives. */
 function countingPair(
   profile: FaultProfile,
   count: number,
@@ -38,7 +38,7 @@ describe('datagrams', () => {
     expect(got).toEqual(numbersTo(1000));
   });
 
-  it('get lost', () => {
+  it('are lost at about lossChance, without reordering', () => {
     const { simulation, got } = countingPair(withNetwork({ lossChance: 0.2 }), 1000);
     simulation.runFor(2000);
     expect(got.length).toBeGreaterThan(700);
@@ -46,7 +46,7 @@ describe('datagrams', () => {
     expect(got).toEqual([...got].sort((left, right) => left - right));
   });
 
-  it('come twice, much later', () => {
+  it('are duplicated, sometimes much later, with duplicateChance', () => {
     const { simulation, got } = countingPair(withNetwork({ duplicateChance: 0.2, strayMsMax: 5000 }), 1000);
     simulation.runFor(1100);
     const early = got.length;
@@ -56,14 +56,14 @@ describe('datagrams', () => {
     expect(new Set(got).size).toBe(1000);
   });
 
-  it('overtake one another', () => {
+  it('are reordered with reorderChance', () => {
     const { simulation, got } = countingPair(withNetwork({ reorderChance: 0.1, strayMsMax: 50 }), 1000);
     simulation.runFor(2000);
     expect(got).not.toEqual(numbersTo(1000));
     expect([...got].sort((left, right) => left - right)).toEqual(numbersTo(1000));
   });
 
-  it('do not pass a partition, which may be one way, and pass again when it is mended', () => {
+  it('are blocked by one-way and two-way partitions until those are healed', () => {
     const { simulation, got } = countingPair(calm, 300);
     const back: unknown[] = [];
     simulation.onMessage('a', (message) => back.push(message));
@@ -94,7 +94,7 @@ describe('datagrams', () => {
     expect(got).toEqual(numbersTo(100));
   });
 
-  it('reach nobody who is down or does not take any', () => {
+  it('are dropped for a host that is down or has no receiver', () => {
     const { simulation, got } = countingPair(calm, 100);
     simulation.send('a', 'a', 'nobody');
     simulation.runFor(20);
@@ -134,7 +134,7 @@ describe('datagrams', () => {
 });
 
 describe('hosts', () => {
-  it('run their program at each start, and nothing of the life before', () => {
+  it('run their program at each start, with no timers of the earlier incarnation', () => {
     const simulation = createSimulation({ seed: 1 });
     const host = simulation.host('a');
     const log: string[] = [];
@@ -163,7 +163,7 @@ describe('hosts', () => {
     expect(lives).toBe(3);
   });
 
-  it('draw random numbers of their own, others in each life', () => {
+  it('have deterministic random numbers that differ by host and incarnation', () => {
     const draw = (seed: number, name: string): number[] => {
       const host = createSimulation({ seed }).host(name);
       const first = host.random.u32();
@@ -176,7 +176,7 @@ describe('hosts', () => {
     expect(draw(1, 'a')).toEqual(all.slice(0, 2));
   });
 
-  it('have clocks of their own', () => {
+  it('have independent clocks with their own offset and rate', () => {
     const profile = { ...calm, clock: { offsetMsMax: 10_000, driftMax: 0 } };
     const simulation = createSimulation({ seed: 4, profile });
     const [a, b] = [simulation.host('a'), simulation.host('b')];
@@ -231,8 +231,8 @@ describe('hosts', () => {
   });
 });
 
-describe('running', () => {
-  it('runs until a condition holds, or in vain', () => {
+describe('Simulation', () => {
+  it('runUntil returns true when the condition holds, and false on timeout', () => {
     const { simulation, got } = countingPair(calm, 100);
     expect(simulation.runUntil(() => got.length === 10, 1000)).toBe(true);
     expect(got.length).toBe(10);
@@ -241,7 +241,7 @@ describe('running', () => {
     expect(simulation.nowMs).toBeGreaterThan(500);
   });
 
-  it('checks after every event', () => {
+  it('afterEachStep runs its check after every event', () => {
     const { simulation, got } = countingPair(calm, 100);
     simulation.afterEachStep(() => {
       if (got.length > 50) throw new Error(`after ${simulation.events} events`);
@@ -250,7 +250,7 @@ describe('running', () => {
     expect(got.length).toBe(51);
   });
 
-  it('heals everything', () => {
+  it('heal ends partitions, clogs, packet loss, pauses and crashes', () => {
     const { simulation, got } = countingPair(withNetwork({ lossChance: 1 }), 1000);
     const hosts = simulation.hosts;
     simulation.partition(['a'], ['b']);
@@ -267,7 +267,7 @@ describe('running', () => {
   });
 });
 
-/** Four hosts that gossip over datagrams and streams and write files, under whatever the swarm brings. */
+/** Runs four hosts that exchange datagrams and streams and write files, under random swarm faults. */
 function turmoil(seed: number): Simulation {
   const profile = swarm(new Prng(seed));
   const simulation = createSimulation({ seed, profile, transcriptLines: 50 });
@@ -309,7 +309,7 @@ function turmoil(seed: number): Simulation {
 }
 
 describe('determinism', () => {
-  it('gives the same trace for the same seed, whatever goes wrong', () => {
+  it('gives the same trace for the same seed under random faults', () => {
     const hashes = new Set<string>();
     for (let seed = 1; seed <= 8; seed++) {
       const first = turmoil(seed);

@@ -127,7 +127,7 @@ export class Simulation {
     this.host(host).onMessage(receive);
   }
 
-  /** Something the scenario does later: a client's next request, a fault at a chosen moment. */
+  /** Schedules an action of the scenario, such as a client's next request or a fault. */
   after(delayMs: number, run: () => void): Timer {
     return this.#timeline.at(this.#life, Math.max(0, Math.ceil(delayMs * 1000)), run);
   }

@@ -6,11 +6,11 @@ const profiles = (options = {}): FaultProfile[] =>
   Array.from({ length: 200 }, (_, seed) => swarm(new Prng(seed), options));
 
 describe('swarm', () => {
-  it('draws the same for the same seed', () => {
+  it('draws the same profile for the same seed', () => {
     expect(swarm(new Prng(9))).toEqual(swarm(new Prng(9)));
   });
 
-  it('brings every kind into some runs and leaves it out of others', () => {
+  it('enables each fault kind in some runs and not in others', () => {
     const rates: Record<string, (profile: FaultProfile) => number> = {
       loss: ({ network }) => network.lossChance,
       duplication: ({ network }) => network.duplicateChance,
@@ -42,7 +42,7 @@ describe('swarm', () => {
     expect(new Set(drawn.map(({ disk }) => disk.copiesOnWrite)).size).toBe(2);
   });
 
-  it('brings only what it may', () => {
+  it('enables no fault when no kind is allowed', () => {
     for (const profile of profiles({ kinds: [] })) {
       const { network, disk, schedule } = profile;
       expect([network.lossChance, network.duplicateChance, network.reorderChance]).toEqual([0, 0, 0]);
@@ -54,7 +54,7 @@ describe('swarm', () => {
     expect(Object.values(calmSchedule).every((rate) => rate === 0)).toBe(true);
   });
 
-  it('leaves the other kinds as they are when one is left out', () => {
+  it('does not change the other fault kinds when one is excluded', () => {
     const all = swarm(new Prng(3));
     const without = swarm(new Prng(3), { kinds: faultKinds.filter((kind) => kind !== 'loss') });
     expect({ ...without, network: { ...without.network, lossChance: all.network.lossChance } }).toEqual(

@@ -100,6 +100,6 @@ export function swarm(prng: Prng, options: SwarmOptions = {}): FaultProfile {
       restoreChance: pick('restore', 0.1, 0.5),
     },
   };
-  // No fault by itself: it shows where a disk is full.
+  // This is not a fault by itself: it matters only when a disk is full.
   return { ...profile, disk: { ...profile.disk, copiesOnWrite: prng.chance(0.3) } };
 }

@@ -7,7 +7,7 @@ function runAll(timeline: Timeline): void {
 }
 
 describe('Timeline', () => {
-  it('runs events by their moment, then in the order they were made', () => {
+  it('runs events in order of time, then of creation', () => {
     const timeline = new Timeline();
     const life = new Lifetime();
     const prng = new Prng(3);
@@ -25,7 +25,7 @@ describe('Timeline', () => {
     expect(ran).toEqual(made.sort((a, b) => a.timeUs - b.timeUs || a.index - b.index));
   });
 
-  it('runs what is made for this moment behind what was made for it before', () => {
+  it('runs an event scheduled for now after those already due at this time', () => {
     const timeline = new Timeline();
     const life = new Lifetime();
     const ran: string[] = [];
@@ -39,7 +39,7 @@ describe('Timeline', () => {
     expect(ran).toEqual(['first', 'second', 'made now', 'later']);
   });
 
-  it('stops at a limit, and time stands there', () => {
+  it('advances time only to the limit when no event is due by then', () => {
     const timeline = new Timeline();
     const life = new Lifetime();
     let ran = 0;
@@ -51,7 +51,7 @@ describe('Timeline', () => {
     expect([timeline.nowUs, ran]).toEqual([10, 1]);
   });
 
-  it('does not run what was cancelled, nor goes to its moment', () => {
+  it('neither runs a cancelled event nor advances time to it', () => {
     const timeline = new Timeline();
     const life = new Lifetime();
     const event = timeline.at(life, 10, () => expect.unreachable());
@@ -61,7 +61,7 @@ describe('Timeline', () => {
     expect(timeline.nowUs).toBe(0);
   });
 
-  it('forgets cancelled events by the ten thousand and keeps the others', () => {
+  it('runs only the live events among tens of thousands of cancelled ones', () => {
     const timeline = new Timeline();
     const life = new Lifetime();
     let ran = 0;
@@ -73,7 +73,7 @@ describe('Timeline', () => {
     expect(ran).toBe(5000);
   });
 
-  it('drops the events of a life that has ended', () => {
+  it('drops the events of a lifetime that has ended', () => {
     const timeline = new Timeline();
     const [ends, goesOn] = [new Lifetime(), new Lifetime()];
     const ran: string[] = [];
@@ -88,7 +88,7 @@ describe('Timeline', () => {
     expect(ran).toEqual(['last', 'other']);
   });
 
-  it('holds the events of a paused life and runs them in order when it is resumed', () => {
+  it('holds the events of a paused lifetime, and runs them in order on resume', () => {
     const timeline = new Timeline();
     const [sleeper, world] = [new Lifetime(), new Lifetime()];
     const ran: string[] = [];
@@ -104,7 +104,7 @@ describe('Timeline', () => {
     expect(ran).toEqual(['resume', 'a at 500', 'b at 500', 'c at 500']);
   });
 
-  it('notices a program that spins without letting time pass', () => {
+  it('throws when a program spins without letting time pass', () => {
     const timeline = new Timeline();
     const life = new Lifetime();
     const spin = (): void => {

@@ -31,7 +31,7 @@ export class Lifetime {
     this.#held.push(event);
   }
 
-  /** The events held meanwhile. */
+  /** Ends the pause, and returns the events that were held during it. */
   resume(): readonly Event[] {
     const held = this.#held;
     this.#paused = false;
@@ -80,9 +80,7 @@ export class Event {
  */
 export class Timeline {
   #queue = new Heap<Event>(isBefore);
-  /**
-   * Events of this very moment. All later than those of the same moment in the queue: O(1), not O(log n).
-   */
+  /** Events created for the current instant. They follow the queued ones of that instant, and cost O(1). */
   #now: Event[] = [];
   #nowTaken = 0;
   #nowUs = 0;

@@ -12,13 +12,13 @@ describe('TraceHash', () => {
     }
   });
 
-  it('is FNV-1a of the published test vectors when fed bytes', () => {
+  it('matches a published FNV-1a test vector when fed bytes', () => {
     const hash = new TraceHash();
     for (const character of 'foobar') hash.word(character.charCodeAt(0));
     expect(hash.hex()).toBe('85944171f73967e8');
   });
 
-  it('tells texts apart that only together are the same', () => {
+  it('distinguishes text sequences that have the same concatenation', () => {
     const hash = (texts: string[]): string => {
       const made = new TraceHash();
       for (const text of texts) made.text(text);
@@ -30,7 +30,7 @@ describe('TraceHash', () => {
 });
 
 describe('seedFor', () => {
-  it('gives each purpose its own numbers', () => {
+  it('derives a distinct, stable seed for each purpose', () => {
     const seeds = new Set<number>();
     for (let seed = 0; seed < 100; seed++) {
       for (const purpose of ['packets', 'disks', 'host a', 'host b']) seeds.add(seedFor(seed, purpose));
@@ -56,7 +56,7 @@ describe('Trace', () => {
     expect(other.transcript()).toEqual([]);
   });
 
-  it('depends on the time, the host, the kind, the details and the order', () => {
+  it('has a hash that depends on time, host, kind, details and order', () => {
     const hashes = new Set<string>();
     const events: [number, string, string, string][] = [
       [1, 'a', 'k', 'd'],
@@ -77,7 +77,7 @@ describe('Trace', () => {
     expect(hashes.size).toBe(events.length ** 2);
   });
 
-  it('cuts long details in the text', () => {
+  it('truncates long details in the transcript', () => {
     const trace = new Trace(1);
     trace.record(0, 'a', 'kind', 'x'.repeat(1000));
     expect(trace.transcript()[0]?.length).toBeLessThan(220);

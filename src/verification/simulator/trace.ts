@@ -16,7 +16,7 @@ export class TraceHash {
   }
 
   text(text: string): void {
-    // `word`, written out: this loop takes a good part of a simulation's time.
+    // `word` is inlined here, because this loop takes a large share of a simulation's time.
     let high = this.#high;
     let low = this.#low;
     for (let index = 0; index < text.length; index++) {

@@ -14,7 +14,7 @@ interface Receiver extends Station {
 export interface World {
   readonly seed: number;
   readonly timeline: Timeline;
-  /** Never ends, never pauses. */
+  /** The lifetime of the simulation itself, which never ends or pauses. */
   readonly life: Lifetime;
   readonly recorder: Recorder;
   readonly internet: Internet;

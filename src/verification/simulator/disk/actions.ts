@@ -44,7 +44,7 @@ export class DiskActions implements Holder {
     return this.#options.profile().copiesOnWrite;
   }
 
-  /** That are left for files to grow into. */
+  /** The number of free blocks that files can grow into. */
   get freeBlocks(): number {
     if (this.medium.full) return 0;
     const { roomBytes } = this.#options.profile();
@@ -62,8 +62,8 @@ export class DiskActions implements Holder {
   }
 
   /**
-   * `effect` happens after the disk's latency, unless the power is cut before. `spoil` is what happens in
-   * its stead when it fails: some part of it, or nothing.
+   * Runs `effect` after the disk's latency, unless the power is cut first. If the operation fails, `spoil`
+   * runs instead and applies part of the effect, or none.
    */
   act<T>(
     what: string,

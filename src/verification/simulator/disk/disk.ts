@@ -63,7 +63,7 @@ export class SimulatedDisk implements Disk {
       return { ok: false, failure: { kind: 'in-use', message: `Another process holds ${path}.` } };
     };
     this.#actions.act(`lock ${path}`, 'read', lock, (outcome) => {
-      // A new process is started when the old one is gone for good.
+      // The old holder still has an operation in flight, so retry until it is completely gone.
       if (isDying) this.lock(path, done);
       else done(outcome);
     });
@@ -79,7 +79,7 @@ export class SimulatedDisk implements Disk {
     return { release: (done) => this.#actions.act(`unlock ${path}`, 'read', release, done, unlock) };
   }
 
-  /** A failed change of a name has happened or not. */
+  /** A directory operation that fails may still have taken effect. */
   #change<T>(what: string, nature: 'room' | 'change', effect: () => Outcome<T>, done: Done<T>): void {
     this.#actions.act(what, nature, effect, done, () => {
       if (this.#actions.prng.chance(0.5)) effect();

@@ -12,7 +12,7 @@ function write(at: Stage, path: string, bytes: Uint8Array, sync: 'nothing' | 'fi
   if (sync === 'both') at.ok<void>((done) => at.host.disk.syncDirectory('/', done));
 }
 
-/** The bytes of a file; undefined when it is not there. */
+/** Returns the contents of a file, or undefined if it does not exist. */
 function read(at: Stage, path: string): Uint8Array | undefined {
   const opened = at.do<DiskFile>((done) => at.host.disk.open(path, { create: false }, done));
   return opened.ok ? at.ok<Uint8Array>((done) => opened.value.read(0, 1e6, done)) : undefined;
@@ -23,7 +23,7 @@ function powerCycle({ host }: Stage): void {
   host.restart();
 }
 
-/** What a file looks like after a run, over many seeds. */
+/** Runs the scenario with many seeds, and counts each distinct outcome. */
 function outcomes(play: (at: Stage) => string): Map<string, number> {
   const seen = new Map<string, number>();
   for (let seed = 1; seed <= 200; seed++) {
@@ -36,7 +36,7 @@ function outcomes(play: (at: Stage) => string): Map<string, number> {
 const letters = (letter: string, count: number): Uint8Array =>
   new Uint8Array(count).fill(letter.charCodeAt(0));
 
-/** `aaa0bb` for runs of equal bytes. */
+/** Summarises the bytes with one character per run of equal bytes, such as `a0b`. */
 function runs(bytes: Uint8Array | undefined): string {
   if (bytes === undefined) return 'missing';
   let text = '';
@@ -48,7 +48,7 @@ function runs(bytes: Uint8Array | undefined): string {
 }
 
 describe('a power cut', () => {
-  it('keeps what was synced, name and bytes', () => {
+  it('keeps a file whose data and directory entry were synced', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 5000), 'both');
       powerCycle(at);
@@ -57,7 +57,7 @@ describe('a power cut', () => {
     expect([...seen.keys()]).toEqual(['a 5000']);
   });
 
-  it('may lose a name that was not synced, whatever is in the file', () => {
+  it('may lose a synced file whose directory was not synced', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 100), 'file');
       powerCycle(at);
@@ -66,7 +66,7 @@ describe('a power cut', () => {
     expect([...seen.keys()].sort()).toEqual(['a', 'missing']);
   });
 
-  it('keeps all, none or torn parts of what was not synced', () => {
+  it('keeps all, none or torn parts of an unsynced write', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 4096), 'both');
       const file = open(at, '/file');
@@ -79,7 +79,7 @@ describe('a power cut', () => {
     expect([...seen.keys()].filter((each) => each.length > 1).length).toBeGreaterThan(5);
   });
 
-  it('tears within a sector now and then', () => {
+  it('occasionally tears a write within a sector', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 512), 'both');
       const file = open(at, '/file');
@@ -91,7 +91,7 @@ describe('a power cut', () => {
     expect(seen.get('ba')).toBeLessThan(30);
   });
 
-  it('keeps a later write and loses an earlier one, at times', () => {
+  it('may keep a later unsynced write and lose an earlier one', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('-', 2), 'both');
       const file = open(at, '/file');
@@ -103,7 +103,7 @@ describe('a power cut', () => {
     expect([...seen.keys()].sort()).toEqual(['-', '-b', 'a-', 'ab']);
   });
 
-  it('leaves zeros where a length arrived and its bytes did not', () => {
+  it('may leave zeros where the file length was persisted but the data was not', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 100), 'both');
       const file = open(at, '/file');
@@ -115,7 +115,7 @@ describe('a power cut', () => {
     expect([...seen.keys()].every((each) => each.startsWith('a'))).toBe(true);
   });
 
-  it('makes durable only what had completed before the sync began', () => {
+  it('may lose a write that had not completed when a sync began', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('-', 2), 'both');
       const file = open(at, '/file');
@@ -132,7 +132,7 @@ describe('a power cut', () => {
     expect([...seen.keys()].sort()).toEqual(['a-', 'ab']);
   });
 
-  it('lets an operation that was under way take effect, or not', () => {
+  it('may or may not apply a write that is in flight', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('-', 1), 'both');
       const file = open(at, '/file');
@@ -144,11 +144,11 @@ describe('a power cut', () => {
   });
 });
 
-describe('a write that goes through', () => {
+describe('a write-through write', () => {
   const openThrough = ({ host, ok }: Stage, path: string): DiskFile =>
     ok<DiskFile>((done) => host.disk.open(path, { create: true, writeThrough: true }, done));
 
-  it('is kept once it has completed, and whole', () => {
+  it('survives a power cut intact once it has completed', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 5000), 'both');
       const file = openThrough(at, '/file');
@@ -159,7 +159,7 @@ describe('a write that goes through', () => {
     expect([...seen.keys()]).toEqual(['ab 9000']);
   });
 
-  it('makes nothing durable but itself', () => {
+  it('does not make other unsynced writes durable', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('-', 4), 'both');
       const file = open(at, '/file');
@@ -172,7 +172,7 @@ describe('a write that goes through', () => {
     expect([...seen.keys()].sort()).toEqual(['-b-', '-bc', 'ab-', 'abc']);
   });
 
-  it('shows what failed to go through, and loses it in the end', () => {
+  it('may be readable after it fails, and still be lost in a power cut', () => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 300; seed++) {
       const at = stage(seed, { writeFailureChance: 0.3 });
@@ -191,7 +191,7 @@ describe('a write that goes through', () => {
     expect(seen).toContain('a');
   });
 
-  it('fails alone: what else was written is made durable by the next sync', () => {
+  it('does not keep a later sync from persisting other writes when it fails', () => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 300; seed++) {
       const at = stage(seed, { writeFailureChance: 0.3 });
@@ -210,7 +210,7 @@ describe('a write that goes through', () => {
     expect([...seen].sort()).toEqual(['a', 'aba']);
   });
 
-  it('is torn as any other while it is under way', () => {
+  it('can be torn by a power cut while it is in flight', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 4096), 'both');
       openThrough(at, '/file').write(0, letters('b', 4096), () => expect.unreachable());
@@ -223,7 +223,7 @@ describe('a write that goes through', () => {
 });
 
 describe('a lock', () => {
-  it('ends with its process, whichever way', () => {
+  it('is released by a process crash or a power cut', () => {
     for (const kind of ['process', 'power'] as const) {
       const at = stage(1);
       const lock = (): DiskOutcome<DiskLock> => at.do<DiskLock>((done) => at.host.disk.lock('/lock', done));
@@ -235,7 +235,7 @@ describe('a lock', () => {
     }
   });
 
-  it('is let go even when the disk fails meanwhile', () => {
+  it('is released even if the release reports a disk error', () => {
     let failed = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const at = stage(seed, { readFailureChance: 0.5 });
@@ -250,7 +250,7 @@ describe('a lock', () => {
     expect(failed).toBeGreaterThan(0);
   });
 
-  it('is not let go while its process has something under way', () => {
+  it('is held until the pending operations of a crashed holder complete', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('-', 1), 'both');
       const file = open(at, '/file');
@@ -289,7 +289,7 @@ describe('a rename', () => {
     expect([...seen.keys()]).toEqual(['b missing']);
   });
 
-  it('may put a file in place whose bytes were never synced', () => {
+  it('may install an empty file if the new contents were never synced', () => {
     const seen = outcomes((at) => {
       write(at, '/current', letters('a', 1000), 'both');
       write(at, '/new', letters('b', 2000), 'nothing');
@@ -302,7 +302,7 @@ describe('a rename', () => {
     expect([...seen.keys()].some((each) => each.includes('a'))).toBe(false);
   });
 
-  it('between two folders never loses the file', () => {
+  it('never loses a file that it moves between two folders', () => {
     const seen = outcomes((at) => {
       const { disk } = at.host;
       for (const folder of ['/left', '/right']) at.ok<void>((done) => disk.makeDirectory(folder, done));
@@ -317,8 +317,8 @@ describe('a rename', () => {
   });
 });
 
-describe('the end of a process alone', () => {
-  it('loses nothing written', () => {
+describe('a process crash without a power cut', () => {
+  it('keeps unsynced writes', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 5000), 'nothing');
       at.host.crash('process');
@@ -328,7 +328,7 @@ describe('the end of a process alone', () => {
     expect([...seen.keys()]).toEqual(['a']);
   });
 
-  it('lets the system finish what was under way', () => {
+  it('lets a write in flight complete', () => {
     const at = stage(1);
     const file = open(at, '/file');
     file.write(0, letters('a', 10), () => expect.unreachable());
@@ -340,7 +340,7 @@ describe('the end of a process alone', () => {
 });
 
 describe('disk faults', () => {
-  it('fill the disk: no growth, no new names; overwriting and reading go on', () => {
+  it('a full disk rejects growth and new files, but allows overwrites and reads', () => {
     const at = stage(1);
     write(at, '/file', letters('a', 100), 'both');
     const file = open(at, '/file');
@@ -359,7 +359,7 @@ describe('disk faults', () => {
     expect(runs(read(at, '/file'))).toBe('cab');
   });
 
-  it('obey the faults that a drill injects', () => {
+  it('an injected disk fault fails and delays operations', () => {
     const at = stage(1);
     write(at, '/file', letters('a', 100), 'both');
     at.host.faults.inject({ kind: 'disk', full: true, delayMs: 40 });
@@ -370,7 +370,7 @@ describe('disk faults', () => {
     expect(at.simulation.nowMs - startMs).toBeGreaterThan(40);
   });
 
-  it('fail operations; a failed write has written some of it', () => {
+  it('a failed write may have written part of its data', () => {
     const lengths = new Set<number>();
     let failures = 0;
     for (let seed = 1; seed <= 100; seed++) {
@@ -390,7 +390,7 @@ describe('disk faults', () => {
     expect(lengths.size).toBeGreaterThan(5);
   });
 
-  it('fail a sync for good: a later success does not bring back what was dropped', () => {
+  it('data dropped by a failed sync is not restored by a later successful one', () => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 300; seed++) {
       const at = stage(seed, { syncFailureChance: 0.3 });
@@ -409,7 +409,7 @@ describe('disk faults', () => {
     expect(seen).toContain('a');
   });
 
-  it('rot a sector for good', () => {
+  it('corruption damages one sector permanently', () => {
     const at = stage(1);
     expect(at.host.corruptDisk()).toBe(false);
     write(at, '/file', letters('a', 3000), 'both');
@@ -423,7 +423,7 @@ describe('disk faults', () => {
     expect(read(at, '/file')).toEqual(damaged);
   });
 
-  it('wipe a disk, and put back an earlier copy of it', () => {
+  it('a disk can be wiped or restored from an earlier image', () => {
     const at = stage(1);
     write(at, '/file', letters('a', 100), 'both');
     const image = at.host.diskImage();

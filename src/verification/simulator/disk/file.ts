@@ -48,7 +48,7 @@ export class SimulatedDiskFile implements DiskFile {
       if (bytes.byteLength > 0) order = this.#node.write(position, bytes);
       return { ok: true, value: undefined };
     };
-    // Durable from its completion on: until then a power cut tears it as any other.
+    // The write is durable only from its completion. Until then a power cut can tear it like any other.
     const completed: Done<void> = (outcome) => {
       if (this.#writeThrough && outcome.ok) this.#node.settle(order);
       done(outcome);
@@ -56,7 +56,7 @@ export class SimulatedDiskFile implements DiskFile {
     const what = `write ${position}+${bytes.byteLength}`;
     this.#act(what, 'room', write, completed, () => {
       const written = this.#writePart(position, this.#somePart(bytes));
-      // As after a failed sync: it may be seen, and yet not be on the medium, nor ever come there.
+      // As after a failed sync, the data may be readable although it will never be persisted.
       if (this.#writeThrough) this.#node.tear(written, this.#actions.prng);
     });
   }
@@ -112,7 +112,7 @@ export class SimulatedDiskFile implements DiskFile {
     this.#actions.act(`${this.#path} ${what}`, nature, effect, settle, spoil);
   }
 
-  /** Without any left, what was written can be written over, unless that is done in another place. */
+  /** With no free blocks, existing data can still be overwritten, unless the file system is copy-on-write. */
   #hasRoom(position: number, length: number): boolean {
     const { freeBlocks, copiesOnWrite } = this.#actions;
     if (length === 0 || freeBlocks === Number.POSITIVE_INFINITY) return true;

@@ -5,13 +5,13 @@ import { Content } from './content.ts';
 type Edit =
   | { readonly kind: 'write'; readonly position: number; readonly bytes: Uint8Array }
   | { readonly kind: 'truncate'; readonly length: number }
-  /** The length alone, without the bytes that gave it. */
+  /** Persists only the new length, without the data that caused it. */
   | { readonly kind: 'extend'; readonly length: number };
 
 interface Change {
   readonly order: number;
   readonly edit: Edit;
-  /** Durable, and here only for its place among those before it, which are not. */
+  /** The change is already durable, and is kept only for its order among earlier, pending changes. */
   settled: boolean;
 }
 
@@ -21,10 +21,10 @@ export interface Holder {
 }
 
 /**
- * A file: what its readers see (the page cache), what is on the medium, and the changes between the two in
- * their order. Invariant: the medium's content with all pending changes applied is what readers see, until
- * a sync or a write that goes through fails and drops some of them, as Linux does (Rebello et al., "Can
- * Applications Recover from fsync Failures?", 2020).
+ * A file: the page cache that readers see, the contents on the medium, and the ordered changes between them.
+ * Invariant: applying all pending changes to the medium gives what readers see, until a failed sync or
+ * write-through write drops some of them, as Linux does (Rebello et al., "Can Applications Recover from fsync
+ * Failures?", 2020).
  */
 export class FileNode {
   readonly kind = 'file';
@@ -33,7 +33,7 @@ export class FileNode {
   #pending: Change[] = [];
   #lastOrder = 0;
   #holder: Holder | undefined;
-  /** Handles on it that have not been closed, with whose they are. */
+  /** The open handles on the file, with their owners. */
   readonly handles = new Map<object, Holder>();
 
   constructor(content = new Content()) {
@@ -69,8 +69,8 @@ export class FileNode {
   }
 
   /**
-   * One change that should have become durable by itself is torn, though readers still see all of it. A write
-   * that goes through has its own range written back and nothing else, so what else is pending stays pending.
+   * Tears a failed write-through write, although readers still see all of it. Such a write flushes only its
+   * own range, so other pending changes stay pending.
    */
   tear(order: number, prng: Prng): void {
     const index = this.#pending.findIndex((each) => each.order === order);
@@ -99,8 +99,7 @@ export class FileNode {
   }
 
   powerCut(prng: Prng): void {
-    // Often a clean prefix with a torn end, as of a journal appended to; else each change meets its own
-    // fate.
+    // Half the time a clean prefix survives, as in a journal. Otherwise each change is torn independently.
     const whole = prng.chance(0.5) ? prng.below(this.#pending.length + 1) : -1;
     this.#pending.forEach(({ edit, settled }, index) => {
       if (settled || index < whole) apply(this.#durable, edit);
@@ -134,7 +133,7 @@ export class FileNode {
     this.#holder = undefined;
   }
 
-  /** While a process has it open. */
+  /** Whether any process has the file open. */
   get isOpen(): boolean {
     return [...this.handles.values()].some((holder) => holder.state !== 'gone');
   }
@@ -184,7 +183,7 @@ function applyTorn(content: Content, edit: Edit, prng: Prng): void {
   for (const torn of tornEdits(edit, content.length, prng)) apply(content, torn);
 }
 
-/** All of a change, none of it, or some sectors, now and then with one of them torn inside. */
+/** Returns what survives of a change: all, nothing, or some sectors, one of which may itself be torn. */
 function tornEdits(edit: Edit, contentLength: number, prng: Prng): Edit[] {
   const fate = prng.below(3);
   if (fate === 0) return [];

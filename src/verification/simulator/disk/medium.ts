@@ -29,13 +29,13 @@ export class DiskImage {
 export class Medium {
   #root = new DirectoryNode();
   #names = new NameLog();
-  /** Nothing new fits: files cannot grow, gaps in them not be filled, and names not be made. */
+  /** When true, files cannot grow, holes cannot be filled and new entries cannot be created. */
   full = false;
   /** Unlinked files that may still be open. They keep their space until they are closed. */
   readonly #nameless = new Set<FileNode>();
   /** Virtual time at which an operation last failed by chance. */
   failedUs = Number.NEGATIVE_INFINITY;
-  /** Operations that have begun and not taken effect; a power cut lets some of them. */
+  /** Operations that have begun but not taken effect. A power cut applies some of them. */
   readonly underWay = new Set<() => void>();
 
   makeDirectory(path: string): Outcome<void> {
@@ -99,7 +99,7 @@ export class Medium {
     return success(undefined);
   }
 
-  /** A file, or an empty folder. */
+  /** Removes a file or an empty folder. */
   remove(path: string): Outcome<void> {
     const found = this.#parent(path);
     if (!found.ok) return found;
@@ -154,7 +154,7 @@ export class Medium {
     for (let flip = 0; flip < flips; flip++) {
       file.corrupt(sector + prng.below(limits.sectorBytes), 1 << prng.below(8));
     }
-    // At least one of them lies inside the file.
+    // At least one flipped bit lies inside the file.
     file.corrupt(position, 1 << prng.below(8));
     return { path, sector };
   }

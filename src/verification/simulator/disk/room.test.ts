@@ -9,7 +9,7 @@ interface FileStage extends Stage {
   readonly disk: Disk;
   readonly file: DiskFile;
   full(full: boolean): void;
-  /** How a write of so many bytes ends. */
+  /** Writes `length` bytes, and returns `ok` or the kind of failure. */
   write(position: number, length: number): string;
 }
 
@@ -29,8 +29,8 @@ function stage(disk: Partial<DiskProfile> = {}, seed = 1): FileStage {
   };
 }
 
-describe('a disk of some blocks', () => {
-  it('is full when they are used up, and takes as much as fits', () => {
+describe('a disk with limited capacity', () => {
+  it('fails with full when its blocks run out, after writing what fits', () => {
     const at = stage({ roomBytes: 3 * blockBytes });
     expect(at.write(0, 2 * blockBytes)).toBe('ok');
     expect(at.write(2 * blockBytes, blockBytes + 1)).toBe('full');
@@ -41,7 +41,7 @@ describe('a disk of some blocks', () => {
     expect(at.write(5 * blockBytes, 1)).toBe('full');
   });
 
-  it('has the room of a file back when it is removed and nobody has it open', () => {
+  it('frees the space of a removed file only once it is closed', () => {
     const at = stage({ roomBytes: 3 * blockBytes });
     at.write(0, 2 * blockBytes);
     at.do<void>((done) => at.disk.remove('/file', done));
@@ -56,7 +56,7 @@ describe('a disk of some blocks', () => {
 });
 
 describe('a full disk', () => {
-  it('takes what is written over, and nothing behind the end', () => {
+  it('allows overwrites but no writes past the end of a file', () => {
     const at = stage();
     at.write(0, 2 * blockBytes + 100);
     at.full(true);
@@ -69,7 +69,7 @@ describe('a full disk', () => {
     expect(at.write(2 * blockBytes + 99, 2)).toBe('ok');
   });
 
-  it('has no room for the zeros that a file was extended by, or that fill a gap', () => {
+  it('rejects writes into holes left by an extension or a gap', () => {
     const at = stage();
     at.write(0, 10);
     at.do<void>((done) => at.file.truncate(3 * blockBytes, done));
@@ -82,7 +82,7 @@ describe('a full disk', () => {
     expect(at.write(4 * blockBytes, 10)).toBe('ok');
   });
 
-  it('takes back the room of what is cut off', () => {
+  it('rejects writes to a range that was truncated and extended again', () => {
     const at = stage();
     at.write(0, 2 * blockBytes);
     at.full(true);
@@ -93,7 +93,7 @@ describe('a full disk', () => {
     expect(at.write(0, blockBytes)).toBe('ok');
   });
 
-  it('has written of what it refuses what there was room for, at most', () => {
+  it('applies at most the part of a failed write that fits', () => {
     const lengths = new Set<number>();
     for (let seed = 1; seed <= 50; seed++) {
       const at = stage({}, seed);
@@ -109,7 +109,7 @@ describe('a full disk', () => {
     expect(lengths.size).toBeGreaterThan(5);
   });
 
-  it('takes nothing at all where what is written over is copied', () => {
+  it('rejects even overwrites on a copy-on-write file system', () => {
     const at = stage({ copiesOnWrite: true });
     at.write(0, 100);
     at.full(true);

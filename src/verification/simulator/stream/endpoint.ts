@@ -34,9 +34,7 @@ export class Endpoint {
   #peerWindowBytes: number = limits.receiveBytesMax;
   readonly #patience: RetransmitTimer;
   #equalAcks = 0;
-  /**
-   * Up to here everything sent may have been lost: each step of acknowledgement sends the next piece again.
-   */
+  /** Everything sent up to here may have been lost, so each new acknowledgement triggers a retransmission. */
   #recoverTo = 0;
 
   constructor(options: { readonly connection: number; readonly initiator: boolean; readonly wire: Wire }) {
@@ -66,7 +64,7 @@ export class Endpoint {
     this.#patience.await();
   }
 
-  /** The program takes hold of it. */
+  /** Attaches the program's handlers. */
   attach(user: ConnectionHandlers, post: Post): void {
     this.#user = user;
     this.#post = post;
@@ -113,7 +111,7 @@ export class Endpoint {
     this.#postClosed(undefined);
   }
 
-  /** A packet for it has arrived. */
+  /** Handles an incoming packet. */
   receive(segment: Segment): void {
     if (this.#state === 'closed') {
       if (segment.kind === 'data' || segment.kind === 'probe') this.#send('ack');
@@ -220,7 +218,7 @@ export class Endpoint {
       acknowledged,
       Math.min(limits.segmentBytesMax, sent - acknowledged),
     );
-    // The end counts only if it was sent: it may have been written since.
+    // The end flag is included only if it was sent before, because it may have been written since.
     this.#send('data', acknowledged, bytes, end && acknowledged + bytes.byteLength < sent);
   }
 

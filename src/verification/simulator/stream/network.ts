@@ -74,14 +74,14 @@ export class SimulatedNetwork implements Network {
   }
 
   #welcome(endpoint: Endpoint, remote: Address, accept: Accept): void {
-    // It broke before the program ever saw it.
+    // The connection broke before the program saw it.
     if (endpoint.closed) return;
     this.#recorder.record(this.#host, 'accepted', remote.host);
     const connection = new SimulatedConnection(endpoint, remote);
     endpoint.attach(this.#note(accept(connection), remote.host), this.#post);
   }
 
-  /** The same handlers, what happens to the connection written down. */
+  /** Wraps the handlers so that the connection's events are recorded in the trace. */
   #note(handlers: ConnectionHandlers, peer: string): ConnectionHandlers {
     return {
       opened: () => {

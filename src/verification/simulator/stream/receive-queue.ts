@@ -6,7 +6,7 @@ interface Piece {
   readonly end: boolean;
 }
 
-/** Puts a stream's bytes, which arrive late, twice and out of order, in order again. */
+/** Reassembles a stream from segments that may arrive late, duplicated or out of order. */
 export class ReceiveQueue {
   #expected = 0;
   #ended = false;
@@ -14,7 +14,7 @@ export class ReceiveQueue {
   #unread: Uint8Array[] = [];
   #unreadBytes = 0;
 
-  /** The position everything before which has arrived. */
+  /** The next expected position. Everything before it has arrived. */
   get expected(): number {
     return this.#expected;
   }
@@ -37,7 +37,7 @@ export class ReceiveQueue {
     if (position > this.#expected) {
       const fits = position + bytes.byteLength <= this.#expected + limits.receiveBytesMax;
       const index = this.#strays.findIndex((piece) => piece.position === position);
-      // Of two that start together the later is kept: a sender only ever adds to what it sends again.
+      // Of two segments with the same start the later is kept, because a retransmission can only be longer.
       if (fits) this.#strays.splice(index < 0 ? 0 : index, index < 0 ? 0 : 1, { position, bytes, end });
       return;
     }
@@ -49,7 +49,7 @@ export class ReceiveQueue {
     }
   }
 
-  /** The next bytes in order; the taker's to keep. */
+  /** Returns the next bytes in order. The caller owns the array. */
   take(): Uint8Array | undefined {
     const bytes = this.#unread.shift();
     if (bytes !== undefined) this.#unreadBytes -= bytes.byteLength;

@@ -9,7 +9,8 @@ export class RetransmitTimer {
   readonly #tryAgain: () => void;
   readonly #giveUp: () => void;
   /**
-   * Left armed while there is progress, and put off when it fires early: cheaper than a new one each time.
+   * The timer stays armed during progress and is postponed if it fires early, which is cheaper than a new
+   * one.
    */
   #timer: Event | undefined;
   #waiting = false;

@@ -3,7 +3,7 @@
  * position.
  */
 export interface Segment {
-  /** Unlike a pair of ports never used again: a replayed packet finds no later connection. */
+  /** A connection id that, unlike a port pair, is never reused, so a replayed packet matches no later one. */
   readonly connection: number;
   readonly toAcceptor: boolean;
   /**

@@ -15,7 +15,7 @@ import type { Post, Wire } from './wire.ts';
 /** A machine as the stacks of others see it. */
 export interface Node extends Station {
   readonly stack: Stack;
-  /** False while the power is off: packets arrive nowhere. */
+  /** False while the power is off, in which case incoming packets are lost. */
   readonly powered: boolean;
 }
 

@@ -27,7 +27,7 @@ interface Stage {
   readonly accepted: End[];
 }
 
-/** Host server listens on port 80 in each of its lives; host client has a connection to it. */
+/** Starts a server that listens on port 80 after every restart, and a client connected to it. */
 function stage(profile: FaultProfile = calm, seed = 11): Stage {
   const simulation = createSimulation({ seed, profile });
   const accepted: End[] = [];
@@ -59,7 +59,7 @@ function silence(profile: FaultProfile, silenceMsMax: number): FaultProfile {
 }
 
 describe('streams', () => {
-  it('feel a short partition as delay', () => {
+  it('are only delayed by a short partition', () => {
     const { simulation, client, accepted } = stage();
     const partition = simulation.partition(['client'], ['server']);
     client.connection?.write(new Uint8Array(500_000));
@@ -71,7 +71,7 @@ describe('streams', () => {
     expect([client.events, accepted[0]?.events]).toEqual([['opened'], []]);
   });
 
-  it('feel a long partition as a timeout, and only the side that waits', () => {
+  it('time out in a long partition, but only on the side that awaits an acknowledgement', () => {
     const { simulation, client, accepted } = stage(silence(calm, 5000));
     simulation.partition(['client'], ['server']);
     client.connection?.write(new Uint8Array(10));
@@ -81,14 +81,14 @@ describe('streams', () => {
     expect(client.events).toEqual(['opened', 'timeout']);
     simulation.runFor(100_000);
     expect(accepted[0]?.events).toEqual([]);
-    // The other side learns of it when it writes and the way is free again.
+    // The other side finds out when it writes after the partition has healed.
     simulation.heal();
     accepted[0]?.connection?.write(new Uint8Array(1));
     simulation.runFor(100);
     expect(accepted[0]?.events).toEqual(['reset']);
   });
 
-  it('are not given up while idle', () => {
+  it('survive a long partition while idle', () => {
     const { simulation, client, accepted } = stage();
     const partition = simulation.partition(['client'], ['server']);
     simulation.runFor(3_600_000);
@@ -98,7 +98,7 @@ describe('streams', () => {
     expect(accepted[0]?.bytes).toBe(7);
   });
 
-  it('cannot be opened to a host that is cut off or dark: timeout', () => {
+  it('time out when connecting to a partitioned or powered-off host', () => {
     const { simulation } = stage(silence(calm, 2000));
     simulation.partition(['client'], ['server'], { oneWay: true });
     const cut = connect(simulation);
@@ -111,7 +111,7 @@ describe('streams', () => {
     expect(dark.events).toEqual(['timeout']);
   });
 
-  it('open to a paused host, whose program sees them when it goes on', () => {
+  it('connect to a paused host, whose program accepts them when it resumes', () => {
     const { simulation, accepted } = stage();
     simulation.host('server').pause();
     const client = connect(simulation);
@@ -124,7 +124,7 @@ describe('streams', () => {
     expect(accepted[1]?.bytes).toBe(1000);
   });
 
-  it('make the writer wait for a paused reader, however long', () => {
+  it('apply backpressure without timing out while the reader is paused', () => {
     const { simulation, client, accepted } = stage();
     simulation.host('server').pause();
     let written = 0;
@@ -140,7 +140,7 @@ describe('streams', () => {
 });
 
 describe('streams and crashes', () => {
-  it('end or reset when the process at the other end dies, refused from then on', () => {
+  it('end or reset when the peer process dies, and new ones are refused', () => {
     const seen = new Set<string>();
     for (let round = 0; round < 20; round++) {
       const { simulation, client } = stage(calm, round);
@@ -184,7 +184,7 @@ describe('streams and crashes', () => {
     expect(again.events).toEqual(['opened']);
   });
 
-  it('are nothing to the program that comes after', () => {
+  it('are not delivered to the next incarnation of the process', () => {
     const { simulation, client, accepted } = stage();
     client.connection?.write(new Uint8Array(200_000));
     simulation.host('server').crash('process');
@@ -196,7 +196,7 @@ describe('streams and crashes', () => {
   });
 });
 
-describe('streams over a bad link', () => {
+describe('streams over a lossy link', () => {
   const bad: FaultProfile = {
     ...calm,
     network: {
@@ -222,7 +222,7 @@ describe('streams over a bad link', () => {
     expect(accepted.filter((end) => end.bytes > 100)).toEqual([]);
   });
 
-  it('end in peace on both sides although the last acknowledgement may be lost', () => {
+  it('close cleanly on both sides although the last acknowledgement may be lost', () => {
     const { simulation, client, accepted } = stage(bad);
     const clients = [client, ...Array.from({ length: 50 }, () => connect(simulation))];
     expect(simulation.runUntil(() => accepted.length === 51, 30_000)).toBe(true);
@@ -232,7 +232,7 @@ describe('streams over a bad link', () => {
     expect(new Set(accepted.map((end) => end.events.join()))).toEqual(new Set(['ended,closed']));
   });
 
-  it('resend what is lost without waiting for each piece', () => {
+  it('recover from packet loss quickly, without a timeout for each packet', () => {
     const { simulation, client, accepted } = stage({
       ...calm,
       network: { ...calm.network, lossChance: 0.02 },

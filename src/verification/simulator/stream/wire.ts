@@ -12,7 +12,7 @@ export interface Wire {
   readonly cut: (length: number) => number;
   /** Called when an accepted connection is established. */
   readonly accepted: () => void;
-  /** Nothing more arrives for it: forget it, or, when it ended in peace, linger for its peer's sake. */
+  /** Removes the endpoint. After a clean close it lingers to acknowledge its peer's retransmissions. */
   readonly leave: (linger: boolean) => void;
 }
 

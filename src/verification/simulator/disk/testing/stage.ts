@@ -12,7 +12,7 @@ export interface Stage {
   readonly host: SimulatedHost;
   /** Runs one operation to its completion. */
   do<T>(begin: (done: Done<T>) => void): DiskOutcome<T>;
-  /** The same, which has to succeed. */
+  /** Like `do`, but expects success and returns the value. */
   ok<T>(begin: (done: Done<T>) => void): T;
 }
 
