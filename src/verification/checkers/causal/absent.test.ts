@@ -14,7 +14,7 @@ import { acknowledgedWrites } from './writes.ts';
 
 const seeds = 1_500;
 
-it('settles on the deletes that the definition leaves, and on no others', () => {
+it('infers the same deletes for absent reads as the reference definition', () => {
   const counts = { changed: 0, wrong: 0 };
   for (let seed = 0; seed < seeds; seed++) {
     const history = deletingHistory(seed);
@@ -37,7 +37,7 @@ it('settles on the deletes that the definition leaves, and on no others', () => 
   expect(Math.min(counts.changed, counts.wrong)).toBeGreaterThan(seeds / 10);
 });
 
-/** Of a store that does not tell which delete a get saw; some gets find nothing though there was a value. */
+/** Generates a history whose gets do not report which delete they saw. Some gets wrongly find nothing. */
 function deletingHistory(seed: number): CausalHistory {
   const prng = new Prng(seed);
   const store = new ModelStore({
@@ -56,7 +56,7 @@ function deletingHistory(seed: number): CausalHistory {
     const isMissed = operation.type === 'get' && prng.chance(0.3);
     return { session, operation: isMissed ? { type: 'absent', key: operation.key } : operation };
   });
-  // Session by session, so that the checker and the definition number them alike.
+  // Sorted by session, so that the checker and the reference number the operations alike.
   const sorted = operations.toSorted((one, other) => one.session.localeCompare(other.session));
   return historyOf([...sorted, ...store.end()]);
 }

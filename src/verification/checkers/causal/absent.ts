@@ -8,10 +8,10 @@ import { walk } from './walk.ts';
 import { Deletes, unknownWrites } from './writes.ts';
 
 export type Settled =
-  /** `unsettled` are reads that saw some delete, each one of several. */
+  /** `unsettled` are the reads that saw one of several possible deletes. */
   | { readonly type: 'settled'; readonly unsettled: Int32Array }
   | { readonly type: 'inexplicable'; readonly reads: readonly Inexplicable[] }
-  /** Operations depend on each other. */
+  /** The operations depend on each other in a cycle. */
   | { readonly type: 'cyclic' };
 
 /** A read that can have seen no delete, nor the initial state, but only one of these values. */
@@ -48,7 +48,7 @@ export class AbsentReads {
     this.#setting = { layout, source, clocks, acknowledged, deletes, possible: [nothing(), nothing()] };
   }
 
-  /** Sweeps the clocks, and enters in `source` what is settled. */
+  /** Computes the clocks, and records in `source` each delete that a read must have seen. */
   settle(): Settled {
     const { source, clocks } = this.#setting;
     if (!clocks.sweep(source)) return { type: 'cyclic' };
@@ -81,15 +81,15 @@ interface Setting {
   readonly possible: readonly [Int32Array, Int32Array];
 }
 
-/** Looks once at every read that found nothing. */
+/** One pass over all reads that found nothing. */
 class Round {
   readonly #setting: Setting;
   readonly #layout: Layout;
   readonly #clocks: Clocks;
   readonly #unknown: Visible;
-  /** Whether a delete was settled on that no clock knew of. */
+  /** Whether this round inferred a delete that the clocks do not reflect yet. */
   isNew = false;
-  /** As many as are looked at to show what is wrong. */
+  /** The reads without a possible source, limited to as many as an explanation examines. */
   readonly inexplicable: Inexplicable[] = [];
   readonly #unsettled = new Ints();
 
@@ -100,7 +100,7 @@ class Round {
     this.#unknown = unknownWrites(setting.layout, setting.source);
   }
 
-  /** @param mayBeNew Whether to settle on what clocks do not know of: they are to be swept again then. */
+  /** @param mayBeNew Whether to infer deletes that the clocks do not reflect, which needs another sweep. */
   run(reads: Int32Array, mayBeNew: boolean): void {
     const { acknowledged, deletes } = this.#setting;
     const others = reads.filter((read) => !this.#isAsBefore(read));
@@ -152,7 +152,7 @@ class Round {
     return found;
   }
 
-  /** Deletes that the read can have seen, two when there are more. */
+  /** Returns up to two deletes that the read can have seen. */
   #possible(read: number, past: readonly number[]): readonly number[] {
     const found: number[] = [];
     const key = at(this.#layout.key, read);
@@ -176,13 +176,13 @@ class Round {
     return found;
   }
 
-  /** Whether a read is known to have several possibilities still. */
+  /** Whether the read's two earlier candidates are both still possible. */
   #isAsBefore(read: number): boolean {
     const [one, another] = this.#setting.possible;
     return this.#isOutside(at(one, read), read) && this.#isOutside(at(another, read), read);
   }
 
-  /** Whether a delete is neither in the past of a read nor after it: possible, whatever else there is. */
+  /** Whether a delete is concurrent with the read, which always makes it a possible source. */
   #isOutside(write: number, read: number): boolean {
     if (write === none || this.#isAfter(write, read)) return false;
     return isUnknown(at(this.#layout.code, write)) || !this.#clocks.isInPast(write, read);

@@ -6,8 +6,8 @@ import { isAccepted, isCausal } from './testing/reference.ts';
 const seeds = 10_000;
 const longerSeeds = 500;
 
-describe('the checker and the definition', () => {
-  it('agree on small histories, right and wrong', () => {
+describe('the causal checker and the reference definition', () => {
+  it('agree on small consistent and inconsistent histories', () => {
     const wrong = { found: 0, missed: 0 };
     for (let seed = 0; seed < seeds; seed++) {
       const history = randomHistory(seed);
@@ -18,13 +18,13 @@ describe('the checker and the definition', () => {
       }
       if (!isRight) wrong[isOk ? 'missed' : 'found']++;
     }
-    // Enough of both, and of the wrong ones hardly any that could only be told by trying all combinations.
+    // Both verdicts must be common, and few violations may need the exhaustive search that the checker omits.
     expect(wrong.found).toBeGreaterThan(seeds / 5);
     expect(wrong.found).toBeLessThan((4 * seeds) / 5);
     expect(wrong.missed).toBeLessThan(wrong.found / 100);
   }, 120_000);
 
-  it('agree on longer ones', () => {
+  it('agree on histories of up to 70 operations', () => {
     let wrong = 0;
     for (let seed = 0; seed < longerSeeds; seed++) {
       const history = randomHistory(seed, 70);

@@ -8,44 +8,44 @@ import { parse } from './testing/story.ts';
 
 const seed = 7;
 
-describe('a hundred thousand operations of fifty sessions', () => {
+describe('a history of 100,000 operations in 50 sessions', () => {
   const operations = longHistory();
 
-  it('are consistent as the store did them', () => {
+  it('is consistent as the model store produced it', () => {
     expect(checkCausal(historyOf(operations)), `longHistory of seed ${seed}`).toEqual({ ok: true });
   });
 
-  it('are not once a session reads what it has overwritten itself', () => {
+  it('gets a five-line explanation when one session misses its own write', () => {
     const verdict = checkCausal(historyOf(withLostWrite(operations)));
     const lines = verdict.ok ? [] : verdict.violation.lines;
     expect(lines[0]).toBe('read-your-writes: A session did not see its own write.');
-    // Two writes and a read between what it is called and what follows: nothing of all the rest.
+    // The lines are the violation's name, two writes, a read and the conclusion.
     expect(lines).toHaveLength(5);
   });
 });
 
-describe('what is consistent', () => {
+describe('consistent histories', () => {
   const stories = {
     'no operations at all': '',
     'a read before its write was recorded': 'b: get x 1\na: put x 1',
     'writes in either order for sessions that see only one':
       'a: put x 1\nb: put x 2\nc: get x 1\nd: get x 2',
-    'an old value for who depends on nothing newer': 'a: put x 1, put x 2\nb: get x 1',
-    'a write whose answer was lost, and which nobody sees': 'a: put x 1, lose x 2, get x 1',
-    'a write whose answer was lost, seen late': 'a: put x 1, lose x 2, get x 1, get x 2',
-    'nothing before any write was seen': 'a: put x 1\nb: absent x, get x 1',
+    'an old value in a session without newer dependencies': 'a: put x 1, put x 2\nb: get x 1',
+    'an unacknowledged write that is never read': 'a: put x 1, lose x 2, get x 1',
+    'an unacknowledged write that is read late': 'a: put x 1, lose x 2, get x 1, get x 2',
+    'an absent read before any write was seen': 'a: put x 1\nb: absent x, get x 1',
     'a value after one of two deletes, when it was written after that':
       'a: put x 1\nb: delete x\nc: delete x\nd: absent x, put x 2, get x 2',
     'replicas of which one has forgotten a delete':
       'a: delete x d1\nb: delete x d2\nend of r1: absent x d1\nend of r2: absent x',
   };
 
-  it.each(Object.entries(stories))('%s', (_, story) => {
+  it.each(Object.entries(stories))('accepts %s', (_, story) => {
     expect(checkCausal(story === '' ? new CausalHistory() : parse(story))).toEqual({ ok: true });
   });
 });
 
-it('refuses what does not fit in memory before it takes any', () => {
+it('throws resource_exhausted before allocating clocks beyond the limit', () => {
   const history = new CausalHistory();
   for (let session = 0; session < limits.sessionsMax; session++) history.session(`${session}`);
   const operations = limits.clockEntriesMax / limits.sessionsMax;
@@ -69,7 +69,7 @@ function longHistory(): readonly Recorded[] {
   return [...operations, ...store.end()];
 }
 
-/** The first read of a key that its session has written twice returns the first of the two. */
+/** Makes the first read of a key that its session has written twice return the older value. */
 function withLostWrite(operations: readonly Recorded[]): readonly Recorded[] {
   const written = new Map<string, Extract<Recorded['operation'], { type: 'put' }>[]>();
   const changed = operations.findIndex(({ session, operation, isFinal }) => {

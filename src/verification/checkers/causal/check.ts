@@ -85,7 +85,7 @@ class Check {
     return must(evidence, 'what shows the cycle');
   }
 
-  /** The reads a sweep did not take, those first that it could not go on with: some are on a cycle. */
+  /** Yields the reads that a sweep did not reach, starting with those it blocked on. Some are on a cycle. */
   *#readsLeft(next: Int32Array): Iterable<number> {
     const { start } = this.#layout;
     for (let session = 0; session < next.length; session++) {

@@ -8,7 +8,7 @@ import { acknowledgedWrites } from './writes.ts';
 
 const seeds = 2_000;
 
-it('are after many sweeps as after one that knows all from the start', () => {
+it('incremental sweeps give the same vector clocks as one sweep with all sources known', () => {
   let swept = 0;
   for (let seed = 0; seed < seeds; seed++) {
     const layout = new Layout(randomHistory(seed, 70));

@@ -5,13 +5,12 @@ import { limits } from './limits.ts';
 import { isRead, isUnknown } from './operation.ts';
 
 /**
- * Happens-before as vector clocks (AWDIT, section 4). A clock has an entry for each session: the last
- * operation of that session in the causal past, or `none`. That of an acknowledged write has the write
- * itself; that of an unknown write has not, since what follows in its session does not depend on it; that
- * of a read has what was read, not the read.
- *
- * The clock of every operation is kept: four bytes for each operation and session. They only grow from sweep
- * to sweep, since what a read saw is found out and never forgotten, and a sweep leaves alone what stays.
+ * Happens-before as vector clocks (AWDIT, section 4). A clock has an entry for each session: that session's
+ * last operation in the causal past, or `none`. The clock of an acknowledged write includes the write. That
+ * of an unknown write does not, since later operations of its session do not depend on it. That of a read
+ * includes the write that it saw, but not the read. Every operation's clock is kept, at four bytes per
+ * operation and session. Clocks only grow between sweeps, because an inferred source is never withdrawn, and
+ * a sweep skips the clocks that cannot have changed.
  */
 export class Clocks {
   readonly #layout: Layout;
@@ -22,7 +21,7 @@ export class Clocks {
   /** Whether an operation's clock grew in this sweep. */
   readonly #hasGrown: Uint8Array;
   #isFirst = true;
-  /** The next operation of each session. All before were taken when a sweep ends before the last one. */
+  /** The next operation of each session. If a sweep ends early, all earlier ones have been processed. */
   readonly next: Int32Array;
 
   constructor(layout: Layout) {
@@ -37,8 +36,8 @@ export class Clocks {
   }
 
   /**
-   * Takes every operation after those it depends on. False when it cannot: some operations then depend on
-   * each other, and are among those not taken.
+   * Processes every operation after those it depends on. Returns false if there is a cycle, which is then
+   * among the unprocessed operations.
    */
   sweep(source: Int32Array): boolean {
     const { start, sessionCount } = this.#layout;
@@ -86,7 +85,9 @@ export class Clocks {
     return true;
   }
 
-  /** Whether an operation's clock can have grown: with that before it, or with that of what it read. */
+  /**
+   * Whether an operation's clock may have grown, through its predecessor or through the write that it read.
+   */
   #isDue(operation: number, session: number, source: number): boolean {
     if (this.#isFirst || source !== at(this.#source, operation)) return true;
     const isFollowing = operation > at(this.#layout.start, session) && this.#hasGrown[operation - 1] === 1;
@@ -106,14 +107,14 @@ export class Clocks {
     this.#join(operation, source);
   }
 
-  /** With what the operation before in the session has. */
+  /** Initialises the clock from that of the previous operation in the session. */
   #begin(operation: number, isFollowing: boolean): void {
     const [place, width] = [operation * this.#width, this.#width];
     if (isFollowing) this.#entries.copyWithin(place, place - width, place);
     else this.#entries.fill(none, place, place + width);
   }
 
-  /** Whether all of a write's past is in that of an operation because the write is. */
+  /** Whether the write is already in the operation's past, which then includes the write's whole past. */
   #isKnown(operation: number, write: number): boolean {
     const isAcknowledged = !isUnknown(at(this.#layout.code, write));
     return isAcknowledged && this.entry(operation, at(this.#layout.session, write)) >= write;

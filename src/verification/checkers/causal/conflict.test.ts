@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { told } from './testing/told.ts';
 
-describe('orders that contradict each other', () => {
-  it('of two writes', () => {
+describe('explanations of conflicting write orders', () => {
+  it('shows two writes that readers saw in opposite orders', () => {
     const story = `
       a: put x 1
       b: put x 2
@@ -22,7 +22,7 @@ describe('orders that contradict each other', () => {
     ]);
   });
 
-  it('of three writes', () => {
+  it('shows a cycle of three writes', () => {
     const story = `
       a: put x 1
       b: put x 2
@@ -48,7 +48,7 @@ describe('orders that contradict each other', () => {
     ]);
   });
 
-  it('through what sessions did in order', () => {
+  it('shows a cycle that passes through session order on two keys', () => {
     const story = `
       a: put x 1, put y 2
       b: put y 3, put x 4
@@ -70,7 +70,7 @@ describe('orders that contradict each other', () => {
     ]);
   });
 
-  it('of a value and the delete somebody saw, one of several', () => {
+  it('shows a cycle between a value and one of several possible deletes', () => {
     const story = `
       a: put x 1, absent x
       b: delete x
@@ -92,7 +92,7 @@ describe('orders that contradict each other', () => {
     ]);
   });
 
-  it('of deletes that final states name', () => {
+  it('shows two deletes on which the final states disagree', () => {
     const story = `
       a: delete x d1
       b: delete x d2

@@ -29,8 +29,8 @@ export function conflict(graph: Graph, inferred: Inferred, cycle: readonly numbe
 }
 
 /**
- * With the path that shows it by the fewest operations besides those that are shown anyway: any read will do
- * that saw what comes after and has what comes before in its past.
+ * Returns the order with the path that adds the fewest operations to those already shown. Any read will do
+ * that saw the later write and has the earlier one in its past.
  */
 function orderOf(graph: Graph, link: Link, shown: ReadonlySet<number> = new Set()): Order {
   if (link.why.type !== 'inferred') return { link };
@@ -48,7 +48,7 @@ function orderOf(graph: Graph, link: Link, shown: ReadonlySet<number> = new Set(
   return { link: { ...link, why: { type: 'inferred', read: must(past.at(-1), 'a link').to } }, past };
 }
 
-/** With operations that show several of the orders at once, where there are such. */
+/** Prefers operations that prove several of the orders at once. */
 function sharing(graph: Graph, orders: readonly Order[]): readonly Order[] {
   return orders.reduce((chosen, { link }, index) => {
     const shown = operationsOf(chosen.filter((_, other) => other !== index));
@@ -73,7 +73,7 @@ function shortened(graph: Graph, orders: readonly Order[]): readonly Order[] {
   return orders;
 }
 
-/** Orders that go round, beginning with that from some operation. */
+/** Rotates a cycle of orders so that it starts at the given operation. */
 function turned(orders: readonly Order[], from: number): readonly Order[] {
   const first = orders.findIndex(({ link }) => link.from === from);
   return [...orders.slice(first), ...orders.slice(0, first)];

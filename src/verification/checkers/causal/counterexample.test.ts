@@ -8,7 +8,7 @@ import { isWrong, smallestWrong, type Way } from './testing/smallest.ts';
 const seeds = 1_500;
 
 describe('a counter-example', () => {
-  it('is wrong by itself, and nothing smaller is', () => {
+  it('is inconsistent on its own, and is minimal', () => {
     let wrong = 0;
     for (let seed = 0; seed < seeds; seed++) {
       const operations = changedHistory(seed);
@@ -44,8 +44,9 @@ function namedIn(lines: readonly string[], operations: readonly Recorded[]): rea
 }
 
 /**
- * A short history of one or two keys, in which a few reads return some other value. All gets that find
- * nothing tell why: those that saw the initial state of a key that is deleted elsewhere are left out.
+ * Generates a short history of one or two keys in which a few reads return another value. Every get that
+ * finds nothing has a known source: those that saw the initial state of a key that is deleted elsewhere are
+ * removed.
  */
 function changedHistory(seed: number): readonly Recorded[] {
   const prng = new Prng(seed);

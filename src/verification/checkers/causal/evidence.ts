@@ -12,9 +12,9 @@ export type Evidence =
   | { readonly type: 'unwritten'; readonly read: number }
   | { readonly type: 'wrong-key'; readonly read: number; readonly write: number }
   | { readonly type: 'diverged'; readonly one: number; readonly other: number }
-  /** Links that go round: operations that depend on each other. */
+  /** A cycle of operations that depend on each other. */
   | { readonly type: 'circular'; readonly links: readonly Link[] }
-  /** The read found nothing, though a value is in its past and no delete can be what it saw. */
+  /** The read found nothing, although a value is in its past and no delete can explain that. */
   | { readonly type: 'lost'; readonly past: readonly Link[] }
   | Overwritten
   | Conflict;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { told } from './testing/told.ts';
 
-describe('what a read has wrong by itself', () => {
-  it('a value nobody wrote', () => {
+describe('explanations of an invalid read', () => {
+  it('reports a value that no client wrote', () => {
     const story = `
       a: put x 1
       b: get x 2`;
@@ -13,7 +13,7 @@ describe('what a read has wrong by itself', () => {
     ]);
   });
 
-  it('a value of another key', () => {
+  it('reports a value that was written to another key', () => {
     const story = `
       a: put y 1
       b: get x 1`;
@@ -25,8 +25,8 @@ describe('what a read has wrong by itself', () => {
   });
 });
 
-describe('operations that depend on each other', () => {
-  it('in one session', () => {
+describe('explanations of causal cycles', () => {
+  it('reports a read of a later write in the same session', () => {
     const story = `
       a: get x 1, put y 2, put x 1`;
     expect(told(story)).toEqual([
@@ -38,7 +38,7 @@ describe('operations that depend on each other', () => {
     ]);
   });
 
-  it('in several', () => {
+  it('reports a cycle across several sessions', () => {
     const story = `
       a: get x 1, put y 2
       b: get y 2, put x 1`;
@@ -54,8 +54,8 @@ describe('operations that depend on each other', () => {
   });
 });
 
-describe('nothing, where there was a value', () => {
-  it('of a key that was never deleted', () => {
+describe('explanations of a read that wrongly found nothing', () => {
+  it('reports a missing value of a key that was never deleted', () => {
     const story = `
       a: put x 1, put y 2
       b: get y 2, absent x`;
@@ -69,7 +69,7 @@ describe('nothing, where there was a value', () => {
     ]);
   });
 
-  it('of a key with many values, by the nearest of them', () => {
+  it('uses the write with the shortest path when the key has several', () => {
     const story = `
       a: put x 1, put x 2, put y 3
       b: get x 1, get y 3, absent x`;
@@ -82,7 +82,7 @@ describe('nothing, where there was a value', () => {
     ]);
   });
 
-  it('of a key whose deletes were overwritten by others', () => {
+  it('reports a missing value when another session overwrote the delete', () => {
     const story = `
       a: put x 1, delete x d
       b: absent x d, put x 2
@@ -97,7 +97,7 @@ describe('nothing, where there was a value', () => {
     ]);
   });
 
-  it('of a key whose deletes were overwritten', () => {
+  it('reports a missing value when the same session overwrote the delete', () => {
     const story = `
       a: put x 1, delete x, put x 2
       b: get x 2, absent x`;
@@ -112,8 +112,8 @@ describe('nothing, where there was a value', () => {
   });
 });
 
-describe('final states', () => {
-  it('that differ', () => {
+describe('explanations of wrong final states', () => {
+  it('reports replicas that end with different values', () => {
     const story = `
       a: put x 1
       b: put x 2
@@ -126,7 +126,7 @@ describe('final states', () => {
     ]);
   });
 
-  it('that lack what overwrote them', () => {
+  it('reports a replica that ends with an overwritten value', () => {
     const story = `
       a: put x 1, put x 2
       end of r1: get x 1`;
@@ -139,7 +139,7 @@ describe('final states', () => {
     ]);
   });
 
-  it('that lack a value', () => {
+  it('reports a replica that ends without a written value', () => {
     const story = `
       a: put x 1
       end of r1: absent x`;

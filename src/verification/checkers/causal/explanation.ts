@@ -45,7 +45,7 @@ class Explanation {
     return operations.map((operation) => `  ${this.#text.full(operation)}`);
   }
 
-  /** An operation a line, with why it comes after the one above. */
+  /** Returns one line per operation, each with the reason why it follows the previous one. */
   #chain(links: readonly Link[]): string[] {
     const first = must(links[0], 'a link');
     const rows = [

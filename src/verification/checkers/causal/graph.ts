@@ -19,7 +19,7 @@ export class Graph {
   readonly #read: Int32Array;
   /** Where the inferred predecessors of each operation begin. */
   readonly #first: Int32Array;
-  /** Only what is wrong is searched from a write to its reads. */
+  /** Built lazily, because only the explanation of a violation searches from a write to its reads. */
   #readers: Readers | undefined;
 
   constructor(layout: Layout, source: Int32Array, unsettled: Int32Array, inferred?: Inferred) {
@@ -49,7 +49,7 @@ export class Graph {
     return at(this.#read, at(this.#first, operation) + index - 2);
   }
 
-  /** The reads that returned what an operation wrote; the one for which a delete stands. */
+  /** Returns the reads that saw this write. For a stand-in delete, that is the read that it represents. */
   readersOf(operation: number): Int32Array {
     const standIn = operation - this.layout.count;
     if (standIn >= 0) return this.unsettled.subarray(standIn, standIn + 1);

@@ -3,7 +3,7 @@ import { checkCausal } from './check.ts';
 import { CausalHistory } from './history.ts';
 import { limits } from './limits.ts';
 
-it('takes each value and each id of a delete from one write only', () => {
+it('rejects a value or delete id that is written twice', () => {
   const history = new CausalHistory();
   history.session('a').put('x', 1).delete('x', 'gone');
   const twice = expect.objectContaining({ code: 'invalid_argument' });
@@ -12,14 +12,14 @@ it('takes each value and each id of a delete from one write only', () => {
   expect(() => history.session('b').put('x', 'gone')).toThrow(twice);
 });
 
-it('keeps values of one look and two types apart', () => {
+it('distinguishes the number 1 from the string "1"', () => {
   const history = new CausalHistory();
   history.session('a').put('x', 1).put('x', '1');
   history.session('b').get('x', '1').get('x', 1);
   expect(checkCausal(history)).toMatchObject({ ok: false, violation: { kind: 'monotonic-reads' } });
 });
 
-it('keeps a session and a replica of one name apart', () => {
+it('distinguishes a session from a replica with the same name', () => {
   const history = new CausalHistory();
   history.session('a').put('x', 1);
   history.final('a').get('x', 1);
@@ -27,7 +27,7 @@ it('keeps a session and a replica of one name apart', () => {
   expect(checkCausal(history)).toMatchObject({ ok: false, violation: { kind: 'stale-final' } });
 });
 
-it('bounds the sessions', () => {
+it('rejects sessions beyond sessionsMax', () => {
   const history = new CausalHistory();
   for (let session = 0; session < limits.sessionsMax; session++) history.session(`${session}`);
   expect(history.session('0')).toBe(history.session('0'));
@@ -36,7 +36,7 @@ it('bounds the sessions', () => {
   );
 });
 
-it('counts what was added in either form', () => {
+it('counts operations added through both session and add', () => {
   const history = new CausalHistory();
   history.session('a').put('x', 1).get('x', 1);
   history.add('b', { type: 'get', key: 'x', value: 1 });

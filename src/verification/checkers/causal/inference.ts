@@ -79,8 +79,8 @@ export class Inference {
   }
 
   /**
-   * The reads whose stand-in was found to come before something. The others, which are most, can be on no
-   * cycle, and what comes before them is left out.
+   * Returns the reads whose stand-in precedes some write. The others, which are most, cannot be on a cycle,
+   * so their predecessors are omitted.
    */
   #boundReads(): Int32Array {
     const isBound = new Uint8Array(this.#unsettled.length);

@@ -4,7 +4,7 @@ import { limits } from './limits.ts';
 /** Marks the absence of an operation. */
 export const none = -1;
 
-/** An element that is known to be there. */
+/** Returns an element whose index is known to be valid. */
 export function at(array: Int32Array, index: number): number {
   return array[index] as number;
 }
@@ -31,7 +31,7 @@ export class Ints {
     this.#array[this.#length++] = value;
   }
 
-  /** The elements, not a copy: good until the next push. */
+  /** Returns the elements without copying. The view is valid until the next push. */
   view(): Int32Array {
     return this.#array.subarray(0, this.#length);
   }

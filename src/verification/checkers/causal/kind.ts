@@ -52,7 +52,9 @@ function isOfOneSession({ layout }: Graph, links: readonly Link[]): boolean {
   return new Set(links.map(({ from }) => at(layout.session, from))).size === 1;
 }
 
-/** The session guarantee (Terry et al., 1994) that a read broke which missed what this path begins with. */
+/**
+ * Returns the session guarantee (Terry et al., 1994) that a read violated by missing the path's first write.
+ */
 function missedBy(graph: Graph, past: readonly Link[]): ViolationKind {
   const read = past.at(-1)?.to ?? none;
   if (graph.layout.isFinal(read)) return 'stale-final';
@@ -66,7 +68,7 @@ const missed: Readonly<Record<string, ViolationKind>> = {
   'reads-from session-order reads-from session-order': 'writes-follow-reads',
 };
 
-/** A value and a delete, each before the other. */
+/** Whether the cycle orders a value and a delete each before the other. */
 function isResurrection(graph: Graph, orders: readonly Order[]): boolean {
   const [one, other] = orders.map(({ link }) => link.from);
   return orders.length === 2 && isDeleted(graph, one) !== isDeleted(graph, other);

@@ -11,7 +11,7 @@ import type { Mark } from './recorder.ts';
 export class Layout {
   readonly count: number;
   readonly keyCount: number;
-  /** Sessions from 0 on; what follows are final states. */
+  /** The number of sessions, which are numbered from 0. Higher numbers are final states. */
   readonly sessionCount: number;
   /** The first operation of each session and final state, and the end of the last one. */
   readonly start: Int32Array;
@@ -49,7 +49,7 @@ export class Layout {
     this.previous = this.#previous();
   }
 
-  /** The operations for which it holds, ascending. */
+  /** Returns the matching operations in ascending order. */
   filter(isWanted: (operation: number) => boolean): Int32Array {
     const found = new Int32Array(this.count);
     let length = 0;

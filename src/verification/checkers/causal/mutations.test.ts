@@ -10,7 +10,7 @@ const seedsMax = 1_000;
 const wanted = 6;
 const triesMax = 30;
 
-it.each(mutations)('finds $name', (mutation) => {
+it.each(mutations)('detects the mutation: $name', (mutation) => {
   let found = 0;
   for (let seed = 0; seed < seedsMax && found < wanted; seed++) {
     const right = rightHistory(seed);
@@ -24,7 +24,7 @@ it.each(mutations)('finds $name', (mutation) => {
   expect(found).toBe(wanted);
 });
 
-it('accepts what was not changed', () => {
+it('accepts unmutated histories of the model store', () => {
   for (let seed = 0; seed < 200; seed++) {
     const history = historyOf(rightHistory(seed));
     expect(isCausal(history), `rightHistory(${seed}) by definition`).toBe(true);
@@ -32,7 +32,7 @@ it('accepts what was not changed', () => {
   }
 });
 
-/** Changed in one of a few ways tried, so that it is wrong by the definition, and in nothing else. */
+/** Tries a few variants of the mutation, and returns one whose only violation is the intended one. */
 function wronged(
   { changed, isFit }: Mutation,
   right: readonly Recorded[],
@@ -46,7 +46,7 @@ function wronged(
   return undefined;
 }
 
-/** What clients of a causally consistent store saw, and what its replicas hold in the end. */
+/** Generates a history of a causally consistent store, with the final states of its replicas. */
 function rightHistory(seed: number): readonly Recorded[] {
   const prng = new Prng(seed);
   const store = new ModelStore({

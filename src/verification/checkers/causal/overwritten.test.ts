@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { told } from './testing/told.ts';
 
-describe('a value that was overwritten in the past of its read', () => {
-  it('by the session itself', () => {
+describe('explanations of a stale read', () => {
+  it('reports read-your-writes when the session overwrote the value itself', () => {
     const story = `
       a: put x 1, put y 2, put x 3, get x 1`;
     expect(told(story)).toEqual([
@@ -14,7 +14,7 @@ describe('a value that was overwritten in the past of its read', () => {
     ]);
   });
 
-  it('before the very eyes of the session', () => {
+  it('reports monotonic-reads when the session had read the newer value', () => {
     const story = `
       a: put x 1, put x 2
       b: get x 1, get x 2, get x 1`;
@@ -28,7 +28,7 @@ describe('a value that was overwritten in the past of its read', () => {
     ]);
   });
 
-  it('before something the session saw', () => {
+  it('reports monotonic-writes when the session saw a later write of the writer', () => {
     const story = `
       a: put x 1, put x 2, put y 3
       b: get y 3, get x 1`;
@@ -43,7 +43,7 @@ describe('a value that was overwritten in the past of its read', () => {
     ]);
   });
 
-  it('seen before something the session saw', () => {
+  it('reports writes-follow-reads when the session saw a write that depends on the newer value', () => {
     const story = `
       a: put x 1, put x 2
       b: get x 2, put y 3
@@ -60,7 +60,7 @@ describe('a value that was overwritten in the past of its read', () => {
     ]);
   });
 
-  it('from afar', () => {
+  it('reports causal-order when the dependency passes through several sessions', () => {
     const story = `
       a: put x 1, put x 2, put y 3
       b: get y 3, put z 4
@@ -78,7 +78,7 @@ describe('a value that was overwritten in the past of its read', () => {
     ]);
   });
 
-  it('by a write whose answer was lost, once it was seen', () => {
+  it('counts an unacknowledged write once it has been read', () => {
     const story = `
       a: put x 1, lose x 2
       b: get x 2, get x 1`;
@@ -92,7 +92,7 @@ describe('a value that was overwritten in the past of its read', () => {
     ]);
   });
 
-  it('as shown by the nearest of many writes', () => {
+  it('uses the nearest of several overwriting writes', () => {
     const story = `
       a: put x 1, put x 2, put x 3, put y 4
       b: get x 2, get y 4, get x 1`;
@@ -107,8 +107,8 @@ describe('a value that was overwritten in the past of its read', () => {
   });
 });
 
-describe('a deleted value come back', () => {
-  it('after a delete the store told of', () => {
+describe('explanations of a resurrected value', () => {
+  it('reports a value read after a delete whose id the store returned', () => {
     const story = `
       a: put x 1, delete x d
       b: absent x d, get x 1`;
@@ -122,7 +122,7 @@ describe('a deleted value come back', () => {
     ]);
   });
 
-  it('after the only delete there was', () => {
+  it('reports a value read after the only delete that the session can have seen', () => {
     const story = `
       a: put x 1, delete x
       b: get x 1, absent x, get x 1`;

@@ -36,7 +36,7 @@ function staleReads(graph: Graph, inferred: Inferred, clocks: Clocks): ReadonlyS
   return found;
 }
 
-/** From what the read returned on, and from the read back: the two meet in the writes that prove it stale. */
+/** Searches forwards from the write and backwards from the read. They meet at writes that prove it stale. */
 function shortestProof(graph: Graph, read: number, linksMax: number): Overwritten | undefined {
   const { key, code, count } = graph.layout;
   const seen = at(graph.source, read);

@@ -8,7 +8,7 @@ export type Mark = string | number;
 
 /** Operations as they are added, with a number in each of a few arrays. */
 export interface Columns {
-  /** From 0 on the sessions, from -1 down the final states. */
+  /** Sessions are numbered upwards from 0, and final states downwards from -1. */
   readonly session: Int32Array;
   readonly code: Int32Array;
   readonly key: Int32Array;

@@ -75,7 +75,7 @@ export class Search {
     for (let links = 0; links < linksMax && this.#taken < this.#found; links++) this.#widen();
   }
 
-  /** Finds all that are one link further away. */
+  /** Expands the search by one link. */
   #widen(): void {
     for (const end = this.#found; this.#taken < end; this.#taken++) {
       const operation = at(this.#queue, this.#taken);
@@ -93,7 +93,7 @@ export class Search {
     }
   }
 
-  /** All that come before in the same session; before a final state, all of every session. */
+  /** Adds all earlier operations of the same session, or of every session for a final state. */
   #widenSessionsBack(operation: number): void {
     const { layout } = this.#graph;
     if (!this.#graph.isOperation(operation)) return;
@@ -122,7 +122,7 @@ export class Search {
     for (const read of this.#graph.readersOf(operation)) this.#find(read, operation, byRead);
   }
 
-  /** All that come after in the same session, and the final states. */
+  /** Adds all later operations of the same session, and the final states. */
   #widenSessionOn(operation: number): void {
     const { session: sessions, sessionCount, start, count } = this.#graph.layout;
     const session = at(sessions, operation);

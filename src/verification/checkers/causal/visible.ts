@@ -48,7 +48,7 @@ export class Visible {
     this.#cursor = new Int32Array(start.length);
   }
 
-  /** Clocks begin anew for this key. */
+  /** Resets the cursors for this key. */
   enter(key: number): void {
     for (let run = at(this.first, key); run < at(this.first, key + 1); run++) {
       this.#cursor[run] = at(this.start, run);

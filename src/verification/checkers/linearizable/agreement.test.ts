@@ -9,12 +9,13 @@ import { wholeStoreModel } from './testing/whole-store.ts';
 
 const seeds = 10_000;
 
-describe('the checker and the definition agree on small histories', () => {
-  it('of a register', () => agree('registerOf', models.register, models.register, registerOf));
-  it('of a store of several keys', () => agree('storeOf', models.store, wholeStoreModel, storeOf));
-  it('of a store that is not taken apart', () =>
+describe('the linearizability checker agrees with the reference definition', () => {
+  it('on histories of a register', () => agree('registerOf', models.register, models.register, registerOf));
+  it('on a store split by key', () => agree('storeOf', models.store, wholeStoreModel, storeOf));
+  it('on histories of an unpartitioned key-value store', () =>
     agree('storeOf', wholeStoreModel, wholeStoreModel, storeOf));
-  it('of numbered tickets', () => agree('ticketsOf', models.tickets, models.tickets, ticketsOf));
+  it('on histories of a ticket counter', () =>
+    agree('ticketsOf', models.tickets, models.tickets, ticketsOf));
 });
 
 function agree<State, Whole, Input, Output>(
@@ -33,7 +34,7 @@ function agree<State, Whole, Input, Output>(
     }
     if (type === 'not-linearizable') wrong++;
   }
-  // Enough of both.
+  // Both verdicts must be common.
   expect(wrong).toBeGreaterThan(seeds / 8);
   expect(wrong).toBeLessThan((7 * seeds) / 8);
 }

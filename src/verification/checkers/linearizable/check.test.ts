@@ -10,14 +10,14 @@ import { AtomicRegister, AtomicStore, AtomicTickets } from './testing/objects.ts
 
 const large = { seed: 7, clients: 10, operations: 100_000, lostShare: 0.01, takesMsMax: 100 };
 
-describe('a hundred thousand operations of ten clients', () => {
+describe('a history of 100,000 operations by ten clients', () => {
   const history = simulate(new AtomicStore(100), large);
 
-  it('of a hundred keys are linearizable as the store did them', () => {
+  it('is linearizable for an atomic store of 100 keys', () => {
     expect(checkLinearizable(keyValueModel, history), 'seed 7').toEqual({ type: 'linearizable' });
   });
 
-  it('are not once a get returns what was overwritten long before, which three operations show', () => {
+  it('gets a three-operation counter-example when one get returns a stale value', () => {
     const index = history.findIndex(({ input }, at) => at > 60_000 && input.type === 'get');
     const get = history[index];
     const put = history.find(({ input }) => input.type === 'put' && input.key === get?.input.key);
@@ -29,7 +29,7 @@ describe('a hundred thousand operations of ten clients', () => {
     expect(verdict.counterExample.stuck.answer).toBe(answer);
   });
 
-  it('of one register, and of one counter, are linearizable', () => {
+  it('is linearizable for an atomic register and an atomic counter', () => {
     const register = simulate(new AtomicRegister(50), { ...large, lostShare: 0 });
     expect(checkLinearizable(registerModel(), register), 'seed 7').toEqual({ type: 'linearizable' });
     const tickets = simulate(new AtomicTickets(150_000), large);
@@ -37,19 +37,19 @@ describe('a hundred thousand operations of ten clients', () => {
   });
 });
 
-describe('the budget', () => {
-  // Swaps that all overlap, and a read of what the last of them has overwritten.
+describe('the step budget', () => {
+  // Concurrent compare-and-swaps, followed by a read of a value that they have overwritten.
   const row = (client: string, text: string): string => `${client}: |${text.padEnd(20)}|`;
   const swaps = Array.from({ length: 9 }, (_, index) => row(`c${index}`, `cas ${index} ${index + 1} done`));
   const right = drawn([row('a', 'write 0'), ...swaps].join('\n'), ofRegister);
   const wrong = [...right, ...drawn('b:                         |read 5|', ofRegister)];
 
-  it('leaves it undecided once it is used up', () => {
+  it('makes the verdict undecided when it is exhausted', () => {
     const verdict = checkLinearizable(registerModel(), wrong, { stepsMax: 5 });
     expect(verdict).toEqual({ type: 'undecided', steps: expect.any(Number) });
   });
 
-  it('never makes it wrong', () => {
+  it('never causes a wrong verdict, whatever its size', () => {
     for (const [history, type] of [
       [right, 'linearizable'],
       [wrong, 'not-linearizable'],
@@ -62,7 +62,7 @@ describe('the budget', () => {
     }
   });
 
-  it('is shared by the parts: one that is wrong is found beside one that is undecided', () => {
+  it('is shared between partitions, so an undecided one does not hide a violation', () => {
     const undecided = ofKey('x', right);
     const stale = ofKey('y', drawn('z: |read 4|', ofRegister));
     expect(checkLinearizable(keyValueModel, undecided, { stepsMax: 6 }).type).toBe('undecided');
@@ -71,12 +71,12 @@ describe('the budget', () => {
   });
 });
 
-describe('times that cannot be', () => {
+describe('invalid operation times', () => {
   it.each([
     ['a return before the call', 3, 2],
-    ['no number', Number.NaN, 2],
-    ['no number at the end', 3, Number.NaN],
-  ])('are refused: %s', (_, callMs, returnMs) => {
+    ['a NaN call time', Number.NaN, 2],
+    ['a NaN return time', 3, Number.NaN],
+  ])('are rejected: %s', (_, callMs, returnMs) => {
     const history = [
       { client: 'a', callMs, input: { type: 'read' } as const, answer: { returnMs, output: null } },
     ];

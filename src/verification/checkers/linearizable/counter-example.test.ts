@@ -25,7 +25,7 @@ it('shows a stale read', () => {
   ]);
 });
 
-it('shows a read of what nobody wrote', () => {
+it('shows a read of a value that was never written', () => {
   expect(
     told(`
     a: |write 1|   |write 2|
@@ -39,7 +39,7 @@ it('shows a read of what nobody wrote', () => {
   ]);
 });
 
-it('shows who wrote what was read, though it would be wrong whenever that was', () => {
+it('includes the writes of the values that were read', () => {
   expect(
     told(`
     a: |write 1|
@@ -56,7 +56,7 @@ it('shows who wrote what was read, though it would be wrong whenever that was', 
   ]);
 });
 
-it('shows who has no answer with an open end, on a line of its own', () => {
+it('draws an operation without a response open-ended, on its own line', () => {
   expect(
     told(`
     a: |write 2 ...
@@ -71,7 +71,7 @@ it('shows who has no answer with an open end, on a line of its own', () => {
   ]);
 });
 
-it('is a list when a diagram would be too wide', () => {
+it('lists the operations when a diagram would be too wide', () => {
   const swap = (value: number, callMs: number): TimedOperation<RegisterInput, RegisterOutput> => ({
     client: 'a',
     callMs,
@@ -88,7 +88,7 @@ it('is a list when a diagram would be too wide', () => {
   expect(lines.at(-1)).toBe('a cas 11 to 12 -> done cannot be placed.');
 });
 
-it('gives no answer a place where it does not fit', () => {
+it('omits a response from the longest order where it would not fit', () => {
   const buy = (client: string, callMs: number, returnMs: number, output: number) => ({
     client,
     callMs,
@@ -104,7 +104,7 @@ it('gives no answer a place where it does not fit', () => {
   ]);
 });
 
-it('is wrong by itself', () => {
+it('every counter-example is non-linearizable on its own', () => {
   for (let seed = 0; seed < seeds; seed++) {
     const history = randomHistory(seed, registerOf);
     if (isLinearizable(models.register, history)) continue;

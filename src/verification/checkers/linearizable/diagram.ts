@@ -42,7 +42,7 @@ export function cut(text: string): string {
   return text.length <= limits.textCharsMax ? text : `${text.slice(0, limits.textCharsMax)}...`;
 }
 
-/** Where each moment is drawn: far enough from the one before for its time and for what ends there. */
+/** Assigns each time a column, leaving room for its label and for the operations that end there. */
 function columnsOf(
   operations: readonly Operation[],
   textOf: (operation: Operation) => string,

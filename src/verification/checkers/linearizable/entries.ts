@@ -55,7 +55,7 @@ export class EntryList {
     return at(this.#next, entry);
   }
 
-  /** Whether it is a call, and not the return at which the calls that may come next end. */
+  /** Whether the entry is a call. The first return ends the calls that may come next. */
   isCall(entry: number): boolean {
     return at(this.#returnOf, entry) !== none;
   }
@@ -83,8 +83,8 @@ export class EntryList {
   }
 
   /**
-   * Which operations are in the list, as a text as short as the operations that overlap are few: of those
-   * called before the first return the ones in front of it are, and of those called later all.
+   * Encodes the set of operations in the list. The calls before the first return identify it, since all later
+   * calls are still in the list, so the text is short when few operations overlap.
    */
   front(): string {
     let text = '';

@@ -18,7 +18,7 @@ describe("a queue, after Herlihy and Wing's first examples (1990)", () => {
       b:     |enqueue y|  |dequeue x|    |enqueue z|`,
     ],
     [
-      'what was enqueued before comes out before',
+      'dequeues may not overtake an earlier enqueue',
       wrong,
       `
       a: |enqueue x|              |dequeue y|
@@ -32,7 +32,7 @@ describe("a queue, after Herlihy and Wing's first examples (1990)", () => {
       b:      |dequeue x|`,
     ],
     [
-      'nothing comes out twice',
+      'an item may not be dequeued twice',
       wrong,
       `
       a: |enqueue x|           |dequeue y|
@@ -45,7 +45,7 @@ describe("a queue, after Herlihy and Wing's first examples (1990)", () => {
 
 describe('a register', () => {
   it.each([
-    ['nothing at all happened', right, ''],
+    ['an empty history', right, ''],
     [
       'reads during a write return the old value, then the new one',
       right,
@@ -75,7 +75,7 @@ describe('a register', () => {
       b:                        |read 1|`,
     ],
     [
-      'a read of a value that never was',
+      'a read of a value that was never written',
       wrong,
       `
       a: |write 1|
@@ -109,12 +109,12 @@ describe('a register', () => {
       a: |write 1|
       b:         |read nothing|`,
     ],
-  ])('%s', (_, type, picture) => {
+  ])('gets the right verdict: %s', (_, type, picture) => {
     expect(checkLinearizable(registerModel(), drawn(picture, ofRegister)).type).toBe(type);
   });
 });
 
-describe('an operation without an answer', () => {
+describe('an operation without a response', () => {
   it.each([
     [
       'explains a read',
@@ -131,7 +131,7 @@ describe('an operation without an answer', () => {
       b:                           |read 1|`,
     ],
     [
-      'may take effect late, behind what its own client does next',
+      'may take effect after later operations of its own client',
       right,
       `
       a: |write 2 ...
@@ -165,17 +165,17 @@ describe('an operation without an answer', () => {
 
 describe('numbered tickets', () => {
   it.each([
-    ['in the order of time', right, 'a: |order 0|   |order 1|\nb:      |order 2|'],
-    ['of overlapping orders in any order', right, 'a: |order 1|\nb:   |order 0|'],
-    ['against the order of time', wrong, 'a: |order 1|\nb:            |order 0|'],
-    ['twice the same', wrong, 'a: |order 0|\nb:   |order 0|'],
-    ['with a gap', wrong, 'a: |order 0|\nb:   |order 2|'],
+    ['may follow real time', right, 'a: |order 0|   |order 1|\nb:      |order 2|'],
+    ['may be in any order for concurrent calls', right, 'a: |order 1|\nb:   |order 0|'],
+    ['may not contradict real time', wrong, 'a: |order 1|\nb:            |order 0|'],
+    ['may not repeat', wrong, 'a: |order 0|\nb:   |order 0|'],
+    ['may not have a gap', wrong, 'a: |order 0|\nb:   |order 2|'],
     [
-      'with a gap that a lost answer explains',
+      'may have a gap that a lost response explains',
       right,
       'a: |order 0|  |order ...\nb:                 |order 2|',
     ],
-    ['with refusals in between', right, 'a: |order 0|  |order refused|  |order 1|'],
+    ['may have refusals in between', right, 'a: |order 0|  |order refused|  |order 1|'],
   ])('%s', (_, type, picture) => {
     expect(checkLinearizable(ticketModel(), drawn(picture, ofTickets)).type).toBe(type);
   });

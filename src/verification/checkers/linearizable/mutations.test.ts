@@ -10,22 +10,22 @@ import { isLinearizable } from './testing/reference.ts';
 import { wholeStoreModel } from './testing/whole-store.ts';
 
 const seedsMax = 10_000;
-/** Changed histories that are wrong by the definition, of each kind. */
+/** The number of non-linearizable histories to test for each mutation. */
 const wanted = 200;
 
 describe.each(registerMutations)('a register: $name', (mutation) => {
-  it('is found', () => isFound(mutation, models.register, models.register, registerOf));
+  it('is detected', () => isFound(mutation, models.register, models.register, registerOf));
 });
 
 describe.each(storeMutations)('a store: $name', (mutation) => {
-  it('is found', () => isFound(mutation, models.store, wholeStoreModel, storeOf));
+  it('is detected', () => isFound(mutation, models.store, wholeStoreModel, storeOf));
 });
 
 describe.each(ticketMutations)('tickets: $name', (mutation) => {
-  it('is found', () => isFound(mutation, models.tickets, models.tickets, ticketsOf));
+  it('is detected', () => isFound(mutation, models.tickets, models.tickets, ticketsOf));
 });
 
-it('what was not changed is accepted', () => {
+it('accepts unmutated histories of a register, a store and a counter', () => {
   for (let seed = 0; seed < 500; seed++) {
     const text = `rightHistory(new Prng(${seed}), ...)`;
     const verdicts = [
@@ -37,7 +37,7 @@ it('what was not changed is accepted', () => {
   }
 });
 
-/** Whether the checker calls wrong what the definition does, and right what it does. */
+/** Expects the checker's verdict on each mutated history to match the reference definition. */
 function isFound<State, Whole, Input, Output>(
   mutation: Mutation<Input, Output>,
   model: Model<State, Input, Output>,

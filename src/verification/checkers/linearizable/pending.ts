@@ -14,7 +14,7 @@ interface Group {
  */
 export class Pending<Input, Output> {
   readonly #groups: readonly Group[];
-  /** Groups of which some are taken, in order. */
+  /** The groups from which some operations have been placed, in order. */
   readonly #begun: number[] = [];
 
   /** @param callOf The moment an operation is called, in the order of all moments. */
@@ -39,7 +39,7 @@ export class Pending<Input, Output> {
     return this.#groups.length;
   }
 
-  /** The operation that would be taken of a group; undefined when all are. */
+  /** Returns the next unplaced operation of a group, or undefined if there is none. */
   nextOf(group: number): number | undefined {
     const { operations, taken } = this.#group(group);
     return operations[taken];
@@ -55,7 +55,7 @@ export class Pending<Input, Output> {
     if (--this.#group(group).taken === 0) this.#begun.splice(this.#begun.indexOf(group), 1);
   }
 
-  /** How many of each group are taken, as a text. */
+  /** Encodes how many operations of each group have been placed. */
   taken(): string {
     return this.#begun.map((group) => `${group}:${this.#group(group).taken}`).join(' ');
   }

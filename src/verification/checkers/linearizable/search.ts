@@ -14,7 +14,7 @@ interface Move<State> {
   readonly operation: number;
   /** The group of an operation without a response, or else `none`. */
   readonly group: number;
-  /** Placed because nothing speaks against it: no other choice was left out. */
+  /** The move was forced, so there is no alternative to try when backtracking. */
   readonly isForced: boolean;
   readonly before: State;
   readonly keyBefore: string;
@@ -50,7 +50,7 @@ export class Search<State, Input, Output> {
   #steps = 0;
   #best: Move<State>[] = [];
   #bestPlaced = 0;
-  /** How many moves from the start are those of the best order. */
+  /** How many of the current moves are a prefix of the best order. */
   #asBest = 0;
 
   constructor(model: Model<State, Input, Output>, operations: readonly TimedOperation<Input, Output>[]) {
@@ -70,7 +70,7 @@ export class Search<State, Input, Output> {
     return this.#steps + this.#needs.steps;
   }
 
-  /** An order, as long as any that was tried: which operations, by their place in what was given. */
+  /** The longest order tried so far, as indexes into the given operations. */
   get best(): readonly number[] {
     const last = this.#best.findLastIndex(({ group }) => group === none);
     return this.#best.slice(0, last + 1).map(({ operation }) => operation);
@@ -84,7 +84,7 @@ export class Search<State, Input, Output> {
     return 'linearizable';
   }
 
-  /** Places the next operation that leads to where the search has not been; false when there is none. */
+  /** Places the next operation that leads to an unvisited configuration. Returns false if there is none. */
   #advance(): boolean {
     for (; this.#list.isCall(this.#cursor); this.#cursor = this.#list.after(this.#cursor)) {
       if (this.#try(this.#list.operationOf(this.#cursor), none)) return true;
@@ -147,7 +147,9 @@ export class Search<State, Input, Output> {
     this.#group = 0;
   }
 
-  /** Goes back to the last choice and past what it chose; false when there is none. */
+  /**
+   * Undoes the last choice and moves on to its next alternative. Returns false if there is no choice left.
+   */
   #backtrack(): boolean {
     const move = this.#undo();
     if (move === undefined) return false;

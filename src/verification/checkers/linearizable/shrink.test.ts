@@ -10,11 +10,10 @@ import { isLinearizable, longestOrder } from './testing/reference.ts';
 
 const seeds = 1_500;
 
-it('keeps of a register what is wrong, none of it needlessly', () =>
+it('shrinks a register history to a minimal violation', () =>
   holds('registerOf', models.register, registerOf));
-it('keeps of a store what is wrong, none of it needlessly', () => holds('storeOf', models.store, storeOf));
-it('keeps of tickets what is wrong, none of it needlessly', () =>
-  holds('ticketsOf', models.tickets, ticketsOf));
+it('shrinks a store history to a minimal violation', () => holds('storeOf', models.store, storeOf));
+it('shrinks a ticket history to a minimal violation', () => holds('ticketsOf', models.tickets, ticketsOf));
 
 function holds<State, Input, Output>(
   name: string,
@@ -33,7 +32,10 @@ function holds<State, Input, Output>(
   expect(wrong).toBeGreaterThan(seeds / 8);
 }
 
-/** By the definition: of those kept each is needed, and the order that is shown is one, and the longest. */
+/**
+ * Checks against the definition that every kept operation is needed, and that the reported order is valid and
+ * the longest.
+ */
 function check<State, Input, Output>(
   model: Model<State, Input, Output>,
   part: readonly TimedOperation<Input, Output>[],

@@ -36,7 +36,7 @@ export class Shrink<State, Input, Output> {
 
   run(): Core<Input, Output> {
     this.#narrow();
-    // Those that observe first: without them little is left that operations let off could explain.
+    // Observing operations go first, because without them little is left for pending ones to explain.
     this.#letOffAll(({ input, answer }) => this.#model.effect(input, answer) === 'observes');
     this.#letOffAll(() => true);
     return this.#core;
@@ -54,7 +54,7 @@ export class Shrink<State, Input, Output> {
     this.#isWrong(called);
   }
 
-  /** Lets off as many of those that are meant as can be, in ever smaller chunks. */
+  /** Treats as many of the selected operations as possible as pending, in ever smaller chunks. */
   #letOffAll(isMeant: (operation: TimedOperation<Input, Output>) => boolean): void {
     let meant = [...this.#core.kept].filter(isMeant);
     for (let size = meant.length; size >= 1; ) {
@@ -71,7 +71,7 @@ export class Shrink<State, Input, Output> {
     }
   }
 
-  /** Whether some operations fit in no order, the others let off; if so they are the core. */
+  /** Whether these operations fit no order when the others are pending. If so, they become the core. */
   #isWrong(operations: readonly TimedOperation<Input, Output>[]): boolean {
     // Each try looks at the whole part.
     this.#stepsLeft -= this.#part.length;
@@ -95,7 +95,7 @@ export class Shrink<State, Input, Output> {
   }
 }
 
-/** The operation that had to come next in the longest order: of those left it returned first. */
+/** Returns the operation that had to follow the longest order: the remaining one that returned first. */
 export function stuckOf<Input, Output>({ kept, best }: Core<Input, Output>): TimedOperation<Input, Output> {
   const returnOf = ({ answer }: TimedOperation<Input, Output>): number =>
     must(answer, 'an answer').returnMs;

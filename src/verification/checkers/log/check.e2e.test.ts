@@ -25,8 +25,8 @@ function told(history: Partial<LogHistory>, options?: LogCheckOptions): readonly
   return verdict.ok ? [] : verdict.violation.lines;
 }
 
-describe('what it says when', () => {
-  it('a number was given twice', () => {
+describe('log violations', () => {
+  it('reports a number that was assigned twice', () => {
     const appends = [append('a', 0, 'Tux', 0), append('b', 2, 'Uno', 0)];
     expect(told({ appends, finals: [holding('1', 'Tux')] })).toEqual([
       'Number 0 was given twice.',
@@ -36,14 +36,14 @@ describe('what it says when', () => {
     ]);
   });
 
-  it('an acknowledged entry is lost, or another one', () => {
+  it('reports an acknowledged entry that is lost or altered', () => {
     const appends = [append('a', 0, 'Tux', 0)];
     expect(told({ appends, finals: [holding('1')] })[0]).toBe('Number 0 is not there: the log is empty.');
     const finals = [holding('1', 'Uno')];
     expect(told({ appends, finals })[0]).toBe('Number 0 is "Uno" in the end.');
   });
 
-  it('who was called later has the lower number', () => {
+  it('reports a later append that got a lower number', () => {
     const appends = [append('a', 0, 'Tux', 1), append('b', 10, 'Uno', 0), append('c', 11, 'Lego', 2)];
     expect(told({ appends, finals: [holding('1', 'Uno', 'Tux', 'Lego')] })).toEqual([
       'Number 0 was got by a call that began after 1 was there.',
@@ -53,7 +53,7 @@ describe('what it says when', () => {
     ]);
   });
 
-  it('a read finds nothing where something had been', () => {
+  it('reports a read that misses an acknowledged entry', () => {
     const appends = [append('a', 0, 'Tux', 0)];
     const reads = [read('b', 6, 0, null)];
     const finals = [holding('1', 'Tux')];
@@ -62,7 +62,7 @@ describe('what it says when', () => {
     );
   });
 
-  it('what was told to have failed is there', () => {
+  it('reports an entry whose append was reported as failed', () => {
     const appends = [append('a', 0, 'Tux', 0), append('b', 10, 'Tux', 'failed')];
     expect(told({ appends, finals: [holding('1', 'Tux', 'Tux')] })).toEqual([
       'Number 1 is "Tux", which no request explains. Those that requested it:',
@@ -72,13 +72,13 @@ describe('what it says when', () => {
     ]);
   });
 
-  it('nobody asked for an entry', () => {
+  it('reports an entry that no client appended', () => {
     expect(told({ finals: [holding('1', 'Tux')] })).toEqual([
       'Number 0 is "Tux", which no client requested.',
     ]);
   });
 
-  it('replicas differ, or leave a number out', () => {
+  it('reports replicas that differ or have a gap', () => {
     const [one, other] = [holding('order-1', 'Tux'), holding('order-2', 'Uno')];
     expect(told({ finals: [one, other] })).toEqual(['Number 0 is "Uno" at order-2 and "Tux" at order-1.']);
     expect(told({ finals: [one, holding('order-3')] })).toEqual([
@@ -89,17 +89,17 @@ describe('what it says when', () => {
   });
 });
 
-describe('a request without an answer', () => {
+describe('an append without a response', () => {
   const finals = [holding('1', 'Tux', 'Tux')];
 
-  it('may be there once, or not at all', () => {
+  it('may appear in the log once or not at all', () => {
     const appends = [append('a', 0, 'Tux', 0), append('b', 0, 'Tux')];
     expect(told({ appends, finals })).toEqual([]);
     expect(told({ appends, finals: [holding('1', 'Tux')] })).toEqual([]);
     expect(told({ appends, finals: [holding('1', 'Tux', 'Tux', 'Tux')] })[0]).toMatch(/^Number 2 is "Tux"/);
   });
 
-  it('does not explain what was there before its call', () => {
+  it('cannot explain an entry that existed before it was called', () => {
     const appends = [append('a', 0, 'Tux', 1), append('b', 6, 'Tux')];
     expect(told({ appends, finals })[0]).toMatch(/^Number 0 is "Tux", which no request explains/);
     const earlier = [append('a', 0, 'Tux', 1), append('b', 5, 'Tux')];
@@ -111,7 +111,7 @@ describe('options', () => {
   const finals = [holding('1', 'Uno', 'Tux', 'Tux')];
   const appends = [append('a', 0, 'Tux', 1), append('a', 10, 'Tux', 2)];
 
-  it('firstNumber: what was there before needs no request, is always found, is not given again', () => {
+  it('firstNumber: earlier entries need no append, must be readable and are not reassigned', () => {
     expect(told({ appends, finals })[0]).toBe('Number 0 is "Uno", which no client requested.');
     expect(told({ appends, finals }, { firstNumber: 1 })).toEqual([]);
     expect(told({ appends, finals }, { firstNumber: 2 })[0]).toBe(
@@ -123,13 +123,13 @@ describe('options', () => {
     );
   });
 
-  it('isForeign: others may have asked for what is like that', () => {
+  it('isForeign: matching entries need no append in the history', () => {
     expect(told({ appends, finals }, { isForeign: (content) => content === 'Uno' })).toEqual([]);
     expect(told({ appends, finals }, { isForeign: (content) => content === 'Tux' })).toHaveLength(1);
   });
 });
 
-it('without replicas the clients are held against each other', () => {
+it('compares the observations of clients with each other when there are no final logs', () => {
   const appends = [append('a', 0, 'Tux', 0)];
   expect(told({ appends, reads: [read('b', 0, 0, 'Tux')] })).toEqual([]);
   expect(told({ appends, reads: [read('b', 0, 0, 'Uno')] })[0]).toBe(
@@ -138,12 +138,12 @@ it('without replicas the clients are held against each other', () => {
   expect(told({ appends: [...appends, append('b', 0, 'Tux', 0)] })[0]).toBe('Number 0 was given twice.');
 });
 
-it('refuses times that cannot be', () => {
+it('rejects an operation that returns before its call', () => {
   const appends = [{ client: 'a', callMs: 5, input: 'Tux', answer: { returnMs: 4, output: 0 } }];
   expect(() => told({ appends })).toThrow(/returns at 4/);
 });
 
-it('takes a moment for two hundred thousand operations, and finds one that is wrong among them', () => {
+it('checks 200,000 operations within five seconds, and finds one violation among them', () => {
   const options = { seed: 1, clients: 50, operations: 200_000, lostShare: 0.01, takesMsMax: 20 };
   const history = rightHistory(options, 1_000_000_000, 0.01);
   const startMs = performance.now();

@@ -2,7 +2,7 @@ import type { LogEntry } from './history.ts';
 import { isAppend, type Mark } from './marks.ts';
 import { type LogViolation, quoted, violation } from './violation.ts';
 
-/** Whether each number was given once. `marks` are in the order of their numbers, here and below. */
+/** Checks that no number was assigned twice. Here and below, `marks` are sorted by number. */
 export function givenTwice(marks: readonly Mark[]): LogViolation | undefined {
   let last: Mark | undefined;
   for (const mark of marks) {

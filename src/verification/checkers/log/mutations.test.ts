@@ -6,11 +6,11 @@ import { shortHistory } from './testing/model-log.ts';
 import { mutations } from './testing/mutations.ts';
 
 const seedsMax = 20_000;
-/** Changed histories that are wrong by the definition, of each kind. */
+/** The number of incorrect histories to test for each mutation. */
 const wanted = 300;
 
 describe.each(mutations)('$name', ({ changed, kinds }) => {
-  it('is found', () => {
+  it('is detected with an expected violation kind', () => {
     let wrong = 0;
     for (let seed = 0; seed < seedsMax && wrong < wanted; seed++) {
       const history = changed(shortHistory(seed), new Prng(seed));
@@ -25,7 +25,7 @@ describe.each(mutations)('$name', ({ changed, kinds }) => {
   });
 });
 
-it('what was not changed is accepted, whole or in part', () => {
+it('accepts unmutated histories, with or without final logs', () => {
   for (let seed = 0; seed < 5_000; seed++) {
     const history = shortHistory(seed);
     expect(checkLog(history), `shortHistory(${seed})`).toEqual({ ok: true });
@@ -33,7 +33,7 @@ it('what was not changed is accepted, whole or in part', () => {
   }
 });
 
-it('what is wrong in several ways is wrong by the definition, and the other way round', () => {
+it('agrees with the reference definition on histories with several mutations', () => {
   let wrong = 0;
   for (let seed = 0; seed < 10_000; seed++) {
     const prng = new Prng(seed);

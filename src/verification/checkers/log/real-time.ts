@@ -2,10 +2,9 @@ import { isAppend, type Mark } from './marks.ts';
 import { type LogViolation, violation } from './violation.ts';
 
 /**
- * Whether the entries can have come in the order of their numbers: no entry may be known to have come only
- * after a higher one was there already. One pass, with the latest of the entries so far.
- *
- * `marks` are in the order of their numbers. Those below `firstNumber` were there before the first operation.
+ * Checks that the numbers follow real time: no entry may provably have been appended after a higher one
+ * existed. It takes one pass, tracking the latest entry so far. `marks` are sorted by number, and those below
+ * `firstNumber` existed before the first operation.
  */
 export function wrongOrder(marks: readonly Mark[], firstNumber: number): LogViolation | undefined {
   let latest: Mark | undefined;

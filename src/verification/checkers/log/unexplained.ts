@@ -32,7 +32,7 @@ export function unexplained(
 }
 
 interface OpenEntry extends LogEntry {
-  /** Since when it, or a higher one, was there at the latest. */
+  /** The latest time by which this entry, or a higher one, existed. */
   readonly notAfterMs: number;
 }
 

@@ -14,7 +14,7 @@ export type LogViolationKind =
   | 'altered'
   /** A request that began later has the lower number. */
   | 'reordered'
-  /** A read found nothing where something had been for long. */
+  /** A read found nothing at a number that already had an entry before the read began. */
   | 'stale-read'
   /** An entry that was never requested, was reported as failed, or is already at another number. */
   | 'unexplained';

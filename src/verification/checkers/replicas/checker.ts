@@ -51,7 +51,7 @@ export class ReplicasChecker {
     return this.#problem;
   }
 
-  /** A replica is about to apply a record. */
+  /** Checks a record that a replica is about to apply. */
   applying(replica: string, record: AppliedRecord, state: Pick<ReplicaState, 'applied' | 'covers'>): void {
     const name = dotName(record);
     const before = state.applied.get(record.origin) ?? 0;
@@ -69,7 +69,7 @@ export class ReplicasChecker {
     }
   }
 
-  /** A replica has forgotten a delete. */
+  /** Records that a replica has collected a tombstone. */
   forgotten(tombstone: Tombstone): void {
     const known = this.#forgotten.get(tombstone.key);
     if (known === undefined || compare(tombstone.version, known.version) > 0) {
@@ -77,7 +77,7 @@ export class ReplicasChecker {
     }
   }
 
-  /** Looks at the replicas as they are now. */
+  /** Checks the current states of the replicas. */
   look(replicas: readonly ReplicaState[]): void {
     const byVector = new Map<string, ReplicaState>();
     for (const replica of replicas) {
@@ -117,7 +117,7 @@ function vectorName(vector: ReadonlyMap<string, number>): string {
     .join(' ');
 }
 
-/** By stamp, then by dot. */
+/** Orders versions by stamp, then by dot. */
 function compare(one: Version, two: Version): number {
   if (one.stamp !== two.stamp) return one.stamp - two.stamp;
   if (one.origin !== two.origin) return one.origin < two.origin ? -1 : 1;

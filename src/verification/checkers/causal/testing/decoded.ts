@@ -4,11 +4,11 @@ import { code } from '../operation.ts';
 import type { Columns } from '../recorder.ts';
 
 export interface Operation {
-  /** A stand-in is a delete that some read saw, it is not known which one. */
+  /** A stand-in represents the unknown delete that a read saw. */
   readonly type: 'put' | 'delete' | 'read' | 'stand-in';
   readonly isAcknowledged: boolean;
   readonly key: number;
-  /** Those before in the same session, unknown writes left out; all there are before a final state. */
+  /** The earlier operations of the session, except unknown writes. A final state follows all operations. */
   readonly before: readonly number[];
 }
 

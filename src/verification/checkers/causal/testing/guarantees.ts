@@ -39,7 +39,7 @@ export class Guarantees {
     return found;
   }
 
-  /** The reads that broke something, and what. */
+  /** Yields each read that violates a guarantee, with the guarantees that it violates. */
   *brokenReads(): Iterable<readonly [read: number, broken: ReadonlySet<ViolationKind>]> {
     const { operations, source } = this.#decoded;
     for (const [read, { type }] of operations.entries()) {
@@ -60,7 +60,7 @@ export class Guarantees {
     return found;
   }
 
-  /** In a read's past, whatever that saw. */
+  /** Whether the write is in the read's past, regardless of what the read saw. */
   #isBefore(write: number, read: number): boolean {
     return this.#before(read).some((each) => each === write || this.#past.has(write, each));
   }

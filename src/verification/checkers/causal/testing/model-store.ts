@@ -12,7 +12,7 @@ export interface ModelStoreOptions {
   readonly deleteShare: number;
   /** The fraction of writes whose response is lost. */
   readonly unknownShare: number;
-  /** How many operations there are to one delivery of some writes from one replica to another. */
+  /** The number of client operations per replication step between two replicas. */
   readonly operationsPerDelivery: number;
   /** Whether a get that finds nothing reports which delete it saw. */
   readonly tellsDeletes: boolean;
@@ -26,7 +26,7 @@ interface Version {
   readonly origin: number;
   readonly sequence: number;
   readonly stamp: number;
-  /** How many writes of each replica have to be applied before. */
+  /** The number of each replica's writes that must be applied before this one. */
   readonly dependencies: readonly number[];
 }
 
@@ -73,7 +73,7 @@ export class ModelStore {
     }));
   }
 
-  /** Lets some client do something. */
+  /** Performs an operation of a random client. */
   next(): Recorded {
     if (this.#prng.chance(1 / this.#options.operationsPerDelivery)) this.#deliverSome();
     const client = this.#pick(this.#clients);
@@ -129,7 +129,7 @@ export class ModelStore {
       : { type: 'delete', key: nameOf(key), id, outcome };
   }
 
-  /** To a replica that has what the client has seen, now and then. */
+  /** Occasionally moves the client to a replica that has everything it has seen. */
   #move(client: Client): void {
     if (!this.#prng.chance(0.1)) return;
     const to = this.#prng.below(this.#replicas.length);
@@ -144,7 +144,7 @@ export class ModelStore {
     for (let left = 1 + this.#prng.below(30); left > 0 && this.#deliver(to, from, origin); left--);
   }
 
-  /** The next write of one replica to another: false when there is none, or it lacks what it depends on. */
+  /** Replicates the next write. Returns false if there is none, or if its dependencies are missing. */
   #deliver(to: Replica, from: Replica, origin: number): boolean {
     const version = from.log[to.applied[origin] as number];
     if (to === from || version === undefined || !covers(to, version.dependencies)) return false;

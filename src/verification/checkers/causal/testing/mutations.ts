@@ -4,13 +4,13 @@ import { untold } from './decoded.ts';
 import { Guarantees } from './guarantees.ts';
 import type { Recorded } from './recorded.ts';
 
-/** A way in which a store can go wrong, as a change of a history that was right. */
+/** A kind of store bug, modelled as a change to a correct history. */
 export interface Mutation {
   readonly name: string;
   readonly kind: ViolationKind;
   /** Yields every variant of the history with this mutation. */
   changed(operations: readonly Recorded[]): Iterable<readonly Recorded[]>;
-  /** Whether it is the one thing wrong with a changed history, where that is not certain. */
+  /** Whether this is the only violation in a changed history, for mutations that cannot guarantee it. */
   isFit?(operations: readonly Recorded[]): boolean;
 }
 
@@ -58,17 +58,17 @@ function lost(name: string, kind: ViolationKind): Mutation {
 }
 
 export const mutations: readonly Mutation[] = [
-  stale('a stale read: what it depends on has overwritten it', 'causal-order'),
-  stale('read-your-writes lost', 'read-your-writes'),
-  stale('reads that go back', 'monotonic-reads'),
+  stale('a read of a value overwritten in its causal past', 'causal-order'),
+  stale('a read that misses an own write', 'read-your-writes'),
+  stale('non-monotonic reads', 'monotonic-reads'),
   stale("a session's writes seen out of order", 'monotonic-writes'),
   stale('a write seen without what its session had read', 'writes-follow-reads'),
-  stale('a deleted value come back', 'resurrected-value'),
+  stale('a resurrected value', 'resurrected-value'),
   lost('a write lost for its own session', 'read-your-writes'),
   lost('a write lost for a session that has seen it', 'monotonic-reads'),
   lost('a write lost for a session that saw a later one of its session', 'monotonic-writes'),
   lost('a write lost for a session that saw what followed from it', 'writes-follow-reads'),
-  lost('a write lost for a session that depends on it from afar', 'causal-order'),
+  lost('a write lost for a session that depends on it transitively', 'causal-order'),
   {
     name: 'two dependent writes seen in reverse order',
     kind: 'monotonic-reads',
@@ -91,7 +91,7 @@ export const mutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'a read of a value nobody wrote',
+    name: 'a read of an unwritten value',
     kind: 'unwritten-value',
     *changed(operations) {
       for (const read of readsOf(operations)) {
@@ -187,7 +187,7 @@ function replaced(
   return operations.map((each, other) => (other === index ? { ...each, operation } : each));
 }
 
-/** Every pair of a key's operations in one session that are alike, exchanged. */
+/** Yields the history with each pair of similar operations on one key in one session swapped. */
 function* exchanges(
   operations: readonly Recorded[],
   isAlike: (operation: CausalOperation) => boolean,

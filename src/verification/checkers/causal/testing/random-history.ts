@@ -34,7 +34,7 @@ function changeSome(prng: Prng, operations: Recorded[]): void {
       if (operations.length > 1) operations.splice(index, 1);
       break;
     case 1:
-      // Within one session its order, and otherwise who did what.
+      // This swap reorders a session, or exchanges operations between two sessions.
       operations[index] = { session: one.session, operation: another.operation };
       operations[other] = { session: another.session, operation: one.operation };
       break;

@@ -3,7 +3,7 @@ import { CausalHistory, type CausalOperation } from '../history.ts';
 
 /** One operation of a history, as it can be changed. */
 export interface Recorded {
-  /** The session; of what a replica holds in the end, the replica. */
+  /** The name of the session, or of the replica for a final state. */
   readonly session: string;
   readonly operation: CausalOperation;
   readonly isFinal?: boolean;

@@ -24,7 +24,7 @@ export function isCausal(history: CausalHistory): boolean {
   return isWellFormed && tryFrom(0, source);
 }
 
-/** Whether the checker is to accept it, which chooses only where there is no choice: see absent.ts. */
+/** Whether the checker should accept the history. It infers only forced choices: see absent.ts. */
 export function isAccepted(history: CausalHistory): boolean {
   const { operations, isWellFormed } = decode(history);
   const source = isWellFormed ? settledSource(history) : undefined;
@@ -90,7 +90,7 @@ function isUntold({ operations, source }: SourcedHistory, read: number): boolean
   return operations[read]?.type === 'read' && source[read] === untold;
 }
 
-/** The reads that saw some delete, it is not known which. */
+/** Returns the reads that saw one of several possible deletes. */
 function unsettled({ operations, source }: SourcedHistory, past: Relation): readonly number[] {
   return [...source.keys()].filter(
     (read) => isUntold({ operations, source }, read) && writesBefore(operations, past, read).length > 0,

@@ -1,4 +1,4 @@
-/** A relation between things numbered from 0 on, and whether it holds: a row of bits for each of them. */
+/** A binary relation over the numbers from 0, as a bit matrix. */
 export class Relation {
   readonly #count: number;
   readonly #width: number;
@@ -19,7 +19,7 @@ export class Relation {
     return (this.#word(one * this.#width + (other >> 5)) & (1 << (other & 31))) !== 0;
   }
 
-  /** With all that follows by transitivity: Warshall's algorithm. */
+  /** Returns the transitive closure, by Warshall's algorithm. */
   closure(): Relation {
     const closed = new Relation(this.#count);
     closed.#rows.set(this.#rows);

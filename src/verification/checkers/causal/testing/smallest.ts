@@ -30,7 +30,7 @@ export function smallestWrong(operations: readonly Recorded[], way: Way): number
   return Number.POSITIVE_INFINITY;
 }
 
-/** Whether some operations are wrong without the others. What is read has to be among them. */
+/** Whether these operations are inconsistent on their own. They must include the writes that they read. */
 export function isWrong(operations: readonly Recorded[], way: Way): boolean {
   const written = new Set(operations.map(({ operation }) => writtenBy(operation)));
   const isWhole = operations.every(({ operation }) => {

@@ -1,7 +1,7 @@
 import { must, Prng } from '../../../../foundation/std/index.ts';
 import type { TimedOperation } from '../operation.ts';
 
-/** An object that does one thing at a time, in place: what a model describes, written another way. */
+/** A sequential, mutable object: an independent implementation of what a model describes. */
 export interface AtomicObject<Input, Output> {
   /** Generates a random input. */
   input(prng: Prng): Input;
@@ -22,7 +22,7 @@ interface Planned<Input> {
   readonly client: string;
   readonly input: Input;
   readonly callMs: number;
-  /** When it takes effect; it may be never. */
+  /** When the operation takes effect, which may be never. */
   readonly effectMs: number;
   /** Undefined if the response is lost. */
   readonly returnMs: number | undefined;

@@ -3,7 +3,7 @@ import type { RegisterInput, RegisterOutput } from '../models/register.ts';
 import type { TicketOutput } from '../models/tickets.ts';
 import type { TimedOperation } from '../operation.ts';
 
-/** A way in which an object can go wrong, as a change of a history that was right. */
+/** A kind of bug, modelled as a change to a correct history. */
 export interface Mutation<Input, Output> {
   readonly name: string;
   /** Yields every variant of the history with this mutation. Some of them are still correct. */
@@ -17,7 +17,7 @@ type Change<Input, Output> = (
   other: TimedOperation<Input, Output>,
 ) => readonly [TimedOperation<Input, Output>, TimedOperation<Input, Output>] | undefined;
 
-/** Two operations that are changed together, each of all pairs. */
+/** A mutation that changes two operations together, for every pair. */
 function pairs<Input, Output>(name: string, change: Change<Input, Output>): Mutation<Input, Output> {
   return {
     name,
@@ -113,7 +113,7 @@ export const registerMutations: readonly Mutation<RegisterInput, RegisterOutput>
   singles('a swap that wrote and says it did not', (one) =>
     one.input.type === 'cas' && one.answer?.output === true ? answering(one, false) : undefined,
   ),
-  missing('a write that nobody asked for', ({ input }) => input.type === 'write'),
+  missing('a write that no client sent', ({ input }) => input.type === 'write'),
   early(
     'a read of a value before it is written',
     (one, other) =>
@@ -135,8 +135,8 @@ export const storeMutations: readonly Mutation<KeyValueInput, RegisterOutput>[] 
     return changed && [changed, put];
   }),
   singles('a put that is lost', (one) => (one.input.type === 'get' ? answering(one, null) : undefined)),
-  missing('a put that nobody asked for', ({ input }) => input.type === 'put'),
-  missing('a delete that nobody asked for', ({ input }) => input.type === 'delete'),
+  missing('a put that no client sent', ({ input }) => input.type === 'put'),
+  missing('a delete that no client sent', ({ input }) => input.type === 'delete'),
 ];
 
 export const ticketMutations: readonly Mutation<string, TicketOutput>[] = [
@@ -156,6 +156,6 @@ export const ticketMutations: readonly Mutation<string, TicketOutput>[] = [
   singles('a number for an order that was refused', (one) =>
     one.answer?.output === 'refused' ? answering(one, 0) : undefined,
   ),
-  missing('a number that was given to nobody', ({ answer }) => typeof answer?.output === 'number'),
-  early('a later number for who came first', ({ answer }) => typeof answer?.output === 'number'),
+  missing('a skipped number', ({ answer }) => typeof answer?.output === 'number'),
+  early('an earlier call with a higher number', ({ answer }) => typeof answer?.output === 'number'),
 ];

@@ -4,7 +4,7 @@ import type { RegisterInput, RegisterOutput, RegisterValue } from '../models/reg
 import type { TicketOutput } from '../models/tickets.ts';
 import type { AtomicObject } from './atomic-object.ts';
 
-/** A register; of few values, so that compare-and-swap meets what it expects. */
+/** A register with few distinct values, so that compare-and-swap often succeeds. */
 export class AtomicRegister implements AtomicObject<RegisterInput, RegisterOutput> {
   readonly #values: number;
   #value: RegisterValue = null;
@@ -63,7 +63,7 @@ export class AtomicStore implements AtomicObject<KeyValueInput, RegisterOutput> 
   }
 }
 
-/** Gives numbers while there is stock: some are refused, and later ones for less are not. */
+/** Issues numbers while stock lasts. A large request may be refused while a later, smaller one succeeds. */
 export class AtomicTickets implements AtomicObject<string, TicketOutput> {
   #stock: number;
   readonly #orders: string[] = [];

@@ -6,7 +6,7 @@ import type { TimedOperation } from '../operation.ts';
 import { type AtomicObject, simulate } from './atomic-object.ts';
 import { AtomicRegister, AtomicStore, AtomicTickets } from './objects.ts';
 
-/** A short history of what an atomic object did, most often with something in it changed. */
+/** Generates a short history of an atomic object, usually with a mutation. */
 export function randomHistory<Input, Output>(
   seed: number,
   objectOf: (prng: Prng) => AtomicObject<Input, Output>,

@@ -4,7 +4,7 @@ import type { RegisterOutput, RegisterValue } from '../models/register.ts';
 
 type Store = ReadonlyMap<string, RegisterValue>;
 
-/** The key-value store as one object that is not taken apart: what its parts have to agree with. */
+/** The key-value store as one unpartitioned object, with which the partitioned model must agree. */
 export const wholeStoreModel: Model<Store, KeyValueInput, RegisterOutput> = {
   ...keyValueModel,
   initial: () => new Map(),

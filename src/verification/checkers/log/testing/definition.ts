@@ -7,8 +7,8 @@ type LogInput = { readonly append: string } | { readonly read: number } | 'how m
 type Output = number | string | null;
 
 /**
- * The same promise by its definition: the replicas are identical and numbered, and the history is
- * linearizable as one of an object that can only become what they hold, and has become it in the end.
+ * The reference definition: the replicas are identical and consecutively numbered, and the history is
+ * linearizable for an object that can only grow into their contents and has done so by the end.
  */
 export function isRight({ appends, reads, finals }: LogHistory, firstNumber = 0): boolean {
   const [first, ...others] = finals.map(({ entries }) => JSON.stringify(entries));
@@ -25,7 +25,7 @@ export function isRight({ appends, reads, finals }: LogHistory, firstNumber = 0)
   return checkLinearizable(modelOf(log, firstNumber), operations).type === 'linearizable';
 }
 
-/** Its state is how many entries there are. */
+/** Returns a model whose state is the number of entries. */
 function modelOf(
   log: LogHistory['finals'][number]['entries'],
   initial: number,

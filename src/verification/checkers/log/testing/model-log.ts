@@ -8,7 +8,7 @@ import type { Append, LogEntry, LogHistory, NumberRead } from '../history.ts';
 
 type LogInput = { readonly append: string } | { readonly read: number };
 
-/** A log that does one thing at a time, and refuses some of it. */
+/** A sequential log that refuses some appends. */
 export class ModelLog implements AtomicObject<LogInput, number | string | null> {
   readonly entries: LogEntry[] = [];
   readonly #contents: number;
@@ -50,7 +50,7 @@ export function rightHistory(options: ClientsOptions, contents: number, refusedS
   return { appends, reads, finals };
 }
 
-/** A short one, with few contents, so that requests are taken for each other. */
+/** Generates a short history with few distinct contents, so that appends can be confused. */
 export function shortHistory(seed: number): LogHistory {
   const prng = new Prng(seed);
   const options = {

@@ -3,12 +3,12 @@ import type { Append, LogEntry, LogHistory, NumberRead } from '../history.ts';
 import type { LogViolationKind } from '../violation.ts';
 import { pick } from './model-log.ts';
 
-/** A way in which a log can go wrong, as a change of a history that was right. */
+/** A kind of log bug, modelled as a change to a correct history. */
 export interface Mutation {
   readonly name: string;
   /** The acceptable kinds of violation, since a mutation may show in several ways. */
   readonly kinds: readonly LogViolationKind[];
-  /** Undefined where there is nothing to change. It may come out right all the same. */
+  /** Returns undefined if the mutation does not apply. The result may still be correct. */
   changed(history: LogHistory, prng: Prng): LogHistory | undefined;
 }
 
@@ -33,7 +33,7 @@ export const mutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'told that it failed, and there',
+    name: 'a failed append that is in the log',
     kinds: ['unexplained', 'reordered'],
     changed: (history, prng) => {
       const one = numberedOf(history, prng);
@@ -47,7 +47,7 @@ export const mutations: readonly Mutation[] = [
       withLog(history, (log) => (log.length === 0 ? undefined : log.toSpliced(prng.below(log.length), 1))),
   },
   {
-    name: 'an entry that is there twice',
+    name: 'a duplicated entry',
     kinds: ['unexplained', 'altered'],
     changed: (history, prng) =>
       withLog(history, (log) => {
@@ -56,13 +56,13 @@ export const mutations: readonly Mutation[] = [
       }),
   },
   {
-    name: 'an entry that nobody asked for',
+    name: 'an entry that no client sent',
     kinds: ['unexplained', 'altered'],
     changed: (history, prng) =>
       withLog(history, (log) => log.toSpliced(prng.below(log.length + 1), 0, 'a ghost')),
   },
   {
-    name: 'an entry that became another',
+    name: 'an altered entry',
     kinds: ['altered', 'unexplained'],
     changed: (history, prng) =>
       withLog(history, (log) =>
@@ -93,7 +93,7 @@ export const mutations: readonly Mutation[] = [
       }),
   },
   {
-    name: 'a read of something else',
+    name: 'a read of the wrong entry',
     kinds: ['altered', 'lost'],
     changed: (history, prng) => changedRead(history, prng, (one) => ({ ...one, output: 'a ghost' })),
   },
@@ -103,7 +103,7 @@ export const mutations: readonly Mutation[] = [
     changed: (history, prng) => changedRead(history, prng, (one) => ({ ...one, output: null })),
   },
   {
-    name: 'a later number for who came first',
+    name: 'an earlier call with a higher number',
     kinds: ['reordered', 'stale-read', 'unexplained'],
     changed: (history, prng) => {
       const [one, other] = [numberedOf(history, prng), numberedOf(history, prng)];
@@ -139,7 +139,7 @@ function changedRead(
   return { ...history, reads: history.reads.with(history.reads.indexOf(one), changed) };
 }
 
-/** All replicas hold what the change gives, numbered anew. */
+/** Replaces the log of every replica with the changed contents, renumbered. */
 function withLog(
   history: LogHistory,
   change: (contents: readonly string[]) => readonly string[] | undefined,
