@@ -6,7 +6,7 @@ import { globSync } from 'node:fs';
 import path from 'node:path';
 
 const root = path.resolve(import.meta.dirname, '..');
-// Biome colours what it prints by guess, which is wrong here: it does not see that this process reads it.
+// Biome's colour detection is wrong here, because its output goes through this process.
 const colors = `--colors=${process.stdout.isTTY ? 'force' : 'off'}`;
 const level = ['--error-on-warnings', '--diagnostic-level=warn'];
 const tsc = 'node_modules/typescript/bin/tsc';

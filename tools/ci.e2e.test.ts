@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 
-/** Runs .ci/run on a project whose scripts do as told, from another folder. */
+/** Runs .ci/run, from another folder, on a project with the given npm scripts. */
 function ciRun(scripts: { check: string; test: string }): { status: number | null; lines: string[] } {
   const root = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast ci '));
   try {
@@ -31,13 +31,13 @@ describe('.ci/run', () => {
     expect(status).toBe(0);
   });
 
-  it('runs the tests also when a check fails, which counts as a failure', () => {
+  it('counts a failed check as a failure, and still runs the tests', () => {
     const { status, lines } = ciRun({ check: 'exit 2', test: 'echo 3 passed, 1 failed; exit 1' });
     expect(lines.at(-1)).toBe('13 passed, 2 failed');
     expect(status).toBe(1);
   });
 
-  it('takes tests that end early for failed', () => {
+  it('counts a test run that exits with an error as failed', () => {
     expect(ciRun({ check: 'true', test: 'exit 7' })).toMatchObject({ status: 1 });
     const { status, lines } = ciRun({ check: 'true', test: 'echo 3 passed, 0 failed; exit 1' });
     expect(lines.at(-1)).toBe('13 passed, 1 failed');

@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 
 const root = path.resolve(import.meta.dirname, '..');
 
-it('docs/reference/errors.md has the table of the code', () => {
+it('docs/reference/errors.md lists exactly the error codes in the source', () => {
   const text = readFileSync(path.join(root, 'docs/reference/errors.md'), 'utf8');
   const rows = text.split('\n').filter((line) => line.startsWith('| `'));
   const yes = (value: boolean): string => (value ? 'yes' : 'no');
@@ -28,7 +28,9 @@ it('docs/reference/environment.md has every variable that services read', () => 
   for (const variable of variables) expect(text).toContain(`\`${variable}\``);
 });
 
-/** The keys that a config may have at a place: the check lists them when it meets one that is not known. */
+/**
+ * Returns the keys that a config allows at one place, which validation lists when it finds an unknown key.
+ */
 const knownKeys = (config: unknown): readonly string[] => {
   const checked = checkTopology(config);
   const problems = checked.ok ? [] : checked.problems;
@@ -50,7 +52,7 @@ it.each<[string, unknown, string?]>([
   ['A route', { systems: [{ ...system, routes: [{ prefix: '/', service: 'x', ...strange }] }] }, 'gateway'],
   ['A drill', { systems: [{ ...system, drill: { clients: () => undefined, ...strange } }] }],
   ['A command', { systems: [{ ...system, commands: [{ ...command, ...strange }] }] }],
-])('the reference has every key and no other: %s', (heading, config, page = 'config') => {
+])('the reference lists exactly the known keys: %s', (heading, config, page = 'config') => {
   const text = readFileSync(path.join(root, `docs/reference/${page}.md`), 'utf8');
   const [, section = ''] = text.split(`\n## ${heading}\n`);
   const [table = ''] = section.split('\n## ');
@@ -58,7 +60,7 @@ it.each<[string, unknown, string?]>([
   expect(told.toSorted()).toEqual(knownKeys(config).toSorted());
 });
 
-it('docs/reference/config.md shows a config and a system that are right', async () => {
+it('the examples in docs/reference/config.md load as a valid topology', async () => {
   const text = readFileSync(path.join(root, 'docs/reference/config.md'), 'utf8');
   const examples = [...text.matchAll(/```ts\n\/\/ (\S+)\n(.+?)```/gs)];
   expect(examples).toHaveLength(2);

@@ -1,6 +1,6 @@
-// Makes the TypeScript of every .proto file: `npm run protobuf`. Its compiler is heavy and rarely needed, so
-// it is installed for the run into a temporary folder; the output is committed, and a test holds the hash in
-// its first line against the source.
+// Generates the code for every .proto file: `npm run protobuf`. The compiler is large and rarely needed, so
+// it is installed into a temporary folder for the run. The output is committed, and a test compares the hash
+// in its first line with the source.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {

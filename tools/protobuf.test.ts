@@ -10,7 +10,7 @@ it('finds the .proto files', () => {
   expect(sources).toContain('systems/echo/proto/service_a.proto');
 });
 
-it.each(sources)('the code generated from %s is of the file as it is', (source) => {
+it.each(sources)('the code generated from %s is up to date', (source) => {
   const hash = createHash('sha256')
     .update(readFileSync(path.join(root, source)))
     .digest('hex');

@@ -15,13 +15,13 @@ afterEach(async () => {
   await project.close();
 });
 
-/** Nothing in the work folder but an empty `.cache`: no lock, no half an install. */
+/** Lists `.cache`, which must be empty after a run: no lock and no partial install. */
 function leftovers(): string[] {
   return fs.readdirSync(path.join(project.root, '.cache'));
 }
 
 describe('a fresh clone', () => {
-  it('is installed once, with a word before and after, and then left alone', async () => {
+  it('is installed once with progress messages, and later runs do nothing', async () => {
     const first = await project.run().ended;
     expect(first.said).toMatch(/^Installing .* \(first time only\).*\nInstalled in .* s: 2 packages\.\n$/);
     expect(first.status).toBe(0);
@@ -43,7 +43,7 @@ describe('a fresh clone', () => {
     expect((await project.run().ended).status).toBe(0);
   });
 
-  it('is not taken for installed when npm passed over the pinned Node', async () => {
+  it('fails to install when npm skips the pinned Node', async () => {
     project.registry.set('no node-pinned');
     const failed = await project.run().ended;
     expect(failed.status).toBe(1);
@@ -55,7 +55,7 @@ describe('a fresh clone', () => {
 describe('a machine with a Node as new as the pinned one', () => {
   const commandOf = (each: SmallProject) => fs.realpathSync(path.join(each.root, 'node_modules/.bin/node'));
 
-  it('runs on its own', async () => {
+  it('uses its own Node instead of the pinned one', async () => {
     const [major, minor] = process.versions.node.split('.');
     const newer = await createSmallProject(`${major}.${Number(minor) + 1}.0`);
     const same = await createSmallProject(process.versions.node);
@@ -72,8 +72,8 @@ describe('a machine with a Node as new as the pinned one', () => {
   });
 });
 
-describe('a registry that refuses', () => {
-  it('is named with its answer, below it what npm said', async () => {
+describe('a package registry that returns an error', () => {
+  it('is reported with its HTTP status, followed by the output of npm', async () => {
     project.registry.set('no plain');
     const refused = await project.run().ended;
     expect(refused.status).toBe(1);
@@ -88,7 +88,7 @@ describe('an installed project', () => {
     expect((await project.run().ended).status).toBe(0);
   });
 
-  it('is installed anew when the lock file asks for something else', async () => {
+  it('is reinstalled when node_modules does not match the lock file', async () => {
     fs.writeFileSync(path.join(project.root, 'node_modules', 'strange'), '');
     fs.rmSync(path.join(project.root, stamp));
     fs.rmSync(path.join(project.root, 'node_modules', '.bin', 'node'));
@@ -99,7 +99,7 @@ describe('an installed project', () => {
     expect(leftovers()).toEqual([]);
   });
 
-  it('keeps what it has when the new set cannot be downloaded', async () => {
+  it('keeps its node_modules when the new packages cannot be downloaded', async () => {
     project.lock((packages) => {
       packages['node_modules/unknown'] = { version: '1.0.0' };
       Object.assign(packages[''] ?? {}, { dependencies: { unknown: '1.0.0' } });
@@ -126,8 +126,8 @@ describe('an installed project', () => {
   });
 });
 
-describe('several set-ups', () => {
-  it('at the same time install once: the second waits for the first', async () => {
+describe('concurrent and interrupted set-ups', () => {
+  it('install only once, because the second waits for the first', async () => {
     project.registry.set('hold');
     const first = project.run();
     await first.says('Installing');
@@ -141,7 +141,7 @@ describe('several set-ups', () => {
     expect(project.registry.downloads.sort()).toEqual(['node-pinned', 'plain']);
   });
 
-  it('are not held up by one that was killed', async () => {
+  it('recover from the stale lock of a killed set-up', async () => {
     const gone = spawnSync(process.execPath, ['-e', '']).pid;
     const cache = path.join(project.root, '.cache');
     fs.mkdirSync(path.join(cache, `setup-${gone}`, 'node_modules'), { recursive: true });
@@ -165,8 +165,8 @@ describe('several set-ups', () => {
   });
 });
 
-describe('a machine that cannot run it', () => {
-  it('is told which ones can', async () => {
+describe('an unsupported platform', () => {
+  it('gets an error that lists the supported platforms', async () => {
     project.lock((packages) => {
       Object.assign(packages['node_modules/node-pinned'] ?? {}, { os: ['plan9'], cpu: ['mips'] });
     });

@@ -18,7 +18,7 @@ try {
   }
   if (outdatedPages().length > 0) await withLock(buildPages);
 } catch (error) {
-  // A code tells of the machine (a folder that may not be written); anything else is a mistake in here.
+  // An error with a code is a system error, such as a read-only folder. Any other is a bug in this script.
   if (!(error instanceof Trouble) && error.code === undefined) throw error;
   say(error instanceof Trouble ? error.message : `The set-up failed: ${error.message}.`);
   process.exitCode = 1;

@@ -13,7 +13,7 @@ const isE2e = process.argv.includes('--e2e');
 const simulationOptions = isE2e ? ['--seeds=25'] : ['--seeds=3', '--quick'];
 const args = process.argv.slice(2).filter((arg) => arg !== '--e2e');
 const everything = args.length === 0;
-// A choice of tests leaves the others out on purpose.
+// Tests that an explicit selection excludes are skipped on purpose.
 const isCi = process.env.CI === 'true';
 const strict = everything && isCi;
 

@@ -21,7 +21,7 @@ const Shop = defineApi('shop', {
   log: { http: 'POST /log' },
 });
 
-it('repeats a request without a response under the same key, and one without a key never', async () => {
+it('retries a request without a response only if it has an idempotency key, which it reuses', async () => {
   const sent: unknown[][] = [];
   const fetch = async (url, { headers }) => {
     sent.push([url, headers.get('authorization'), headers.get('idempotency-key')]);
@@ -50,7 +50,7 @@ it('returns every cookie of a response', async () => {
   expect(headers['set-cookie']).toEqual(cookies);
 });
 
-it('gives a call up after its timeout', async () => {
+it('fails a call with deadline_exceeded after its timeout', async () => {
   const fetch = (_, { signal }) => new Promise((_, reject) => signal.addEventListener('abort', reject));
   const call = createClient(Shop, { fetch }).pay(undefined, { timeoutMs: 50 });
   await expect(call).rejects.toMatchObject({ code: 'deadline_exceeded' });

@@ -1,4 +1,4 @@
-// Shows tidy what the example needs.
+// This import tells tidy which server the example needs.
 import 'holdfast/service/testing/browser';
 import { it } from 'vitest';
 import { expectOutput, sectionOf } from './example.ts';

@@ -36,7 +36,7 @@ it('the example of the registry guide prints what the page shows', async () => {
   await expectOutput(sectionOf('guides/registry'), { ...env, HOLDFAST_REGISTRY: registry.url });
 });
 
-it('the first service greets', async () => {
+it('the service of the first-service guide responds with a greeting', async () => {
   const { main, remove } = writeExample(sectionOf('guides/first-service'));
   onTestFinished(remove);
   const { default: greeter } = await import(pathToFileURL(main).href);

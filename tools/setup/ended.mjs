@@ -1,6 +1,6 @@
 import { limits } from './limits.mjs';
 
-/** Resolves with the exit status of a process and the end of what it said. Rejects when it never started. */
+/** Resolves to the exit status of a process and the end of its output. Rejects if it could not start. */
 export function ended(child) {
   return new Promise((resolve, reject) => {
     let output = '';

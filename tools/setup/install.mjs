@@ -26,7 +26,7 @@ export async function install() {
 }
 
 function prepareStaging() {
-  // Left behind by set-ups that were killed.
+  // Removes the leftovers of set-ups that were killed.
   for (const name of fs.readdirSync(places.cache)) {
     if (!/^setup-\d+$/.test(name)) continue;
     fs.rmSync(path.join(places.cache, name), { recursive: true, force: true, maxRetries: 3 });
@@ -46,7 +46,7 @@ async function fillStaging() {
   const first = await npmCi(places.staging, ['--prefer-offline']);
   if (first.status === 0) return;
   if (networkCode(first.output) !== undefined) throw new Trouble(explain(first));
-  // The cache may know a package only as it was before the version that the lock asks for.
+  // The cached metadata of a package may predate the version in the lock file.
   const second = await npmCi(places.staging, []);
   if (second.status !== 0) throw new Trouble(explain(second));
 }

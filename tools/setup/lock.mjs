@@ -29,7 +29,7 @@ export async function withLock(whileHeld) {
   }
 }
 
-/** Gives the lock back and removes an unfinished install. Only for the process that holds the lock. */
+/** Releases the lock and removes an unfinished install. Only the holder of the lock may call it. */
 export function release() {
   fs.rmSync(places.staging, { recursive: true, force: true });
   fs.rmSync(places.lock, { force: true });
@@ -45,11 +45,11 @@ function takeLock() {
   }
 }
 
-/** The process that holds the lock; undefined when nobody does (any more). */
+/** Returns the process that holds the lock, or undefined if there is none. */
 function currentHolder() {
   if (!isStale()) return read(places.lock);
-  // Of several that wait only the one that makes this file removes the lock, after a second look: otherwise
-  // a slow one could remove the lock that a faster one has just taken.
+  // Only the waiter that creates this file removes the lock, after checking it again. Otherwise a slow waiter
+  // could remove the lock that a faster one has just taken.
   const breaking = `${places.lock}.breaking`;
   try {
     fs.writeFileSync(breaking, '', { flag: 'wx' });
@@ -66,7 +66,7 @@ function currentHolder() {
 function isStale() {
   const holder = read(places.lock);
   if (holder === undefined) return false;
-  // Empty for the moment between being made and being written.
+  // The lock file is empty between its creation and its first write.
   const isAbandoned = holder !== '' && !isAlive(Number(holder));
   return isAbandoned || ageMs(places.lock) > limits.lockAgeMsMax;
 }

@@ -6,7 +6,7 @@ import { isWindows, nodeCommand } from './places.mjs';
 import { lockedPackages } from './state.mjs';
 import { Trouble } from './trouble.mjs';
 
-/** Says at once what would only fail later: a Node that is too old, a platform nothing is pinned for. */
+/** Fails early for a Node that is too old, or for a platform without a pinned Node. */
 export function checkMachine() {
   const version = process.versions.node;
   if (Number.parseInt(version, 10) < limits.nodeMajorMin) {
@@ -26,7 +26,7 @@ export function checkMachine() {
   }
 }
 
-/** npm silently passes over an optional package it cannot get, and the pinned Node is one. */
+/** npm silently skips an optional package that it cannot download, and the pinned Node is optional. */
 export function checkPinnedNode(modules) {
   const command = path.join(modules, nodeCommand);
   if (!fs.existsSync(command)) {
@@ -44,8 +44,8 @@ export function checkPinnedNode(modules) {
 }
 
 /**
- * Lets the npm scripts run on the machine's own Node when it is as new as the pinned one: whoever has chosen
- * a build need not trust another. Not on Windows, where the command is no link.
+ * Lets the npm scripts use the machine's own Node if it is as new as the pinned one, so that users need not
+ * trust a second build. It does not apply on Windows, where the command is not a link.
  */
 export function preferOwnNode(modules) {
   const [major, minor] = process.versions.node.split('.').map(Number);
@@ -56,7 +56,7 @@ export function preferOwnNode(modules) {
   fs.symlinkSync(process.execPath, command);
 }
 
-/** The packages that bring a Node, one a platform. */
+/** Returns the packages that provide Node, one per platform. */
 function pinnedNodes() {
   return Object.values(lockedPackages()).filter((entry) => entry.bin?.node !== undefined);
 }

@@ -24,14 +24,14 @@ function start(folder, args) {
   const options = {
     cwd: folder,
     stdio: ['ignore', 'pipe', 'pipe'],
-    // npm's own defaults make somebody who is offline wait for more than a minute.
+    // With npm's defaults, an offline user would wait for more than a minute.
     env: {
       npm_config_fetch_retry_mintimeout: '1000',
       npm_config_fetch_retry_maxtimeout: '5000',
       ...process.env,
     },
   };
-  // Set by npm, but also by yarn and pnpm, to themselves.
+  // yarn and pnpm also set this variable, to their own path.
   const program = process.env.npm_execpath ?? '';
   if (/^npm/.test(path.basename(program))) return spawn(process.execPath, [program, ...args], options);
   if (!isWindows) return spawn('npm', args, options);
@@ -40,7 +40,7 @@ function start(folder, args) {
   return spawn('npm.cmd', quoted, { ...options, shell: true });
 }
 
-/** Ctrl-C leaves nothing behind. Returns what ends the watching. */
+/** Cleans up on Ctrl-C. Returns a function that removes the signal handlers. */
 function endOnSignal(child) {
   const statuses = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 };
   const end = (signal) => {
@@ -57,14 +57,14 @@ function endOnSignal(child) {
   };
 }
 
-/** npm's code for "the registry was not reached"; undefined when that is not what went wrong. */
+/** Returns npm's error code if the registry was unreachable, or undefined for any other failure. */
 export function networkCode(output) {
   const codes =
     /\b(ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENETUNREACH|EHOSTUNREACH|ERR_SOCKET_TIMEOUT)\b/;
   return codes.exec(output)?.[1];
 }
 
-/** What happened and what to do; npm's own words below it unless the cause is plain. */
+/** Describes the failure and its remedy, followed by npm's output unless the cause is clear. */
 export function explain({ status, output }) {
   const kept = 'Nothing was changed.';
   const network = networkCode(output);

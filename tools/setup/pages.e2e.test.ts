@@ -9,7 +9,7 @@ let project: SmallProject;
 beforeAll(async () => {
   project = await createSmallProject();
   expect((await project.run().ended).status).toBe(0);
-  // In the place of Vite: <script> <folder> <base> <out>.
+  // A stand-in for Vite, called as: <script> <folder> <base> <out>.
   const builder =
     '#!/bin/sh\ngrep -q "<p>" "$2/index.html" || { echo "no text"; exit 1; }\ncp -r "$2" "$4"\n';
   fs.writeFileSync(path.join(project.root, 'node_modules/.bin/node'), builder);
@@ -27,7 +27,7 @@ async function buildOf(source: string) {
   return { status, said, built: fs.readFileSync(path.join(project.root, page, 'dist/index.html'), 'utf8') };
 }
 
-it('a page is built when its sources have changed, and stays as it was when they are wrong', async () => {
+it('rebuilds a page when its sources change, and keeps the old build if that fails', async () => {
   const said = expect.stringMatching(/^Built the page in systems\/barbershop\/page in \d+\.\d s\.\n$/);
   expect(await buildOf('<p>one')).toEqual({ status: 0, said, built: '<p>one' });
   expect(await buildOf('<p>one')).toEqual({ status: 0, said: '', built: '<p>one' });

@@ -10,13 +10,13 @@ import { nodeCommand, places, read } from './places.mjs';
 import { expectedStamp } from './state.mjs';
 import { say, Trouble } from './trouble.mjs';
 
-/** The folder of each page, where its server has it, and what it takes from elsewhere here. */
+/** For each page's folder: the path at which it is served, and the other folders that it imports from. */
 const pages = {
   'systems/barbershop/page': { base: '/barbershop/', others: ['systems/barbershop/contracts'] },
   'src/servers/console/page': { base: '/', others: ['src/servers/console/core'] },
 };
 
-/** What was built says what it was built from. */
+/** A stamp file records which sources a page was built from. */
 const stampFile = (folder) => path.join(places.cache, 'pages', `${folder.replaceAll('/', '-')}.txt`);
 const built = 'dist';
 
@@ -29,7 +29,7 @@ export function outdatedPages() {
   });
 }
 
-/** Only while the lock is held: the staging folder is that of an install. */
+/** Call it only while holding the lock, because it shares the staging folder with installs. */
 export async function buildPages() {
   for (const folder of outdatedPages()) {
     const startMs = Date.now();
@@ -47,7 +47,7 @@ export async function buildPages() {
   }
 }
 
-/** Of the page's own files, and of the packages and the script that build it. */
+/** Returns a hash of the page's own files, and of the packages and the script that build it. */
 function stampOf(folder) {
   const hash = createHash('sha256').update(expectedStamp());
   hash.update(read(places.root, 'tools/pages/build.mjs') ?? '');

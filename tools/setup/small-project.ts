@@ -7,8 +7,8 @@ import os from 'node:os';
 import path from 'node:path';
 
 /**
- * A project with two packages and a registry to install them from: what the set-up is tried on. Everything is
- * in one temporary folder, npm's cache too.
+ * A test project for the set-up, with two packages and a registry to install them from. Everything, including
+ * npm's cache, is in one temporary folder.
  */
 export interface SmallProject {
   readonly root: string;
@@ -23,7 +23,7 @@ export interface SmallProject {
 export interface Run {
   readonly pid: number;
   readonly ended: Promise<{ readonly status: number | null; readonly said: string }>;
-  /** Resolves once the set-up has said this. */
+  /** Resolves once the set-up has printed this text. */
   says(text: string): Promise<void>;
 }
 
@@ -89,7 +89,7 @@ function writeProject(root: string, packages: readonly Package[]): void {
   const manifest = {
     ...{ name: 'small', version: '1.0.0', dependencies: { plain: '1.0.0' } },
     optionalDependencies: { 'node-pinned': '*' },
-    // Runs in the project's own folder or not at all.
+    // This script fails if the set-up runs it in the staging folder.
     scripts: { prepare: 'exit 1' },
   };
   fs.writeFileSync(path.join(root, 'package.json'), JSON.stringify(manifest));

@@ -4,7 +4,9 @@ import path from 'node:path';
 import { nodeCommand, places, read, stampName } from './places.mjs';
 import { Trouble } from './trouble.mjs';
 
-/** What a finished set-up leaves in node_modules: for which lock file, on which kind of machine. */
+/**
+ * Returns the stamp that a finished set-up leaves in node_modules. It names the lock file and the platform.
+ */
 export function expectedStamp() {
   const lock = read(places.root, 'package-lock.json');
   if (lock === undefined) throw new Trouble('package-lock.json is missing: restore it with git.');
@@ -30,7 +32,7 @@ export function isUpToDate() {
   return true;
 }
 
-/** What npm noted that it put there; empty when it did not finish. */
+/** Returns the packages that npm recorded as installed. It is empty if npm did not finish. */
 export function installedPackages() {
   try {
     return JSON.parse(read(places.modules, '.package-lock.json') ?? '{}').packages ?? {};
@@ -39,7 +41,7 @@ export function installedPackages() {
   }
 }
 
-/** Only optional packages may be absent: those of other platforms are. */
+/** Only optional packages, such as those for other platforms, may be absent. */
 function isSameSet(locked, installed) {
   const same = (name) =>
     installed[name]?.version === locked[name]?.version &&

@@ -1,4 +1,4 @@
-/** What ends the set-up with a sentence for the user instead of a stack. */
+/** An error that ends the set-up with a message for the user instead of a stack trace. */
 export class Trouble extends Error {}
 
 export function say(sentence) {

@@ -5,7 +5,7 @@ export interface Outcome {
   readonly remarks: readonly string[];
 }
 
-/** All of them as one; no test at all counts as a failure. */
+/** Sums the outcomes. A run without any test counts as a failure. */
 export function total(outcomes: readonly Outcome[]): Outcome {
   const passed = outcomes.reduce((sum, outcome) => sum + outcome.passed, 0);
   const failed = outcomes.reduce((sum, outcome) => sum + outcome.failed, 0);

@@ -3,8 +3,8 @@ import fs from 'node:fs';
 import net from 'node:net';
 
 /**
- * A server, or something else of the machine, that some tests need: those in files called
- * `*.<name>.test.ts`, and tidy sees to it.
+ * A server or other machine resource that some tests need. Their files are called `*.<name>.test.ts`, which
+ * tidy enforces.
  */
 interface NeededServer {
   readonly name: string;
@@ -21,7 +21,7 @@ const servers: readonly NeededServer[] = [
     name: 'redis',
     client: 'redis',
     title: 'Redis at 127.0.0.1:6379',
-    // The tests start further ones themselves.
+    // The tests also start Redis servers of their own, so the program is needed too.
     isThere: async () => succeeds('redis-server', '--version') && (await listens(6379)),
     start: 'redis-server --save "" (Debian: apt-get install redis-server)',
   },
@@ -69,7 +69,7 @@ export interface LeftOut {
   readonly remarks: readonly string[];
 }
 
-/** The tests whose server is not there. CI has them all, so it leaves none out and sees them fail. */
+/** Excludes the tests whose server is missing. In CI none is excluded, so a missing server fails them. */
 export async function leaveOut(root: string, isCi: boolean): Promise<LeftOut> {
   const missing = isCi ? [] : await missingServers(root);
   return {

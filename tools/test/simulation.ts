@@ -6,8 +6,8 @@ import { runNode } from './child.ts';
 import type { Outcome } from './outcome.ts';
 
 /**
- * Runs every scenario with these options, in the time that the tests leave to the processor. What it says is
- * shown once they are done.
+ * Runs every scenario with these options, using the CPU time that the tests leave free. Its output is shown
+ * once they are done.
  */
 export async function runSimulation(
   root: string,
@@ -28,7 +28,7 @@ export async function runSimulation(
       os.setPriority(pid, os.constants.priority.PRIORITY_LOW);
       createInterface({ input: stdout }).on('line', (line) => {
         sum = /^(\d+) passed, (\d+) failed$/.exec(line.trim()) ?? undefined;
-        // Not to be taken for the sum of everything, which ends the run.
+        // The prefix distinguishes this line from the grand total that ends the run.
         lines.push(sum === undefined ? line : `Simulation: ${line.trim()}`);
       });
     },

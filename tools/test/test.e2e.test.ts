@@ -31,7 +31,7 @@ function write(name: string, text: string): void {
   fs.writeFileSync(path.join(root, name), text);
 }
 
-/** The lines after the output of vitest and the simulation: the remarks and the sum. */
+/** Runs `npm test`. `end` holds the last lines: the remarks and the total. */
 function npmTest(
   args: readonly string[] = [],
   ci = false,
@@ -48,7 +48,7 @@ function npmTest(
 }
 
 describe('npm test', () => {
-  it('gives no test a second attempt, in CI either', () => {
+  it('never retries a failed test, even in CI', () => {
     const counted =
       "let runs = 0;\nit('starts badly', () => { runs += 1; if (runs === 1) throw new Error('at first'); });";
     write('src/moody.test.ts', `import { it } from 'vitest';\n${counted}`);
@@ -81,7 +81,7 @@ describe('npm test', () => {
     expect(status).toBe(1);
   });
 
-  it('counts what fails outside of a test', () => {
+  it('counts a test file that cannot load and a failed simulation as failures', () => {
     write('src/broken.test.ts', "import './gone.ts';");
     write(
       'src/late.test.ts',
@@ -97,7 +97,7 @@ describe('npm test', () => {
     expect(status).toBe(1);
   });
 
-  it('fails when an error that no test saw was thrown', () => {
+  it('fails on an unhandled rejection that no test caught', () => {
     write(
       'src/late.test.ts',
       "import { it } from 'vitest';\nit('ok', () => { Promise.reject(new Error('late')); });",
@@ -108,7 +108,7 @@ describe('npm test', () => {
     ]);
   });
 
-  it('names what was skipped, and fails for it in CI', () => {
+  it('lists skipped tests, and counts them as failures in CI', () => {
     write(
       'src/some.test.ts',
       "import { it } from 'vitest';\nit.skip('later', () => {});\nit.todo('never');",
@@ -128,7 +128,7 @@ describe('npm test', () => {
   });
 
   describe('without a server that a test needs', () => {
-    // Without the program: whether something listens at the port is this machine's affair.
+    // An empty PATH hides redis-server, because the test cannot control what listens on the port.
     const run = (args, isCi) => npmTest(args, isCi, { PATH: path.join(root, 'empty') });
     const moveToE2e = () =>
       fs.renameSync(path.join(root, 'src/fine.test.ts'), path.join(root, 'src/fine.e2e.test.ts'));
@@ -160,7 +160,7 @@ describe('npm test', () => {
     });
   });
 
-  it('does not do without the simulation', () => {
+  it('fails when the simulation is missing or ends without its summary', () => {
     fs.rmSync(path.join(root, 'simulations'), { recursive: true });
     expect(npmTest().end).toEqual([
       'simulations/main.ts is missing: no scenario ran.',

@@ -1,6 +1,6 @@
 import type { Tree } from './tree.ts';
 
-/** One thing to put right. Lines count from 1; a finding about a whole file stands on line 1. */
+/** One violation of a rule. Lines count from 1, and a finding about a whole file is on line 1. */
 export interface Finding {
   readonly file: string;
   readonly line: number;

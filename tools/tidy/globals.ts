@@ -9,8 +9,8 @@ export interface GlobalUse {
 }
 
 /**
- * Where a program uses a name that it declares nowhere. A name declared anywhere in the file counts as local
- * in all of it: a parameter called `process` hides the global one from this, which a reader will notice.
+ * Finds the uses of names that a program does not declare. A name declared anywhere in the file counts as
+ * local throughout, so a parameter called `process` hides uses of the global one, which a reader will notice.
  */
 export function globalsOf(program: Program): GlobalUse[] {
   const declared = new Set<string>();

@@ -98,12 +98,12 @@ export function isLoad(file: string): boolean {
   return /^systems\/[^/]+\/load\//.test(file);
 }
 
-/** Sources of a web page that the set-up builds: what they import is in what is built. */
+/** Whether the file is a source of a web page, whose imports are bundled by the build. */
 export function isPage(file: string): boolean {
   return /^(systems|src\/servers)\/[^/]+\/page\//.test(file);
 }
 
-/** Written by a generator, or taken over from a standard as it is: held to nothing here. */
+/** Whether the file is generated or copied unchanged from a standard, and so exempt from all rules. */
 export function isGenerated(file: string): boolean {
   return file.includes('/gen/') || file.includes('/proto/opentelemetry/');
 }

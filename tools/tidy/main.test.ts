@@ -9,7 +9,7 @@ function tidy(files: Record<string, string>): { status: number | null; stdout: s
 }
 
 describe('node tools/tidy/main.ts', () => {
-  it('says in one line that a tree is clean', () => {
+  it('prints one summary line and exits with 0 for a clean tree', () => {
     const { status, stdout, stderr } = tidy({
       'README.md': '# Clean\n',
       'tools/a.ts': 'const a: number = 1;',
@@ -19,7 +19,7 @@ describe('node tools/tidy/main.ts', () => {
     expect(status).toBe(0);
   });
 
-  it('prints each finding with its place, and fails', () => {
+  it('prints each finding with its location, and exits with 1', () => {
     const { status, stdout } = tidy({
       'src/foundation/std/utils.ts': '\nDate.now();',
       'ARCHITECTURE.md': '`src/foundation`',

@@ -3,7 +3,7 @@ import { describeFinding } from './finding.ts';
 import { rules } from './rules.ts';
 import { readTree } from './tree.ts';
 
-// Node calls the type stripping that tidy parses with experimental at its first use; it is pinned with Node.
+// Silences Node's warning that the type stripping, which tidy parses with, is experimental. Node is pinned.
 process.removeAllListeners('warning');
 
 const startMs = performance.now();

@@ -1,4 +1,4 @@
-/** The text with code blanked out, in which a link is no link. Offsets and lines stay. */
+/** Blanks out code, in which links do not count. Offsets and line numbers are preserved. */
 export function withoutCode(markdown: string): string {
   const blank = (code: string): string => code.replace(/[^\n]/g, ' ');
   return markdown

@@ -7,7 +7,7 @@ export function walk(
   parent?: Node,
 ): void {
   visit(node, parent);
-  // Over every node of the project several times: lists of its values would cost more than the walk.
+  // This visits every node of the project several times, so it avoids allocating a list of values.
   for (const name in node) {
     const value: unknown = node[name as keyof Node];
     if (Array.isArray(value)) {
@@ -26,7 +26,7 @@ export function lineOf(node: Node): number {
   return node.loc?.start.line ?? 1;
 }
 
-/** Where an offset of a text is. */
+/** Returns the line number of an offset in a text. */
 export function lineAt(text: string, offset: number): number {
   let line = 1;
   for (let i = text.indexOf('\n'); i >= 0 && i < offset; i = text.indexOf('\n', i + 1)) line++;

@@ -8,7 +8,7 @@ const packageJson = JSON.stringify({
 });
 
 describe('dependencies', () => {
-  it('come with the package', () => {
+  it('reports a runtime import in shipped code that is not a dependency', () => {
     const files = {
       'package.json': packageJson,
       'src/foundation/std/a.ts':
@@ -23,7 +23,7 @@ describe('dependencies', () => {
     ]);
   });
 
-  it('on the platform itself are among its exports', () => {
+  it('reports an import of holdfast that package.json does not export', () => {
     const files = { 'package.json': packageJson, 'bench/a.ts': "import 'holdfast/nothing';" };
     expect(findingsOf(dependencies, files)).toEqual([
       'bench/a.ts:1 dependencies: package.json exports no "holdfast/nothing".',

@@ -3,7 +3,7 @@ import { findingsOf } from '../small-tree.ts';
 import { direction } from './direction.ts';
 
 describe('direction', () => {
-  it('lets imports point down', () => {
+  it('allows imports from a lower layer', () => {
     const text = "import { a } from '../../foundation/std/index.ts';\nimport { b } from './b.ts';";
     expect(findingsOf(direction, { 'src/network/calls/a.ts': text })).toEqual([]);
   });
@@ -29,7 +29,7 @@ describe('direction', () => {
     ]);
   });
 
-  it('takes text and comments for what they are', () => {
+  it('ignores imports inside comments and strings', () => {
     const text = `
       // import { a } from '../cli/index.ts';
       /* import type { B } from '../cli/index.ts'; */
@@ -44,13 +44,13 @@ describe('direction', () => {
     expect(findingsOf(direction, { 'src/foundation/host/a.ts': text })).toHaveLength(1);
   });
 
-  it('keeps the platform free of what is built on it', () => {
+  it('reports an import from outside src into the platform', () => {
     expect(findingsOf(direction, { 'src/cli/a.ts': "import '../../systems/echo/system.ts';" })).toEqual([
       'src/cli/a.ts:1 direction: The platform does not import from outside src (systems/echo/system.ts).',
     ]);
   });
 
-  it('wants a place for every folder', () => {
+  it('reports a folder that is missing from the layer order', () => {
     expect(findingsOf(direction, { 'src/new/a.ts': "import '../foundation/std/index.ts';" })).toEqual([
       'src/new/a.ts:1 direction: src/new has no place in the order of folders in tools/tidy/layout.ts.',
     ]);

@@ -3,7 +3,7 @@ import { findingsOf, manifest } from '../small-tree.ts';
 import { entry } from './entry.ts';
 
 describe('entry', () => {
-  it('is the index of a folder, or one of its known sub-entries', () => {
+  it('allows importing a folder through its index or a known sub-entry', () => {
     const text = `
       import { a } from '../foundation/std/index.ts';
       import { b } from '../foundation/host/node/index.ts';
@@ -11,7 +11,7 @@ describe('entry', () => {
     expect(findingsOf(entry, { 'src/cli/a.ts': text })).toEqual([]);
   });
 
-  it('is not a file behind the index', () => {
+  it('reports an import that bypasses the index of a folder', () => {
     const files = {
       'src/cli/a.ts': "import { a } from '../foundation/std/heap.ts';",
       'src/cli/b.ts': "import { b } from '../foundation/host/node/disk.ts';",
@@ -22,7 +22,7 @@ describe('entry', () => {
     ]);
   });
 
-  it('goes by name from outside src, and by path inside', () => {
+  it('requires the package name outside src, and relative paths inside', () => {
     const files = {
       'package.json': manifest('foundation/std'),
       'systems/echo/a.ts': "import { a } from '../../src/foundation/std/index.ts';",

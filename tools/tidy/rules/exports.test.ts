@@ -3,7 +3,7 @@ import { findingsOf } from '../small-tree.ts';
 import { exports } from './exports.ts';
 
 describe('exports', () => {
-  it('lead to an index that is there', () => {
+  it('reports exports and binaries that are missing, or exports that are not an index', () => {
     const description = {
       exports: {
         './std': './src/foundation/std/index.ts',

@@ -5,7 +5,7 @@ import { functionSize } from './function-size.ts';
 const lines = (count: number): string => 'f();\n'.repeat(count);
 
 describe('function-size', () => {
-  it('bounds functions, methods and arrows', () => {
+  it('reports functions, methods and arrow functions over 70 lines', () => {
     const text = `
 function fits() {\n${lines(68)}}
 function long(): void {\n${lines(69)}}
@@ -18,7 +18,7 @@ const arrow = () => {\n${lines(69)}};`;
     ]);
   });
 
-  it('leaves tests and suites of tests alone', () => {
+  it('exempts tests and test suites, but not their helper functions', () => {
     const text = `import { describe, it } from 'vitest';
 describe('a', () => {\n${lines(80)}});
 it.each([1])('b', () => {\n${lines(80)}});

@@ -10,7 +10,7 @@ const testCalls = new Set([
   ...['beforeAll', 'beforeEach', 'afterAll', 'afterEach'],
 ]);
 
-/** A function is read at one glance. What groups tests, and a test itself, may be longer. */
+/** A function must fit on one screen. Tests and test suites may be longer. */
 export const functionSize: Rule = {
   name: 'function-size',
   *check(tree) {

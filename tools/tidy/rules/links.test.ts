@@ -12,7 +12,7 @@ const guide = `# The *first* guide: what \`up\` does
 \`\`\`
 `;
 
-/** The targets found wrong on a page in docs/. */
+/** Returns the broken links of a page in docs/. */
 function broken(page: string): string[] {
   const files = {
     'docs/page.md': page,
@@ -24,7 +24,7 @@ function broken(page: string): string[] {
 }
 
 describe('links', () => {
-  it('may lead to files, folders, headings, and anywhere outside', () => {
+  it('accepts links to existing files, folders and headings, and external URLs', () => {
     const page = `# Page
 [a](guide.md) [b](./guide.md#the-first-guide-what-up-does "title") [c](guide.md#twice-1) [d](guide.md#by-hand)
 [e](../src/foundation/std/) [f](/src/foundation/std/a.ts) [g](#page) ![h](<a%20b.png>) [i](https://example.org/nothing#x)
@@ -35,7 +35,7 @@ two lines](guide.md) <img src="a%20b.png"> [j]: not a definition
     expect(broken(page)).toEqual([]);
   });
 
-  it('may not lead to nothing', () => {
+  it('reports links to missing files or headings, or outside the repository', () => {
     const page = `
 [a](gone.md) [b](guide.md#gone) [c](guide.md#not-a-heading) [d](#gone) [e](../../elsewhere)
 ![f](gone.png "title")
@@ -54,7 +54,7 @@ two lines](guide.md) <img src="a%20b.png"> [j]: not a definition
     ]);
   });
 
-  it('in code are none', () => {
+  it('ignores links inside code and HTML comments', () => {
     const page =
       '`[a](gone)` ``[b](`gone)``\n```md\n[c](gone)\n```\n~~~\n[d](gone)\n~~~\n<!-- [e](gone) -->\n';
     expect(broken(page)).toEqual([]);

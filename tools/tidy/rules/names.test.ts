@@ -3,7 +3,7 @@ import { findingsOf } from '../small-tree.ts';
 import { names } from './names.ts';
 
 describe('names', () => {
-  it('finds empty words in files and folders', () => {
+  it('reports vague words such as utils in file and folder names', () => {
     const files = {
       'src/foundation/std/helpers.ts': '',
       'src/shared/a.ts': '',
@@ -16,7 +16,7 @@ describe('names', () => {
     ]);
   });
 
-  it('finds empty words in what is exported, types too', () => {
+  it('reports vague words in exported names, including types', () => {
     const text = `
 export interface LeaseManager {}
 export type BaseStore = string;
@@ -34,7 +34,7 @@ export { a as shared };`;
     ]);
   });
 
-  it('lets words be that only look like these', () => {
+  it('allows similar words, unexported names, comments and strings', () => {
     const text = `
 export const database = 1, baseAddress = 2, base64 = 3, implied = 4, management = 5;
 class Manager {}

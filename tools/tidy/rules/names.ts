@@ -6,12 +6,12 @@ import { isGenerated } from '../layout.ts';
 import type { Source } from '../source.ts';
 import { lineAt, lineOf, walk } from '../walk.ts';
 
-/** Words that say where something was put and not what it is. */
+/** Vague words that do not say what something is. */
 const empty = /^(utils?|utilit(y|ies)|helpers?|commons?|managers?|base|impls?|shared)$/;
-/** Words that are as empty in front: BaseStore, CommonEvents, SharedClock. */
+/** Words that are vague as a prefix: BaseStore, CommonEvents, SharedClock. */
 const emptyInFront = /^(Base|Common|Shared)$/;
 
-/** Names are the field's own words. */
+/** Names must use the vocabulary of the domain. */
 export const names: Rule = {
   name: 'names',
   *check(tree) {

@@ -9,7 +9,7 @@ const testing = {
 };
 
 describe('needed-server', () => {
-  it('is in the name of a test that needs it, directly or not', () => {
+  it('requires the server in the file name of a test that needs it, even indirectly', () => {
     const files = {
       ...testing,
       'src/a/store.test.ts': "import { start } from './testing/redis-server.ts';",
@@ -23,7 +23,7 @@ describe('needed-server', () => {
     ]);
   });
 
-  it('may be known by a client of another name', () => {
+  it('recognises a server by a client library with a different name', () => {
     const files = {
       'systems/a/testing/chromium.ts': "import { chromium } from 'playwright-core';",
       'systems/a/page.test.ts': "import { open } from './testing/chromium.ts';",
@@ -33,7 +33,7 @@ describe('needed-server', () => {
     ]);
   });
 
-  it('is in no other name', () => {
+  it('reports a server in the file name of a test that does not need it', () => {
     const files = {
       ...testing,
       'src/a/store.redis.test.ts': "import { stage } from './testing/stage.ts';",

@@ -5,13 +5,13 @@ import { proof } from './proof.ts';
 const text = "import { simulate } from 'holdfast/simulator';";
 
 describe('proof', () => {
-  it('is for tests, simulations, benches and tools', () => {
+  it('allows the simulator in tests, simulations, benchmarks and load generators', () => {
     const files = { 'src/network/calls/a.test.ts': text, 'simulations/a.ts': text, 'bench/a.ts': text };
     Object.assign(files, { 'systems/echo/load/a.ts': text });
     expect(findingsOf(proof, { 'package.json': manifest('verification/simulator'), ...files })).toEqual([]);
   });
 
-  it('never ships', () => {
+  it('reports shipped code that imports the simulator, checkers or test support', () => {
     const files = {
       'package.json': manifest('verification/simulator'),
       'holdfast.config.ts': text,

@@ -4,7 +4,7 @@ import { isLoad, isTest, isUnder, proofFolders, srcFolderOf } from '../layout.ts
 /** `holdfast simulate`, its library, and the scenarios that it runs. */
 const simulates = /\/(simulate|scenario)(\/|\.ts$)/;
 
-/** The simulator and the checkers prove what runs; they are no part of it. */
+/** Shipped code must not import the simulator or the checkers, which exist only to verify it. */
 export const proof = importRule('proof', ({ from, to }) => {
   const own = srcFolderOf(from);
   const other = srcFolderOf(to);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { findingsOf, manifest } from '../small-tree.ts';
 import { pure } from './pure.ts';
 
-/** What is found in a core of this text, as `line what`. */
+/** Returns the findings for a core file with this text, each as `line what`. */
 function inCore(text: string): string[] {
   return findingsOf(pure, { 'src/network/calls/core/a.ts': text }).map((finding) => {
     return finding
@@ -40,7 +40,7 @@ describe('pure', () => {
     expect(inCore(`// One line above.\n${text}`)).toEqual([`2 ${what}`]);
   });
 
-  it('is not tripped by comments, text, members, types and names of its own', () => {
+  it('ignores comments, strings, members, types and local names', () => {
     const text = `
       // Date.now(), await, setTimeout
       /** Promise of a Date */
@@ -55,7 +55,7 @@ describe('pure', () => {
     expect(inCore(text)).toEqual([]);
   });
 
-  it('holds all of std to it, but not the tests', () => {
+  it('applies to all of std except its tests', () => {
     const files = {
       'src/foundation/std/a.ts': 'Date.now();',
       'src/foundation/std/a.test.ts': 'Date.now();',
@@ -65,7 +65,7 @@ describe('pure', () => {
     ]);
   });
 
-  it('follows a core to what it loads, in systems too', () => {
+  it('applies to the modules that a core imports, in systems too', () => {
     const files = {
       'package.json': manifest('foundation/std'),
       'systems/shop/core/a.ts': "import { b } from '../b.ts';\nimport { must } from 'holdfast/std';",

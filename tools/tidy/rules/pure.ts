@@ -7,7 +7,7 @@ import type { Source } from '../source.ts';
 import type { Tree } from '../tree.ts';
 import { lineOf, walk } from '../walk.ts';
 
-/** Globals that bring time, chance, waiting or the world outside into a step. */
+/** Globals that introduce time, randomness, asynchrony or I/O. */
 const impure = new Set([
   ...['Date', 'performance', 'setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'Promise'],
   ...['process', 'console', 'fetch', 'WebSocket', 'EventSource', 'Worker', 'MessageChannel', 'crypto'],
@@ -27,7 +27,7 @@ export const pure: Rule = {
   },
 };
 
-/** The files held to it, each with the core that made it so when it is not one itself. */
+/** Returns the files that must be pure, each with the core that imports it unless it is a core itself. */
 function pureSources(tree: Tree): Map<Source, string | undefined> {
   const byPath = new Map(tree.sources.map((source) => [source.path, source]));
   const found = new Map<Source, string | undefined>();

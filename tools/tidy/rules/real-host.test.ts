@@ -3,7 +3,7 @@ import { findingsOf, manifest } from '../small-tree.ts';
 import { realHost } from './real-host.ts';
 
 describe('real-host', () => {
-  it('is chosen by mains, the cli, tools, benches, simulations and tests', () => {
+  it('allows the Node host in mains, the CLI, tools, benchmarks, simulations and tests', () => {
     const text = "import { nodeHost } from 'holdfast/host/node';";
     const places = ['systems/echo/service-a/main.ts', 'src/cli/up.ts', 'tools/a.ts', 'bench/a.ts'];
     places.push('simulations/a.ts', 'src/network/calls/a.test.ts', 'systems/echo/echo.test.ts');
@@ -13,7 +13,7 @@ describe('real-host', () => {
     );
   });
 
-  it('is not chosen by anything else', () => {
+  it('reports an import of the Node host anywhere else', () => {
     const files = {
       'package.json': manifest('foundation/host/node'),
       'src/foundation/host/index.ts': "export * from './node/index.ts';",

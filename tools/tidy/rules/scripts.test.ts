@@ -5,7 +5,7 @@ import { scripts } from './scripts.ts';
 const presim = 'node tools/setup.mjs';
 
 describe('scripts', () => {
-  it('that pages and CI name exist', () => {
+  it('reports npm scripts that docs or CI name but that do not exist', () => {
     const files = {
       'package.json': JSON.stringify({ scripts: { presim, sim: 'vitest' } }),
       'tools/setup.mjs': '',
@@ -20,7 +20,7 @@ describe('scripts', () => {
     ]);
   });
 
-  it('start what is there, and set themselves up', () => {
+  it('reports a script whose file is missing or that lacks the set-up step', () => {
     const text = JSON.stringify({ scripts: { presim, sim: 'node gone.ts', lint: 'biome' } }, null, 1);
     expect(findingsOf(scripts, { 'package.json': text, 'tools/setup.mjs': '' })).toEqual([
       'package.json:4 scripts: The script "sim" starts gone.ts, which is not there.',

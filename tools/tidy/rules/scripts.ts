@@ -2,11 +2,11 @@ import type { Rule } from '../finding.ts';
 import { lineAt } from '../walk.ts';
 
 const mention = /\bnpm (?:run (?:-\S+ )*([a-z][\w:-]*)|(start|test)\b)/g;
-/** npm runs these by itself at its own times. */
+/** Lifecycle scripts, which npm runs by itself. */
 const lifecycle = /^(prepare|prepublishOnly|prepack|postpack|install|preinstall|postinstall)$/;
 const setup = 'node tools/setup.mjs';
 
-/** The commands that pages name exist, what they start is there, and each sets itself up first. */
+/** The npm scripts that docs name must exist, start existing files, and run the set-up first. */
 export const scripts: Rule = {
   name: 'scripts',
   *check(tree) {

@@ -3,7 +3,7 @@ import { findingsOf } from '../small-tree.ts';
 import { size } from './size.ts';
 
 describe('size', () => {
-  it('bounds files of code, tests a little later, generated files never', () => {
+  it('limits source files to 400 lines, allows longer tests, and exempts generated code', () => {
     const files = {
       'src/foundation/std/fits.ts': '\n'.repeat(400),
       'src/foundation/std/long.ts': '\n'.repeat(401),

@@ -2,7 +2,7 @@ import type { Rule } from '../finding.ts';
 import { isTest } from '../layout.ts';
 import { limits } from '../limits.ts';
 
-/** One concept a file. */
+/** Limits the length of a file, so that each holds one concept. */
 export const size: Rule = {
   name: 'size',
   *check(tree) {

@@ -3,7 +3,7 @@ import { findingsOf } from '../small-tree.ts';
 import { syntax } from './syntax.ts';
 
 describe('syntax', () => {
-  it('is what Node runs without a compiler', () => {
+  it('reports syntax that Node cannot run without a compiler', () => {
     const files = {
       'src/foundation/std/a.ts': 'enum A { B }',
       'src/foundation/std/b.mjs': '\nconst a = ;',

@@ -3,13 +3,13 @@ import { findingsOf, manifest } from '../small-tree.ts';
 import { systems } from './systems.ts';
 
 describe('systems', () => {
-  it('use their own files, packages and the platform', () => {
+  it('allows a system to import its own files, packages and the platform', () => {
     const text = "import 'holdfast/calls';\nimport 'zod';\nimport 'node:os';\nimport '../wire.ts';";
     const files = { 'package.json': manifest('calls'), 'systems/echo/service-a/main.ts': text };
     expect(findingsOf(systems, files)).toEqual([]);
   });
 
-  it('do not use each other, the cli or the tools', () => {
+  it('reports a system that imports another system, the CLI or the tools', () => {
     const files = {
       'package.json': manifest('cli'),
       'systems/echo/a.ts': "import '../kvs/a.ts';\nimport 'holdfast/cli';\nimport '../../tools/a.ts';",

@@ -3,7 +3,7 @@ import { findingsOf } from '../small-tree.ts';
 import { todo } from './todo.ts';
 
 describe('todo', () => {
-  it('names an issue', () => {
+  it('reports a TODO or FIXME comment without an issue number', () => {
     const text = `
 // TODO: faster
 /* fine

@@ -3,7 +3,7 @@ import { findingsOf } from '../small-tree.ts';
 import { width } from './width.ts';
 
 describe('width', () => {
-  it('bounds lines of code, counting letters and not their bytes', () => {
+  it('limits code lines to 110 characters, except URLs, Markdown and generated code', () => {
     const files = {
       'src/foundation/std/a.ts': `${'a'.repeat(110)}\n${'a'.repeat(111)}\n${'😀'.repeat(110)}\n`,
       'src/foundation/std/b.ts': `// ${'a'.repeat(80)} https://example.org/${'a'.repeat(80)}`,

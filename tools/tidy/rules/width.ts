@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 
 const held = /\.(ts|tsx|mjs|js|sh|proto|ya?ml|html|css)$|^\.ci\//;
 
-/** Lines that fit. Markdown flows, and a line with an address cannot always be broken. */
+/** Limits the line width. Markdown reflows, and a line with a URL cannot always be broken. */
 export const width: Rule = {
   name: 'width',
   *check(tree) {
