@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { limits } from './limits.ts';
 import { addressOf, Cluster, tokenOf } from './testing/cluster.ts';
 
-/** When each link of a replica was heard again, by the address of the other side; all within a bound. */
+/** Runs until the replica hears from every peer again, and returns the time of each contact by address. */
 function contactsOf(cluster: Cluster, name: string): Map<string, number> {
   const contacts = new Map<string, number>();
   const { exchange } = cluster.store(name).replica;
@@ -21,10 +21,10 @@ function cutFor(cluster: Cluster, name: string, ms: number): void {
   cut.mend();
 }
 
-describe('after a cut', () => {
+describe('after a partition heals', () => {
   const seeds = Array.from({ length: 8 }, (_, index) => index + 1);
 
-  it.each(seeds)('nothing is taken before 2.5 s, and all is there after 5 s (seed %d)', (seed) => {
+  it.each(seeds)('missed writes arrive between 2.5 s and 5 s after contact (seed %d)', (seed) => {
     const cluster = Cluster.ready(3, { seed });
     const beganMs = cluster.nowMs;
     const cut = cluster.isolate('r3');
@@ -51,7 +51,7 @@ describe('after a cut', () => {
     }
   });
 
-  it('shorter than 750 ms nothing waits', () => {
+  it('replication resumes at once if it lasted less than 750 ms', () => {
     const cluster = Cluster.ready(3);
     const cut = cluster.isolate('r3');
     cluster.put('r1', 'a', 1);
@@ -62,7 +62,7 @@ describe('after a cut', () => {
     expect(cluster.eventsOf('r3', 'cut')).toEqual([]);
   });
 
-  it('a replica that stood still waits as well: it was as good as cut', () => {
+  it('a paused replica waits for the same healing delay as a partitioned one', () => {
     const cluster = Cluster.ready(3);
     cluster.host('r3').pause();
     cluster.runFor(1_200);
@@ -75,7 +75,7 @@ describe('after a cut', () => {
     expect(cluster.nowMs - resumedMs).toBeLessThanOrEqual(5_100);
   });
 
-  it('reads and writes go on at both sides, for those whose token is covered', () => {
+  it('both sides have kept serving reads and writes whose token is covered', () => {
     const cluster = Cluster.ready(3);
     const token = tokenOf(cluster.put('r1', 'a', 1));
     cluster.untilEqual();
@@ -89,7 +89,7 @@ describe('after a cut', () => {
 });
 
 describe('the view', () => {
-  it('loses a member within 6 s of its death, and keeps it as a member', () => {
+  it('drops a crashed replica within 6 s without revoking its membership', () => {
     for (const kind of ['process', 'power'] as const) {
       const cluster = Cluster.ready(3);
       cluster.runFor(2_000);
@@ -101,7 +101,7 @@ describe('the view', () => {
     }
   });
 
-  it('has a joiner within 3 s, and one that starts again', () => {
+  it('includes a new or restarted replica within 3 s', () => {
     const cluster = Cluster.ready(3);
     cluster.boot('r4', [...cluster.names, 'r4']);
     const everybody = [...cluster.names, 'r4'].map(addressOf);
@@ -118,7 +118,7 @@ describe('the view', () => {
     cluster.until(() => cluster.store('r1').view().includes(addressOf('r2')), 'r2 is back', 3_000);
   });
 
-  it('has members that were named and not seen for as long as a start may take', () => {
+  it('includes listed members that were never seen until the startup grace period ends', () => {
     const cluster = new Cluster(0);
     cluster.boot('r1', ['r1', 'r2']);
     cluster.until(() => cluster.isUp('r1'), 'it is up');
@@ -127,7 +127,7 @@ describe('the view', () => {
     expect(cluster.store('r1').view()).toEqual([addressOf('r1')]);
   });
 
-  it('is without what was removed by who has not heard itself of its last start', () => {
+  it('excludes a replica removed by a peer that had no direct contact since its restart', () => {
     const cluster = Cluster.ready(3);
     const cut = cluster.simulation.partition(['r1'], ['r2']);
     cluster.runFor(3_000);
@@ -143,7 +143,7 @@ describe('the view', () => {
     }
   });
 
-  it('has in it who was away while all others came back as new nodes', () => {
+  it('includes a replica that was down while all others lost their disks and rejoined', () => {
     const cluster = Cluster.ready(3);
     const early = tokenOf(cluster.put('r3', 'early', 1, '', 3));
     cluster.host('r3').crash('process');
@@ -164,7 +164,7 @@ describe('the view', () => {
     expect(cluster.store('r3').view()).toEqual(['r1', 'r2', 'r3'].map(addressOf));
   });
 
-  it('has in it who came by way of a removed one first', () => {
+  it('includes a joiner that first contacted a removed replica', () => {
     const cluster = Cluster.ready(3, { seed: 2 });
     cluster.runFor(2_000);
     cluster.changeView('r2', 'r1', false);
@@ -176,7 +176,7 @@ describe('the view', () => {
     expect(cluster.store('r3').view()).toEqual(['r2', 'r3', 'r4'].map(addressOf));
   });
 
-  it('is without what an operator removed, whatever it says, until it is named again', () => {
+  it('excludes a replica that an operator removed until it is added again', () => {
     const cluster = Cluster.ready(3);
     expect(cluster.changeView('r1', 'r3', false)).toEqual({ kind: 'changed' });
     expect(cluster.changeView('r1', 'r3', false)).toEqual({ kind: 'unchanged' });
@@ -184,7 +184,7 @@ describe('the view', () => {
     const written = cluster.put('r3', 'a', 1);
     cluster.runFor(30_000);
     expect(cluster.store('r2').view()).toEqual(['r1', 'r2'].map(addressOf));
-    // Each of the others says so each time it is dialled: that is reported once in a while.
+    // Each peer repeats the verdict on every connection, so the report is rate-limited.
     expect(cluster.eventsOf('r3', 'fenced').length).toBe(2);
     expect(cluster.get('r2', 'a', tokenOf(written))).toEqual({ kind: 'uncovered' });
     expect(cluster.changeView('r2', 'r3', true)).toEqual({ kind: 'changed' });
@@ -193,7 +193,7 @@ describe('the view', () => {
   });
 });
 
-it('a cut leaves nothing different behind', () => {
+it('replicas converge after a partition', () => {
   const cluster = Cluster.ready(3);
   cutFor(cluster, 'r2', 3_000);
   cluster.put('r2', 'a', 1);
@@ -201,7 +201,7 @@ it('a cut leaves nothing different behind', () => {
   expect(new Set(cluster.names.map((name) => cluster.get(name, 'a').kind))).toEqual(new Set(['found']));
 });
 
-it('a removal that not all have heard of lets nobody forget what the removed one may still undo', () => {
+it('keeps a tombstone until all members know of the removal of a replica with an older write', () => {
   const cluster = Cluster.ready(3, { seed: 2 });
   cluster.put('r1', 'k', 'old');
   cluster.untilEqual();
@@ -212,7 +212,7 @@ it('a removal that not all have heard of lets nobody forget what the removed one
   cluster.delete('r1', 'k');
   cluster.runFor(8_000);
   alone.mend();
-  // r2 takes what r3 wrote, which loses; r1 does not hear of it, and removes r3.
+  // r2 accepts r3's write, which loses. r1 never sees it and removes r3.
   const cut = cluster.simulation.partition(['r1'], ['r2', 'r3']);
   cluster.runFor(10_000);
   expect(cluster.changeView('r1', 'r3', false)).toEqual({ kind: 'changed' });

@@ -3,7 +3,7 @@ import { calm } from '../../verification/simulator/index.ts';
 import { limits } from './limits.ts';
 import { Cluster, tokenOf } from './testing/cluster.ts';
 
-/** A file of a replica, as text; undefined when there is none. */
+/** Returns the text of a replica's file, or undefined if it does not exist. */
 function fileOf(cluster: Cluster, name: string, path: string): string | undefined {
   let text: string | undefined;
   let isRead = false;
@@ -46,7 +46,7 @@ function removeFile(cluster: Cluster, name: string, path: string): void {
 
 const journalBytesMin = 1024 * 1024;
 
-/** A store of its own whose journal is cut short early. */
+/** Returns a single-replica store whose journal is compacted at a small size. */
 function shortLived(): Cluster {
   const store = { members: [], segmentBytes: 8 * 1024 * 1024, buffers: { journalBytesMin } };
   const cluster = new Cluster(1, { store });
@@ -54,7 +54,7 @@ function shortLived(): Cluster {
   return cluster;
 }
 
-/** So many keys, each with a third of what a journal must have to be cut short; a while passes with each. */
+/** Writes `keys` keys, each a third of the compaction threshold in size, and pauses after each. */
 function writeKeys(cluster: Cluster, keys: number, word: string): void {
   for (let key = 0; key < keys; key++) {
     cluster.put('r1', `k${key}`, word.padEnd(journalBytesMin / 3, 'x'));
@@ -63,7 +63,7 @@ function writeKeys(cluster: Cluster, keys: number, word: string): void {
 }
 
 describe('a full disk', () => {
-  it('refuses writes and goes on reading, and takes both again when there is room', () => {
+  it('refuses writes but serves reads, and recovers when space is freed', () => {
     const cluster = Cluster.ready(3);
     cluster.put('r1', 'a', 1);
     cluster.untilEqual();
@@ -87,7 +87,7 @@ describe('a full disk', () => {
 });
 
 describe('a journal', () => {
-  it('gives all back after a restart, in any kind of end', () => {
+  it('restores all writes after a process crash or a power loss', () => {
     const cluster = Cluster.ready(1);
     for (const kind of ['process', 'power'] as const) {
       for (let index = 0; index < 20; index++) cluster.put('r1', `k${index}`, `${kind} ${index}`);
@@ -99,7 +99,7 @@ describe('a journal', () => {
     }
   });
 
-  it('is cut short by a snapshot once it has grown enough, and a start reads that', () => {
+  it('is compacted into a snapshot at the size threshold, and a restart loads the snapshot', () => {
     const cluster = shortLived();
     writeKeys(cluster, 5, 'first');
     expect(cluster.eventsOf('r1', 'snapshot')).toMatchObject([{ bytes: expect.any(Number) }]);
@@ -118,7 +118,7 @@ describe('a journal', () => {
     ]);
   });
 
-  it('is cut short again once it has twice what its snapshot has, also after a start', () => {
+  it('is compacted again at twice the size of its snapshot, even after a restart', () => {
     const cluster = shortLived();
     writeKeys(cluster, 20, 'first');
     const before = cluster.eventsOf('r1', 'snapshot');
@@ -131,7 +131,7 @@ describe('a journal', () => {
     expect(cluster.eventsOf('r1', 'snapshot').length).toBe(before.length + 1);
   });
 
-  it('that cannot be cut short is tried again only after a while', () => {
+  it('retries a failed compaction only after a delay', () => {
     const cluster = shortLived();
     cluster.host('r1').setDiskFull(true);
     writeKeys(cluster, 4, 'more');
@@ -142,7 +142,7 @@ describe('a journal', () => {
     expect(cluster.eventsOf('r1', 'snapshot').length).toBe(1);
   });
 
-  it('that is cut short while a key is deleted has the delete, and forgets it afterwards', () => {
+  it('keeps a delete made during compaction and collects its tombstone afterwards', () => {
     const store = { members: [], segmentBytes: 64 * 1024 * 1024, buffers: { journalBytesMin: 15_000_000 } };
     const profile = { ...calm, disk: { ...calm.disk, latencyMsMin: 80, latencyMsMax: 80 } };
     const cluster = new Cluster(1, { store, profile });
@@ -158,7 +158,7 @@ describe('a journal', () => {
     expect(cluster.get('r1', 'k0').kind).toBe('absent');
   });
 
-  it('that was damaged gets back from the peers what they have', () => {
+  it('is recovered from the peers after the disk is replaced', () => {
     const cluster = Cluster.ready(3);
     const token = tokenOf(cluster.put('r1', 'a', 1, '', 3));
     cluster.host('r3').crash('power');
@@ -169,8 +169,8 @@ describe('a journal', () => {
   });
 });
 
-describe('what is set aside', () => {
-  it('is in a file of its own, a line for each write, also after the next start', () => {
+describe('the quarantine file', () => {
+  it('has one line per write and is not recreated on restart once it is deleted', () => {
     const cluster = Cluster.ready(3);
     cluster.put('r1', 'a', 1);
     cluster.untilEqual();
@@ -195,7 +195,7 @@ describe('what is set aside', () => {
       { key: 'a', value: '"mine"' },
       '',
     ]);
-    // Once it is there it is the reader's: a start does not bring it back.
+    // Once written, the file belongs to the operator, so a restart does not recreate it.
     removeFile(cluster, 'r3', `/data/${file}`);
     cluster.host('r3').crash('power');
     cluster.restart('r3');

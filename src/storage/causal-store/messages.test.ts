@@ -26,7 +26,7 @@ const records = {
   records: [Buffer.from('01', 'hex'), Buffer.from('0203', 'hex')],
 };
 
-/** What peers of other versions of the software expect. */
+/** Golden encodings that peers running other versions expect. */
 const golden = [
   [
     'greeting',
@@ -68,23 +68,23 @@ const golden = [
 ] as const;
 
 describe('messages between replicas', () => {
-  it('have these numbers', () => {
+  it('keep their numeric kinds', () => {
     expect(messages.messageKinds).toEqual({ greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 });
     expect(messages.snapshotStream).toBe(1);
   });
 
-  it.each(golden)('%s', (_, message, bytes, decode, expected) => {
+  it.each(golden)('match the golden encoding: %s', (_, message, bytes, decode, expected) => {
     expect(hex(bytes)).toBe(expected);
     expect(decode(bytes)).toEqual(message);
   });
 
-  it('takes a greeting of another version for one of a stranger, whatever follows', () => {
+  it('decode a greeting of another protocol version as foreign without reading its body', () => {
     const bytes = messages.encodeGreeting(greeting);
     bytes[0] = 2;
     expect(messages.decodeGreeting(bytes.subarray(0, 1))).toBeUndefined();
   });
 
-  it('knows every judgement', () => {
+  it('round-trip every judgement', () => {
     for (const judgement of ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const) {
       const each = {
         judgement,
@@ -98,10 +98,10 @@ describe('messages between replicas', () => {
   });
 
   it.each([
-    ['a rank above all there are', { ...setBy, rank: 3 }],
-    ['a sequence above all there are', { ...setBy, sequence: 2 ** 48 + 1 }],
-    ['an origin that is none', { ...setBy, origin: 'b' }],
-  ])('has no register that was set by %s', (_, bindingBy) => {
+    ['a rank out of range', { ...setBy, rank: 3 }],
+    ['a sequence out of range', { ...setBy, sequence: 2 ** 48 + 1 }],
+    ['an invalid origin', { ...setBy, origin: 'b' }],
+  ])('reject a verdict whose register version has %s', (_, bindingBy) => {
     const bytes = messages.encodeVerdict({ ...verdict, bindingBy });
     expect(() => messages.decodeVerdict(bytes)).toThrow('set by an invalid node');
   });

@@ -6,7 +6,7 @@ import { Cluster, tokenOf } from './testing/cluster.ts';
 import { id } from './testing/records.ts';
 import { encodeToken } from './token.ts';
 
-/** How long a request takes, and its answer. */
+/** Returns the duration and the result of a request. */
 function timed(cluster: Cluster, ask: () => StoreResult): { ms: number; answer: StoreResult } {
   const beganMs = cluster.nowMs;
   const answer = ask();
@@ -14,7 +14,7 @@ function timed(cluster: Cluster, ask: () => StoreResult): { ms: number; answer: 
 }
 
 describe('a store of three replicas', () => {
-  it('shows everywhere what was written anywhere', () => {
+  it('makes a write on one replica visible on all of them', () => {
     const cluster = Cluster.ready(3);
     const written = cluster.put('r1', 'a', { n: 1 });
     expect(written).toMatchObject({ kind: 'created', isReplicated: true });
@@ -40,7 +40,7 @@ describe('a store of three replicas', () => {
     expect(store.page('', undefined, 10).keys).toEqual(['a/1', 'a/2', 'b/1', 'c']);
   });
 
-  it('waits 50 ms for what a token names, then says that it has not come', () => {
+  it('waits 50 ms for the dependencies of a token, then responds with uncovered', () => {
     const cluster = Cluster.ready(3);
     const cut = cluster.isolate('r3');
     const token = tokenOf(cluster.put('r1', 'a', 1));
@@ -63,7 +63,7 @@ describe('a store of three replicas', () => {
     expect(late).toMatchObject({ kind: 'found', value: '1' });
   });
 
-  it('goes on with those that wait as soon as it has come', () => {
+  it('resumes a waiting request as soon as its dependencies arrive', () => {
     const cluster = Cluster.ready(3);
     cluster.simulation.clog('r1', 'r3', 30);
     const token = tokenOf(cluster.put('r1', 'a', 1));
@@ -73,7 +73,7 @@ describe('a store of three replicas', () => {
     expect(ms).toBeLessThan(limits.causalWaitMs);
   });
 
-  it('serves nobody whose token is forged, however large, and throws nothing', () => {
+  it('responds with uncovered to a forged token of any size, without throwing', () => {
     const cluster = Cluster.ready(3);
     cluster.put('r1', 'a', 1);
     const dots = Array.from({ length: limits.tokenEntriesMax }, (_, index) => ({
@@ -96,13 +96,13 @@ describe('a store of three replicas', () => {
     });
   });
 
-  it('refuses replicas that could never be dialled', () => {
+  it('rejects a view change with an invalid address', () => {
     const store = Cluster.ready(1).store('r1');
     expect(() => store.changeView('r 2:8090', true, () => {})).toThrow(/host:port/);
     expect(store.members).toBe(1);
   });
 
-  it('refuses keys and values that are too long, before anything happens', () => {
+  it('rejects oversized keys and values and unpaired surrogates synchronously', () => {
     const store = Cluster.ready(1).store('r1');
     const ignore = (): void => {};
     const longKey = 'k'.repeat(limits.keyCharactersMax + 1);
@@ -116,8 +116,8 @@ describe('a store of three replicas', () => {
   });
 });
 
-describe('copies', () => {
-  it('are confirmed once so many disks have the write', () => {
+describe('a write with several copies', () => {
+  it('is confirmed once that many disks have it', () => {
     const cluster = Cluster.ready(3);
     for (const copies of [1, 2, 3]) {
       expect(cluster.put('r1', 'a', copies, '', copies)).toMatchObject({ isReplicated: true });
@@ -127,7 +127,7 @@ describe('copies', () => {
     expect(cluster.get('r2', 'a')).toMatchObject({ kind: 'found', value: '3' });
   });
 
-  it('that are not confirmed in time are said to be unconfirmed, and the write stays', () => {
+  it('is reported as unreplicated after the timeout but still takes effect', () => {
     const cluster = Cluster.ready(3);
     const cut = cluster.isolate('r1');
     const { ms, answer } = timed(cluster, () => cluster.put('r1', 'a', 1, '', 2));
@@ -139,7 +139,7 @@ describe('copies', () => {
     expect(cluster.get('r3', 'a', tokenOf(answer))).toMatchObject({ value: '1' });
   });
 
-  it('that only reached memory do not count: the other disk was still at work when its power failed', () => {
+  it('is reported as unreplicated when the peer loses power before syncing it', () => {
     const cluster = Cluster.ready(2);
     let answer: StoreResult | undefined;
     cluster.store('r1').put({ key: 'a', value: '1', token: '', copies: 2 }, (given) => {
@@ -168,7 +168,7 @@ describe('replicas that move to other addresses', () => {
     for (const name of cluster.names) expect(cluster.get(name, 'k')).toMatchObject({ kind: 'found' });
   };
 
-  it('all at once know each other there, and leave nothing behind', () => {
+  it('reconnect without rejoining and drop the old addresses when all move at once', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = Cluster.ready(2 + (seed % 4), { seed });
       cluster.put('r1', 'k', 1, '', 2);
@@ -178,7 +178,7 @@ describe('replicas that move to other addresses', () => {
     }
   });
 
-  it.each([0, 500, 1_000, 2_500, 4_000])('one by one are back as well, after %i ms', (afterMs) => {
+  it.each([0, 500, 1_000, 2_500, 4_000])('reconnect when one moves after %i ms down', (afterMs) => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = Cluster.ready(2 + (seed % 2), { seed });
       cluster.put('r1', 'k', 1, '', 2);
@@ -187,11 +187,11 @@ describe('replicas that move to other addresses', () => {
     }
   });
 
-  it('do so as well when one of them comes back from an old copy of its disk', () => {
+  it('reconnect when one of them is restored from an old disk image', () => {
     const cluster = Cluster.ready(3);
     const old = cluster.host('r1').diskImage();
     cluster.put('r1', 'k', 1, '', 3);
-    // All have heard it claim that by now.
+    // By now every replica has received r1's claim of that write.
     cluster.runFor(5_000);
     cluster.moveTo(9_090, () => cluster.host('r1').replaceDisk(old));
     expectTogether(cluster, 'with an old copy');
@@ -199,14 +199,14 @@ describe('replicas that move to other addresses', () => {
   });
 });
 
-it('answers only what survives: a power cut right after the answer loses nothing', () => {
+it('an acknowledged write survives an immediate power loss', () => {
   for (let seed = 1; seed <= 20; seed++) {
     const cluster = Cluster.ready(1, { seed });
     cluster.put('r1', 'a', seed);
     cluster.host('r1').crash('power');
     cluster.restart('r1');
     expect(cluster.get('r1', 'a'), `seed ${seed}`).toMatchObject({ value: String(seed) });
-    // What was not answered may be there or not, but not half of it.
+    // An unacknowledged write may or may not survive, but never partially.
     cluster.store('r1').put({ key: 'b', value: '"later"', token: '' }, () => {});
     cluster.host('r1').crash('power');
     cluster.restart('r1');
@@ -214,7 +214,7 @@ it('answers only what survives: a power cut right after the answer loses nothing
   }
 });
 
-it('keeps nothing without a folder, and needs no peers', () => {
+it('a store without a folder or peers serves requests from memory', () => {
   const simulation = createSimulation({ seed: 1 });
   const opened: CausalStore[] = [];
   simulation.host('alone').boot((host) => {

@@ -11,13 +11,13 @@ function token(hex: string): string {
 const a = id('a');
 
 describe('a token', () => {
-  it('has this form', () => {
+  it('matches the golden encoding', () => {
     expect(encodeToken(0, dots('a5 b300'))).toBe(token(`01 01 00 02 ${a} 05 ${id('b')} ac02`));
     expect(encodeToken(7, dots('a5'))).toBe(token(`01 01 07 01 ${a} 05`));
     expect(encodeToken(0, [])).toBe('');
   });
 
-  it('says what it was made of, to its own group only', () => {
+  it('round-trips within its group and decodes as unknown in another', () => {
     forSeeds(100, (prng) => {
       const seen = Array.from({ length: prng.below(20) }, () => randomDot(prng));
       const text = encodeToken(3, seen);
@@ -32,16 +32,16 @@ describe('a token', () => {
     ['one origin twice', token(`01 01 00 02 ${a} 05 ${a} 06`)],
     ['the sequence 0', token(`01 01 00 01 ${a} 00`)],
     ['more entries than bytes', token(`01 01 00 7f ${a} 05`)],
-    ['bytes behind the end', token(`01 01 00 01 ${a} 05 00`)],
+    ['trailing bytes', token(`01 01 00 01 ${a} 05 00`)],
     ['half an entry', token(`01 01 00 01 ${a}`)],
-    ['characters that are none of base64url', 'AQ+/=='],
+    ['characters outside base64url', 'AQ+/=='],
     ['spaces', ' '],
     ['nothing but its version', token('01')],
   ])('with %s is unknown', (_, text) => {
     expect(decodeToken(text, 0)).toBe('unknown');
   });
 
-  it('is unknown when it is longer than any of ours', () => {
+  it('is unknown when it exceeds the entry or length limit', () => {
     const many = Array.from({ length: limits.tokenEntriesMax + 1 }, (_, index) => ({
       origin: index.toString(16).padStart(16, '0'),
       sequence: 1,
@@ -52,7 +52,7 @@ describe('a token', () => {
     expect(decodeToken('A'.repeat(100 * 1024 * 1024), 0)).toBe('unknown');
   });
 
-  it('throws nothing, whatever it is', () => {
+  it('decodes arbitrary input without throwing', () => {
     const whole = encodeToken(0, dots('a5 b300 c70000'));
     forSeeds(2_000, (prng) => {
       const bytes = Buffer.from(whole, 'base64url');

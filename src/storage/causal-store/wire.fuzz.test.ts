@@ -18,7 +18,7 @@ function randomState(prng: Prng): State {
 
 const identity = { node: id('1'), start: 2, origin: id('a'), address: 'r1:8090' };
 
-/** Whatever comes from a disk or a peer: something whole, and what reads it. */
+/** Every format read from a disk or a peer, with a generator of valid bytes and its decoder. */
 const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: Uint8Array) => unknown])[] =
   [
     ['records', (prng) => encodeRecord(randomRecord(prng)), decodeRecord],
@@ -77,13 +77,13 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
   ];
 
 describe.each(formats)('%s', (_, whole, read) => {
-  it('are read as they were written', () => {
+  it('decode without error when valid', () => {
     forSeeds(50, (prng) => {
       expect(() => read(whole(prng))).not.toThrow();
     });
   });
 
-  it('that are damaged in any way are refused as malformed, or mean something else', () => {
+  it('either decode or throw MalformedBytes when corrupted', () => {
     forSeeds(600, (prng) => {
       const good = whole(prng);
       const damaged = pick(prng, [flipped, cut, overwritten, garbage])(prng, Buffer.from(good));
@@ -106,7 +106,7 @@ function cut(prng: Prng, bytes: Buffer): Buffer {
   return bytes.subarray(0, prng.below(bytes.length));
 }
 
-/** Numbers that are as large as can be. */
+/** Overwrites the tail so that its numbers are as large as possible. */
 function overwritten(prng: Prng, bytes: Buffer): Buffer {
   bytes.fill(0xff, prng.below(bytes.length)).fill(0x0f, bytes.length - prng.below(bytes.length));
   return bytes;

@@ -8,8 +8,8 @@ import { claim, dots, id, member, opening, randomRecord, write } from './testing
 import { decodeRecord, encodeRecord, wireVersion } from './wire.ts';
 
 /**
- * The format as disks and processes of other versions know it. What changes it makes journals unreadable
- * and peers strangers: it needs a new version, and a way to read the old.
+ * Golden encodings that existing disks and other versions rely on. A change makes journals unreadable and
+ * peers incompatible, so it needs a new version and a reader for the old one.
  */
 const first = { stamp: 7, origin: id('c'), sequence: 9 };
 const golden: readonly (readonly [string, StoreRecord, string])[] = [
@@ -24,12 +24,12 @@ const golden: readonly (readonly [string, StoreRecord, string])[] = [
     '0200aaaaaaaaaaaaaaaa02808080808080800200016b',
   ],
   [
-    'put handed in again',
+    'resubmitted put',
     write('a3', { value: '1', stamp: 9, first }),
     '0600aaaaaaaaaaaaaaaa03090007cccccccccccccccc09016b0131',
   ],
   [
-    'delete handed in again',
+    'resubmitted delete',
     write('a3', { value: undefined, stamp: 9, first }),
     '0700aaaaaaaaaaaaaaaa03090007cccccccccccccccc09016b',
   ],
@@ -45,17 +45,17 @@ const golden: readonly (readonly [string, StoreRecord, string])[] = [
       '01bbbbbbbbbbbbbbbb0902',
   ],
   [
-    'opening at the old place',
+    'opening at an unchanged address',
     opening('a1'),
     '0400aaaaaaaaaaaaaaaa010100aaaaaaaaaaaaaaaa0103613a3100000000',
   ],
   [
-    'letting in',
+    'admission',
     member('a6', { address: 'x:1', present: true, who: id('f') }),
     '0500aaaaaaaaaaaaaaaa06060003783a3103ffffffffffffffff',
   ],
   [
-    'letting in who takes the place of a member',
+    'admission that replaces a member',
     member('a6', { address: 'x:1', present: true, who: id('f'), rebinds: true }),
     '0500aaaaaaaaaaaaaaaa06060003783a3107ffffffffffffffff',
   ],
@@ -82,15 +82,15 @@ const notes: readonly (readonly [Note, string])[] = [
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-describe('the form of records', () => {
+describe('the record format', () => {
   it('is version 1', () => expect(wireVersion).toBe(1));
 
-  it.each(golden)('%s', (_, record, bytes) => {
+  it.each(golden)('matches the golden encoding: %s', (_, record, bytes) => {
     expect(hex(encodeRecord(record))).toBe(bytes);
     expect(decodeRecord(Buffer.from(bytes, 'hex')).record).toEqual(record);
   });
 
-  it('holds any record', () => {
+  it('round-trips random records', () => {
     forSeeds(500, (prng) => {
       const record = randomRecord(prng);
       expect(decodeRecord(encodeRecord(record)).record).toEqual(record);
@@ -100,10 +100,10 @@ describe('the form of records', () => {
   it.each([
     ['an unknown kind', '3f00aaaaaaaaaaaaaaaa010000'],
     ['the sequence 0', '0300aaaaaaaaaaaaaaaa000000'],
-    ['flags that are none', '0500aaaaaaaaaaaaaaaa01010003783a3108'],
-    ['nobody who takes the place of a member', '0500aaaaaaaaaaaaaaaa01010003783a3105'],
+    ['invalid flags', '0500aaaaaaaaaaaaaaaa01010003783a3108'],
+    ['a rebinding without a node', '0500aaaaaaaaaaaaaaaa01010003783a3105'],
     [
-      'more handed in than a stream holds',
+      'more resubmitted writes than the sequence limit',
       hex(encodeRecord(opening('a1', { handsIn: limits.sequenceMax }))),
     ],
     ['too long a key', hex(encodeRecord(write('a1', { key: 'k'.repeat(limits.keyCharactersMax + 1) })))],
@@ -112,21 +112,21 @@ describe('the form of records', () => {
       hex(encodeRecord(write('a1', { value: 'x'.repeat(limits.valueCharactersMax + 1) }))),
     ],
     [
-      'more bytes than any has',
+      'a size above the limit',
       hex(encodeRecord(claim('a1', Array.from({ length: 420_000 }, (_, n) => `b${n + 1}`).join(' ')))),
     ],
-    ['bytes behind the end', '0300aaaaaaaaaaaaaaaa01010000'],
-  ])('has no record with %s', (_, bytes) => {
+    ['trailing bytes', '0300aaaaaaaaaaaaaaaa01010000'],
+  ])('rejects a record with %s', (_, bytes) => {
     expect(() => decodeRecord(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
   });
 
-  it.each(['a b:80', 'a\u202e:80', 'a:0', 'a', `${'a'.repeat(255)}:1`])('has no member %j', (address) => {
+  it.each(['a b:80', 'a\u202e:80', 'a:0', 'a', `${'a'.repeat(255)}:1`])('rejects address %j', (address) => {
     const bytes = encodeRecord(member('a1', { address, present: true }));
     expect(() => decodeRecord(bytes)).toThrow(MalformedBytes);
   });
 });
 
-describe('the form of notes', () => {
+describe('the journal note format', () => {
   it.each(notes)('$note', (note, bytes) => {
     expect(hex(encodeNote(note))).toBe(bytes);
     const read = decodeNote(Buffer.from(bytes, 'hex'));

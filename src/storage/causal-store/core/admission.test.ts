@@ -9,7 +9,7 @@ import { Scan } from './scan.ts';
 const [here, there] = ['a:1', 'b:1'];
 const restored = { judgement: 'restored', forgotten: undefined } as const;
 
-/** A replica that its peer has told to be let in anew, and that has asked for that under epoch 1. */
+/** Returns a replica that its peer told to rejoin and that has sent a join request with epoch 1. */
 function joining(): CoreNetwork {
   const network = new CoreNetwork([here, there]);
   network.link(here, there);
@@ -27,7 +27,7 @@ function joining(): CoreNetwork {
   return network;
 }
 
-/** All of a snapshot of the other's comes in; whether this replica took it. */
+/** Delivers a whole snapshot of the other replica. Returns whether this replica accepted it. */
 function bring(network: CoreNetwork, incoming: Incoming): boolean {
   network.do(here, { type: 'snapshot-begins', incoming });
   if (!network.replica(here).isTaking(incoming)) return false;
@@ -41,8 +41,8 @@ function bring(network: CoreNetwork, incoming: Incoming): boolean {
 
 const originOf = (network: CoreNetwork): string => network.replica(here).ledger.own.origin;
 
-describe('who has asked to be let in', () => {
-  it('becomes another with the whole snapshot it asked for', () => {
+describe('a joining replica', () => {
+  it('takes a new origin when it receives the full snapshot that it requested', () => {
     const network = joining();
     const before = originOf(network);
     expect(bring(network, { from: there, epoch: 1, isWhole: true })).toBe(true);
@@ -50,22 +50,22 @@ describe('who has asked to be let in', () => {
   });
 
   it.each([
-    ['only has what it lacked before, under the same number', { from: there, epoch: 1, isWhole: false }],
-    ['nobody asked for', { from: there, epoch: 2, isWhole: true }],
-    ['somebody else was asked for', { from: 'c:1', epoch: 1, isWhole: true }],
-  ])('takes none that %s', (_, incoming) => {
+    ['is incremental, despite a matching epoch', { from: there, epoch: 1, isWhole: false }],
+    ['has an epoch it never requested', { from: there, epoch: 2, isWhole: true }],
+    ['comes from a peer it did not ask', { from: 'c:1', epoch: 1, isWhole: true }],
+  ])('rejects a snapshot that %s', (_, incoming) => {
     expect(bring(joining(), incoming)).toBe(false);
   });
 });
 
-it('who has not asked takes no whole snapshot', () => {
+it('a replica rejects a full snapshot that it did not request', () => {
   const network = new CoreNetwork([here, there]);
   network.link(here, there);
   network.settle();
   expect(bring(network, { from: there, epoch: 1, isWhole: true })).toBe(false);
 });
 
-it('asks another one when nothing comes of the first', () => {
+it('a joining replica tries the next peer when its join request times out', () => {
   const others = ['b:1', 'c:1', 'd:1'];
   const network = new CoreNetwork([here, ...others]);
   for (const other of others) network.link(here, other);
@@ -79,7 +79,7 @@ it('asks another one when nothing comes of the first', () => {
   expect(asked.map(({ to }) => to)).toEqual([...others, 'b:1']);
 });
 
-it('who was told by others that it was removed lets nobody in', () => {
+it('a replica admits no joiner while a connected peer reports it as removed', () => {
   const network = new CoreNetwork([here, there]);
   network.link(here, there);
   network.settle();
@@ -96,7 +96,7 @@ it('who was told by others that it was removed lets nobody in', () => {
   expect(joinedBy(network, 'c:1')).toBe(true);
 });
 
-it('who was never let in itself lets in no member that does not know it', () => {
+it('a replica that was never admitted does not admit a member that does not know it', () => {
   const network = new CoreNetwork([here, there]);
   network.link(here, there);
   network.settle();
@@ -116,7 +116,7 @@ it('who was never let in itself lets in no member that does not know it', () => 
   expect(ledger.ownSequence).toBe(before);
 });
 
-it('who sends two snapshots already lets nobody in: he is asked again', () => {
+it('a replica admits no joiner while it is already sending two snapshots', () => {
   const network = new CoreNetwork([here]);
   expect(joinedBy(network, 'c:1')).toBe(true);
   network.sync(here);
@@ -125,7 +125,7 @@ it('who sends two snapshots already lets nobody in: he is asked again', () => {
   expect(joinedBy(network, 'e:1')).toBe(false);
 });
 
-/** Whether a stranger who asks is let in. */
+/** Sends a join request from an unknown node and returns whether it was admitted. */
 function joinedBy(network: CoreNetwork, stranger: string): boolean {
   const { ledger } = network.replica(here);
   const before = ledger.ownSequence;
@@ -143,10 +143,10 @@ function joinedBy(network: CoreNetwork, stranger: string): boolean {
   return ledger.ownSequence > before;
 }
 
-describe('a stranger who asks to be let in', () => {
+describe('a join request from an unknown node', () => {
   const stranger = 'c:1';
 
-  /** Asks a replica that knows of so many members; whether it is let in, and what that has reported. */
+  /** Sends the request to a replica with this many members. Returns the outcome and the reported refusals. */
   function asked(members: number) {
     const network = new CoreNetwork([here]);
     const { ledger } = network.replica(here);
@@ -154,18 +154,18 @@ describe('a stranger who asks to be let in', () => {
     const isIn = joinedBy(network, stranger);
     return { isIn, refusals: network.reports.filter(({ type }) => type === 'join-refused') };
   }
-  it('becomes a member', () => {
+  it('is admitted below the member limit', () => {
     expect(asked(limits.membersMax - 1)).toEqual({ isIn: true, refusals: [] });
   });
 
-  it('is refused where there are as many as there can be', () => {
+  it('is refused and reported at the member limit', () => {
     const { membersMax } = limits;
     const refusals = [{ type: 'join-refused', at: here, peer: stranger, membersMax }];
     expect(asked(membersMax)).toEqual({ isIn: false, refusals });
   });
 });
 
-it('a join that is under way does not undo what an operator says meanwhile', () => {
+it('a join in progress does not undo a concurrent removal by an operator', () => {
   const network = new CoreNetwork([here, there]);
   network.link(here, there);
   network.settle();
@@ -176,7 +176,7 @@ it('a join that is under way does not undo what an operator says meanwhile', () 
   network.do(here, { ...removes, change: { id: 2, address: there, present: true } });
   network.sync(here);
   expect(peer()?.judgement).toBe('rejoin');
-  // The operator's word is on its way to the disk when the question comes.
+  // The operator's removal is not yet durable when the join request arrives.
   network.do(here, { ...removes, change: { id: 3, address: there, present: false } });
   const payload = encodeJoin({ epoch: 1, node: id('c') });
   network.do(here, { type: 'message', from: there, kind: messageKinds.join, payload });

@@ -7,7 +7,7 @@ import type { StoreRecord } from './record.ts';
 
 const everyMs = limits.claimEveryMs;
 
-/** A replica that has opened as a1, and what it is to claim. */
+/** A replica whose opening record is a1, with its claim schedule. */
 class Claiming {
   readonly ledger = new Ledger({ group: 0, append: () => {} });
   readonly schedule = new ClaimSchedule(this.ledger);
@@ -28,7 +28,7 @@ class Claiming {
     this.schedule.applied(record);
   }
 
-  /** One period later: what is claimed, if anything. */
+  /** Advances one period and returns the claim made, if any. */
   next(): ReturnType<ClaimSchedule['due']> {
     this.#nowMs += everyMs;
     const due = this.schedule.due(this.#nowMs);
@@ -44,8 +44,8 @@ class Claiming {
   }
 }
 
-describe('a replica claims', () => {
-  it('what has come since its last claim, and no more than that', () => {
+describe('ClaimSchedule', () => {
+  it('claims only the records applied since the last claim', () => {
     const claiming = new Claiming();
     expect(claiming.next()).toBeUndefined();
     claiming.apply(write('b1'));
@@ -55,7 +55,7 @@ describe('a replica claims', () => {
     expect(claiming.next()).toEqual({ dependencies: dots('c1'), isEcho: false });
   });
 
-  it('the claims of others as echoes, and echoes not at all', () => {
+  it('echoes the claims of peers but never echoes an echo', () => {
     const claiming = new Claiming();
     claiming.apply(claim('b1', 'a1'));
     expect(claiming.next()).toEqual({ dependencies: dots('b1'), isEcho: true });
@@ -64,7 +64,7 @@ describe('a replica claims', () => {
     for (let period = 0; period < 10; period++) expect(claiming.next()).toBeUndefined();
   });
 
-  it('after a write of its own that it stands there, echoes that once, and is silent', () => {
+  it('claims once after a local write, echoes once, then stays idle', () => {
     const claiming = new Claiming();
     claiming.apply(write('a2'));
     expect(claiming.next()).toEqual({ dependencies: [], isEcho: false });
@@ -72,7 +72,7 @@ describe('a replica claims', () => {
     for (let period = 0; period < 10; period++) expect(claiming.next()).toBeUndefined();
   });
 
-  it('not before its time, and later when nothing could be written', () => {
+  it('claims only when due, and one period later when postponed', () => {
     const claiming = new Claiming();
     claiming.apply(write('b1'));
     expect(claiming.schedule.due(everyMs - 1)).toBeUndefined();
@@ -82,7 +82,7 @@ describe('a replica claims', () => {
     expect(claiming.schedule.due(2 * everyMs)).toBeDefined();
   });
 
-  it('what came in a snapshot', () => {
+  it('claims the records that arrived in a snapshot', () => {
     const claiming = new Claiming();
     claiming.schedule.leapt(1);
     expect(claiming.next()).toEqual({ dependencies: [], isEcho: false });

@@ -17,8 +17,8 @@ function add(to: Claims, line: string): void {
   to.add(dot(at), dots(covers));
 }
 
-describe('what a claimer has applied', () => {
-  it('is what it claimed last at or before a record of its own', () => {
+describe('Claims.covered', () => {
+  it('returns the latest claim at or before the given record of the claimer', () => {
     const some = claims('b2: a5', 'b4: a7 c1', 'b9: a8');
     expect([1, 2, 3, 4, 8, 9, 99].map((at) => some.covered(id('b'), at, id('a')))).toEqual([
       0, 5, 5, 7, 7, 8, 8,
@@ -29,13 +29,13 @@ describe('what a claimer has applied', () => {
     expect(some.latest(id('b'))).toBe(9);
   });
 
-  it('never falls, whatever comes again', () => {
+  it('never decreases on duplicate or stale claims', () => {
     const some = claims('b2: a5', 'b4: a3', 'b2: a9', 'b1: a9');
     expect(some.covered(id('b'), 99, id('a'))).toBe(5);
     expect(some.latest(id('b'))).toBe(4);
   });
 
-  it('is remembered in a bounded number of steps, the first among them', () => {
+  it('keeps a bounded number of steps per claimer, including the first', () => {
     const some = new Claims();
     for (let at = 1; at <= 100; at++) some.add({ origin: id('b'), sequence: at }, dots(`a${at}`));
     const [entry] = [...some.entries()];
@@ -46,14 +46,14 @@ describe('what a claimer has applied', () => {
   });
 });
 
-describe('what is stable', () => {
-  it('takes two rounds: what all have claimed, in claims that all have claimed', () => {
+describe('the stable vector', () => {
+  it('advances after two rounds: all claim a record, then all claim those claims', () => {
     const some = claims('a1: a1', 'a2: b5 c1', 'b6: a2 c1', 'c2: a2 b6');
-    // Everybody has b5; a does not know yet that b and c do.
+    // Every member has b5, but a does not yet know that b and c do.
     some.settle(members);
     expect(some.stable.get(id('b'))).toBeUndefined();
     add(some, 'a3: b6 c2');
-    // Now a has the claims b6 and c2; b and c have to have them, and a3, as well.
+    // Now a has the claims b6 and c2. b and c still need them, and a3 too.
     some.settle(members);
     expect(some.stable.get(id('b'))).toBeUndefined();
     add(some, 'b7: a3 c2');
@@ -63,7 +63,7 @@ describe('what is stable', () => {
     expect(some.stable.get(id('a'))).toBeGreaterThanOrEqual(1);
   });
 
-  it('is held back by a single member that claims nothing, and goes on without it once it is none', () => {
+  it('is blocked by one member without claims until that member is removed', () => {
     const some = claims('a1: b5', 'b6: a1', 'a2: b6', 'b7: a2');
     expect(some.settle(members)).toBe(false);
     expect(some.stable.size).toBe(0);
@@ -71,7 +71,7 @@ describe('what is stable', () => {
     expect(some.stable.get(id('b'))).toBe(6);
   });
 
-  it('never falls: not by a new member, nor by a restored part', () => {
+  it('never decreases when a member is added or a vector is restored', () => {
     const some = claims('a1: b5', 'b6: a1', 'a2: b6', 'b7: a2');
     some.settle([id('a'), id('b')]);
     some.settle(members);
@@ -80,7 +80,7 @@ describe('what is stable', () => {
     expect(some.stable.get(id('c'))).toBe(9);
   });
 
-  it('is nothing without members', () => {
+  it('does not advance without members', () => {
     expect(claims('a1: b5').settle([])).toBe(false);
   });
 });

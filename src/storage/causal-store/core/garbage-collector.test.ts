@@ -20,7 +20,7 @@ function collectionWith(...records: Parameters<Ledger['state']['apply']>[0][]) {
 const all = (): string[] => ['a:1', 'b:1'];
 const tombstone = write('a2', { value: undefined });
 
-it('asks for a claim when nothing has moved for long, ever more rarely, while everybody is there', () => {
+it('requests a claim with exponential backoff when collection stalls and all members are up', () => {
   const { collection } = collectionWith(tombstone);
   const asked: number[] = [];
   for (let second = 1; second <= 240; second++) {
@@ -30,11 +30,11 @@ it('asks for a claim when nothing has moved for long, ever more rarely, while ev
   expect(collection.isStuck(limits.nudgeMsMax * 10, () => ['a:1'])).toBe(false);
 });
 
-it('asks for nothing where there is no tombstone', () => {
+it('requests no claim when there are no tombstones', () => {
   expect(collectionWith(write('a1')).collection.isStuck(limits.nudgeMsMax, all)).toBe(false);
 });
 
-it('waits anew when something has moved', () => {
+it('restarts the stall timer when tombstones are collected', () => {
   const records = [opening('a1'), opening('b1'), tombstone, claim('b2', 'a2'), claim('a3', 'b2')];
   const { collection, ledger, reports } = collectionWith(...records);
   const isStuck = (nowMs: number): boolean => collection.isStuck(nowMs, all);

@@ -9,7 +9,7 @@ import { State } from './state.ts';
 class Taking {
   readonly state = new State();
   readonly intake = new Intake(this.state);
-  /** In the order they were accepted. */
+  /** The accepted records, in order. */
   readonly accepted: string[] = [];
 
   take(each: Encoded): string {
@@ -22,14 +22,14 @@ class Taking {
     return this.take(encoded(write(word, { after })));
   }
 
-  /** So many of the oldest accepted records are durable, and applied. */
+  /** Marks the oldest `count` accepted records as durable and applies them. */
   durable(count: number): void {
     for (let index = 0; index < count; index++) this.state.apply(this.intake.nextDurable().record);
   }
 }
 
-describe('what a peer sends', () => {
-  it('is accepted once, behind what it needs', () => {
+describe('a record from a peer', () => {
+  it('is accepted exactly once, after its dependencies', () => {
     const taking = new Taking();
     expect(taking.write('a2')).toBe('held');
     expect(taking.write('b1', 'a2')).toBe('held');
@@ -57,7 +57,7 @@ describe('what a peer sends', () => {
     expect([...taking.intake.waiting()].map(({ record }) => record.origin)).toEqual([id('b')]);
   });
 
-  it('is accepted in a causal order, in whatever order it comes', () => {
+  it('is accepted in causal order regardless of arrival order', () => {
     const words = ['a1', 'a2|b1', 'b1', 'b2|a2', 'c1|b2', 'a3|c1', 'c2', 'c3|a3'];
     forSeeds(100, (prng) => {
       const taking = new Taking();
@@ -74,19 +74,19 @@ describe('what a peer sends', () => {
     });
   });
 
-  it('needs nothing more of an incarnation that was abandoned', () => {
+  it('stops waiting for an abandoned incarnation once its writes are resubmitted', () => {
     const taking = new Taking();
     expect(taking.write('b1', 'a7')).toBe('held');
     taking.take(encoded(opening('c1', { abandons: [id('a')], handsIn: 1 })));
     taking.durable(1);
-    // What is handed in again in its place is not all there yet.
+    // Not all of the resubmitted writes that replace it have arrived yet.
     expect(taking.write('d1', 'a7')).toBe('held');
     expect(taking.write('c2')).toBe('accepted');
     expect(taking.accepted).toEqual(['c1', 'c2', 'b1', 'd1']);
   });
 });
 
-describe('what is held back', () => {
+describe('the buffer of records with missing dependencies', () => {
   it('is bounded in records', () => {
     const taking = new Taking();
     for (let sequence = 2; sequence < limits.heldRecordsMax + 2; sequence++) {
@@ -110,8 +110,8 @@ describe('what is held back', () => {
   });
 });
 
-describe('a leap', () => {
-  it('raises what is accepted, and forgets what was held and is known now', () => {
+describe('Intake', () => {
+  it('advances the accepted vector after a snapshot and drops held records that it covers', () => {
     const taking = new Taking();
     taking.write('a1');
     taking.durable(1);
@@ -127,7 +127,7 @@ describe('a leap', () => {
     expect(taking.accepted).toEqual(['a1', 'b5', 'b6']);
   });
 
-  it('is not taken from more starts than there can be, and goes on being taken from those known', () => {
+  it('drops records of new origins at the origin limit but accepts those of known origins', () => {
     const taking = new Taking();
     for (let start = 0; start < limits.originsTakenMax; start++) {
       taking.state.applied.set(start.toString(16).padStart(16, '0'), 1);
@@ -138,7 +138,7 @@ describe('a leap', () => {
     expect(intake.take(encoded(known), () => {})).toBe('accepted');
   });
 
-  it('is held without the message it came in', () => {
+  it('copies a held record so that it does not retain the buffer of its message', () => {
     const { intake } = new Taking();
     const whole = Buffer.concat([encoded(write('a2')).bytes, Buffer.alloc(100_000)]);
     const bytes = whole.subarray(0, encoded(write('a2')).bytes.byteLength);

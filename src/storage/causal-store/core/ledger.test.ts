@@ -8,7 +8,7 @@ import { State } from './state.ts';
 
 const identity = { node: id('1'), start: 1, origin: id('a'), address: 'x:1' };
 
-/** All that a state promises to be a function of what was applied. */
+/** Returns the parts of a state that must be a pure function of the applied records. */
 function described(state: State): unknown {
   const writes = [...state.table.writes()].map(({ key, value, origin, sequence }) => [
     key,
@@ -25,7 +25,7 @@ function described(state: State): unknown {
   };
 }
 
-/** A ledger, its journal, and what its state was after each entry that became durable. */
+/** A ledger, its journal, and its state after each entry became durable. */
 class Lived {
   readonly journal: Uint8Array[] = [];
   readonly states: unknown[] = [];
@@ -46,7 +46,7 @@ class Lived {
     }
   }
 
-  /** A random thing happens. */
+  /** Applies one random local or remote write. */
   step(prng: Prng, sequences: Map<string, number>): void {
     const letter = pick(prng, ['a', 'b', 'c']);
     const sequence = (sequences.get(letter) ?? (letter === 'a' ? 1 : 0)) + 1;
@@ -91,7 +91,7 @@ function stateOfOthers(): State {
   return state;
 }
 
-/** Each prefix of a journal, replayed, is the state that was there when it was durable. */
+/** Checks that replaying each prefix of the journal yields the state at the time it became durable. */
 function expectPrefixesToAgree(lived: Lived): void {
   for (let length = 2; length <= lived.journal.length; length++) {
     const { state } = replayed(lived.journal.slice(0, length));
@@ -99,8 +99,8 @@ function expectPrefixesToAgree(lived: Lived): void {
   }
 }
 
-describe('a journal, replayed up to any entry, gives the state of that moment', () => {
-  it('with records of its own and of others', () => {
+describe('journal replay', () => {
+  it('restores the state at every prefix with local and remote records', () => {
     forSeeds(20, (prng) => {
       const lived = new Lived();
       const sequences = new Map<string, number>();
@@ -112,7 +112,7 @@ describe('a journal, replayed up to any entry, gives the state of that moment', 
     });
   });
 
-  it('with a snapshot on its way in that is published, and one that is not', () => {
+  it('restores the state at every prefix with one abandoned and one published snapshot', () => {
     forSeeds(10, (prng) => {
       const lived = new Lived();
       const sequences = new Map<string, number>();
@@ -129,7 +129,7 @@ describe('a journal, replayed up to any entry, gives the state of that moment', 
     });
   });
 
-  it('with a return under another identity, quarantine included', () => {
+  it('restores the state and the quarantine after a rejoin under a new identity', () => {
     const lived = new Lived();
     lived.ledger.write(write('a2', { key: 'mine', stamp: 20 }));
     lived.ledger.write(write('a3', { key: 'old', stamp: 2 }));
@@ -153,11 +153,11 @@ describe('a journal, replayed up to any entry, gives the state of that moment', 
   });
 });
 
-it('begins with a snapshot that was made while it went on', () => {
+it('restores the state from a snapshot taken during writes plus the later entries', () => {
   const lived = new Lived();
   lived.ledger.write(write('a2', { key: 'k1' }));
   lived.settle();
-  // Made now; what is accepted and not durable yet is at its end, and the journal goes on behind it.
+  // The snapshot ends with the accepted records that are not yet durable. The journal continues after it.
   lived.ledger.write(write('a3', { key: 'k2' }));
   const { intake, state } = lived.ledger;
   const scan = new Scan(state, { tail: () => intake.waiting() });
@@ -173,7 +173,7 @@ it('begins with a snapshot that was made while it went on', () => {
   expect(again.own).toMatchObject(identity);
 });
 
-it('gives stamps above all it has accepted, and never below the clock', () => {
+it('issues stamps above every accepted stamp and never below the clock', () => {
   const { ledger } = new Lived();
   ledger.take(encoded(write('b1', { stamp: 5_000_000 })));
   expect(ledger.nextStamp(1)).toBe(5_000_001);
@@ -182,7 +182,7 @@ it('gives stamps above all it has accepted, and never below the clock', () => {
   expect(ledger.state.coversAll(dots('b1'))).toBe(false);
 });
 
-it('refuses a snapshot that has more of this replica than it ever wrote, and goes on as before', () => {
+it('rejects a snapshot with local records that this replica never wrote, and keeps its state', () => {
   const lived = new Lived();
   const liar = stateOfOthers();
   for (let sequence = 1; sequence <= 7; sequence++) liar.apply(write(`a${sequence}`, { key: 'lie' }));

@@ -5,7 +5,7 @@ import { Log, Queue } from './log.ts';
 import { sequenceOf } from './vector.ts';
 
 describe('a queue', () => {
-  it('keeps the numbers of its items', () => {
+  it('keeps item positions stable across pushes and shifts', () => {
     forSeeds(20, (prng) => {
       const queue = new Queue<string>();
       let pushed = 0;
@@ -21,7 +21,7 @@ describe('a queue', () => {
     });
   });
 
-  it('has nothing outside of its ends', () => {
+  it('throws on access outside its bounds', () => {
     const queue = new Queue<string>();
     queue.push('a');
     expect(() => queue.at(1)).toThrow();
@@ -34,7 +34,7 @@ describe('a queue', () => {
 const wide = { recordsMax: 1_000, bytesMax: 1_000_000 };
 
 describe('a log', () => {
-  it('sends whoever has a vector all that lies beyond it, or says that it cannot', () => {
+  it('finds a position that covers all records a peer lacks, or none if some were dropped', () => {
     forSeeds(100, (prng) => {
       const log = new Log({ recordsMax: 5 + prng.below(40), bytesMax: 1_000_000 });
       const mine = new Map<string, number>();
@@ -62,13 +62,13 @@ describe('a log', () => {
     });
   });
 
-  it('begins behind everything for somebody who lacks nothing', () => {
+  it('returns the end position for a peer that is up to date', () => {
     const log = new Log(wide);
     log.append(encoded(write('a1')));
     expect(log.positionFor(vector('a1'), vector('a1 b7'))).toBe(1);
   });
 
-  it('drops the oldest beyond its bounds, of records and of bytes', () => {
+  it('drops the oldest records beyond its record and byte limits', () => {
     const few = new Log({ recordsMax: 2, bytesMax: 1_000_000 });
     const small = new Log({ recordsMax: 100, bytesMax: 3 * encoded(write('a1')).bytes.byteLength });
     for (let sequence = 1; sequence <= 5; sequence++) {
@@ -81,7 +81,7 @@ describe('a log', () => {
     expect(few.positionFor(vector('a5'), vector('a3'))).toBe(3);
   });
 
-  it('drops what is stable only as far as nothing before it is not', () => {
+  it('trims only the prefix of records that are stable', () => {
     const log = new Log(wide);
     for (const word of ['a1', 'b1', 'a2']) log.append(encoded(write(word)));
     log.trim(vector('a2'));
@@ -90,7 +90,7 @@ describe('a log', () => {
     expect([log.start, log.end, log.bytes]).toEqual([3, 3, 0]);
   });
 
-  it('begins anew after a leap, without going back in its positions', () => {
+  it('keeps positions increasing after it is cleared for a snapshot', () => {
     const log = new Log(wide);
     log.append(encoded(write('a1')));
     log.clear();

@@ -36,8 +36,8 @@ function randomChange(prng: Prng, sequence: number): MemberChange | Opening {
   return member(word, { address, stamp, present: isPresent, who: isNamed ? node : undefined, rebinds });
 }
 
-describe('members', () => {
-  it('are the same in whatever order their changes come, and however often', () => {
+describe('Members', () => {
+  it('converges regardless of the order and duplication of changes', () => {
     forSeeds(200, (prng) => {
       const list = prng.chance(0.5) ? ['x:1', 'x:2'] : [];
       const changes = Array.from({ length: 8 }, (_, index) => randomChange(prng, index + 1));
@@ -51,7 +51,7 @@ describe('members', () => {
     });
   });
 
-  it('stand in the order of the first list, then in that in which they joined', () => {
+  it('orders members by the initial list, then by join order', () => {
     const joined = [
       member('a9', { address: 'late:1', present: true, who: id('9') }),
       member('a5', { address: 'early:1', present: true, who: id('5') }),
@@ -59,7 +59,7 @@ describe('members', () => {
     expect(present(changed(joined, ['one:1', 'two:1']))).toEqual(['one:1', 'two:1', 'early:1', 'late:1']);
   });
 
-  it('are changed by starts no more than the list says, and by a word always', () => {
+  it('re-adds a removed member on an explicit change but not on a restart', () => {
     const list = ['x:1', 'x:2'];
     const removed = member('b1', { address: 'x:1', present: false, stamp: 1 });
     expect(present(changed([removed, opening('a1', { address: 'x:1', stamp: 99 })], list))).toEqual([
@@ -69,7 +69,7 @@ describe('members', () => {
     expect(present(changed([removed, named], list))).toEqual(['x:2', 'x:1']);
   });
 
-  it('are awaited until somebody speaks for them, and formal once a word has placed them', () => {
+  it('marks a member as awaited until a node opens there, and as formal once it is admitted', () => {
     const listed = changed([], ['x:1']).get('x:1');
     const opened = changed([opening('a1', { address: 'x:1' })], ['x:1']).get('x:1');
     const joined = changed([member('b1', { address: 'x:1', present: true, who: id('a') })]).get('x:1');
@@ -80,7 +80,7 @@ describe('members', () => {
     ]);
   });
 
-  it('go on being what an operator says while who speaks for them changes', () => {
+  it("keeps an operator's removal when the address is rebound to another node", () => {
     const joined = member('b2', { address: 'x:1', present: true, who: id('a'), rebinds: true, stamp: 9 });
     const removed = member('b1', { address: 'x:1', present: false, stamp: 5 });
     for (const changes of [
@@ -95,14 +95,14 @@ describe('members', () => {
     expect(present(changed([joined], ['x:1', 'x:2']))).toEqual(['x:1', 'x:2']);
   });
 
-  it('leave the place they spoke from when they come from another', () => {
+  it('removes the old address of a node that moves to a new one', () => {
     const moved = opening('a2', { address: 'new:1', leaves: 'x:1', node: id('a') });
     const members = changed([moved], ['x:1', 'x:2']);
     expect(present(members)).toEqual(['x:2', 'new:1']);
     expect(members.get('new:1')?.binding.node).toBe(id('a'));
   });
 
-  it('are as many as there can be, former ones included, and those known may be named again', () => {
+  it('limits members and former addresses, but allows a known address to be re-added', () => {
     const members = changed(
       [],
       Array.from({ length: limits.membersMax - 1 }, (_, index) => `m${index}:1`),

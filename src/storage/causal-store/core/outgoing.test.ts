@@ -13,7 +13,7 @@ function upTo(aheadTo: number): { aheadTo: number; bytesMax: number } {
   return { aheadTo, bytesMax: limits.batchBytesMax };
 }
 
-/** An intake that has accepted these, the first so many of them durable. */
+/** Returns an intake that has accepted these records, of which the first `durable` are durable. */
 function intakeOf(words: readonly string[], durable: number, value = '1'): Intake {
   const intake = new Intake(new State());
   for (const word of words) intake.accept(encoded(write(word, { value })));
@@ -34,8 +34,8 @@ function names(message: ReturnType<typeof nextBatch>): readonly string[] | 'noth
   });
 }
 
-describe('the next message of records', () => {
-  it('has what the peer lacks and is durable, each once, in the order of the log', () => {
+describe('nextBatch', () => {
+  it('sends the durable records that the peer lacks, once each and in log order', () => {
     const intake = intakeOf(['b1', 'a1', 'b2', 'a2'], 3);
     const outgoing = outgoingTo('b1', 4);
     expect(names(nextBatch(intake, own, outgoing, upTo(0)))).toEqual(['a1', 'b2']);
@@ -44,12 +44,12 @@ describe('the next message of records', () => {
     expect(names(nextBatch(intake, own, outgoing, upTo(0)))).toEqual(['a2']);
   });
 
-  it('has only own records behind what was there when the peer asked: the others send theirs', () => {
+  it('sends only local records beyond the catch-up range', () => {
     const intake = intakeOf(['b1', 'a1', 'b2', 'a2'], 4);
     expect(names(nextBatch(intake, own, outgoingTo('', 1), upTo(0)))).toEqual(['b1', 'a1', 'a2']);
   });
 
-  it('does not run ahead with a claim, nor with what stands behind it', () => {
+  it('holds back a claim and all later records until the claim is durable', () => {
     const intake = new Intake(new State());
     const records = [write('a1'), claim('a2', ''), write('a3')];
     for (const record of records) intake.accept(encoded(record));
@@ -60,7 +60,7 @@ describe('the next message of records', () => {
     expect(names(nextBatch(intake, own, outgoing, upTo(3)))).toEqual(['a2', 'a3']);
   });
 
-  it('runs ahead of the disk for writes that wait for other disks, and asks to hear of those', () => {
+  it('sends replicated writes before they are durable and requests an acknowledgement', () => {
     const intake = intakeOf(['a1', 'a2', 'a3'], 1);
     const outgoing = outgoingTo('', 0);
     const message = nextBatch(intake, own, outgoing, upTo(2));
@@ -76,7 +76,7 @@ describe('the next message of records', () => {
     expect(rest instanceof Uint8Array && decodeRecords(rest).wantsAck).toBe(false);
   });
 
-  it('is bounded in bytes', () => {
+  it('limits the bytes of each batch', () => {
     const words = Array.from({ length: 40 }, (_, index) => `a${index + 1}`);
     const intake = intakeOf(words, 40, 'x'.repeat(20_000));
     const outgoing = outgoingTo('', 0);
@@ -91,7 +91,7 @@ describe('the next message of records', () => {
     expect(sent).toBe(40);
   });
 
-  it('cannot be made for a peer whose place in the log is gone', () => {
+  it('reports too-far-behind when the position of the peer was trimmed from the log', () => {
     const intake = intakeOf(['a1', 'a2'], 2);
     intake.log.trim(vector('a1'));
     expect(names(nextBatch(intake, own, outgoingTo('', 0), upTo(0)))).toBe('too-far-behind');

@@ -32,28 +32,28 @@ const opened = opening('a1', { address: x });
 const removed = member('b2', { address: x, present: false, who: id('a'), stamp: 50 });
 const other = greetingOf({ node: id('c'), origin: id('c') });
 
-describe('a replica that greets is', () => {
+describe('the judgement of a greeting', () => {
   it.each([
-    ['a stranger without a greeting', stateOf([]), undefined, 'foreign'],
-    ['a stranger of another group', stateOf([]), greetingOf({ group: 1 }), 'foreign'],
-    ['welcome as the first from an address of the list', stateOf([]), greetingOf(), 'open'],
+    ['is foreign without a greeting', stateOf([]), undefined, 'foreign'],
+    ['is foreign for another group', stateOf([]), greetingOf({ group: 1 }), 'foreign'],
+    ['is open for the first node at a listed address', stateOf([]), greetingOf(), 'open'],
     [
-      'welcome as the node that is known there',
+      'is open for the node bound to the address',
       stateOf([opened]),
       greetingOf({ applied: vector('a1') }),
       'open',
     ],
-    ['let in anew as another node', stateOf([opened]), other, 'rejoin'],
-    ['let in anew from an address nobody named', stateOf([], [y]), greetingOf(), 'rejoin'],
-    ['kept out as the incarnation that was removed', stateOf([opened, removed]), greetingOf(), 'fenced'],
+    ['is rejoin for a different node at the address', stateOf([opened]), other, 'rejoin'],
+    ['is rejoin for an unlisted address', stateOf([], [y]), greetingOf(), 'rejoin'],
+    ['is fenced for the removed incarnation', stateOf([opened, removed]), greetingOf(), 'fenced'],
     [
-      'let in anew as a later incarnation of what was removed',
+      'is rejoin for a later incarnation of a removed node',
       stateOf([opened, removed]),
       greetingOf({ origin: id('d') }),
       'rejoin',
     ],
     [
-      'kept out as the node that was let in while it was removed',
+      'is fenced for a node admitted while its address was removed',
       stateOf([
         opened,
         removed,
@@ -63,7 +63,7 @@ describe('a replica that greets is', () => {
       'fenced',
     ],
     [
-      'let in anew when that one has started again',
+      'is rejoin once a node admitted at a removed address restarts',
       stateOf([
         opened,
         removed,
@@ -74,25 +74,25 @@ describe('a replica that greets is', () => {
       'rejoin',
     ],
     [
-      'let in anew once its address is named again',
+      'is rejoin once a removed address is re-added',
       stateOf([opened, removed, member('b3', { address: x, present: true, stamp: 51 })]),
       greetingOf(),
       'rejoin',
     ],
     [
-      'an old copy when it greets with less than it claimed',
+      'is restored for a node that has less than it claimed',
       stateOf([opened, claim('a4', 'b1')]),
       greetingOf({ applied: vector('a3 b1') }),
       'restored',
     ],
     [
-      'welcome when it has all that it claimed',
+      'is open for a node that has all that it claimed',
       stateOf([opened, claim('a4', 'b1')]),
       greetingOf({ applied: vector('a4 b1') }),
       'open',
     ],
     [
-      'an old copy as well when it is a former life whose claims it lacks',
+      'is restored for a node that lacks the claims of its previous incarnation',
       stateOf([opened, claim('a4', 'b1'), opening('d1', { address: x, node: id('a'), start: 2 })]),
       greetingOf({ origin: id('d'), start: 2, applied: vector('a3 d1') }),
       'restored',
@@ -102,24 +102,24 @@ describe('a replica that greets is', () => {
   });
 });
 
-describe('a disk that speaks from another place than before', () => {
+describe('a node that greets from a new address', () => {
   const elsewhere = stateOf([opening('a1', { address: y })], [y]);
   const moved = greetingOf({ origin: id('d'), start: 2, applied: vector('a1 d1') });
 
-  it('is welcome when nobody speaks from its old one', () => {
+  it('is accepted when its old address is not connected', () => {
     expect(judged(elsewhere, moved)).toBe('open');
   });
 
-  it('is let in anew when somebody does: one of the two is a copy', () => {
+  it('must rejoin when its old address is still connected, since one disk is a copy', () => {
     expect(judged(elsewhere, moved, [y])).toBe('rejoin');
   });
 
-  it('is an old copy there as well', () => {
+  it('is judged restored from a backup when it lacks what it claimed', () => {
     const claimed = stateOf([opening('a1', { address: y }), claim('a2', 'b1')], [y]);
     expect(judged(claimed, moved)).toBe('restored');
   });
 
-  it('is kept out there when it was removed there', () => {
+  it('is fenced when it was removed at the new address', () => {
     const out = member('b2', { address: x, present: false, who: id('d'), stamp: 50 });
     expect(judged(stateOf([opening('a1', { address: y }), out], [y]), moved)).toBe('fenced');
   });
@@ -145,55 +145,61 @@ function peerAt(address: string, judgement: Judgement): Peer {
 
 describe('a verdict', () => {
   it.each([
-    ['of old copy is always followed', stateOf([letIn]), verdict('restored'), false, true],
     [
-      'of old copy is not followed by who has what it is said to have forgotten',
+      'of restored forces a rejoin when it names no lost record',
+      stateOf([letIn]),
+      verdict('restored'),
+      false,
+      true,
+    ],
+    [
+      'of restored is ignored by a replica that has the supposedly lost record',
       stateOf([letIn, claim('a7', 'b1')]),
       verdict('restored', { forgotten: dot('a7') }),
       false,
       false,
     ],
     [
-      'of old copy is followed by who lacks what it is said to have forgotten',
+      'of restored forces a rejoin of a replica that lacks the lost record',
       stateOf([letIn, claim('a6', 'b1')]),
       verdict('restored', { forgotten: dot('a7') }),
       false,
       true,
     ],
-    ['of open means nothing to do', stateOf([letIn]), verdict('open'), false, false],
-    ['of fenced is for the operator', stateOf([letIn]), verdict('fenced'), false, false],
-    ['is followed by who is no member', stateOf([removed]), verdict('rejoin'), false, true],
+    ['of open causes no rejoin', stateOf([letIn]), verdict('open'), false, false],
+    ['of fenced causes no rejoin', stateOf([letIn]), verdict('fenced'), false, false],
+    ['of rejoin is obeyed by a non-member', stateOf([removed]), verdict('rejoin'), false, true],
     [
-      'is followed by who knows of another node at its address',
+      'of rejoin is obeyed when another node is bound to the local address',
       stateOf([member('b5', { address: x, present: true, who: id('c') })]),
       verdict('rejoin'),
       false,
       true,
     ],
-    ['is followed by who was never let in', stateOf([opened]), verdict('rejoin'), false, true],
+    ['of rejoin is obeyed by a replica never admitted', stateOf([opened]), verdict('rejoin'), false, true],
     [
-      'is not followed by who was let in later than the other has heard',
+      'of rejoin is ignored when the local admission is newer than the peer knows',
       stateOf([letIn]),
       verdict('rejoin'),
       false,
       false,
     ],
     [
-      'is followed by who was let in earlier than what the other has heard',
+      'of rejoin is obeyed when the peer knows of a newer binding',
       stateOf([letIn]),
       verdict('rejoin', { bindingBy: later }),
       false,
       true,
     ],
     [
-      'is followed after all when nobody has heard of the letting in for long',
+      'of rejoin is obeyed when the local admission has stayed unknown for too long',
       stateOf([letIn]),
       verdict('rejoin'),
       true,
       true,
     ],
     [
-      'is not followed when it is the other one who is to be let in here',
+      'of rejoin is ignored when it is the peer that must be admitted',
       stateOf([opened, opening('b1', { address: y })]),
       verdict('rejoin', knowsNothing),
       false,
@@ -203,7 +209,7 @@ describe('a verdict', () => {
     expect(mustRejoin(state, own, y, said, isLost)).toBe(follows);
   });
 
-  it('says what it was based on', () => {
+  it('includes the membership versions that it was based on', () => {
     const state = stateOf([letIn]);
     const { presence, binding } = state.members.get(x) ?? {};
     expect(verdictOn(state, peerAt(x, 'open'))).toEqual({

@@ -11,14 +11,14 @@ const becomes = {
   ...{ stamp: 100, leaves: undefined, group: 0 },
 };
 
-/** The state of the others, as a snapshot brings it. */
+/** Returns the peers' state as a staged snapshot. */
 function snapshotOf(state: State): Staged {
   const staged = emptyStage();
   stageChunk(staged, new Scan(state).next() ?? Buffer.alloc(0));
   return staged;
 }
 
-/** What both had in common: a key of b, and the opening of a. */
+/** Returns the state that both sides share: one key written by b, and the opening of a. */
 function common(): State {
   const state = new State();
   state.apply(opening('b1', { stamp: 1 }));
@@ -27,7 +27,7 @@ function common(): State {
   return state;
 }
 
-/** Comes back with these writes that the others do not have, to others that have those. */
+/** Prepares a rejoin in which only the replica has the writes `own` and only its peers have `theirs`. */
 function comeBack(own: readonly ReturnType<typeof write>[], theirs: readonly ReturnType<typeof write>[]) {
   const old = common();
   const others = common();
@@ -40,8 +40,8 @@ function comeBack(own: readonly ReturnType<typeof write>[], theirs: readonly Ret
   };
 }
 
-describe('a replica that comes back', () => {
-  it('opens another incarnation, behind all that the others have', () => {
+describe('a rejoining replica', () => {
+  it('opens a new incarnation that depends on all records of its peers', () => {
     const { records, state } = comeBack([write('a2', { stamp: 20 })], []).back();
     expect(records[0]).toMatchObject({
       kind: 'opening',
@@ -55,7 +55,7 @@ describe('a replica that comes back', () => {
     expect(state.covers(dot('a2'))).toBe(true);
   });
 
-  it('hands a write in again that wins, under the version it had', () => {
+  it('resubmits a winning write with its original version', () => {
     const mine = write('a2', { stamp: 20 });
     const { records, state } = comeBack([mine], []).back();
     expect(records[1]).toMatchObject({ kind: 'write', origin: id('f'), sequence: 2, stamp: 100 });
@@ -63,7 +63,7 @@ describe('a replica that comes back', () => {
     expect(state.table.get('k')?.value).toBe(mine.value);
   });
 
-  it('gives up a write that loses, to a value or to a delete that is known', () => {
+  it('discards a write that loses to a newer value or tombstone', () => {
     const value = comeBack([write('a2', { stamp: 20 })], [write('b3', { stamp: 30 })]).back();
     expect([value.records.length, value.quarantined]).toEqual([1, []]);
     expect(value.state.table.get('k')?.value).toBe('"b3"');
@@ -74,7 +74,7 @@ describe('a replica that comes back', () => {
     expect([deleted.records.length, deleted.quarantined]).toEqual([1, []]);
   });
 
-  it('lets go what was deleted and forgotten meanwhile', () => {
+  it('drops a key whose tombstone was collected in its absence', () => {
     const { others, back } = comeBack([], [write('b3', { stamp: 30, value: undefined })]);
     others.table.collect(vector('b3'));
     const { state, records, quarantined } = back();
@@ -82,7 +82,7 @@ describe('a replica that comes back', () => {
     expect([records.length, quarantined]).toEqual([1, []]);
   });
 
-  it('sets aside what may have been deleted, and hands in what is later than all that was forgotten', () => {
+  it('quarantines writes older than the tombstone horizon and resubmits newer ones', () => {
     const mine = [write('a2', { key: 'k', stamp: 20 }), write('a3', { key: 'l', stamp: 40 })];
     const { others, back } = comeBack(mine, [write('b3', { stamp: 30, value: undefined })]);
     others.table.collect(vector('b3'));
@@ -92,18 +92,18 @@ describe('a replica that comes back', () => {
     expect([...state.table.writes()].map(({ key }) => key)).toEqual(['l']);
   });
 
-  it('hands in deletes as well, also of what the others do not have yet', () => {
+  it('resubmits deletes, including those of keys that its peers do not have yet', () => {
     const wins = comeBack([write('a2', { stamp: 20, value: undefined })], []).back();
     expect(wins.state.table.get('k')?.value).toBeUndefined();
     expect(wins.records).toHaveLength(2);
-    // Its own next write may depend on the delete, and so must not be shown beside what that deleted.
+    // Its next write may depend on the delete, so it must never be visible together with the deleted value.
     const early = comeBack([write('a2', { key: 'other', stamp: 20, value: undefined })], []).back();
     expect(early.records).toHaveLength(2);
     early.state.apply(write('b3', { key: 'other', stamp: 11 }));
     expect(early.state.table.get('other')?.value).toBeUndefined();
   });
 
-  it('vouches for what of others it had and they lack now: nobody waits for that in vain', () => {
+  it('vouches for third-party records that its peers lack, so that no token waits for them', () => {
     const { back, others } = comeBack(
       [write('a2', { stamp: 20 }), write('b3', { key: 'o', stamp: 12 })],
       [],
@@ -115,13 +115,13 @@ describe('a replica that comes back', () => {
     expect(others.coversAll(dots('a2 b3'))).toBe(true);
     expect(others.table.get('o')?.value).toBe('"b3"');
     expect(others.covers(dot('b4'))).toBe(false);
-    // It comes back once more, to others that heard nothing of that.
+    // The replica rejoins again, with peers that never saw the first rejoin.
     const again = { ...becomes, node: id('3'), origin: id('e'), stamp: 200 };
     const second = rejoin(state, snapshotOf(common()), becomes, again);
     expect(second.records[0]).toMatchObject({ vouches: dots('b3') });
   });
 
-  it('keeps the first version of what it hands in a second time, and abandons what it had abandoned', () => {
+  it('keeps original versions and abandoned incarnations across a second rejoin', () => {
     const first = comeBack([write('a2', { stamp: 20 })], []).back();
     const again = { ...becomes, node: id('3'), origin: id('e'), stamp: 200 };
     const second = rejoin(first.state, snapshotOf(common()), becomes, again);
@@ -132,7 +132,7 @@ describe('a replica that comes back', () => {
     expect(others.table.get('k')?.value).toBe('"a2"');
   });
 
-  it('does the same from the same journal', () => {
+  it('produces the same records from the same state', () => {
     const mine = [5, 3, 4, 2].map((n) => write(`a${n}`, { key: `k${n}`, stamp: 20 + n }));
     const { back } = comeBack(mine, []);
     expect(back().records).toEqual(back().records);
@@ -141,7 +141,7 @@ describe('a replica that comes back', () => {
     expect(back().records.map(({ sequence }) => sequence)).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('gives all that take its records the state it has', () => {
+  it('converges with peers that apply its resubmitted records', () => {
     const mine = [write('a2', { stamp: 20 }), write('a3', { key: 'l', stamp: 5 })];
     const { others, back } = comeBack(mine, [write('b3', { key: 'm', stamp: 15 })]);
     const { state, records } = back();

@@ -13,7 +13,7 @@ function linked(): CoreNetwork {
   const network = new CoreNetwork([a, b]);
   network.link(a, b);
   network.settle();
-  // Both have judged each other: now they ask.
+  // Both replicas have judged each other, so they now pull.
   network.wait(1);
   network.settle();
   return network;
@@ -30,7 +30,7 @@ function valueAt(network: CoreNetwork, at: string): string | undefined {
   return network.replica(at).ledger.state.table.get('k')?.value;
 }
 
-/** A peer says this in the epoch it was asked in last. */
+/** Delivers records from a peer in the epoch of the latest pull. */
 function say(network: CoreNetwork, from: string, to: string, records: readonly StoreRecord[]): void {
   const { epoch } = network.replica(to).exchange.known(from);
   const bytes = records.map((record) => encoded(record).bytes);
@@ -39,7 +39,7 @@ function say(network: CoreNetwork, from: string, to: string, records: readonly S
 }
 
 describe('a write', () => {
-  it('is answered, visible and sent only once it is durable', () => {
+  it('is acknowledged, visible and replicated only once it is durable', () => {
     const network = linked();
     put(network, a, '1');
     expect(network.answers.has('1')).toBe(false);
@@ -51,12 +51,12 @@ describe('a write', () => {
     expect(network.pump(a, b)).toBeDefined();
   });
 
-  it('for which other disks are asked is sent at once, and confirmed once both have it', () => {
+  it('with two copies is sent at once and confirmed when both disks have it', () => {
     const network = linked();
     put(network, a, '1', 2);
     const message = network.pump(a, b);
     if (message !== undefined) network.deliver(message);
-    // In the memory of b: not confirmed, and not visible there.
+    // The write is only in b's memory, so it is neither confirmed nor visible there.
     expect(network.messages.filter(({ kind }) => kind === messageKinds.ack)).toEqual([]);
     expect(valueAt(network, b)).toBeUndefined();
     network.sync(a);
@@ -65,7 +65,7 @@ describe('a write', () => {
     expect(network.answers.get('1')).toMatchObject({ kind: 'created', isReplicated: true });
   });
 
-  it('is confirmed by the disk of another, not by its memory', () => {
+  it('is confirmed only when it is durable on the peer, not when it is received', () => {
     const network = linked();
     for (const value of ['1', '2']) {
       put(network, a, value, 2);
@@ -73,14 +73,14 @@ describe('a write', () => {
       if (message !== undefined) network.deliver(message);
     }
     network.sync(a);
-    // Of the two in its memory b has made one durable.
+    // b has made one of its two received writes durable.
     network.do(b, { type: 'durable', appends: 1 });
     for (const message of network.messages.splice(0)) network.deliver(message);
     expect(network.answers.get('1')).toMatchObject({ kind: 'created', isReplicated: true });
     expect(network.answers.has('2')).toBe(false);
   });
 
-  it('that no other disk confirms is answered as unconfirmed when its time is over', () => {
+  it('is reported as unreplicated when no peer confirms it before the timeout', () => {
     const network = new CoreNetwork([a, b]);
     put(network, a, '1', 2);
     network.sync(a);
@@ -90,7 +90,7 @@ describe('a write', () => {
     expect(network.answers.get('1')).toMatchObject({ kind: 'created', isReplicated: false });
   });
 
-  it('is refused while the disk takes nothing, and reads are not', () => {
+  it('is refused while the disk is full, but reads succeed', () => {
     const network = linked();
     network.do(a, { type: 'disk', refusing: 'full' });
     put(network, a, '1');
@@ -104,7 +104,7 @@ describe('a write', () => {
   });
 });
 
-it('a read goes on when its token is covered by what still gets to a disk that takes nothing more', () => {
+it('a waiting read, unlike a delete, proceeds when its token becomes durable on a full disk', () => {
   const network = linked();
   const ask = (kind: 'get' | 'delete', token: string): void => {
     network.do(b, { type: 'request', request: { kind, id: kind, key: 'k', token: dots(token) } });
@@ -118,7 +118,7 @@ it('a read goes on when its token is covered by what still gets to a disk that t
   expect(network.answers.has('delete')).toBe(false);
 });
 
-it('a confirmation of the former identity counts for nothing, also of who was away meanwhile', () => {
+it('discards the acknowledgements of a disconnected peer when it greets all peers again', () => {
   const network = linked();
   for (let count = 0; count < 20; count++) {
     put(network, a, String(count), 2);
@@ -130,7 +130,7 @@ it('a confirmation of the former identity counts for nothing, also of who was aw
   expect(network.replica(a).exchange.copiesOf(2)).toBe(1);
 });
 
-it('who is judged by a greeting older than what was heard of it greets again, and stays who it is', () => {
+it('a replica judged on a stale greeting greets again and keeps its identity', () => {
   const c = 'c:1';
   const network = new CoreNetwork([a, b, c]);
   network.link(a, c);
@@ -142,7 +142,7 @@ it('who is judged by a greeting older than what was heard of it greets again, an
   const late = network.messages.filter(isLate);
   network.messages.splice(0, Infinity, ...network.messages.filter((message) => !isLate(message)));
   network.settle();
-  // What c has written a claims to have, and b hears of that through c.
+  // a claims c's write, and b learns of that claim through c.
   put(network, c, '1');
   rest(network, 9);
   const { origin } = network.replica(a).ledger.own;
@@ -153,7 +153,7 @@ it('who is judged by a greeting older than what was heard of it greets again, an
   expect(network.replica(a).ledger.own.origin).toBe(origin);
 });
 
-/** Some seconds, in which all that is said arrives. */
+/** Advances the clock by `seconds`, delivering all messages. */
 function rest(network: CoreNetwork, seconds: number): void {
   for (let second = 0; second < seconds; second++) {
     network.wait(1_000);
@@ -161,7 +161,7 @@ function rest(network: CoreNetwork, seconds: number): void {
   }
 }
 
-describe('a write while a snapshot is about to become the state', () => {
+describe('a write during snapshot publication', () => {
   function leaping(): CoreNetwork {
     const network = linked();
     const { epoch } = network.replica(a).exchange.known(b);
@@ -176,7 +176,7 @@ describe('a write while a snapshot is about to become the state', () => {
     return network;
   }
 
-  it('waits for that, longer than for what its token depends on', () => {
+  it('waits for the publication beyond the causal wait timeout', () => {
     const network = leaping();
     network.wait(limits.durableWaitMs - 1);
     expect(network.answers.has('1')).toBe(false);
@@ -185,15 +185,15 @@ describe('a write while a snapshot is about to become the state', () => {
     expect(network.answers.get('1')).toMatchObject({ kind: 'created' });
   });
 
-  it('is refused as what it is when the disk takes too long', () => {
+  it('is refused as busy when the disk is too slow', () => {
     const network = leaping();
     network.wait(limits.durableWaitMs);
     expect(network.answers.get('1')).toEqual({ kind: 'refused', why: 'busy' });
   });
 });
 
-describe('a cut', () => {
-  it('ends the epoch: what still comes of it is not taken, and asked for a period after contact', () => {
+describe('a network partition', () => {
+  it('ends the epoch: late records are ignored and pulled again after the healing delay', () => {
     const network = linked();
     put(network, a, '1');
     network.sync(a);
@@ -215,7 +215,7 @@ describe('a cut', () => {
     expect(valueAt(network, b)).toBe('1');
   });
 
-  it('that a new incarnation ends is none: it is asked at once', () => {
+  it('causes no healing delay when the peer returns as a new incarnation', () => {
     const network = linked();
     network.do(b, { type: 'peer-down', address: a });
     network.wait(10_000);
@@ -225,13 +225,13 @@ describe('a cut', () => {
     network.do(b, { type: 'peer-up', address: a });
     network.messages.length = 0;
     for (const { kind, payload } of greetings) network.deliver({ from: a, to: b, kind, payload });
-    // Another node, so not taken from before it has joined; but nobody waits because of a cut.
+    // This is a different node, so its records are not accepted until it joins. No healing delay applies.
     expect(network.replica(b).exchange.known(a).isHealing).toBe(false);
   });
 });
 
-describe('what a peer sends', () => {
-  it('counts only in answer to the last question', () => {
+describe('a message from a peer', () => {
+  it('is accepted only in the epoch of the latest pull', () => {
     const network = linked();
     const { epoch } = network.replica(b).exchange.known(a);
     const record = encoded(write('c1')).bytes;
@@ -247,7 +247,7 @@ describe('what a peer sends', () => {
     }
   });
 
-  it('changes nothing when it comes again', () => {
+  it('has no effect when it is delivered again', () => {
     const network = linked();
     const records = [write('c1'), write('c2', { value: '"two"' })];
     say(network, a, b, records);
@@ -260,7 +260,7 @@ describe('what a peer sends', () => {
     expect(applied).toEqual(before);
   });
 
-  it('waits for what it needs, and for the disk of what it needs', () => {
+  it('is applied only once its dependencies have arrived and are durable', () => {
     const network = linked();
     say(network, a, b, [write('d1', { after: 'c1', key: 'late' })]);
     network.sync(b);
@@ -273,8 +273,8 @@ describe('what a peer sends', () => {
 
   it.each([
     ['a record of another group', [write('c1', { group: 3 })]],
-    ['a record of no kind', []],
-  ])('is cut off with %s', (_, records) => {
+    ['of an unknown kind', []],
+  ])('disconnects the peer when it is %s', (_, records) => {
     const network = linked();
     if (records.length > 0) say(network, a, b, records);
     else network.deliver({ from: a, to: b, kind: 99, payload: Buffer.alloc(0) });
@@ -282,7 +282,7 @@ describe('what a peer sends', () => {
     expect(network.reports.at(-1)).toMatchObject({ type: 'peer-garbage', peer: a });
   });
 
-  it('is refused with a stamp far in the future, which would use up all there are', () => {
+  it('is refused with a rate-limited warning when its stamp is far in the future', () => {
     const network = linked();
     const stampMax = network.replica(b).ledger.state.stampMax;
     say(network, a, b, [write('c1', { stamp: 2 ** 52 })]);
@@ -297,7 +297,7 @@ describe('what a peer sends', () => {
     expect(network.replica(b).ledger.state.stampMax).toBe(stampMax);
   });
 
-  it('is answered with what it lacks, in an order in which each finds what it needs', () => {
+  it('that pulls receives the missing records in a single batch', () => {
     const network = linked();
     say(network, b, a, [write('c1'), write('d1', { after: 'c1' })]);
     network.sync(a);
@@ -314,7 +314,7 @@ describe('what a peer sends', () => {
   });
 });
 
-it('asks every peer again every three seconds or so', () => {
+it('pulls from every peer about every three seconds', () => {
   const network = linked();
   const asked = (): number =>
     network.reports.filter(({ type, at }) => type === 'exchange' && at === a).length;
@@ -327,7 +327,7 @@ it('asks every peer again every three seconds or so', () => {
   expect(asked() - before).toBeLessThanOrEqual(13);
 });
 
-it('comes to rest after the last write: some rounds of claims, then nothing more is written', () => {
+it('stops writing claims a few rounds after the last write', () => {
   const network = linked();
   put(network, a, '1');
   for (let second = 0; second < 10; second++) {

@@ -10,8 +10,8 @@ function request(id: unknown): Request {
 
 const ids = (requests: readonly { readonly id: unknown }[]): unknown[] => requests.map(({ id }) => id);
 
-describe('requests that wait for their token', () => {
-  it('are taken out once they may go on, each once', () => {
+describe('WaitingRequests', () => {
+  it('releases each request once when it becomes ready', () => {
     const waits = new WaitingRequests(50);
     for (const id of [1, 2, 3]) waits.add(request(id), 0);
     expect(ids(waits.ready(({ id }) => id !== 2))).toEqual([1, 3]);
@@ -20,7 +20,7 @@ describe('requests that wait for their token', () => {
     expect(waits.ready(() => true)).toEqual([]);
   });
 
-  it('are over after their time, the first first', () => {
+  it('expires requests in arrival order after the timeout', () => {
     const waits = new WaitingRequests(50);
     expect(waits.dueMs).toBe(Number.POSITIVE_INFINITY);
     waits.add(request(1), 0);
@@ -32,7 +32,7 @@ describe('requests that wait for their token', () => {
     expect(ids(waits.expired(1_000))).toEqual([2]);
   });
 
-  it('are bounded in what they hold, which is given back with each that goes', () => {
+  it('limits the total size of waiting values and frees it as requests leave', () => {
     const waits = new WaitingRequests(50);
     const value = 'x'.repeat(limits.waitingCharactersMax / 2 - 1);
     const put = (id: number): Request => ({ ...request(id), kind: 'put', value });
@@ -43,7 +43,7 @@ describe('requests that wait for their token', () => {
     expect([waits.add(put(6), 60), waits.add(put(7), 60)]).toEqual([true, false]);
   });
 
-  it('are bounded', () => {
+  it('limits the number of waiting requests', () => {
     const waits = new WaitingRequests(50);
     for (let count = 0; count < limits.waitingMax; count++) expect(waits.add(request(count), 0)).toBe(true);
     expect(waits.add(request('one more'), 0)).toBe(false);
@@ -51,7 +51,7 @@ describe('requests that wait for their token', () => {
   });
 });
 
-describe('writes that wait for other disks', () => {
+describe('Confirmations', () => {
   const answer = { kind: 'created', token: [], isReplicated: true } as const;
   const writing = (id: number, copies: number, dueMs = 1_000) => ({
     id,
@@ -61,7 +61,7 @@ describe('writes that wait for other disks', () => {
     dueMs,
   });
 
-  it('are confirmed when enough disks have them', () => {
+  it('confirms a write once enough disks have it', () => {
     const confirmations = new Confirmations();
     confirmations.add(writing(1, 2));
     confirmations.add(writing(2, 3));
@@ -71,7 +71,7 @@ describe('writes that wait for other disks', () => {
     expect(confirmations.size).toBe(0);
   });
 
-  it('are over after their time, or all at once', () => {
+  it('releases writes at their deadline, or all at once on demand', () => {
     const confirmations = new Confirmations();
     confirmations.add(writing(1, 2, 100));
     confirmations.add(writing(2, 2, 200));

@@ -31,7 +31,7 @@ function keysOf(state: State): string {
   return lines.sort().join('\n');
 }
 
-/** State by state: all that equal vectors promise. */
+/** Compares everything that equal vectors guarantee to be equal. */
 function expectEqual(one: State, two: State): void {
   expect(one.applied).toEqual(two.applied);
   expect(keysOf(one) === keysOf(two)).toBe(true);
@@ -43,7 +43,7 @@ function expectEqual(one: State, two: State): void {
   expect([one.stampMax, one.table.horizon]).toEqual([two.stampMax, two.table.horizon]);
 }
 
-/** Of several turns: more keys than one turn reads. */
+/** Returns a state with more keys than a scan reads in one turn. */
 function largeState(): State {
   const state = new State();
   state.members.found(['x:1', 'y:1']);
@@ -63,7 +63,7 @@ function changeSomewhere(state: State, prng: Prng): void {
 }
 
 describe('a scan', () => {
-  it('gives a state that is equal to the one at its end, whatever changes meanwhile', () => {
+  it('yields the state as of its end despite concurrent writes', () => {
     forSeeds(10, (prng) => {
       const state = largeState();
       const copy = stateFrom(
@@ -75,7 +75,7 @@ describe('a scan', () => {
     });
   });
 
-  it('reads again what changes faster than the rest can be sent in one go', () => {
+  it('makes further passes while too many keys change for the final chunk', () => {
     forSeeds(3, (prng) => {
       const state = largeState();
       let rounds = 0;
@@ -90,7 +90,7 @@ describe('a scan', () => {
     });
   });
 
-  it('sends somebody with a vector what lies beyond it, and all that is no key', () => {
+  it('sends only the writes beyond a given vector, plus the full header', () => {
     const state = new State();
     for (const word of ['a1', 'a2', 'b1']) state.apply(write(word, { key: word }));
     const { writes, header } = staged(new Scan(state, { beyond: vector('a1') }));
@@ -98,7 +98,7 @@ describe('a scan', () => {
     expect(header?.applied).toEqual(vector('a2 b1'));
   });
 
-  it('leaves out the dependencies of what everybody has', () => {
+  it('omits the dependencies of stable writes', () => {
     const state = new State();
     state.apply(write('a1', { key: 'old', after: 'b7' }));
     state.apply(write('a2', { key: 'new', after: 'b8' }));
@@ -110,13 +110,13 @@ describe('a scan', () => {
     ]);
   });
 
-  it('ends with what is accepted and not durable, when it takes the place of a journal', () => {
+  it('ends with the accepted but not yet durable records when it replaces a journal', () => {
     const tail = [encoded(write('a1')), encoded(write('b1', { after: 'a1' }))];
     const stage = staged(new Scan(new State(), { tail: () => tail }));
     expect(stage.tail.map(({ record }) => record)).toEqual(tail.map(({ record }) => record));
   });
 
-  it('sends an end that is too long for one chunk in pieces, all of one moment', () => {
+  it('splits an oversized header into chunks that describe a single instant', () => {
     const state = new State();
     for (let node = 1; node <= 60_000; node++) {
       const name = node.toString(16).padStart(16, '0');
@@ -130,7 +130,7 @@ describe('a scan', () => {
       expect(chunk.byteLength).toBeLessThanOrEqual(limits.snapshotPieceBytes + limits.snapshotChunkBytes);
       expect(stage.header).toBeUndefined();
       stageChunk(stage, chunk);
-      // Comes too late.
+      // This write comes too late to be included.
       if (chunks++ === 0) state.apply(write('a2'));
     }
     expect(chunks).toBeGreaterThan(1);
@@ -139,13 +139,13 @@ describe('a scan', () => {
     expect([...copy.nodes.lives].length).toBe(60_000);
   });
 
-  it('keeps its chunks short, however large the values are that change meanwhile', () => {
+  it('respects the chunk size limit when maximum-size values change during the scan', () => {
     const state = new State();
     const change = (key: string, value: string): void => {
       const sequence = (state.applied.get(id('a')) ?? 0) + 1;
       state.apply(write(`a${sequence}`, { key, value }));
     };
-    // Three bytes a character: as large as a value can be, behind small ones that fill most of a chunk.
+    // At three bytes a character this is the largest value. It follows small ones that nearly fill a chunk.
     const largest = '€'.repeat(limits.valueCharactersMax);
     const changeAll = (): void => {
       for (let n = 0; n < 1_000; n++) change(`small ${n}`, 'x'.repeat(limits.snapshotPieceBytes / 1_100));
@@ -163,7 +163,7 @@ describe('a scan', () => {
     expectEqual(stateFrom(stage), state);
   });
 
-  it('is over when nobody wants the rest', () => {
+  it('yields no more chunks after it is closed', () => {
     const state = largeState();
     const scan = new Scan(state);
     scan.next();
@@ -172,25 +172,25 @@ describe('a scan', () => {
   });
 });
 
-describe('a stage', () => {
+describe('stageChunk', () => {
   it.each([
     ['an unknown chunk', () => Buffer.from('02', 'hex')],
-    ['records that are no writes', () => chunkWith(encoded(claim('a1', 'b1')).bytes)],
-    ['nothing at all', () => Buffer.alloc(0)],
+    ['records other than writes', () => chunkWith(encoded(claim('a1', 'b1')).bytes)],
+    ['an empty chunk', () => Buffer.alloc(0)],
   ])('refuses %s', (_, chunk) => {
     expect(() => stageChunk(emptyStage(), chunk())).toThrow(MalformedBytes);
   });
 
   it.each([
     ['a write of another group', write('a1', { group: 1 }), 'another group'],
-    ['a write that lies too far ahead', write('a1', { stamp: 101 }), 'too far ahead'],
+    ['a write stamped too far ahead', write('a1', { stamp: 101 }), 'too far ahead'],
     [
-      'a member that lies too far ahead',
+      'a member change stamped too far ahead',
       member('a1', { address: 'x:1', present: true, stamp: 101 }),
       'too far',
     ],
-    ['an incarnation that lies too far ahead', opening('a1', { stamp: 101 }), 'too far'],
-  ] as const)('refuses of somebody else %s', (_, record, why) => {
+    ['an opening stamped too far ahead', opening('a1', { stamp: 101 }), 'too far'],
+  ] as const)('refuses a snapshot from a peer with %s', (_, record, why) => {
     const state = new State();
     state.apply(record);
     state.stampMax = 0;
@@ -199,7 +199,7 @@ describe('a stage', () => {
     expect(() => stageChunk(emptyStage(), chunk, { group: 0, stampMax: 100 })).toThrow(why);
   });
 
-  it('refuses an end that does not end', () => {
+  it('refuses a header that exceeds the size limit', () => {
     const stage = emptyStage();
     const piece = Buffer.concat([Buffer.from([1, 0, 3]), Buffer.alloc(7 * 1024 * 1024)]);
     const pieces = Math.ceil(limits.snapshotEndBytesMax / (piece.byteLength - 3));
@@ -207,7 +207,7 @@ describe('a stage', () => {
     expect(() => stageChunk(stage, piece)).toThrow('too long');
   });
 
-  it('refuses what comes behind its end', () => {
+  it('refuses a chunk after the final one', () => {
     const stage = staged(new Scan(new State()));
     const more = new Scan(new State()).next() ?? Buffer.alloc(0);
     expect(() => stageChunk(stage, more)).toThrow(MalformedBytes);

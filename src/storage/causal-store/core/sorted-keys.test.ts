@@ -39,7 +39,7 @@ it('lists keys as a sorted array would', () => {
   });
 });
 
-it('takes keys in rising and in falling order', () => {
+it('sorts keys inserted in ascending or descending order', () => {
   const rising = new SortedKeys();
   const falling = new SortedKeys();
   const keys = Array.from({ length: 2_000 }, (_, index) => String(index).padStart(4, '0'));

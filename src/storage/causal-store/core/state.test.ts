@@ -29,7 +29,7 @@ function described(state: State): unknown {
   };
 }
 
-/** In a random order that causality allows. */
+/** Applies all records in a causal order that `choose` picks. */
 function applyAll(state: State, choose: (open: readonly StoreRecord[]) => StoreRecord): void {
   let left = records;
   while (left.length > 0) {
@@ -44,7 +44,7 @@ function applyAll(state: State, choose: (open: readonly StoreRecord[]) => StoreR
 }
 
 describe('a state', () => {
-  it('is the same in whatever causal order its records came', () => {
+  it('converges for every causal order of its records', () => {
     const reference = new State();
     applyAll(reference, ([first]) => first as StoreRecord);
     forSeeds(100, (prng) => {
@@ -62,7 +62,7 @@ describe('a state', () => {
     expect(state.coversAll([])).toBe(true);
   });
 
-  it('holds everything stable back while nobody speaks for a member', () => {
+  it('marks nothing as stable until every listed member has opened', () => {
     const state = new State();
     state.members.found(['x:1', 'y:1']);
     state.apply(opening('a1', { address: 'x:1' }));
@@ -75,7 +75,7 @@ describe('a state', () => {
     expect(sequenceOf(state.claims.stable, id('a'))).toBeGreaterThanOrEqual(2);
   });
 
-  it('forgets what a removed replica claimed, whether its claim or the removal comes first', () => {
+  it('drops the claims of a removed replica, whether the claim or the removal arrives first', () => {
     const removal = member('b1', { address: 'x:1', present: false, who: id('a') });
     for (const isLate of [false, true]) {
       const state = new State();
@@ -88,7 +88,7 @@ describe('a state', () => {
     }
   });
 
-  it('forgets what ended incarnations claimed, whenever it comes, and remembers how far they were', () => {
+  it('drops the claims of ended incarnations in any order but keeps their latest sequence', () => {
     const node = id('1');
     const first = [opening('a1', { node, start: 1 }), claim('a2', 'b1')];
     const second = opening('c1', { node, start: 2 });
@@ -112,7 +112,7 @@ describe('a state', () => {
   it.each([
     ['of the same disks', (start: number) => String((start % 3) + 1).repeat(16)],
     ['each with a new disk', (start: number) => start.toString(16).padStart(16, 'd')],
-  ])('does not grow with the square of the starts, %s', (_, nodeOf) => {
+  ])('grows linearly with the number of starts, %s', (_, nodeOf) => {
     const bytesAfter = (starts: number): number => {
       const state = new State();
       const dependencies: Dot[] = [];

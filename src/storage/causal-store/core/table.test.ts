@@ -33,7 +33,7 @@ function content(table: Table): Map<string, Write> {
 }
 
 describe('a table', () => {
-  it('holds of each key the highest version, in whatever order they come', () => {
+  it('keeps the highest version of each key regardless of arrival order', () => {
     forSeeds(100, (prng) => {
       const writes = randomWrites(prng);
       const table = new Table();
@@ -48,7 +48,7 @@ describe('a table', () => {
     });
   });
 
-  it('forgets the tombstones that are stable, and those only, now and later', () => {
+  it('collects exactly the stable tombstones as the stable vector advances', () => {
     forSeeds(100, (prng) => {
       const writes = randomWrites(prng);
       const table = new Table();
@@ -74,7 +74,7 @@ describe('a table', () => {
     });
   });
 
-  it('says whether a key existed and who wins, the dot deciding between equal stamps', () => {
+  it('reports whether the key existed and the write won, breaking stamp ties by dot', () => {
     const table = new Table();
     expect(table.apply(write('b1', { stamp: 5 }))).toEqual({ existed: false, wins: true });
     expect(table.apply(write('a9', { stamp: 5 }))).toEqual({ existed: true, wins: false });
@@ -83,14 +83,14 @@ describe('a table', () => {
     expect(table.apply(write('c1', { stamp: 5 }))).toEqual({ existed: true, wins: false });
   });
 
-  it('goes by the version under which a write that is handed in again was written first', () => {
+  it('compares a resubmitted write by its original version', () => {
     const table = new Table();
     table.apply(write('b1', { stamp: 5 }));
     const again = write('c1', { stamp: 9, first: versionOf(write('a1', { stamp: 4 })) });
     expect(table.apply(again)).toEqual({ existed: true, wins: false });
   });
 
-  it('tells observers which keys change, until they have heard enough', () => {
+  it('notifies observers of changed keys until they unsubscribe', () => {
     const table = new Table();
     const heard: string[] = [];
     const end = table.observe((key) => heard.push(key));
@@ -103,7 +103,7 @@ describe('a table', () => {
   });
 });
 
-it('forgets nothing while somebody reads it, who would never hear of the delete', () => {
+it('collects no tombstones during a scan, which would otherwise miss the delete', () => {
   const table = new Table();
   table.apply(write('a1', { value: undefined }));
   const over = table.observe(() => {});
@@ -124,10 +124,10 @@ describe('a write that only one replica has', () => {
       0,
       'loses',
     ],
-    ['wins where nothing was forgotten since', mine, undefined, 4, 'wins'],
-    ['cannot be told from a deleted one behind the horizon', mine, undefined, 5, 'undecidable'],
+    ['wins when it is newer than the tombstone horizon', mine, undefined, 4, 'wins'],
+    ['is undecidable at the tombstone horizon', mine, undefined, 5, 'undecidable'],
     [
-      'wins as a delete: what it deleted may still come',
+      'wins if it is a delete, since the deleted value may still arrive',
       write('a5', { value: undefined }),
       undefined,
       9,

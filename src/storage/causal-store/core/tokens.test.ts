@@ -7,17 +7,17 @@ import type { Dot } from './record.ts';
 import { advance, gather } from './tokens.ts';
 import { coversAll, dotsOf, raise, sequenceOf, type Vector } from './vector.ts';
 
-describe('a token that has seen one more record', () => {
-  it('keeps what nothing dominates', () => {
+describe('advancing a token by a record', () => {
+  it('keeps the entries that the record does not dominate', () => {
     expect(advance(new Claims(), dots('a3 b2'), dot('c1'), [])).toEqual(dots('c1 a3 b2'));
   });
 
-  it('drops what the record itself depends on', () => {
+  it('drops the entries that the record depends on', () => {
     expect(advance(new Claims(), dots('a3 b2'), dot('c1'), dots('a3'))).toEqual(dots('c1 b2'));
     expect(advance(new Claims(), dots('a3'), dot('c1'), dots('a2'))).toEqual(dots('c1 a3'));
   });
 
-  it('drops what its origin had claimed by then, and not what it claimed later', () => {
+  it("drops entries that the record's origin claimed before the record, but not after it", () => {
     const claims = new Claims();
     claims.add(dot('c2'), dots('a3'));
     claims.add(dot('c9'), dots('b2'));
@@ -25,7 +25,7 @@ describe('a token that has seen one more record', () => {
     expect(advance(claims, dots('a4'), dot('c5'), [])).toEqual(dots('c5 a4'));
   });
 
-  it('drops an older record of the same origin, and stays as it is for one it covers', () => {
+  it('replaces an older entry of the same origin and ignores a record already covered', () => {
     const claims = new Claims();
     claims.add(dot('a7'), dots('c5'));
     expect(advance(claims, dots('c3'), dot('c5'), [])).toEqual(dots('c5'));
@@ -36,10 +36,10 @@ describe('a token that has seen one more record', () => {
   });
 });
 
-/** What each replica has applied, the records of all, and what must be applied with each. */
+/** A model of what each replica has applied, of all records, and of each record's causal closure. */
 class History {
   readonly claims = new Claims();
-  /** By origin, for each of its records: all that is applied wherever it is. */
+  /** The causal closure of each record, by origin. */
   readonly #closures = new Map<string, Map<string, number>[]>();
   readonly #applied = new Map<string, Map<string, number>>();
   readonly origins = ['a', 'b', 'c', 'd'].map(id);
@@ -69,7 +69,7 @@ class History {
   write(origin: string, dependencies: readonly Dot[]): Dot {
     const applied = this.appliedAt(origin);
     const made = { origin, sequence: sequenceOf(applied, origin) + 1 };
-    // Of its own stream all before it; of the others no more than it says.
+    // The closure has all earlier records of the same origin and only the declared dependencies on others.
     const closure = new Map(this.closure({ origin, sequence: made.sequence - 1 }));
     for (const each of dependencies) {
       for (const [other, sequence] of this.closure(each)) raise(closure, other, sequence);
@@ -85,7 +85,7 @@ class History {
     this.claims.add(this.write(origin, all), all);
   }
 
-  /** One replica takes the next record of an origin from another, with all that it needs. */
+  /** Delivers the next record of a random origin to a random replica, with all its dependencies. */
   deliver(prng: Prng): void {
     const to = this.appliedAt(pick(prng, this.origins));
     const from = pick(prng, this.origins);
@@ -124,8 +124,8 @@ it('covers the token before it, and the record, in every causally closed history
   });
 });
 
-describe('a token that is gathered', () => {
-  it('covers what it covered, by fewer entries, and by none that anybody waits for', () => {
+describe('compacting a token with gather', () => {
+  it('preserves coverage with fewer entries and adds only entries that all replicas have', () => {
     let gathers = 0;
     forSeeds(50, (prng) => {
       const history = new History();
@@ -152,7 +152,7 @@ describe('a token that is gathered', () => {
     expect(gathers).toBeGreaterThan(100);
   });
 
-  /** Of members a and b, both of which have claimed all that the other had. */
+  /** Returns the claims of members a and b after each has claimed everything that the other had. */
   function settled(): Claims {
     const claims = new Claims();
     claims.add(dot('a5'), dots('c3 d4'));
@@ -165,14 +165,14 @@ describe('a token that is gathered', () => {
     return claims;
   }
 
-  it('names the claim that dominates the others, the first that does', () => {
+  it('replaces entries with the earliest claim that dominates them', () => {
     expect(gather(settled(), id('a'), dots('c2 d4'))).toEqual(dots('a5'));
     expect(gather(settled(), id('a'), dots('c2 d4 b9'))).toEqual(dots('a5 b9'));
     expect(gather(settled(), id('a'), dots('a7 c2 d4'))).toEqual(dots('a7'));
     expect(gather(settled(), id('a'), dots('a2 c2'))).toEqual(dots('a5'));
   });
 
-  it('stays as it is where that would be no shorter, or has to be waited for', () => {
+  it('returns the token unchanged when the result would be no shorter or not yet stable', () => {
     for (const token of ['c2', 'c2 b9', 'c2 e1', 'c9 d9'].map(dots)) {
       expect(gather(settled(), id('a'), token)).toBe(token);
     }

@@ -10,7 +10,7 @@ const tombstone = (word: string): Write => write(word, { key: `k${word}`, value:
 const names = (writes: readonly Write[]): string[] =>
   writes.map(({ origin, sequence }) => `${origin.slice(0, 1)}${sequence}`).sort();
 
-it('gives those that everybody has, in whatever order they came, each once', () => {
+it('returns each stable tombstone once, regardless of insertion order', () => {
   forSeeds(50, (prng) => {
     const tombstoneIndex = new TombstoneIndex(() => true);
     for (const word of shuffled(prng, ['a1', 'a2', 'a5', 'b3', 'b4'])) tombstoneIndex.add(tombstone(word));
@@ -22,13 +22,13 @@ it('gives those that everybody has, in whatever order they came, each once', () 
   });
 });
 
-it('leaves out those that do not decide any more', () => {
+it('omits tombstones that a later write has superseded', () => {
   const tombstoneIndex = new TombstoneIndex(({ sequence }) => sequence !== 2);
   for (const word of ['a1', 'a2', 'a3']) tombstoneIndex.add(tombstone(word));
   expect(names(tombstoneIndex.take(vector('a9')))).toEqual(['a1', 'a3']);
 });
 
-it('keeps no more than twice those that decide, and some', () => {
+it('stays bounded in size when tombstones keep being superseded', () => {
   let current = 0;
   const tombstoneIndex = new TombstoneIndex(({ sequence }) => sequence === current);
   for (let sequence = 1; sequence < 20 * limits.gravesSweptMin; sequence++) {
@@ -38,10 +38,10 @@ it('keeps no more than twice those that decide, and some', () => {
   }
 });
 
-it('takes them from the end of a stream to its beginning as quickly', () => {
+it('handles 100,000 tombstones inserted in descending order', () => {
   const tombstoneIndex = new TombstoneIndex(() => true);
   const count = 100_000;
-  // Searched for its place each of them would pass all that are there: five thousand million steps.
+  // A linear search for each insertion point would take five billion steps.
   for (let sequence = count; sequence > 0; sequence--) tombstoneIndex.add(tombstone(`a${sequence}`));
   expect(tombstoneIndex.take(new Map([[id('a'), count]])).length).toBe(count);
 });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { dot, dots, vector } from '../testing/records.ts';
 import { coversAll, coversDot, dotsOf, includes, raise, sequenceOf } from './vector.ts';
 
-it('covers what lies at or below it', () => {
+it('a vector covers the dots at or below its entries', () => {
   const applied = vector('a3 b1');
   expect(sequenceOf(applied, 'nobody')).toBe(0);
   expect(coversDot(applied, dot('a3'))).toBe(true);
@@ -13,13 +13,13 @@ it('covers what lies at or below it', () => {
   expect(coversAll(applied, [])).toBe(true);
 });
 
-it('includes another that has no more of any origin', () => {
+it('a vector includes another that is not ahead for any origin', () => {
   expect(includes(vector('a3 b1'), vector('a3'))).toBe(true);
   expect(includes(vector('a3'), vector('a3 b1'))).toBe(false);
   expect(includes(vector(''), vector(''))).toBe(true);
 });
 
-it('only rises', () => {
+it('raise never lowers an entry of a vector', () => {
   const applied = vector('a3');
   raise(applied, dot('a1').origin, 1);
   raise(applied, dot('b2').origin, 2);

@@ -9,7 +9,7 @@ import type { StoreEvent } from './store.ts';
 
 const folder = '/data';
 
-/** A disk whose journal knows of so many starts. */
+/** Writes a journal that records `starts` starts. */
 function diskWith(simulation: Simulation, starts: number): void {
   const { disk, clock } = simulation.host('a');
   const fatal = (failure: { readonly message: string }): never => {
@@ -56,15 +56,15 @@ function opened(starts: number) {
   return { outcome, events: events.filter(({ type }) => type === 'many-starts') };
 }
 
-describe('a store that was started very often', () => {
-  it('opens, and says when there are not many starts left', () => {
+describe('a store near its limit of starts', () => {
+  it('opens with a warning when few starts remain', () => {
     expect(opened(limits.startsWarn - 2)).toMatchObject({ outcome: { ok: true }, events: [] });
     const { outcome, events } = opened(limits.startsWarn);
     expect(outcome).toMatchObject({ ok: true });
     expect(events).toMatchObject([{ starts: limits.startsWarn, startsMax: limits.startsMax }]);
   });
 
-  it('opens no more after the last, and says what to do', () => {
+  it('refuses to open at the limit and explains how to recover', () => {
     const { outcome } = opened(limits.startsMax);
     expect(outcome).toMatchObject({ ok: false, message: expect.stringMatching(/copy its keys/) });
   });

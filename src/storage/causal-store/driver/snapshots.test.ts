@@ -10,7 +10,7 @@ import { snapshotStream } from '../messages.ts';
 import { write } from '../testing/records.ts';
 import { type PeerListener, Peers } from './peers.ts';
 
-/** What one side was told, in order. */
+/** Records the events of one side, in order. */
 class Heard implements PeerListener {
   readonly lines: string[] = [];
   readonly chunks: Uint8Array[] = [];
@@ -69,7 +69,7 @@ function linked() {
   return { simulation, sender, receiver, from, to };
 }
 
-/** Of more than fits on a link at once. */
+/** Returns a state that is larger than a link's buffer. */
 function largeState(): State {
   const state = new State();
   for (let sequence = 1; sequence <= 40; sequence++) {
@@ -78,8 +78,8 @@ function largeState(): State {
   return state;
 }
 
-describe('a snapshot', () => {
-  it('arrives whole, chunk by chunk, also what changed while it was on its way', () => {
+describe('a snapshot transfer', () => {
+  it('delivers the whole state in chunks, including writes made during the transfer', () => {
     const { simulation, sender, receiver, from } = linked();
     const state = largeState();
     from.sendSnapshot('b:1', beyond, new Scan(state));
@@ -93,11 +93,11 @@ describe('a snapshot', () => {
     for (const each of staged.writes) table.apply(each);
     expect([table.get('k1')?.value, table.size]).toEqual(['"changed"', 40]);
     expect(sender.lines).toEqual(['up b:1', 'sent b:1']);
-    // The end of a stream that is whole means nothing more to who has its last chunk.
+    // The receiver ignores the end of the stream once it has the last chunk.
     expect(receiver.lines).toEqual(['up a:1', 'begins a:1 5', 'lost a:1 5']);
   });
 
-  it('that breaks off is told to both sides', () => {
+  it('notifies both sides when a partition interrupts it', () => {
     const { simulation, sender, receiver, from } = linked();
     from.sendSnapshot('b:1', beyond, new Scan(largeState()));
     simulation.runUntil(() => receiver.chunks.length > 2, 5_000);
@@ -107,7 +107,7 @@ describe('a snapshot', () => {
     expect(receiver.lines.toSorted()).toEqual(['begins a:1 5', 'down a:1', 'lost a:1 5', 'up a:1']);
   });
 
-  it('comes no faster than the disk takes it', () => {
+  it("applies backpressure while the receiver's disk is busy", () => {
     const { simulation, sender, receiver, from, to } = linked();
     receiver.room = false;
     from.sendSnapshot('b:1', beyond, new Scan(largeState()));
@@ -121,7 +121,7 @@ describe('a snapshot', () => {
     expect(receiver.chunks.length).toBeGreaterThan(waiting);
   });
 
-  it('that its sender does not go on with is given up, and one that the disk holds back is not', () => {
+  it("times out when the sender stalls, but not while the receiver's disk is busy", () => {
     const { simulation, receiver, to } = linked();
     const reasons: string[] = [];
     const stream = streamTo(simulation, '0501', (why) => reasons.push(why));
@@ -139,7 +139,7 @@ describe('a snapshot', () => {
     expect(receiver.lines.at(-1)).toBe('lost x:1 5');
   });
 
-  it('that its receiver takes no more of is given up: nothing can be forgotten meanwhile', () => {
+  it('is aborted when the receiver stalls, since it blocks tombstone collection', () => {
     const { simulation, sender, receiver, from } = linked();
     receiver.room = false;
     from.sendSnapshot('b:1', beyond, new Scan(largeState()));
@@ -150,7 +150,7 @@ describe('a snapshot', () => {
     expect(receiver.lines.at(-1)).toBe('lost a:1 5');
   });
 
-  it('that nobody wants is not taken at all', () => {
+  it('delivers no chunks when the receiver declines it', () => {
     const { simulation, sender, receiver, from } = linked();
     receiver.wants = false;
     from.sendSnapshot('b:1', beyond, new Scan(largeState()));
@@ -159,7 +159,7 @@ describe('a snapshot', () => {
     expect([receiver.chunks, receiver.lines]).toEqual([[], ['up a:1', 'begins a:1 5']]);
   });
 
-  it('to somebody who is not linked is over at once', () => {
+  it('ends at once when the peer is not connected', () => {
     const { simulation, sender, from } = linked();
     from.sendSnapshot('c:1', beyond, new Scan(new State()));
     simulation.runFor(1);
@@ -167,7 +167,7 @@ describe('a snapshot', () => {
   });
 });
 
-/** A stream of somebody who speaks the link's protocol and sends what it likes. */
+/** Opens a snapshot stream from a raw link peer that can send arbitrary bytes. */
 function streamTo(
   simulation: Simulation,
   header: string,
@@ -193,8 +193,8 @@ function streamTo(
   return stream;
 }
 
-describe('somebody who sends a snapshot that is none', () => {
-  it('is cut short when a chunk is longer than any of ours', () => {
+describe('a malformed snapshot stream', () => {
+  it('is closed when a chunk exceeds the size limit', () => {
     const { simulation, receiver } = linked();
     let reason: string | undefined;
     const stream = streamTo(simulation, '0500', (why) => {
@@ -208,7 +208,7 @@ describe('somebody who sends a snapshot that is none', () => {
     expect(receiver.chunks).toEqual([]);
   });
 
-  it('is refused when what it begins with makes no sense', () => {
+  it('is refused when its header is invalid', () => {
     const { simulation, receiver } = linked();
     let reason: string | undefined;
     streamTo(simulation, '80', (why) => {
