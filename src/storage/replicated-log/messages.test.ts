@@ -7,7 +7,7 @@ import { randomMessage } from './testing/messages.ts';
 
 const last = { term: 2, index: 300 };
 
-/** What peers of other versions expect. Each begins with the sender, 3, and his mark, 5. */
+/** Golden encodings that peers running other versions expect. Each follows the sender id 3 and its mark 5. */
 const golden: readonly (readonly [Message, string])[] = [
   [{ kind: 'request-vote', term: 4, last, isPreVote: true, isHandover: false }, '04' + '02ac02' + '01'],
   [{ kind: 'request-vote', term: 4, last, isPreVote: false, isHandover: true }, '04' + '02ac02' + '02'],
@@ -32,7 +32,7 @@ const golden: readonly (readonly [Message, string])[] = [
 const sender = { id: 3, mark: 5 };
 
 describe('messages between replicas', () => {
-  it('have these numbers', () => {
+  it('keep their numeric kinds', () => {
     expect(messageKinds).toEqual({
       ...{ 'request-vote': 1, vote: 2, append: 3, appended: 4, rejected: 5, heartbeat: 6, heard: 7 },
       ...{ 'timeout-now': 8, recall: 9, recalled: 10 },
@@ -40,13 +40,13 @@ describe('messages between replicas', () => {
     expect(snapshotStream).toBe(1);
   });
 
-  it.each(golden)('%j', (message, bytes) => {
+  it.each(golden)('match the golden encoding: %j', (message, bytes) => {
     const payload = encodeMessage(message, sender);
     expect(Buffer.from(payload).toString('hex')).toBe(`0305${bytes}`);
     expect(decodeMessage(messageKinds[message.kind], payload)).toEqual({ sender, message });
   });
 
-  it('hold whatever there is to say', () => {
+  it('round-trip with random contents', () => {
     forSeeds(500, (prng) => {
       const message = randomMessage(prng);
       const from = { id: randomNumber(prng), mark: randomNumber(prng) };
@@ -57,7 +57,7 @@ describe('messages between replicas', () => {
 
   it.each([
     ['an unknown kind', 99, '030504'],
-    ['bytes behind the end', messageKinds['timeout-now'], '03050400'],
+    ['trailing bytes', messageKinds['timeout-now'], '03050400'],
     ['half an entry', messageKinds.append, '0305040201070104' + '02'],
   ])('are refused with %s', (_, kind, bytes) => {
     expect(() => decodeMessage(kind, Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);

@@ -14,7 +14,7 @@ import { randomChunk, randomRecord } from './testing/records.ts';
 
 const marks = new Map([[2, 300]]);
 
-/** What stands in journals: it has to be readable for good. */
+/** Golden encodings of journal records, which must stay readable forever. */
 const records: readonly (readonly [LogRecord, string])[] = [
   [{ kind: 'owner', id: 3 }, '010103'],
   [{ kind: 'ballot', ballot: { term: 300, vote: undefined } }, '02ac0200'],
@@ -42,13 +42,13 @@ const chunks: readonly (readonly [SnapshotChunk, string])[] = [
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-describe('the form of records', () => {
-  it.each(records)('%j', (record, bytes) => {
+describe('the record format', () => {
+  it.each(records)('matches the golden encoding: %j', (record, bytes) => {
     expect(hex(encodeRecord(record))).toBe(bytes);
     expect(decodeRecord(Buffer.from(bytes, 'hex'))).toEqual(record);
   });
 
-  it('holds any record', () => {
+  it('round-trips random records', () => {
     forSeeds(300, (prng) => {
       const record = randomRecord(prng);
       expect(decodeRecord(encodeRecord(record))).toEqual(record);
@@ -58,19 +58,19 @@ describe('the form of records', () => {
   it.each([
     ['of an unknown kind', '05'],
     ['of another version', '010203'],
-    ['with bytes behind the end', '01010300'],
-  ])('has none %s', (_, bytes) => {
+    ['with trailing bytes', '01010300'],
+  ])('rejects a record %s', (_, bytes) => {
     expect(() => decodeRecord(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
   });
 });
 
-describe('the form of snapshots', () => {
-  it.each(chunks)('%j', (chunk, bytes) => {
+describe('the snapshot format', () => {
+  it.each(chunks)('matches the golden encoding: %j', (chunk, bytes) => {
     expect(hex(encodeChunk(chunk))).toBe(bytes);
     expect(decodeChunk(Buffer.from(bytes, 'hex'))).toEqual(chunk);
   });
 
-  it('holds any chunk', () => {
+  it('round-trips random chunks', () => {
     forSeeds(300, (prng) => {
       const chunk = randomChunk(prng);
       expect(decodeChunk(encodeChunk(chunk))).toEqual(chunk);
@@ -80,7 +80,7 @@ describe('the form of snapshots', () => {
   it.each([
     ['of an unknown kind', '05'],
     ['with a head of another version', '0102'],
-  ])('has no chunk %s', (_, bytes) => {
+  ])('rejects a chunk %s', (_, bytes) => {
     expect(() => decodeChunk(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
   });
 });

@@ -6,7 +6,7 @@ import { stories } from './testing/stories.ts';
 /** `UPDATE_STORIES=1 npm test -- src/storage/replicated-log` rewrites them. Review the diff. */
 const mustUpdate = process.env.UPDATE_STORIES === '1';
 
-it.each(Object.entries(stories))('%s is told as it is written in testdata', (name, tell) => {
+it.each(Object.entries(stories))('story %s matches its recorded trace', (name, tell) => {
   const file = path.join(import.meta.dirname, 'testdata', `${name}.txt`);
   const told = tell();
   if (mustUpdate) writeFileSync(file, told);

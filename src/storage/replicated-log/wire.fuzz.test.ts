@@ -27,7 +27,7 @@ const messages = Object.entries(messageKinds).map(
     ] as const,
 );
 
-/** Whatever comes from a disk or a peer: something whole, and what reads it. */
+/** Every format read from a disk or a peer, with a generator of valid bytes and its decoder. */
 const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: Uint8Array) => unknown])[] =
   [
     [
@@ -42,13 +42,13 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
   ];
 
 describe.each(formats)('%s', (_, whole, read) => {
-  it('are read as they were written', () => {
+  it('decode without error when valid', () => {
     forSeeds(50, (prng) => {
       expect(() => read(whole(prng))).not.toThrow();
     });
   });
 
-  it('that are damaged in any way are refused as malformed, or mean something else, at once', () => {
+  it('either decode or throw MalformedBytes when corrupted, in bounded time and memory', () => {
     const before = process.memoryUsage().arrayBuffers;
     forSeeds(600, (prng) => {
       const good = whole(prng);
@@ -59,7 +59,7 @@ describe.each(formats)('%s', (_, whole, read) => {
         if (!(error instanceof MalformedBytes)) throw error;
       }
     });
-    // A length that lies reserves nothing.
+    // A forged length must not cause an allocation.
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(64 * 1024 * 1024);
   }, 5_000);
 });
@@ -74,7 +74,7 @@ function cut(prng: Prng, bytes: Buffer): Buffer {
   return bytes.subarray(0, prng.below(bytes.length));
 }
 
-/** Numbers that are as large as can be. */
+/** Overwrites the tail so that its numbers are as large as possible. */
 function overwritten(prng: Prng, bytes: Buffer): Buffer {
   bytes.fill(0xff, prng.below(bytes.length)).fill(0x0f, bytes.length - prng.below(bytes.length));
   return bytes;

@@ -7,8 +7,8 @@ import { randomEntry, seats } from './testing/entries.ts';
 import { commandEntry, emptyEntry, membersEntry, readEntries, readEntry, wireVersion } from './wire.ts';
 
 /**
- * The format as disks and processes of other versions know it. What changes it makes journals unreadable
- * and peers strangers: it needs a new version, and a way to read the old.
+ * Golden encodings that existing disks and other versions rely on. A change makes journals unreadable and
+ * peers incompatible, so it needs a new version and a reader for the old one.
  */
 const golden: readonly (readonly [string, Entry, string])[] = [
   ['an empty entry', emptyEntry(300), '01ac02'],
@@ -24,15 +24,15 @@ const golden: readonly (readonly [string, Entry, string])[] = [
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const reader = (text: string): ByteReader => new ByteReader(Buffer.from(text, 'hex'));
 
-describe('the form of entries', () => {
+describe('the entry format', () => {
   it('is version 1', () => expect(wireVersion).toBe(1));
 
-  it.each(golden)('%s', (_, entry, bytes) => {
+  it.each(golden)('matches the golden encoding: %s', (_, entry, bytes) => {
     expect(hex(entry.encoded)).toBe(bytes);
     expect(readEntry(reader(bytes))).toEqual(entry);
   });
 
-  it('holds any entries, one behind the other', () => {
+  it('round-trips a sequence of random entries', () => {
     forSeeds(300, (prng) => {
       const entries = Array.from({ length: prng.below(5) }, () => randomEntry(prng));
       const bytes = Buffer.concat(entries.map(({ encoded }) => encoded));
@@ -40,7 +40,7 @@ describe('the form of entries', () => {
     });
   });
 
-  it('has the bytes of a command as they were at the call', () => {
+  it('copies the bytes of a command when the entry is created', () => {
     const command = Buffer.from('before');
     const entry = commandEntry(1, command, '');
     command.fill(0);
@@ -50,13 +50,13 @@ describe('the form of entries', () => {
   it.each([
     ['an unknown kind', '0401'],
     ['a command longer than the rest', '0201000461'],
-    ['more members than there can be', '030110'.padEnd(200, '0')],
-    ['no end', '01'],
-  ])('has no entry with %s', (_, bytes) => {
+    ['too many members', '030110'.padEnd(200, '0')],
+    ['a truncated body', '01'],
+  ])('rejects an entry with %s', (_, bytes) => {
     expect(() => readEntry(reader(bytes))).toThrow(MalformedBytes);
   });
 
-  it('has as many members as there can be', () => {
+  it('round-trips the maximum number of members', () => {
     const ids = Array.from({ length: limits.membersMax }, (_, index) => index + 1);
     const entry = membersEntry(1, seats(...ids));
     expect(readEntry(new ByteReader(entry.encoded))).toEqual(entry);

@@ -16,7 +16,7 @@ function logOf(...entries: readonly Entry[]): Log {
 
 const request = (text: string, name: string): Entry => commandEntry(1, Buffer.from(text), name);
 
-/** Lets all of a log take effect; what each proposer is told. */
+/** Applies the log up to `commit` and returns the result that each proposer receives. */
 function advanced(applied: AppliedState, log: Log, commit = log.lastIndex): string[] {
   const told: string[] = [];
   applied.advance(log, commit, (at, { index, result }) =>
@@ -25,8 +25,8 @@ function advanced(applied: AppliedState, log: Log, commit = log.lastIndex): stri
   return told;
 }
 
-describe('what has taken effect', () => {
-  it('is what is committed, each once and in order', () => {
+describe('AppliedState', () => {
+  it('applies each committed entry once and in order', () => {
     const list = new ListMachine();
     const watched: string[] = [];
     const watch = (index: number, term: number, command: Uint8Array | undefined): void => {
@@ -42,7 +42,7 @@ describe('what has taken effect', () => {
     expect(watched).toEqual(['1/1 undefined', '1/2 a', '2/3 b']);
   });
 
-  it('takes effect once when it was proposed twice, and gives the first result', () => {
+  it('applies a duplicate request once and returns the first result', () => {
     const list = new ListMachine();
     const applied = new AppliedState(list, 10, undefined);
     const log = logOf(request('a', 'q1'), request('b', 'q2'), request('a', 'q1'));
@@ -50,13 +50,13 @@ describe('what has taken effect', () => {
     expect(list.texts).toEqual(['a', 'b']);
   });
 
-  it('takes effect each time when it has no request', () => {
+  it('does not deduplicate commands without a request id', () => {
     const list = new ListMachine();
     advanced(new AppliedState(list, 10, undefined), logOf(entry('1a'), entry('1a')));
     expect(list.texts).toEqual(['a', 'a']);
   });
 
-  it('is all there after a snapshot, with the requests', () => {
+  it('restores the state and the deduplication table from a snapshot', () => {
     const applied = new AppliedState(new ListMachine(), 10, undefined);
     const log = logOf(request('a', 'q1'), request('a', 'q1'));
     advanced(applied, log, 1);
@@ -69,7 +69,7 @@ describe('what has taken effect', () => {
     expect(list.texts).toEqual(['a']);
   });
 
-  it('has results of a bounded length', () => {
+  it('throws when a result exceeds 64 KiB', () => {
     const list = new ListMachine();
     list.apply = () => new Uint8Array(limits.resultBytesMax + 1);
     const applied = new AppliedState(list, 10, undefined);

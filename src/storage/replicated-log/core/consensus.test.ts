@@ -6,7 +6,7 @@ import { wordsOf } from '../testing/entries.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-/** r3 leads, and everybody knows it. */
+/** Returns a network in which every replica knows r3 as the leader. */
 function led(options?: ConstructorParameters<typeof CoreNetwork>[1]): CoreNetwork {
   const network = CoreNetwork.ready(three, options);
   network.elect('r3');
@@ -19,7 +19,7 @@ function kindsOf(parcels: readonly Parcel[]): (Message['kind'] | undefined)[] {
 }
 
 describe('a term', () => {
-  it('of a candidate has another leader: only what is known to be his takes effect', () => {
+  it("won by another candidate does not commit the loser's uncommitted entries", () => {
     const five = [...three, 'r4', 'r5'];
     const network = CoreNetwork.ready(five, { buffers: { batchBytesMax: 1 } });
     network.elect('r5');
@@ -31,7 +31,7 @@ describe('a term', () => {
     network.settle();
     expect(wordsOf(network.replica('r1').state.log)).toBe('1 1x 1y');
     network.crash('r5');
-    // r1 would be elected, and stands in term 2; but its requests are lost.
+    // r1 wins the pre-vote and becomes a candidate in term 2, but its vote requests are lost.
     network.stand('r1');
     while (network.replica('r1').state.term === 1) {
       for (const address of five) network.sync(address);
@@ -50,7 +50,7 @@ describe('a term', () => {
     expect([network.texts('r2'), network.texts('r1')]).toEqual([['a'], ['a']]);
   });
 
-  it('that is over has its leader told so, who steps down', () => {
+  it('that is newer makes the old leader step down and report its proposals as unknown', () => {
     const network = led();
     network.isolate('r3');
     network.elect('r2');
@@ -67,7 +67,7 @@ describe('a term', () => {
 });
 
 describe('a vote', () => {
-  it('leaves only when it is durable', () => {
+  it('is sent only once it is durable', () => {
     const network = CoreNetwork.ready(three);
     network.stand('r3');
     while (kindsOf(network.parcels)[0] !== undefined) {
@@ -76,7 +76,7 @@ describe('a vote', () => {
       if (network.replica('r3').state.term === 1) break;
     }
     expect(network.replica('r3').state.ballot).toEqual({ term: 1, vote: 3 });
-    // The candidate’s own first: before that it asks nobody.
+    // The candidate requests no votes until its own vote is durable.
     expect(network.take('r3', 'r1')).toEqual([]);
     network.sync('r3');
     const [request] = network.take('r3', 'r1') as [Parcel];
@@ -87,8 +87,8 @@ describe('a vote', () => {
   });
 });
 
-describe('whoever hears a leader', () => {
-  it('says nothing to those who want to lead, until it has not heard it for long enough', () => {
+describe('a follower with a live leader', () => {
+  it('ignores candidates, so that the leader keeps its term', () => {
     const network = led();
     network.cut('r1', 'r3');
     network.stand('r1');
@@ -99,7 +99,7 @@ describe('whoever hears a leader', () => {
     expect([network.replica('r3').role, network.replica('r3').state.term]).toEqual(['leader', 1]);
   });
 
-  it('stands soon when its link breaks off, the highest id first', () => {
+  it('starts an election soon after the link to the leader closes, highest id first', () => {
     const network = led();
     const { nowMs } = network;
     network.crash('r3');
@@ -112,7 +112,7 @@ describe('whoever hears a leader', () => {
 });
 
 describe('a leader', () => {
-  it('steps down when it hears no majority, and says to whoever waits that it cannot know', () => {
+  it('steps down without a quorum and reports pending proposals as unknown', () => {
     const network = led();
     network.isolate('r3');
     network.propose('r3', 'x');
@@ -125,7 +125,7 @@ describe('a leader', () => {
     expect(network.answers.get('y')).toMatchObject({ kind: 'not-leader' });
   });
 
-  it('steps down after its process did not run for long, since others may lead', () => {
+  it('steps down after a process pause as long as the election timeout', () => {
     const network = led();
     network.do('r3', { type: 'paused', pausedMs: limits.electionMs - 1 });
     expect(network.replica('r3').role).toBe('leader');
@@ -133,7 +133,7 @@ describe('a leader', () => {
     expect(network.replica('r3').role).toBe('follower');
   });
 
-  it('of one alone commits by itself', () => {
+  it('commits alone in a single-replica cluster', () => {
     const network = CoreNetwork.ready(['r1']);
     network.elect('r1');
     network.propose('r1', 'x');
@@ -146,7 +146,7 @@ describe('a leader', () => {
 });
 
 describe('a snapshot from the leader', () => {
-  /** r1 lacks everything, and r3 has dropped it. */
+  /** Returns a network in which r1 lacks entries that r3 has already compacted. */
   function lagging(): CoreNetwork {
     const network = led({ buffers: { trailingEntriesMax: 0 } });
     network.isolate('r1');
@@ -156,7 +156,7 @@ describe('a snapshot from the leader', () => {
     return network;
   }
 
-  it('takes the place of the log, and what comes then goes behind it', () => {
+  it('replaces the log, and later entries are appended after it', () => {
     const network = lagging();
     network.link('r1', 'r3');
     network.propose('r3', 'd');
@@ -168,7 +168,7 @@ describe('a snapshot from the leader', () => {
     expect(network.texts('r1')).toEqual(['a', 'b', 'c']);
   });
 
-  it('has nothing put behind it before it is durable', () => {
+  it('blocks appends until it is durable', () => {
     const network = lagging();
     network.link('r1', 'r3');
     const [snapshot] = network.take('r3', 'r1') as [Parcel];
@@ -183,8 +183,8 @@ describe('a snapshot from the leader', () => {
     expect(network.texts('r1')).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  /** It may have promised them, and a majority may be one only with it (Raft, figure 13, step 6). */
-  it('leaves the entries behind it in a log that has them already', () => {
+  /** The follower may have acknowledged them, and a quorum may depend on that (Raft, figure 13, step 6). */
+  it("keeps the later entries that the follower's log already has", () => {
     const network = led();
     network.isolate('r2');
     for (const text of ['a', 'b']) network.propose('r3', text);

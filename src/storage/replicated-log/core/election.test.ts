@@ -15,7 +15,7 @@ function electionOf(id: number, { log = '', seed = 1 } = {}) {
 const { candidaciesAtOnce, candidacyDoublingsMax, electionMs, electionStepMs, lostLeaderStepMs } = limits;
 
 describe('an election', () => {
-  it('is due after a while, each rank in a span of its own: the highest id first', () => {
+  it('times out in a separate window for each replica, highest id first', () => {
     forSeeds(50, (prng) => {
       for (const [rank, id] of [3, 2, 1].entries()) {
         const { election } = electionOf(id, { seed: prng.u32() });
@@ -29,7 +29,7 @@ describe('an election', () => {
     });
   });
 
-  it('is never put off by bad news', () => {
+  it('is never delayed by hasten, and is cancelled by stop', () => {
     const { election } = electionOf(1);
     election.postpone(0);
     const { atMs } = election;
@@ -39,7 +39,7 @@ describe('an election', () => {
     expect(election.atMs).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('waits longer after candidacies that came to nothing, until somebody leads', () => {
+  it('backs off after failed candidacies until a leader is elected', () => {
     const { election } = electionOf(3);
     const waits = (): number => {
       election.postpone(0);
@@ -59,7 +59,7 @@ describe('an election', () => {
     expect(waits()).toBe(1);
   });
 
-  it('asks with the own log, before it begins in the next term', () => {
+  it('sends the last log position, with the next term in a pre-vote', () => {
     const { election, state } = electionOf(1, { log: '1 2' });
     state.vote({ term: 5, vote: undefined });
     const last = { term: 2, index: 2 };
@@ -77,7 +77,7 @@ describe('an election', () => {
     });
   });
 
-  it('is won by more than half of the voters, each counted once, and of this election only', () => {
+  it('is won by a majority of distinct voters in the current election only', () => {
     const { election } = electionOf(1);
     election.stand(false, false);
     election.count(1);
@@ -91,7 +91,7 @@ describe('an election', () => {
 });
 
 describe('a vote', () => {
-  it('is for a log that is no less up-to-date: by term, then by length', () => {
+  it('is granted only to a log that is at least as up to date, by term and then index', () => {
     const { election } = electionOf(1, { log: '1 2 2' });
     const isUpToDate = (term: number, index: number): boolean =>
       election.isUpToDate({ term, index }, undefined);
@@ -99,7 +99,7 @@ describe('a vote', () => {
     expect([isUpToDate(2, 2), isUpToDate(1, 9)]).toEqual([false, false]);
   });
 
-  it('is not for a log below what was forgotten', () => {
+  it('is denied to a log below the recovery floor', () => {
     const { election } = electionOf(1, { log: '1' });
     const floor = { term: 2, index: 4 };
     expect(election.isUpToDate({ term: 2, index: 3 }, floor)).toBe(false);

@@ -9,7 +9,7 @@ function follower(log: string) {
   const append = (record: Uint8Array): void => void records.push(decodeRecord(record));
   const state = new PersistentState({ id: 1, seats: seats(1, 2), append, batchBytesMax: 1_000 });
   state.replayEntries(1, entries(log));
-  /** What is behind `term/index` at the leader. */
+  /** Delivers an append whose previous entry is `term/index`. */
   const take = (behind: string, text: string, commit = 0) => {
     const [term = 0, index = 0] = behind.split('/').map(Number);
     const previous = { term, index };
@@ -21,34 +21,34 @@ function follower(log: string) {
 }
 
 describe('a follower', () => {
-  it('takes entries behind one that is the same as the leader’s, and writes them', () => {
+  it('appends and persists entries when the previous entry matches', () => {
     const { state, records, take } = follower('1 1');
     expect(take('1/2', '2a 2b')).toEqual({ match: 4 });
     expect(wordsOf(state.log)).toBe('1 1 2a 2b');
     expect(records).toMatchObject([{ kind: 'entries', first: 3 }]);
   });
 
-  it('takes nothing behind what it lacks or has otherwise, and says where they may agree', () => {
+  it('rejects an append with a hint when the previous entry is missing or conflicts', () => {
     const { state, records, take } = follower('1 1 2 2');
     expect(take('3/6', '3')).toEqual({ hint: { term: 2, index: 4 } });
     expect(take('1/4', '3')).toEqual({ hint: { term: 1, index: 2 } });
     expect([wordsOf(state.log), records]).toEqual(['1 1 2 2', []]);
   });
 
-  it('cuts off what differs from the leader’s log, and all behind it', () => {
+  it('truncates its log from the first conflicting entry', () => {
     const { state, take } = follower('1 1 2 2 2');
     expect(take('1/1', '1 3')).toEqual({ match: 3 });
     expect(wordsOf(state.log)).toBe('1 1 3');
   });
 
-  it('cuts off nothing for a message that comes late: what it has may be acknowledged', () => {
+  it('does not truncate on a stale append, since its entries may be acknowledged', () => {
     const { state, records, take } = follower('1 1 2 2');
     expect(take('1/1', '1')).toEqual({ match: 2 });
     expect(take('1/2', '')).toEqual({ match: 2 });
     expect([wordsOf(state.log), records]).toEqual(['1 1 2 2', []]);
   });
 
-  it('passes over what its snapshot covers', () => {
+  it('skips the entries that its snapshot covers', () => {
     const { state, take } = follower('1 1 1');
     state.log.dropUntil(2);
     expect(take('0/0', '1 1 1 2')).toEqual({ match: 4 });
@@ -56,13 +56,13 @@ describe('a follower', () => {
     expect(take('0/0', '1')).toEqual({ match: 1 });
   });
 
-  it('does not go on with the log of others that began anew without it', () => {
+  it("throws when the leader's log conflicts with its snapshot", () => {
     const { state, take } = follower('1 4 4');
     state.log.dropUntil(2);
     expect(() => take('0/0', '1 1 1 1')).toThrow('what a snapshot covers is the same in every log');
   });
 
-  it('never cuts off what has taken effect: that would be a bug elsewhere', () => {
+  it('throws rather than truncate a committed entry', () => {
     const { take } = follower('1 1 2');
     expect(() => take('1/1', '3', 2)).toThrow('nothing that is committed is cut off');
   });

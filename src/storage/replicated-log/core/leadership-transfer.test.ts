@@ -14,7 +14,7 @@ function isUnderWay(network: CoreNetwork): boolean {
   return network.reports.some(({ type }) => type === 'handover');
 }
 
-/** Until a handover has begun, and its messages are on their way. */
+/** Runs until a leadership transfer has begun and its messages are in flight. */
 function untilBegun(network: CoreNetwork): void {
   for (let wakes = 0; wakes < 200 && !isUnderWay(network); wakes++) {
     network.settle();
@@ -23,8 +23,8 @@ function untilBegun(network: CoreNetwork): void {
   expect(isUnderWay(network)).toBe(true);
 }
 
-describe('the lead', () => {
-  it('goes to the highest id, which has kept up for long enough, and to nobody lower', () => {
+describe('leadership', () => {
+  it('moves once, to the highest id, after that replica has kept up for long enough', () => {
     const network = led();
     network.pass(limits.steadyMs - 100);
     expect(isUnderWay(network)).toBe(false);
@@ -36,14 +36,14 @@ describe('the lead', () => {
     ]);
   });
 
-  it('goes to the next one when the highest is away', () => {
+  it('moves to the second-highest id when the highest is down', () => {
     const network = led();
     network.crash('r3');
     network.pass(limits.steadyMs + limits.preferenceEveryMs);
     expect(network.replica('r2').role).toBe('leader');
   });
 
-  it('goes away from a full disk, to whoever there is', () => {
+  it("moves to a lower id when the leader's disk is full", () => {
     const network = CoreNetwork.ready(['r1', 'r2', 'r3']);
     network.elect('r3');
     network.pass(limits.steadyMs);
@@ -54,7 +54,7 @@ describe('the lead', () => {
     expect(network.replica('r2').role).toBe('leader');
   });
 
-  it('goes on to another when the one that was asked has no room either', () => {
+  it("moves to a third replica when the chosen successor's disk is also full", () => {
     const network = led(5);
     network.pass(1_000);
     for (const address of ['r1', 'r5']) network.do(address, { type: 'disk', refusing: 'full' });
@@ -63,8 +63,8 @@ describe('the lead', () => {
   });
 });
 
-describe('what is proposed during a handover', () => {
-  it('waits, and has not happened when another leads', () => {
+describe('a proposal during a leadership transfer', () => {
+  it('waits, then fails with not-leader without being appended', () => {
     const network = led();
     untilBegun(network);
     network.propose('r1', 'x');
@@ -75,7 +75,7 @@ describe('what is proposed during a handover', () => {
     expect(network.replica('r3').state.log.lastIndex).toBe(2);
   });
 
-  it('takes effect when the successor does not take it up, also if nothing more is proposed', () => {
+  it('is applied when the transfer fails, without needing a later proposal', () => {
     const network = led();
     untilBegun(network);
     network.propose('r1', 'x');
@@ -85,7 +85,7 @@ describe('what is proposed during a handover', () => {
     expect(network.answers.get('x')).toMatchObject({ kind: 'applied' });
   });
 
-  it('is bounded, by number and by bytes', () => {
+  it('is refused as busy beyond the byte limit of waiting proposals', () => {
     const network = led();
     untilBegun(network);
     const propose = (bytes: number, asker: string): void => {

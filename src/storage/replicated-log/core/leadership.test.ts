@@ -16,7 +16,7 @@ function deliverAll(network: CoreNetwork, from: string, to: string): void {
 }
 
 describe('a leader', () => {
-  it('answers once a command is on a majority of disks, its own only when that is done', () => {
+  it('responds once a command is durable on a majority, counting its own disk only after sync', () => {
     const network = led();
     network.propose('r3', 'x');
     deliverAll(network, 'r3', 'r1');
@@ -50,13 +50,13 @@ describe('a leader', () => {
     expect([network.texts('r2'), network.replica('r2').isLeading]).toEqual([['x'], true]);
   });
 
-  it('sends entries without waiting for answers, up to a bound', () => {
+  it('pipelines appends up to the in-flight limit', () => {
     const network = led({ buffers: { messagesInFlightMax: 3 } });
     for (let at = 0; at < 9; at++) network.propose('r3', `x${at}`);
     expect(network.take('r3', 'r1').length).toBe(3);
   });
 
-  it('sends what fits into a message', () => {
+  it('splits entries into messages at the batch size limit', () => {
     const network = led({ buffers: { batchBytesMax: 1 } });
     for (const text of ['a', 'b']) {
       const proposal = { asker: text, command: Buffer.from(text), request: '' };
@@ -67,10 +67,10 @@ describe('a leader', () => {
   });
 
   it.each([
-    ['many', limits.proposalsMax, 0],
-    ['much', limits.proposalBytesMax / limits.commandBytesMax, limits.commandBytesMax],
+    ['proposals', limits.proposalsMax, 0],
+    ['bytes', limits.proposalBytesMax / limits.commandBytesMax, limits.commandBytesMax],
   ])(
-    'refuses a proposal when too %s is under way, until that has taken effect',
+    'refuses a proposal as busy while too many %s are in flight',
     (_, most, bytes) => {
       const network = CoreNetwork.ready(['r1']);
       network.elect('r1');
@@ -93,7 +93,7 @@ describe('a leader', () => {
     30_000,
   );
 
-  it('sends a snapshot to whoever lacks what it has dropped, and then what is behind it', () => {
+  it('sends a lagging follower one snapshot, then the entries after it', () => {
     const network = led({ buffers: { trailingEntriesMax: 2 } });
     network.isolate('r1');
     for (const text of ['a', 'b', 'c', 'd', 'e']) network.propose('r3', text);
@@ -102,7 +102,7 @@ describe('a leader', () => {
     network.link('r1', 'r3');
     const [snapshot] = network.take('r3', 'r1') as [Parcel];
     expect(snapshot).toMatchObject({ type: 'snapshot', received: { head: { base: { index: 6 } } } });
-    // While that is on its way the log goes on, and the journal is cut short again.
+    // While the snapshot is in flight, the log grows and the journal is compacted again.
     for (const text of ['f', 'g']) network.propose('r3', text);
     network.settle();
     network.shorten('r3');
@@ -121,7 +121,7 @@ describe('a leader', () => {
 });
 
 describe('a read', () => {
-  it('waits for a majority to answer a heartbeat that was sent after it came', () => {
+  it('waits for a majority to acknowledge a heartbeat sent after the read arrived', () => {
     const network = led();
     network.wake('r3');
     network.wake('r3');
@@ -135,7 +135,7 @@ describe('a read', () => {
     expect(network.answers.get('read')).toBe('ready');
   });
 
-  it('waits until the leader knows what was committed before it', () => {
+  it('waits until a new leader has applied the entries committed in earlier terms', () => {
     const network = led();
     network.propose('r3', 'x');
     deliverAll(network, 'r3', 'r2');
@@ -155,7 +155,7 @@ describe('a read', () => {
     expect([network.answers.get('read'), network.texts('r2')]).toEqual(['ready', ['x']]);
   });
 
-  it('is refused when too many wait', () => {
+  it('is refused as busy beyond the limit of pending reads', () => {
     const network = led();
     for (let at = 0; at <= limits.readsMax; at++) network.do('r3', { type: 'read', asker: at });
     expect([...network.answers]).toEqual([[limits.readsMax, 'busy']]);

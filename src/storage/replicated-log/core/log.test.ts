@@ -9,7 +9,7 @@ function logOf(text: string, base = { term: 0, index: 0 }): Log {
   return log;
 }
 
-/** All there ever was, by index. */
+/** Every entry ever appended, by index. */
 type Model = readonly { readonly bytes: number }[];
 
 const last = (model: Model): number => model.length - 1;
@@ -19,10 +19,10 @@ function bytesBehind(model: Model, index: number): number {
 }
 
 describe('a log', () => {
-  it('does what an array does, whatever is put in, cut off and dropped', () => {
+  it('matches an array model under random appends, truncations and compactions', () => {
     forSeeds(20, (prng) => {
       const log = new Log();
-      // The first stands for the base.
+      // The first element represents the base.
       const model = [{ term: 0, word: '', bytes: 0 }];
       let base = 0;
       for (let step = 0; step < 200; step++) {
@@ -58,7 +58,7 @@ describe('a log', () => {
     });
   });
 
-  it('lets go of what is dropped before long', () => {
+  it('keeps its indexes correct after a large prefix is dropped', () => {
     const log = logOf('1 '.repeat(3_000));
     log.dropUntil(2_000);
     expect(log.batch(2_001, Number.POSITIVE_INFINITY).length).toBe(1_000);
@@ -67,18 +67,18 @@ describe('a log', () => {
     expect(log.last).toEqual({ term: 1, index: 2_000 });
   });
 
-  it('has terms that never fall', () => {
+  it('throws when an appended entry has a lower term', () => {
     expect(() => logOf('2 1')).toThrow('terms in a log never fall');
     expect(() => logOf('1', { term: 2, index: 5 })).toThrow('terms in a log never fall');
   });
 
-  it('does not cut off what a snapshot covers', () => {
+  it('throws on truncation of entries that a snapshot covers', () => {
     const log = logOf('1 1 1');
     log.dropUntil(2);
     expect(() => log.truncate(2)).toThrow('what a snapshot covers is not cut off');
   });
 
-  it('gives batches of so many bytes, of one entry at least', () => {
+  it('returns batches within the byte limit, but of at least one entry', () => {
     const log = logOf('1aaaa 1bbbb 1cccc');
     const { byteLength } = entry('1aaaa').encoded;
     const batch = (index: number, bytesMax: number): string =>
@@ -89,7 +89,7 @@ describe('a log', () => {
     expect(batch(4, 1_000)).toBe('');
   });
 
-  it('begins anew behind a snapshot', () => {
+  it('restarts at the position of a snapshot after reset', () => {
     const log = logOf('1 1 1');
     log.dropUntil(1);
     log.reset({ term: 4, index: 9 });
@@ -98,7 +98,7 @@ describe('a log', () => {
     expect(log.entryAt(10)?.term).toBe(4);
   });
 
-  it('finds the last place where another log can agree with it', () => {
+  it('finds the last position at which another log can match', () => {
     const log = logOf('1 1 2 2 4 4');
     expect(log.lastUpTo(3, 6)).toEqual({ term: 2, index: 4 });
     expect(log.lastUpTo(4, 9)).toEqual({ term: 4, index: 6 });

@@ -5,8 +5,8 @@ import { Membership } from './membership.ts';
 
 const withLearner = [...seats(1, 2), { id: 3, address: 'r3', isVoter: false }];
 
-describe('the members', () => {
-  it('are those of the last entry about them, until it is cut off', () => {
+describe('Membership', () => {
+  it('follows the latest configuration entry and reverts when it is truncated', () => {
     const membership = new Membership(seats(1));
     membership.change(3, seats(1, 2));
     membership.change(7, seats(1, 2, 3));
@@ -19,7 +19,7 @@ describe('the members', () => {
     expect([membership.index, membership.seats]).toEqual([0, seats(1)]);
   });
 
-  it('are known as they were at any index that the log still has', () => {
+  it('returns the configuration at any index still in the log', () => {
     const membership = new Membership(seats(1));
     membership.change(3, seats(1, 2));
     membership.change(7, seats(1, 2, 3));
@@ -31,7 +31,7 @@ describe('the members', () => {
     expect(membership.seats).toEqual(seats(1, 2));
   });
 
-  it('begin anew behind a snapshot', () => {
+  it('resets to the configuration of a snapshot', () => {
     const membership = new Membership(seats(1));
     membership.change(3, seats(1, 2));
     membership.reset(50, seats(4, 5));
@@ -40,7 +40,7 @@ describe('the members', () => {
     expect(membership.seats).toEqual(seats(4, 5));
   });
 
-  it('count in majorities only when they vote', () => {
+  it('excludes learners from majorities', () => {
     const membership = new Membership(withLearner);
     expect(membership.voters).toEqual(seats(1, 2));
     expect([1, 3, 9].map((id) => membership.isVoter(id))).toEqual([true, false, false]);
@@ -49,13 +49,13 @@ describe('the members', () => {
     expect(membership.reachedByMajority(({ id }) => id)).toBe(1);
   });
 
-  it('are found by id and by address', () => {
+  it('finds a member by id and by address', () => {
     const membership = new Membership(withLearner);
     expect(membership.seatOf(2)).toBe(membership.at('r2'));
     expect([membership.seatOf(4), membership.at('r4')]).toEqual([undefined, undefined]);
   });
 
-  it('have reached what more than half of them have', () => {
+  it('computes the highest value that a majority has reached', () => {
     forSeeds(100, (prng) => {
       const ids = Array.from({ length: 1 + prng.below(7) }, (_, index) => index + 1);
       const membership = new Membership(seats(...ids));
@@ -67,7 +67,7 @@ describe('the members', () => {
     });
   });
 
-  it('that are none have reached nothing, and are no majority', () => {
+  it('has no majority when it is empty', () => {
     const membership = new Membership([]);
     expect(membership.isMajority(() => true)).toBe(false);
     expect(membership.reachedByMajority(() => 5)).toBe(0);

@@ -23,14 +23,14 @@ function fresh() {
 
 const message = { kind: 'appended', term: 1, match: 4 } as const;
 
-describe('what a replica sends', () => {
-  it('goes only to those that can be reached', () => {
+describe('an outgoing message', () => {
+  it('is dropped when the peer is not connected', () => {
     const { outbox, sent } = fresh();
     outbox.send('r3', message);
     expect(sent()).toEqual([]);
   });
 
-  it('says who speaks, and how many promises are durable', () => {
+  it("carries the sender's id and its count of durable promises", () => {
     const { outbox, state, sent } = fresh();
     state.vote({ term: 1, vote: 1 });
     outbox.send('r1', message);
@@ -42,7 +42,7 @@ describe('what a replica sends', () => {
     ]);
   });
 
-  it('waits for the disk when it is a promise', () => {
+  it('is held until the state is durable when it is a promise', () => {
     const { outbox, state, sent } = fresh();
     state.vote({ term: 1, vote: 1 });
     outbox.promise(r1, message);
@@ -51,7 +51,7 @@ describe('what a replica sends', () => {
     expect(sent()).toEqual([{ sender: { id: 2, mark: 1 }, message }]);
   });
 
-  it('is not kept without bound for a disk that takes nothing, except for what tells of entries', () => {
+  it('is dropped beyond the queue limit on a stalled disk, unless it acknowledges entries', () => {
     const { outbox, state, sent } = fresh();
     state.vote({ term: 1, vote: 1 });
     for (let round = 1; round <= limits.promisesMax + 10; round++) {
@@ -63,7 +63,7 @@ describe('what a replica sends', () => {
     expect(sent().at(-1)?.message).toEqual(message);
   });
 
-  it('is not sent when its term is over by then', () => {
+  it('is dropped when its term ends before it becomes durable', () => {
     const { outbox, state, sent } = fresh();
     state.vote({ term: 1, vote: 1 });
     outbox.promise(r1, message);

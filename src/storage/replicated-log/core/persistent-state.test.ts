@@ -6,7 +6,7 @@ import { entries, entry, seats, wordOf, wordsOf } from '../testing/entries.ts';
 import { membersEntry } from '../wire.ts';
 import { PersistentState } from './persistent-state.ts';
 
-/** One with the records that it has given to its journal. */
+/** Returns a new state and the records that it appends to its journal. */
 function fresh(batchBytesMax = 1_000): { state: PersistentState; records: LogRecord[] } {
   const records: LogRecord[] = [];
   const append = (record: Uint8Array): void => void records.push(decodeRecord(record));
@@ -29,8 +29,8 @@ function shown(record: LogRecord | undefined): string {
   return `${record.first}: ${record.entries.map(wordOf).join(' ')}`;
 }
 
-describe('what a replica must never forget', () => {
-  it('is the same again after it was read from the journal', () => {
+describe('PersistentState', () => {
+  it('is restored exactly by replaying its journal', () => {
     forSeeds(100, (prng) => {
       const { state, records } = fresh(1 + prng.below(50));
       state.begin();
@@ -40,7 +40,7 @@ describe('what a replica must never forget', () => {
         if (die === 0) state.vote({ term: state.term + 1, vote: prng.below(3) || 'nobody' });
         else if (die === 1 && last.index > base.index) {
           state.truncate(base.index + 1 + prng.below(last.index - base.index));
-          // What was cut off is gone from the disk only with what a leader has in its place.
+          // Truncated entries leave the disk only when a leader's entries overwrite them.
           state.add(entry(`${last.term + 1}`));
         } else if (die === 2) state.add(membersEntry(last.term, seats(1, prng.below(9) + 2)));
         else if (die === 3) state.marks.hear(2 + prng.below(2), prng.below(100));
@@ -59,7 +59,7 @@ describe('what a replica must never forget', () => {
     });
   });
 
-  it('is written in records of so many bytes', () => {
+  it('splits entries into records at the batch size limit', () => {
     const { state, records } = fresh(2 * entry('1a').encoded.byteLength);
     add(state, '1a 1b 1c');
     expect(records).toEqual([]);
@@ -70,7 +70,7 @@ describe('what a replica must never forget', () => {
     expect(records.length).toBe(2);
   });
 
-  it('has what was cut off written over', () => {
+  it('overwrites truncated entries in the journal', () => {
     const { state, records } = fresh();
     add(state, '1a 1b 1c');
     state.write();
@@ -81,7 +81,7 @@ describe('what a replica must never forget', () => {
     expect(wordsOf(replayed(records).log)).toBe('1a 2d');
   });
 
-  it('is a promise once it is durable, in the order in which it was appended', () => {
+  it('runs whenDurable callbacks in append order as records become durable', () => {
     const { state } = fresh();
     const told: string[] = [];
     state.whenDurable(() => told.push('nothing to wait for'));
@@ -97,7 +97,7 @@ describe('what a replica must never forget', () => {
     expect([told.slice(2), state.mark, state.isAllDurable]).toEqual([['entry'], 2, true]);
   });
 
-  it('counts votes and entries as promises, and nothing else', () => {
+  it('counts only votes and entries as promises', () => {
     const { state, records } = fresh();
     state.begin();
     state.begin();
@@ -107,7 +107,7 @@ describe('what a replica must never forget', () => {
     expect([records.map(shown), state.mark]).toEqual([['owner', 'marks'], 0]);
   });
 
-  it('goes on counting where others say that it was', () => {
+  it('resumes its promise count from the highest value that peers report', () => {
     const { state, records } = fresh();
     state.countFrom(9);
     state.countFrom(4);
@@ -128,8 +128,8 @@ describe('what a replica must never forget', () => {
   });
 });
 
-describe('a snapshot of it', () => {
-  it('says what holds at an index, with all promises that are on their way', () => {
+describe('a snapshot of the persistent state', () => {
+  it('describes the state at an index and counts promises that are not yet durable', () => {
     const { state } = fresh();
     add(state, '1 1x');
     state.add(membersEntry(1, seats(1, 2)));
@@ -147,7 +147,7 @@ describe('a snapshot of it', () => {
     expect(state.head(3).seats).toEqual(seats(1, 2));
   });
 
-  it('stands for all records before it; those that it covers are passed over', () => {
+  it('makes replay skip the records that it covers', () => {
     const { state, records } = fresh();
     add(state, '1a 1b 1c');
     state.write();
@@ -157,12 +157,12 @@ describe('a snapshot of it', () => {
     expect([again.log.base, wordsOf(again.log)]).toEqual([{ term: 1, index: 2 }, '1c']);
   });
 
-  it('has nothing missing behind it', () => {
+  it('rejects a gap before the replayed entries', () => {
     const state = replayed([]);
     expect(() => state.replayEntries(2, entries('1b'))).toThrow(MalformedBytes);
   });
 
-  it('of another replica takes the place of the log, and of nothing else', () => {
+  it('from another replica replaces the log and the members but not the ballot', () => {
     const { state, records } = fresh();
     state.vote({ term: 3, vote: 2 });
     add(state, '1a 1b');
@@ -175,10 +175,10 @@ describe('a snapshot of it', () => {
   });
 
   /**
-   * A full disk holds records back while a snapshot makes room for them: they come behind it in the journal,
-   * and say what was before it.
+   * A full disk delays records while a snapshot frees space for them. They follow the snapshot in the journal
+   * although they describe an earlier state.
    */
-  it('is not harmed by records that waited for room while it was written', () => {
+  it('tolerates older records that a full disk delayed until after it', () => {
     const { state, records } = fresh(1);
     add(state, '1 2a');
     state.write();

@@ -3,15 +3,15 @@ import { Progress } from './progress.ts';
 
 const inFlightMax = 2;
 
-/** A follower that has taken all up to 10. */
+/** Returns the progress of a follower that has acknowledged entries up to index 10. */
 function replicating(): Progress {
   const progress = new Progress(8, 0);
   progress.appended(10, 100);
   return progress;
 }
 
-describe('a follower, as its leader knows it', () => {
-  it('gets one message at a time until it is known where the logs part', () => {
+describe("the leader's Progress of a follower", () => {
+  it('probes with one message at a time until the logs match', () => {
     const progress = new Progress(8, 0);
     expect([progress.state, progress.next, progress.mayTake(inFlightMax)]).toEqual(['probing', 8, true]);
     progress.sent(9);
@@ -22,7 +22,7 @@ describe('a follower, as its leader knows it', () => {
     expect([progress.state, progress.next, progress.match]).toEqual(['replicating', 10, 9]);
   });
 
-  it('is asked again after it has answered a heartbeat, as the answer may be lost', () => {
+  it('probes again after a heartbeat response, since the first response may be lost', () => {
     const progress = new Progress(8, 0);
     progress.sent(9);
     progress.heard(1);
@@ -31,7 +31,7 @@ describe('a follower, as its leader knows it', () => {
     expect(progress.round).toBe(1);
   });
 
-  it('gets messages without waiting for answers, up to a bound', () => {
+  it('pipelines messages up to the in-flight limit', () => {
     const progress = replicating();
     progress.sent(12);
     expect([progress.next, progress.mayTake(inFlightMax)]).toEqual([13, true]);
@@ -46,7 +46,7 @@ describe('a follower, as its leader knows it', () => {
     expect([progress.match, progress.next, progress.mayTake(1)]).toEqual([16, 17, true]);
   });
 
-  it('never goes back behind what it has made durable, whatever comes late', () => {
+  it('never moves below the match index on stale responses', () => {
     const progress = replicating();
     progress.sent(12);
     progress.appended(12, 100);
@@ -56,7 +56,7 @@ describe('a follower, as its leader knows it', () => {
     expect([progress.state, progress.next]).toEqual(['probing', 13]);
   });
 
-  it('gets nothing while a snapshot is on its way, and what is behind it then', () => {
+  it('pauses during a snapshot and then probes after its index', () => {
     const progress = new Progress(8, 0);
     progress.sendingSnapshot(20);
     expect([progress.state, progress.mayTake(inFlightMax)]).toEqual(['snapshot', false]);
@@ -67,13 +67,13 @@ describe('a follower, as its leader knows it', () => {
     expect([progress.state, progress.next, progress.mayTake(inFlightMax)]).toEqual(['probing', 21, true]);
   });
 
-  it('is not taken back from replicating by the end of a snapshot of before', () => {
+  it('keeps replicating when an earlier snapshot ends late', () => {
     const progress = replicating();
     progress.snapshotEnded();
     expect(progress.state).toBe('replicating');
   });
 
-  it('may have less than before when its link is new', () => {
+  it('resets the match index and probes after a reconnection', () => {
     const progress = replicating();
     progress.sent(20);
     progress.linked();
@@ -83,7 +83,7 @@ describe('a follower, as its leader knows it', () => {
     expect(progress.next).toBe(11);
   });
 
-  it('is steady since it began to replicate', () => {
+  it('counts as steady from the time replication began', () => {
     const progress = replicating();
     progress.appended(11, 500);
     expect(progress.steadySinceMs).toBe(100);

@@ -21,7 +21,7 @@ function add(network: CoreNetwork, id: number): void {
 }
 
 describe('a new member', () => {
-  it('learns, then votes, in a log where nothing else happens', () => {
+  it('joins as a learner and is promoted to voter in an idle cluster', () => {
     for (const size of [1, 2, 3]) {
       const network = led(size);
       add(network, size + 1);
@@ -33,7 +33,7 @@ describe('a new member', () => {
     }
   });
 
-  it('is made a voter also by the next leader', () => {
+  it('is promoted by the next leader when the first one crashes', () => {
     const network = led();
     network.start('r4');
     network.settle();
@@ -46,7 +46,7 @@ describe('a new member', () => {
     expect(network.answers.has('add r4')).toBe(false);
   });
 
-  it('that leads by now is heard by one who was away and does not know it', () => {
+  it('is followed as leader by a replica that missed its addition', () => {
     const network = led();
     network.start('r4');
     network.settle();
@@ -60,7 +60,7 @@ describe('a new member', () => {
     expect([network.texts('r1'), idsAt(network, 'r1')]).toEqual([['x'], '1, 2, 3, 4']);
   });
 
-  it('that never comes up can be removed again', () => {
+  it('can be removed when it never starts', () => {
     const network = led();
     network.change('r3', { kind: 'add', id: 4, address: 'r4' });
     network.pass(5_000);
@@ -71,8 +71,8 @@ describe('a new member', () => {
   });
 });
 
-describe('a member that is removed', () => {
-  it('is needed for nothing any more', () => {
+describe('a removed member', () => {
+  it('no longer counts towards the quorum', () => {
     const network = led();
     network.crash('r1');
     network.change('r3', { kind: 'remove', id: 1 });
@@ -80,14 +80,14 @@ describe('a member that is removed', () => {
     expect([network.answers.get('remove r1'), idsAt(network, 'r2')]).toEqual([{ kind: 'changed' }, '2, 3']);
   });
 
-  it('does not disturb the others', () => {
+  it('does not disrupt the leader', () => {
     const network = led();
     network.change('r3', { kind: 'remove', id: 1 });
     network.pass(20_000);
     expect([network.replica('r3').role, network.replica('r3').state.term]).toEqual(['leader', 1]);
   });
 
-  it('and leads goes on until that is committed, then steps down', () => {
+  it('keeps leading until its removal is committed, then steps down', () => {
     const network = led();
     network.change('r3', { kind: 'remove', id: 3 });
     expect(network.replica('r3').role).toBe('leader');
@@ -99,15 +99,15 @@ describe('a member that is removed', () => {
   });
 });
 
-describe('a change', () => {
-  it('is begun one at a time', () => {
+describe('a membership change', () => {
+  it('is refused while another is in progress', () => {
     const network = led();
     network.change('r3', { kind: 'remove', id: 1 });
     network.change('r3', { kind: 'remove', id: 2 });
     expect(network.answers.get('remove r2')).toMatchObject({ kind: 'refused' });
   });
 
-  it('is not begun before an entry of the present term is committed', () => {
+  it('is refused until an entry of the current term is committed', () => {
     const network = led();
     network.crash('r3');
     network.elect('r2');
@@ -115,7 +115,7 @@ describe('a change', () => {
     expect(network.answers.get('remove r3')).toMatchObject({ kind: 'refused' });
   });
 
-  it('that is not committed is undone with the log it stands in', () => {
+  it('is reverted when its uncommitted entry is truncated', () => {
     const network = led();
     network.isolate('r3');
     network.change('r3', { kind: 'remove', id: 1 });
@@ -138,13 +138,13 @@ describe('a change', () => {
     expect([...network.answers.values()]).toEqual([{ kind: 'refused', why }]);
   });
 
-  it.each([0, -1, 1.5, Number.NaN, 2 ** 60])('has no member with the id %d: no log could hold it', (id) => {
+  it.each([0, -1, 1.5, Number.NaN, 2 ** 60])('is refused for the invalid member id %d', (id) => {
     const network = led();
     network.change('r3', { kind: 'add', id, address: 'r9' });
     expect([...network.answers.values()]).toMatchObject([{ kind: 'refused' }]);
   });
 
-  it('leaves one voter at least', () => {
+  it('is refused when it would remove the last voter', () => {
     const network = led(1);
     network.change('r1', { kind: 'remove', id: 1 });
     expect([...network.answers.values()]).toMatchObject([{ why: 'The last voter cannot be removed.' }]);

@@ -5,7 +5,7 @@ import { wordsOf } from '../testing/entries.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-/** r3 leads, x is committed everywhere, and the marks are written down. */
+/** Returns a network in which r3 leads, x is committed everywhere and the marks are persisted. */
 function begun(addresses: readonly string[] = three): CoreNetwork {
   const network = CoreNetwork.ready(addresses);
   network.elect('r3');
@@ -24,8 +24,8 @@ function isBack(network: CoreNetwork, address: string): boolean {
   return network.reports.findLast(({ at }) => at === address)?.type !== 'doubt';
 }
 
-describe('a replica whose disk is whole', () => {
-  it('takes part as soon as all have answered', () => {
+describe('a replica with an undamaged disk', () => {
+  it('participates as soon as all peers have responded', () => {
     const network = begun();
     network.crash('r1');
     network.start('r1');
@@ -34,7 +34,7 @@ describe('a replica whose disk is whole', () => {
     expect(doubtsOf(network, 'r1')).toEqual([]);
   });
 
-  it('does not wait for long for those that do not answer', () => {
+  it('stops waiting for unresponsive peers after the recovery timeout', () => {
     const network = begun();
     for (const address of three) network.crash(address);
     for (const address of ['r1', 'r2']) network.start(address);
@@ -46,7 +46,7 @@ describe('a replica whose disk is whole', () => {
     expect(network.replica('r2').role).toBe('leader');
   });
 
-  it('but is an old copy has forgotten promises, as the others remember', () => {
+  it('learns from its peers that the disk is an old copy, and catches up', () => {
     const network = begun();
     network.crash('r1');
     const disk = network.disk('r1');
@@ -66,8 +66,8 @@ describe('a replica whose disk is whole', () => {
   });
 });
 
-describe('a replica that has forgotten', () => {
-  it('has it written down before it promises anything, and again after a crash', () => {
+describe('a replica that has lost its data', () => {
+  it('persists a recovery marker that survives a crash', () => {
     const network = begun();
     network.crash('r1');
     network.crash('r2');
@@ -87,7 +87,7 @@ describe('a replica that has forgotten', () => {
     network.disk('r1').wipe();
     network.start('r1');
     network.pass(10_000);
-    // r3 is alone without it: one who has forgotten makes no majority.
+    // r3 has no quorum, because a replica that lost its data does not count.
     expect([network.replica('r3').role, isBack(network, 'r1')]).toEqual(['candidate', false]);
     network.start('r2');
     network.settle();
@@ -96,7 +96,7 @@ describe('a replica that has forgotten', () => {
     expect(network.texts('r1')).toEqual(['x']);
   });
 
-  it('votes only for who has what the best of the others had, until it has that itself', () => {
+  it('does not help elect a candidate that lacks a committed entry', () => {
     const network = begun();
     network.isolate('r2');
     network.propose('r3', 'y');
@@ -108,7 +108,7 @@ describe('a replica that has forgotten', () => {
     network.link('r2', 'r1');
     network.link('r2', 'r3');
     network.crash('r3');
-    // It learnt of y from nobody but r3 before that: r2 lacks it.
+    // Only r3 reported y to r1 before the crash. r2 lacks it.
     expect(wordsOf(network.replica('r2').state.log)).not.toMatch('y');
     network.pass(5_000);
     expect(network.replica('r2').role).not.toBe('leader');
@@ -135,7 +135,7 @@ describe('a replica that has forgotten', () => {
   });
 });
 
-it('a replica that was away when the others began anew stays out, until they take over its log', () => {
+it('a replica absent while its peers started a new log stays out until they adopt its log', () => {
   const network = begun();
   for (let at = 0; at < limits.promisesHeardMin; at++) network.propose('r3', `${at}`);
   network.pass(300);
@@ -160,13 +160,13 @@ it('a replica that was away when the others began anew stays out, until they tak
 });
 
 describe('a new group', () => {
-  it('begins as soon as all have found that nobody has anything', () => {
+  it('starts as soon as all replicas report empty disks', () => {
     const network = CoreNetwork.ready(three);
     expect(network.reports.map(({ type }) => type)).toEqual(['recollected', 'recollected', 'recollected']);
     expect(network.nowMs).toBe(0);
   });
 
-  it('begins with a majority after a while', () => {
+  it('starts with only a majority after the first-start timeout', () => {
     const network = CoreNetwork.ready(three, {}, ['r1', 'r2']);
     network.pass(limits.firstStartPatienceMs - 1);
     expect(network.reports).toEqual([]);
@@ -174,9 +174,9 @@ describe('a new group', () => {
     expect(network.replica('r2').role).toBe('leader');
   });
 
-  it('does not begin with fewer, and takes its rest meanwhile', () => {
+  it('does not start or busy-loop without a majority', () => {
     const network = CoreNetwork.ready(three, {}, ['r1']);
-    // Fails when the replica wants to be woken at once, again and again.
+    // This fails if the replica keeps asking to be woken immediately.
     network.pass(2 * limits.firstStartPatienceMs);
     expect(network.reports).toEqual([]);
     network.start('r2');
@@ -185,7 +185,7 @@ describe('a new group', () => {
   });
 });
 
-it('a replica that does not take part yet takes its rest also after its process was stopped', () => {
+it('a recovering replica does not busy-loop after a process pause', () => {
   const network = CoreNetwork.ready(three, {}, ['r1']);
   network.do('r1', { type: 'paused', pausedMs: 300 });
   network.pass(limits.firstStartPatienceMs - 1);

@@ -11,14 +11,14 @@ function textOf(requests: Requests, request: string): string | undefined {
   return answered && `${answered.index} ${Buffer.from(answered.result)}`;
 }
 
-describe('remembered requests', () => {
-  it('make room for new ones, the oldest first', () => {
+describe('the request deduplication table', () => {
+  it('evicts the oldest request at its entry limit', () => {
     const requests = new Requests(2);
     for (const [at, name] of ['a', 'b', 'c'].entries()) requests.keep(name, at, bytes(name));
     expect(['a', 'b', 'c'].map((name) => textOf(requests, name))).toEqual([undefined, '1 b', '2 c']);
   });
 
-  it('take so many bytes at most', () => {
+  it('evicts the oldest request at its byte limit', () => {
     const requests = new Requests(limits.requestsMax);
     const result = new Uint8Array(limits.resultBytesMax);
     const fit = limits.requestBytesMax / limits.resultBytesMax;
@@ -26,7 +26,7 @@ describe('remembered requests', () => {
     expect([requests.answerOf('q0'), requests.answerOf('q1')?.index]).toEqual([undefined, 1]);
   });
 
-  it('are the same after a snapshot, also in what they forget next', () => {
+  it('keeps its contents and eviction order across a snapshot', () => {
     forSeeds(50, (prng) => {
       const requests = new Requests(20);
       const names = Array.from({ length: 30 }, (_, at) => `${at}${randomText(prng)}`);
@@ -43,7 +43,7 @@ describe('remembered requests', () => {
     });
   });
 
-  it('come in several chunks when there are many', () => {
+  it('splits a large snapshot into bounded chunks', () => {
     const requests = new Requests(limits.requestsMax);
     for (let at = 0; at < 10; at++) requests.keep(`q${at}`, at, new Uint8Array(limits.resultBytesMax));
     const chunks = chunksOf(requests.snapshot());

@@ -6,7 +6,7 @@ import { Cluster } from '../testing/cluster.ts';
 import { ListMachine } from '../testing/list-machine.ts';
 import { openReplicatedLog } from './open.ts';
 
-/** Names in a folder of a host's disk. */
+/** Lists a folder on a host's disk. */
 function namesIn(cluster: Cluster, name: string, folder: string): readonly string[] {
   let names: readonly string[] | undefined;
   cluster.host(name).disk.list(folder, (listed) => {
@@ -16,7 +16,7 @@ function namesIn(cluster: Cluster, name: string, folder: string): readonly strin
   return names ?? [];
 }
 
-/** Writes into the middle, or all over, every segment and snapshot of a journal. */
+/** Overwrites every segment and snapshot of a journal with `bytes` at offset `at`. */
 function overwrite(cluster: Cluster, name: string, at: number, bytes: Uint8Array): void {
   const files = namesIn(cluster, name, '/data/log').filter((file) => file !== 'lock');
   let left = files.length;
@@ -30,7 +30,7 @@ function overwrite(cluster: Cluster, name: string, at: number, bytes: Uint8Array
   cluster.until(() => left === 0, 'all is written over');
 }
 
-/** A journal with one record. */
+/** Writes a journal with one record. */
 function writeJournal(cluster: Cluster, name: string, record: Uint8Array): void {
   const { disk, clock } = cluster.host(name);
   const fatal = (failure: { readonly message: string }): never => {
@@ -54,8 +54,8 @@ function close(cluster: Cluster, name: string): void {
   cluster.until(() => isClosed, 'it is closed');
 }
 
-describe('a replica that starts', () => {
-  it('begins a new log on an empty disk, and finds it again', () => {
+describe('a starting replica', () => {
+  it('creates a log on an empty disk and recovers it after a restart', () => {
     const cluster = Cluster.ready(3);
     expect(cluster.propose('n3', 'x')).toMatchObject({ kind: 'applied', index: 2 });
     for (const name of cluster.names) cluster.crash(name);
@@ -66,7 +66,7 @@ describe('a replica that starts', () => {
     cluster.untilEqual();
   });
 
-  it('refuses the journal of another', () => {
+  it('refuses the journal of another replica', () => {
     const cluster = Cluster.ready(1);
     cluster.crash('n1');
     cluster.host('n1').restart();
@@ -78,7 +78,7 @@ describe('a replica that starts', () => {
     );
   });
 
-  it('writes damage down before it repairs it, and takes part again when all others have answered', () => {
+  it('persists a recovery marker on corruption and rejoins once all peers have responded', () => {
     const cluster = Cluster.ready(3);
     for (let at = 0; at < 20; at++) cluster.propose('n3', `x${at}`);
     cluster.untilEqual();
@@ -97,7 +97,7 @@ describe('a replica that starts', () => {
     cluster.until(() => !namesIn(cluster, 'n1', '/data').includes('forgotten'), 'nothing is doubted');
   });
 
-  it('sets a journal aside of which not even the beginning can be read', () => {
+  it('moves an unreadable journal aside and recovers from its peers', () => {
     const log = { buffers: { journalBytesMin: 1_000 } };
     const cluster = Cluster.ready(3, { log });
     for (let at = 0; at < 20; at++) cluster.propose('n3', 'x'.repeat(200));
@@ -113,7 +113,7 @@ describe('a replica that starts', () => {
     expect(names.some((name) => name.startsWith('log.damaged-'))).toBe(true);
   });
 
-  it('finds the others where they are now, also when a snapshot says where they were', () => {
+  it('uses the configured peer addresses instead of those in its snapshot', () => {
     const cluster = Cluster.ready(3, { log: { buffers: { journalBytesMin: 1_000 } } });
     for (let at = 0; at < 20; at++) cluster.propose('n3', 'x'.repeat(200));
     cluster.untilEqual();
@@ -128,7 +128,7 @@ describe('a replica that starts', () => {
     cluster.untilEqual();
   });
 
-  it('does not start on a journal that a newer version has written, and says what to do', () => {
+  it('refuses a journal written by a newer version and explains what to do', () => {
     const cluster = new Cluster(0);
     writeJournal(cluster, 'n1', Buffer.from('010201', 'hex'));
     cluster.boot('n1');
@@ -138,17 +138,20 @@ describe('a replica that starts', () => {
   });
 });
 
-describe('members', () => {
+describe('a member list', () => {
   const member = (id: number, address = `n${id}:1`) => ({ id, address });
   it.each([
     ['without this replica', [member(2)]],
     ['with an id twice', [member(1), member(1, 'n9:1')]],
     ['with an address twice', [member(1), member(2, 'n1:1')]],
     ['with the id 0', [member(1), member(0)]],
-    ['with half an id', [member(1), member(1.5)]],
+    ['with a fractional id', [member(1), member(1.5)]],
     ['with an id that is too high', [member(1), member(limits.memberIdMax + 1)]],
-    ['that are too many', Array.from({ length: limits.membersMax + 1 }, (_, index) => member(index + 1))],
-  ])('%s are refused at once', (_, members) => {
+    [
+      'with too many members',
+      Array.from({ length: limits.membersMax + 1 }, (_, index) => member(index + 1)),
+    ],
+  ])('%s is rejected synchronously', (_, members) => {
     const host: SimulatedHost = createSimulation({ seed: 1 }).host('n1');
     const options = {
       host,

@@ -5,8 +5,8 @@ import { limits } from '../limits.ts';
 import { Cluster } from '../testing/cluster.ts';
 import type { LogEvent } from './replicated-log.ts';
 
-describe('a log', () => {
-  it('takes commands at its leader, and says at the others who that is', () => {
+describe('a replicated log', () => {
+  it('accepts commands at the leader, and followers name the leader', () => {
     const cluster = Cluster.ready(3);
     const answer = cluster.propose('n3', 'x', 'q1');
     expect(answer).toEqual({ kind: 'applied', index: 2, result: Buffer.from('0') });
@@ -24,7 +24,7 @@ describe('a log', () => {
     });
   });
 
-  it('goes on without its leader, and has all that was acknowledged', () => {
+  it('elects a new leader after a crash and keeps all acknowledged commands', () => {
     const cluster = Cluster.ready(3);
     cluster.propose('n3', 'x');
     cluster.crash('n3');
@@ -38,7 +38,7 @@ describe('a log', () => {
     expect(cluster.texts('n3')).toEqual(['x', 'y']);
   });
 
-  it('tells its user of every change of leader', () => {
+  it('reports every change of leader to the application', () => {
     const cluster = Cluster.ready(3);
     expect(cluster.statuses.at(-1)).toMatchObject({ leader: { id: 3 } });
     cluster.crash('n3');
@@ -46,7 +46,7 @@ describe('a log', () => {
     expect(cluster.statuses.findLast(({ isLeading }) => isLeading)).toMatchObject({ id: 2 });
   });
 
-  it('tells its observer how far it is, and how far each follower is behind', () => {
+  it("reports each follower's lag to its observer, only when it changes", () => {
     const heard: (LogEvent | JournalEvent)[] = [];
     const observe = (event: LogEvent | JournalEvent): void => void heard.push(event);
     const cluster = Cluster.ready(3, { log: { observe } });
@@ -66,7 +66,7 @@ describe('a log', () => {
     expect(heard.slice(length)).toEqual([]);
   });
 
-  it('of one alone needs nobody', () => {
+  it('works with a single replica, including after a restart', () => {
     const cluster = Cluster.ready(1);
     expect(cluster.propose('n1', 'x')).toMatchObject({ kind: 'applied' });
     expect(cluster.read('n1')).toBe('ready');
@@ -75,7 +75,7 @@ describe('a log', () => {
     expect(cluster.texts('n1')).toEqual(['x']);
   });
 
-  it('is refused what is too large', () => {
+  it('throws on an oversized command or request id', () => {
     const cluster = Cluster.ready(1);
     const propose = (bytes: number, request: string): void =>
       cluster.log('n1').propose(new Uint8Array(bytes), () => {}, request);
@@ -84,7 +84,7 @@ describe('a log', () => {
     expect(() => propose(1, 'q'.repeat(limits.requestCharactersMax + 1))).toThrow('A command has at most');
   });
 
-  it('refuses more than it has room for as busy', () => {
+  it('refuses proposals beyond its limit as busy', () => {
     const cluster = Cluster.ready(1);
     const answers: string[] = [];
     for (let at = 0; at <= limits.proposalsMax; at++) {
@@ -96,8 +96,8 @@ describe('a log', () => {
   });
 });
 
-describe('a log in memory alone', () => {
-  it('keeps nothing beyond the process, and takes its state from the others', () => {
+describe('an in-memory log', () => {
+  it('recovers its state from its peers after a restart', () => {
     const cluster = Cluster.ready(3, { log: { folder: undefined } });
     cluster.propose('n3', 'x');
     cluster.restart('n1');
@@ -105,7 +105,7 @@ describe('a log in memory alone', () => {
     expect(cluster.texts('n1')).toEqual(['x']);
   });
 
-  it('does not keep its entries for ever', () => {
+  it('discards old entries', () => {
     const log = { folder: undefined, buffers: { trailingEntriesMax: 10 } };
     const cluster = Cluster.ready(1, { log });
     for (let at = 0; at < 30; at++) cluster.propose('n1', 'x');
@@ -117,7 +117,7 @@ describe('a log in memory alone', () => {
 describe('a follower that lags', () => {
   const log = { buffers: { journalBytesMin: 2_000, trailingEntriesMax: 5 } };
 
-  /** n1 was away while the others have dropped what it lacks. */
+  /** Returns a cluster in which n1 is down and the others have compacted the entries that it lacks. */
   function lagging(text = 'x'.repeat(100)): Cluster {
     const cluster = Cluster.ready(3, { log });
     cluster.crash('n1');
@@ -127,7 +127,7 @@ describe('a follower that lags', () => {
     return cluster;
   }
 
-  it('is sent a snapshot, has it on its disk, and goes on from there', () => {
+  it('catches up from a snapshot, persists it and resumes replication', () => {
     const cluster = lagging();
     cluster.restart('n1');
     cluster.until(() => cluster.texts('n1').length === 60, 'it has caught up');
@@ -140,7 +140,7 @@ describe('a follower that lags', () => {
     cluster.until(() => cluster.texts('n1').length >= 60, 'its journal has all of it', 1_000);
   });
 
-  it('is sent another when the first breaks off', () => {
+  it('receives another snapshot when the first transfer is interrupted', () => {
     const cluster = lagging('x'.repeat(10_000));
     cluster.restart('n1');
     cluster.until(() => {
@@ -160,7 +160,7 @@ describe('a follower that lags', () => {
 describe('a full disk', () => {
   const profile = { ...calm, disk: { ...calm.disk, latencyMsMax: 0.1 } };
 
-  /** Proposes until the journal has no room left, or something else is in the way. */
+  /** Proposes until a proposal fails, and returns the reason, or `applied` if none does. */
   function fill(cluster: Cluster, name: string): string {
     for (let at = 0; at < 15; at++) {
       const answer = cluster.propose(name, 'x'.repeat(20_000));
@@ -169,7 +169,7 @@ describe('a full disk', () => {
     return 'applied';
   }
 
-  it('of the leader: it refuses commands, another leads, and it is there again when it has room', () => {
+  it('makes the leader refuse commands and hand over until space is freed', () => {
     const cluster = Cluster.ready(3, { profile });
     cluster.simulation.runFor(limits.steadyMs);
     cluster.host('n3').setDiskFull(true);
@@ -183,7 +183,7 @@ describe('a full disk', () => {
     expect(cluster.texts('n3')).toContain('meanwhile');
   });
 
-  it('of a follower hinders nobody, and it catches up when it has room', () => {
+  it('on a follower does not block commits, and the follower catches up later', () => {
     const cluster = Cluster.ready(3, { profile });
     cluster.host('n1').setDiskFull(true);
     expect(fill(cluster, 'n3')).toBe('applied');
@@ -193,7 +193,7 @@ describe('a full disk', () => {
     cluster.untilEqual();
   });
 
-  it('of one alone refuses until there is room', () => {
+  it('makes a single replica refuse commands until space is freed', () => {
     const cluster = Cluster.ready(1, { profile });
     cluster.host('n1').setDiskFull(true);
     const answers: string[] = [];
@@ -210,8 +210,8 @@ describe('a full disk', () => {
   });
 });
 
-describe('the members', () => {
-  it('are changed at the leader, while the log goes on', () => {
+describe('membership', () => {
+  it('changes at the leader while the log keeps accepting commands', () => {
     const cluster = Cluster.ready(3);
     cluster.propose('n3', 'x');
     expect(cluster.change('n1', { kind: 'remove', id: 2 })).toMatchObject({ kind: 'not-leader' });
@@ -230,7 +230,7 @@ describe('the members', () => {
     ).toEqual([2, 3, 4]);
   });
 
-  it('are remembered by the log, whatever the start says', () => {
+  it('is restored from the log rather than from the startup options', () => {
     const cluster = Cluster.ready(2);
     cluster.change('n2', { kind: 'remove', id: 1 });
     cluster.restart('n2');
@@ -238,8 +238,8 @@ describe('the members', () => {
   });
 });
 
-describe('closing', () => {
-  it('writes what is on its way, and lets go of the folder', () => {
+describe('closing a log', () => {
+  it('releases the folder for reopening despite a pending proposal', () => {
     const cluster = Cluster.ready(1);
     cluster.log('n1').propose(Buffer.from('x'), () => {});
     cluster.simulation.runFor(0);
@@ -252,7 +252,7 @@ describe('closing', () => {
     cluster.until(() => cluster.isLeading('n1'), 'it is opened again');
   });
 
-  it('lets the others elect another at once', () => {
+  it('lets the other replicas elect a leader within 500 ms', () => {
     const cluster = Cluster.ready(3);
     cluster.log('n3').close(() => {});
     cluster.until(() => cluster.isLeading('n2'), 'n2 leads', 500);
