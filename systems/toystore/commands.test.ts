@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(() => store.close());
 
-/** Exit code, standard output and standard error. */
+/** Runs a command and returns its exit code, standard output and standard error. */
 async function told(command: SystemCommand, args: readonly string[], address = store.address) {
   const [out, err]: [string[], string[]] = [[], []];
   const code = await command.run({
@@ -45,11 +45,11 @@ it.each([
   [buy, [], 'buy <name> [quantity]'],
   [buy, ['Tux', '-1'], 'buy <name> [quantity]'],
   [order, ['x'], 'order <number>'],
-])('says how it is used: %o', async (command, args, usage) => {
+])('prints the usage for invalid arguments: %o', async (command, args, usage) => {
   expect(await told(command, args)).toEqual([2, [], [`Usage: npx holdfast toystore ${usage}`]]);
 });
 
-it('orders once, though the store leaves without an answer, and says when it cannot know', async () => {
+it('buy retries a dropped connection with the same key and reports an unknown outcome', async () => {
   const keys: unknown[] = [];
   let leavesBefore = 2;
   const server = createServer(({ headers, socket }, response) => {
@@ -67,7 +67,7 @@ it('orders once, though the store leaves without an answer, and says when it can
   server.close();
 });
 
-it('says when nothing is there', async () => {
+it('explains how to start the store when it is unreachable', async () => {
   const [code, , err] = await told(toys, [], 'http://127.0.0.1:1');
   expect([code, err]).toEqual([1, [expect.stringMatching(/cannot be reached .* Nothing runs: start it/)]]);
 });

@@ -11,7 +11,7 @@ afterEach(async () => {
   sink.stop();
 });
 
-it('tells who leads, how far the others are, and what the cache spares; all is documented', async () => {
+it('exports leadership, lag and cache metrics, all of them documented', async () => {
   sink = await OtlpSink.start();
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: sink.url, OTEL_METRIC_EXPORT_INTERVAL: '200' };
   store = await Toystore.start({ env });

@@ -10,7 +10,7 @@ let wired: WiredToystore | undefined;
 afterEach(() => wired?.stop());
 
 it(
-  'each order replica cut off from everybody for 2 s, the leader first: nobody notices',
+  'no order fails when each replica is partitioned for 2 s, starting with the leader',
   async ({ annotate }) => {
     wired = await WiredToystore.start({ toys: { Tux: 1_000_000, Uno: 1_000_000 } });
     const { store } = wired;

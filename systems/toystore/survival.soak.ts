@@ -19,7 +19,7 @@ it.each([
   ['killed with -9 every 5 s', 60_000, 5_000, killed],
   ['stopped for 10 s each', 60_000, 15_000, paused(10_000)],
 ] as const)(
-  'replicas %s for a minute, the leader most often: nobody notices',
+  'no order fails when replicas, mostly the leader, are %s for a minute',
   { timeout: 300_000 },
   async (_what, forMs, everyMs, befall) => {
     const customers = new Customers(store, toys);
@@ -31,7 +31,9 @@ it.each([
   },
 );
 
-it('the catalog killed 100 times: no stock is lost or taken twice', { timeout: 1_200_000 }, async () => {
+it('loses and duplicates no stock when the catalog is killed 100 times', {
+  timeout: 1_200_000,
+}, async () => {
   const prng = new Prng(100);
   const customers = new Customers(store, toys);
   for (let time = 0; time < 100; time++) {

@@ -11,7 +11,7 @@ let store: Toystore | undefined;
 afterEach(() => store?.stop());
 
 it(
-  'replicas killed with -9 every 5 s, the leader most often: nobody notices',
+  'no order fails when a replica, mostly the leader, is killed with -9 every 5 s',
   async ({ annotate }) => {
     const made = await Toystore.start({ toys: { Tux: 1_000_000, Uno: 1_000_000 } });
     store = made;

@@ -17,7 +17,7 @@ it('an order is one trace, from the gateway to the catalog', { timeout: limits.t
   sink = await OtlpSink.start();
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: sink.url, OTEL_TRACES_SAMPLER: 'parentbased_always_on' };
   store = await Toystore.start({ env });
-  // Its service `up` is whatever it is told.
+  // The test gateway resolves the service `up` to UPSTREAM.
   gateway = await new ServiceProcess('src/servers/gateway/testing/main.ts', {
     env: {
       ...env,
@@ -43,7 +43,7 @@ it('an order is one trace, from the gateway to the catalog', { timeout: limits.t
     'toystore-catalog: POST /orders',
   ]);
   expect(new Set(way.map(({ traceId }) => traceId)).size).toBe(1);
-  // And what the other replicas took into the log for it.
+  // The trace also includes the log append on the other replicas.
   const copied = await sink.find(({ spans }) => spans.find(({ name }) => name === 'log append'));
   expect(copied).toMatchObject({ traceId: way[0]?.traceId, parentSpanId: way[4]?.spanId });
   expect(copied.resource['service.instance.id']).not.toBe(way[4]?.resource['service.instance.id']);
@@ -51,7 +51,7 @@ it('an order is one trace, from the gateway to the catalog', { timeout: limits.t
 
 const isOf = ({ resource }: ExportedSpan, service: string): boolean => resource['service.name'] === service;
 
-/** From the first of its ancestors that is there. */
+/** Returns the path to a span from its oldest exported ancestor. */
 function wayTo(span: ExportedSpan, spans: readonly ExportedSpan[]): readonly ExportedSpan[] {
   const parent = spans.find(({ spanId }) => spanId === span.parentSpanId);
   return parent === undefined ? [span] : [...wayTo(parent, spans), span];

@@ -6,7 +6,7 @@ import { CatalogProcess } from './testing/catalog-process.ts';
 
 const clusterKey = 'the-key-of-the-cluster';
 
-it('a cache that follows has dropped a product before its purchase is answered', async () => {
+it('invalidates a product in subscribed caches before responding to its purchase', async () => {
   const catalog = await CatalogProcess.start({ env: { CLUSTER_KEY: clusterKey, RESTOCK_MS: '100' } });
   const headers = { 'x-holdfast-key': clusterKey };
   const host = nodeHost({ faultsAllowed: false });

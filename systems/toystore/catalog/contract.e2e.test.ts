@@ -3,7 +3,7 @@ import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { CatalogProcess } from './testing/catalog-process.ts';
 
-/** Every row, and what should be none, over a real process. */
+/** Tests every route of the contract, and invalid requests, against a real process. */
 
 const key = 'the-key-of-the-cluster';
 const withKey = { [keyHeader]: key };
@@ -51,12 +51,12 @@ describe('products', () => {
       'constructor',
     ],
     ...['Größe', '🎈', '\0', 'x'.repeat(10_000)],
-  ])('that are not there are 404: %j', async (name) => {
+  ])('return 404 for the unknown name %j', async (name) => {
     const { status, body } = await catalog.ask('GET', `/products/${encodeURIComponent(name)}`);
     expect([status, body]).toEqual([404, notFound]);
   });
 
-  it('are 404 without a name, 400 with one that is no text', async () => {
+  it('return 404 for an empty name and 400 for one with invalid percent-encoding', async () => {
     expect((await catalog.ask('GET', '/products//')).status).toBe(404);
     expect((await catalog.ask('GET', '/products/%ff')).body.error).toMatchObject({ code: 400 });
     expect((await catalog.ask('GET', '/elsewhere')).body.error).toMatchObject({ code: 404 });
@@ -74,7 +74,7 @@ describe('a purchase', () => {
     await catalog.release('csv');
   });
 
-  it('takes stock once per request id; the same id has the same answer', async () => {
+  it('takes stock once per request id and repeats the response for a retry', async () => {
     for (const id of [1, 'one', 0, Number.MAX_SAFE_INTEGER, 'ü"/\\ 🎈', 'x'.repeat(100)]) {
       const before = (await catalog.left('Uno')) as number;
       for (let time = 0; time < 2; time++) {
@@ -87,7 +87,7 @@ describe('a purchase', () => {
     }
   });
 
-  it('of an unknown product is 404, of too many 400: remembered, though there are enough later', async () => {
+  it('is refused for an unknown product (404) or low stock (400), and so is every retry', async () => {
     const tooMany = { error: { code: 400, message: 'not enough stock' } };
     expect((await catalog.take(10, 'Lego', 60)).status).toBe(200);
     for (const [id, quantity] of [
@@ -106,7 +106,7 @@ describe('a purchase', () => {
     expect(await catalog.left('Lego')).toBe(100);
   });
 
-  it('that was released before, or settled, is 409 and takes nothing', async () => {
+  it('returns 409 and takes no stock when its id was already released or settled', async () => {
     expect((await catalog.release(20)).body).toEqual({ data: { request_id: 20, released: false } });
     expect((await catalog.take(20, 'Tux', 1)).body.error).toMatchObject({ code: 409 });
     const settling = { settled_below: 30 };
@@ -144,14 +144,14 @@ describe('a purchase', () => {
     },
   );
 
-  it('with a huge body is 413, and the next request is answered', async () => {
+  it('returns 413 for an oversized body, and the next request succeeds', async () => {
     const told = await catalog.take(1_000, 'x'.repeat(5_000_000), 1);
     expect([told.status, told.body.error]).toEqual([413, { code: 413, message: expect.any(String) }]);
     await unchanged();
   });
 });
 
-it('a release of what is no id is 400', async () => {
+it('releasing an invalid request id returns 400', async () => {
   expect((await catalog.release('x'.repeat(101))).body.error).toMatchObject({ code: 400 });
 });
 
@@ -162,7 +162,7 @@ describe('with a cluster key', () => {
   }, 60_000);
   afterAll(() => guarded?.remove());
 
-  it('internal rows are 401 without it, and change nothing; products are for everybody', async () => {
+  it('internal routes return 401 without the key, while products stay public', async () => {
     const order = { request_id: 1, name: 'Tux', quantity: 1 };
     expect((await guarded.ask('POST', '/orders', order, withKey)).status).toBe(200);
     for (const headers of [{}, { [keyHeader]: `${key}x` }, { [keyHeader]: '' }]) {
@@ -178,7 +178,7 @@ describe('with a cluster key', () => {
   });
 });
 
-it('stocks up what is nearly gone, and only that', async () => {
+it('restocks only the products that are low on stock', async () => {
   const stocked = await CatalogProcess.start({ toys: { Few: 12, Many: 12 }, env: { RESTOCK_MS: '100' } });
   try {
     await stocked.take(1, 'Few', 2);

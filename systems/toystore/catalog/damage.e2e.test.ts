@@ -15,7 +15,7 @@ async function started(env: Readonly<Record<string, string>> = {}): Promise<Cata
   return catalog;
 }
 
-/** Sells three times, ends, and spoils one byte of the entry of the purchase with that id. */
+/** Makes three purchases, kills the catalog and corrupts one byte of the entry with this id. */
 async function spoilt(id: string): Promise<string> {
   const catalog = await started();
   for (const each of ['first', 'second', 'third']) await catalog.take(each, 'Tux', 1);
@@ -29,7 +29,7 @@ async function spoilt(id: string): Promise<string> {
   return path.join(catalog.folder, 'data');
 }
 
-it('the last write damaged, as by a power cut: left out, and said', async () => {
+it('discards a torn last journal entry and logs an error', async () => {
   const catalog = await started({ DATA_DIR: await spoilt('third') });
   await catalog.line(/ERROR .*status=damaged .*compare what GET \/ledger says/);
   expect(await catalog.left('Tux')).toBe(98);
@@ -40,7 +40,7 @@ it('the last write damaged, as by a power cut: left out, and said', async () => 
   expect(await catalog.left('Tux')).toBe(97);
 }, 60_000);
 
-it('purchases lost that were acknowledged: it sells nothing until somebody accepts that', async () => {
+it('refuses to start after losing acknowledged purchases until ACCEPT_LOSS is set', async () => {
   const DATA_DIR = await spoilt('second');
   await expect(started({ DATA_DIR })).rejects.toThrow(/Bring the folder back from a copy; or start once/);
   const catalog = await started({ DATA_DIR, ACCEPT_LOSS: 'on' });

@@ -6,7 +6,7 @@ let stop: () => Promise<unknown> = async () => {};
 
 afterEach(() => stop());
 
-it('a disk said to be full by a fault refuses, serves reads, and heals', async () => {
+it('refuses purchases but serves reads under an injected full disk, then recovers', async () => {
   const catalog = await CatalogProcess.start();
   stop = () => catalog.remove();
   expect((await catalog.take(0, 'Tux', 1)).status).toBe(200);
@@ -26,7 +26,7 @@ it('a disk said to be full by a fault refuses, serves reads, and heals', async (
   expect(await catalog.left('Tux')).toBe(99);
   await catalog.heal();
   await until(async () => (await catalog.take(2, 'Tux', 1)).status === 200, 'it sells again');
-  // The first was on its way to the disk when that was full: its id says what has become of it.
+  // The first purchase was being written when the disk filled. Retrying its id reveals the outcome.
   expect((await catalog.take(1, 'Tux', 1)).status).toBe(200);
   expect(await catalog.left('Tux')).toBe(97);
   await catalog.kill();
@@ -34,12 +34,12 @@ it('a disk said to be full by a fault refuses, serves reads, and heals', async (
   expect(await catalog.left('Tux')).toBe(97);
 }, 120_000);
 
-// Without root there is no disk to fill: the fault above takes its place.
+// Mounting a small disk needs root. Without it, only the injected fault above is tested.
 if (mayMount) {
-  it('a disk that is really full refuses, changes nothing, and heals with room', refusesAndHeals, 240_000);
+  it('refuses purchases on a real full disk and recovers when it grows', refusesAndHeals, 240_000);
 }
 
-/** The largest entry there can be. */
+/** This name and these ids produce the largest possible entry. */
 const name = '🧸'.repeat(100);
 const idOf = (number: number): string => `${number}`.padStart(100, '漢');
 

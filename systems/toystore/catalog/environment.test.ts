@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { readEnvironment } from './environment.ts';
 
-describe('the environment', () => {
-  it('says nothing: a folder of its own, and toys every 10 s', () => {
+describe("the catalog's environment", () => {
+  it('defaults to its own data folder and a restock every 10 s', () => {
     const { folder, restockMs, acceptsLoss } = readEnvironment({});
     expect([folder, restockMs, acceptsLoss]).toEqual([
       '.holdfast/data/toystore-catalog-8101',
@@ -11,7 +11,7 @@ describe('the environment', () => {
     ]);
   });
 
-  it('says everything', () => {
+  it('sets every option from its variable', () => {
     const variables = { DATA_DIR: '/d', RESTOCK_MS: '50', CATALOG_CSV: '/c.csv', ACCEPT_LOSS: 'on' };
     const said = { folder: '/d', restockMs: 50, productsFile: '/c.csv', acceptsLoss: true };
     expect(readEnvironment(variables)).toEqual(said);

@@ -57,7 +57,7 @@ function left(simulation: Simulation, catalog: Catalog): number[] {
 const idsFrom = (from: number, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${from + index}`.padStart(100, 'x'));
 
-it('cuts its journal short, and has everything after a restart', { timeout: 60_000 }, () => {
+it('compacts its journal and restores all state after a power loss', { timeout: 60_000 }, () => {
   const simulation = createSimulation({ seed: 1 });
   const events: string[] = [];
   const observe = ({ type }: JournalEvent): number => events.push(type);
@@ -74,8 +74,8 @@ it('cuts its journal short, and has everything after a restart', { timeout: 60_0
   expect(left(simulation, again)).toEqual([1_000_000 - 45_001]);
 });
 
-describe('at the first start', () => {
-  it('keeps nothing without a folder, and serves all the same', () => {
+describe("the catalog's first start", () => {
+  it('serves from memory and persists nothing without a folder', () => {
     const simulation = createSimulation({ seed: 1 });
     const catalog = running(simulation, { folder: undefined });
     expect(take(simulation, catalog, ['a', 'a'])).toMatchObject([{ kind: 'taken' }, { kind: 'taken' }]);
@@ -87,7 +87,7 @@ describe('at the first start', () => {
     throw new HoldfastError('invalid_argument', 'No such list.');
   };
 
-  it('says what is wrong with the list of toys, and asks for it again the next time, then no more', () => {
+  it('reports an invalid product list, and reads the list only until a start succeeds', () => {
     const simulation = createSimulation({ seed: 1 });
     expect(open(simulation, { products: noList })).toEqual({ ok: false, message: 'No such list.' });
     running(simulation).close(() => {});
@@ -95,7 +95,7 @@ describe('at the first start', () => {
     expect(left(simulation, running(simulation, { products: noList }))).toEqual([1_000_000]);
   });
 
-  it('has to have room for the list', () => {
+  it('fails when the disk has no space for the product list', () => {
     const simulation = createSimulation({ seed: 1 });
     open(simulation, { products: noList });
     simulation.host('a').setDiskFull(true);

@@ -7,7 +7,7 @@ const head = 'name,price,quantity';
 const read = (text: string) => productsIn(Buffer.from(text), 'f');
 
 describe('the list of toys', () => {
-  it('that comes with the catalog has fifteen, 100 of each', () => {
+  it('has fifteen toys with 100 of each by default', () => {
     const products = readProducts(readEnvironment({}).productsFile);
     const asked = [
       'Tux',
@@ -93,7 +93,7 @@ describe('the list of toys', () => {
     expect(() => read(text)).toThrow(words);
   });
 
-  it('has to be there', () => {
+  it('throws when its file does not exist', () => {
     expect(() => readProducts('/nowhere/toys.csv')).toThrow(HoldfastError);
   });
 });

@@ -15,7 +15,7 @@ import { SimulatedFrontEnd } from './testing/simulated-front-end.ts';
 const frontEnds = ['one', 'two', 'three'];
 const wantEveryMs = 250;
 
-/** All that the catalog has to live through. A disk that rots or is replaced loses what only it had. */
+/** The faults that the catalog must survive. Disk corruption and replacement would lose its only copy. */
 const kinds: readonly FaultKind[] = [
   ...(['loss', 'duplication', 'reordering', 'splitting', 'partition', 'clog'] as const),
   ...(['crash', 'power-cut', 'pause', 'clock-offset', 'clock-drift', 'clock-jump'] as const),
@@ -96,7 +96,7 @@ const scenario: Scenario = {
 
 const { SEED: given } = process.env;
 
-it('sells each toy once, and shows nobody an older stock, whatever goes wrong', {
+it('sells each toy once and never shows stale stock under random faults', {
   timeout: 300_000,
 }, () => {
   const { failures } = runSeeds(scenario, {

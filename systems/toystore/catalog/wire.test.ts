@@ -5,8 +5,8 @@ import { Ledger } from './core/ledger.ts';
 import { decodeEntry, encodeEntry, readPart, snapshotOf } from './wire.ts';
 
 /**
- * The format as disks know it. What changes it makes journals unreadable: it needs a new version, and a way
- * to read the old.
+ * Golden encodings that existing disks rely on. A change makes journals unreadable, so it needs a new version
+ * and a reader for the old one.
  */
 const tux = { name: 'Tux', quantity: 3 };
 const golden: readonly (readonly [Entry, string])[] = [
@@ -25,13 +25,13 @@ const golden: readonly (readonly [Entry, string])[] = [
 
 const hex = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString('hex');
 
-describe('an entry', () => {
-  it.each(golden)('%j', (entry, bytes) => {
+describe('a catalog journal entry', () => {
+  it.each(golden)('matches the golden encoding: %j', (entry, bytes) => {
     expect(hex(encodeEntry(entry))).toBe(bytes);
     expect(decodeEntry(Buffer.from(bytes, 'hex'))).toEqual(entry);
   });
 
-  it('that is cut short, longer, or of a later version is refused', () => {
+  it('is rejected when it is truncated, too long or of a newer version', () => {
     for (const [, bytes] of golden) {
       const whole = Buffer.from(bytes, 'hex');
       for (let length = 0; length < whole.length; length++) {
@@ -44,7 +44,7 @@ describe('an entry', () => {
   });
 });
 
-it('a snapshot', () => {
+it('a catalog snapshot matches the golden encoding and round-trips', () => {
   const ledger = new Ledger();
   for (const [entry] of golden.slice(0, 7)) ledger.enter(entry);
   const next = snapshotOf(ledger);

@@ -2,7 +2,7 @@ import { afterEach, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
 import { Store } from './testing/store.ts';
 
-/** Products from the cache: when they are, and that they are never old. */
+/** Tests when products are served from the cache, and that they are never stale. */
 
 let store: Store;
 
@@ -12,7 +12,7 @@ const read = async (name: string): Promise<unknown> =>
   (await store.frontEnd.ask('GET', `/products/${name}`)).body.data;
 const held = async (): Promise<unknown> => (await store.frontEnd.ask('GET', '/cache')).body.data;
 
-it('a product is asked for once, until it changes; then the very next read has what is new', {
+it('caches a product until it changes, and the next read returns the new value', {
   timeout: limits.testMs,
 }, async () => {
   store = await Store.start({ CACHE_SIZE: '2' });
@@ -26,7 +26,7 @@ it('a product is asked for once, until it changes; then the very next read has w
     return store.catalog.asked.slice(before);
   };
   expect(await asksOfFiveRounds()).toEqual(expect.arrayContaining(['Tux', '*']));
-  // On a machine that stands still for a second a lease runs out, and the cache is cleared.
+  // If the machine stalls for a second, the lease expires and the cache is cleared.
   await expect.poll(asksOfFiveRounds).toEqual([]);
   expect(await held()).toMatchObject({
     held: ['Tux'],
@@ -48,7 +48,7 @@ it('a product is asked for once, until it changes; then the very next read has w
   expect(await held()).toMatchObject({ held: ['a/b c%2F+?ü'] });
 });
 
-it('without a cache the catalog is asked each time', { timeout: limits.testMs }, async () => {
+it('queries the catalog on every read when the cache is off', { timeout: limits.testMs }, async () => {
   store = await Store.start({ CACHE: 'off' });
   await read('Tux');
   await read('Tux');
@@ -57,7 +57,7 @@ it('without a cache the catalog is asked each time', { timeout: limits.testMs },
   expect((await store.frontEnd.ask('POST', '/invalidation/Tux')).status).toBe(200);
 });
 
-it('a catalog that is started again is felt as latency; one that stays away as 503', {
+it('waits through a catalog restart and returns 503 when the catalog stays down', {
   timeout: limits.testMs,
 }, async () => {
   store = await Store.start();
@@ -69,7 +69,7 @@ it('a catalog that is started again is felt as latency; one that stays away as 5
 
   await store.catalog.stop();
   const lego = () => store.frontEnd.ask('GET', '/products/Lego');
-  // Until its lease has run out the cache may answer.
+  // The cache may serve the product until its lease expires.
   await expect.poll(async () => (await lego()).status).toBe(503);
   expect(await lego()).toMatchObject({
     status: 503,

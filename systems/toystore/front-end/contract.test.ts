@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
 import { Store } from './testing/store.ts';
 
-/** What the front end answers, row by row. */
+/** Tests the front end's responses, route by route. */
 
 let store: Store;
 const ask: Store['frontEnd']['ask'] = (...asked) => store.frontEnd.ask(...asked);
@@ -37,7 +37,7 @@ describe('a product', () => {
     '/product?T%75x&x=1',
     '/lookup?toy_name=Tux',
     '/lookup/?x=1&toy_name=T%75x',
-  ])('GET %s', async (target) => {
+  ])('is returned by GET %s', async (target) => {
     expect(await ask('GET', target)).toMatchObject({ status: 200, body: tux });
     expect((await ask('GET', target, 'no JSON')).text).toBe(JSON.stringify(tux));
   });
@@ -48,7 +48,7 @@ describe('a product', () => {
     `/product?name=${encodeURIComponent(strange)}`,
     `/product?${encodeURIComponent(strange)}`,
     '/product?name=a%2Fb+c%252F%2B%3F%C3%BC',
-  ])('with any character in its name: %s', async (target) => {
+  ])('is found with special characters in its name: %s', async (target) => {
     expect((await ask('GET', target)).body).toEqual({ data: { name: strange, price: 1, quantity: 1 } });
   });
 
@@ -61,11 +61,11 @@ describe('a product', () => {
       '/products/__proto__',
       `/products/${'x'.repeat(10_000)}`,
     ],
-  ])('%s is none', async (target) => {
+  ])('is not found at %s', async (target) => {
     expect(await ask('GET', target)).toMatchObject(refused(404, 'product not found'));
   });
 
-  it.each(['/products', '/products/'])('GET %s: all of them', async (target) => {
+  it.each(['/products', '/products/'])('is listed with all others by GET %s', async (target) => {
     const { status, body } = await ask('GET', target);
     expect(status).toBe(200);
     expect(body.data).toHaveLength(3);
@@ -85,7 +85,7 @@ it.each([
     'POST /invalidation',
     'POST /cache',
   ],
-])('%s: 404', async (line) => {
+])('an unknown route or product returns 404: %s', async (line) => {
   const [method, target] = line.split(' ') as [string, string];
   expect(await ask(method, target)).toMatchObject(refused(404));
 });
@@ -103,7 +103,7 @@ describe('a purchase', () => {
     ['/orders/Tux/2/', undefined],
     ['/orders/Tux/2', { name: 'Lego', quantity: 1 }],
     ['/orders/T%75x/2', 'no JSON'],
-  ])('POST %s %j', async (target, body) => {
+  ])('is placed by POST %s %j', async (target, body) => {
     const number = store.orders.orders.length;
     const bought = await ask('POST', target, body);
     expect(bought).toMatchObject({ status: 200, text: `{"data":{"order_number":${number}}}` });
@@ -119,7 +119,7 @@ describe('a purchase', () => {
     [200, { origin: 'https://shop.example', 'sec-fetch-site': 'same-origin' }],
     [200, { origin: 'http://shop.example:8000', 'x-forwarded-host': 'shop.example:8000' }],
     [200, { origin: 'https://other.example', 'x-holdfast-allowed-origin': 'https://other.example' }],
-  ])('from a browser is %i with %j', async (status, headers) => {
+  ])('from a browser returns %i with the headers %j', async (status, headers) => {
     const before = store.orders.orders.length;
     const targets = ['/orders', '/order', '/orders/Tux', '/orders/Tux/1'];
     for (const target of targets) {
@@ -143,7 +143,7 @@ describe('a purchase', () => {
     }
   });
 
-  it('with a header that is too large for whoever takes it is refused', async () => {
+  it('with an oversized header returns 431, never a server error', async () => {
     const statuses: number[] = [];
     for (let length = 97_900; length < 98_300; length += 20) {
       const headers = { 'idempotency-key': 'x'.repeat(length) };
@@ -153,7 +153,7 @@ describe('a purchase', () => {
     expect(Math.max(...statuses)).toBeLessThan(500);
   });
 
-  it('with an Idempotency-Key is made once; without one each has a key of its own', async () => {
+  it('is deduplicated by its Idempotency-Key, and gets a random key when it has none', async () => {
     const headers = { 'idempotency-key': 'one "two" 3' };
     const body = { name: 'Tux', quantity: 1 };
     const first = await ask('POST', '/orders', body, headers);
@@ -166,11 +166,11 @@ describe('a purchase', () => {
     expect(keys.join()).toMatch(/^[\w-]{22},[\w-]{22}$/);
   });
 
-  it('shows the order service the cluster key', () => {
+  it('is forwarded to the order service with the cluster key', () => {
     expect(new Set(store.orders.asked.map(({ clusterKey }) => clusterKey))).toEqual(new Set(['secret']));
   });
 
-  it('of what there is not, or not enough', async () => {
+  it('returns 404 for an unknown product and 400 for insufficient stock', async () => {
     const unknown = refused(404, 'product not found');
     expect(await ask('POST', '/orders', { name: 'Nope', quantity: 1 })).toMatchObject(unknown);
     expect(await ask('POST', '/orders/Nope/1')).toMatchObject(unknown);
@@ -186,11 +186,11 @@ describe('a purchase', () => {
     ['/orders/Tux', { quantity: 0 }],
     ['/order', { toy: 'Tux' }],
     ['/order', { quantity: 1 }],
-  ])('POST %s %j is 400', async (target, body) => {
+  ])('returns 400 for POST %s %j', async (target, body) => {
     expect(await ask('POST', target, body)).toMatchObject(refused(400));
   });
 
-  it('that was given up is 503', async () => {
+  it('returns 503 when the order service abandons it', async () => {
     const told = await ask('POST', '/orders', { name: 'Abandoned', quantity: 1 });
     expect(told).toMatchObject(refused(503, 'the order was given up'));
   });
@@ -220,14 +220,14 @@ describe('a purchase', () => {
       '{"name":"Tux","quantity":1}}',
       '{"__proto__":{},"name":"Tux","quantity":1}',
     ],
-  ])('cannot be %s', async (body) => {
+  ])('returns 400 for the body %s', async (body) => {
     const before = store.orders.asked.length;
     expect(await ask('POST', '/orders', body)).toMatchObject(refused(400));
     expect(store.orders.asked).toHaveLength(before);
   });
 
   it.each(['0', '-1', '1.5', 'two', '1e3', '%20', '+1', '0x1'])(
-    'of %s pieces cannot be',
+    'returns 400 for the quantity %s',
     async (quantity) => {
       const before = store.orders.asked.length;
       expect(await ask('POST', `/orders/Tux/${quantity}`)).toMatchObject(refused(400));
@@ -235,7 +235,7 @@ describe('a purchase', () => {
     },
   );
 
-  it('with a huge body is refused', async () => {
+  it('returns 413 for an oversized body', async () => {
     const name = 'x'.repeat(64 * 1024);
     expect(await ask('POST', '/orders', { name, quantity: 1 })).toMatchObject(refused(413));
   });
@@ -251,12 +251,12 @@ describe('an order', () => {
     '/order/?0',
     '/order?0/',
     '/orders/00',
-  ])('GET %s', async (target) => {
+  ])('is returned by GET %s', async (target) => {
     expect((await ask('GET', target, '{')).body).toMatchObject({ data: { number: 0, name: 'Tux' } });
   });
 
   it.each(['999999', '-1', '1e99', '1.5', '9'.repeat(400), '-0', '1e0'])(
-    '%s is unknown',
+    'returns 404 for the unknown number %s',
     async (number) => {
       const unknown = refused(404, 'order not found');
       expect(await ask('GET', `/orders/${number}`)).toMatchObject(unknown);
@@ -265,23 +265,23 @@ describe('an order', () => {
   );
 
   it.each(['abc', '%20', 'NaN', 'Infinity', '0x10', '1,5', "0'--", '1%2F', '%D9%A1'])(
-    '%s is no number',
+    'returns 400 for the invalid number %s',
     async (text) => {
       expect(await ask('GET', `/orders/${text}`)).toMatchObject(refused(400));
       expect(await ask('GET', `/order?${text}`)).toMatchObject(refused(400));
     },
   );
 
-  it('without a number is none', async () => {
+  it('returns 404 without a number', async () => {
     for (const target of ['/order', '/order/', '/order?', '/orders//']) {
       expect(await ask('GET', target)).toMatchObject(refused(404, 'order not found'));
     }
   });
 });
 
-describe('what is internal', () => {
+describe('an internal route', () => {
   it.each(['GET /cache', 'GET /cache/', 'POST /invalidation/Tux', 'POST /invalidation/Tux/'])(
-    '%s',
+    'requires the cluster key: %s',
     async (line) => {
       const [method, target] = line.split(' ') as [string, string];
       for (const headers of [{}, { 'x-holdfast-key': 'wrong' }]) {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { readEnvironment } from './environment.ts';
 
-describe('the environment', () => {
-  it('says nothing: the registry knows where the others are, and ten products are kept', () => {
+describe("the front end's environment", () => {
+  it('defaults to registry discovery and a cache of ten products', () => {
     expect(readEnvironment({})).toEqual({
       cacheEntries: 10,
       leaderCheckMs: 250,
@@ -11,7 +11,7 @@ describe('the environment', () => {
     });
   });
 
-  it('without a registry the others are on this machine, at their own ports', () => {
+  it('defaults to loopback addresses without a registry', () => {
     expect(readEnvironment({ HOLDFAST_REGISTRY: 'none' })).toMatchObject({
       catalog: '127.0.0.1:8101',
       orders: [
@@ -22,7 +22,7 @@ describe('the environment', () => {
     });
   });
 
-  it('names the others; what it leaves out is as by default', () => {
+  it('sets upstream hosts and ports, with defaults for the parts omitted', () => {
     const named = { CATALOG_HOST: 'catalog', ORDER_HOST_1: 'one', ORDER_PORT_2: '9', ORDER_HOST_3: '::1' };
     expect(readEnvironment(named)).toMatchObject({
       catalog: 'catalog:8101',
@@ -34,7 +34,7 @@ describe('the environment', () => {
     });
   });
 
-  it('sets the cache and how often the leader is looked for', () => {
+  it('sets the cache size and the leader check interval', () => {
     expect(readEnvironment({ CACHE_SIZE: '3', CACHE: 'ON', LEADER_CHECK_MS: '50' })).toMatchObject({
       cacheEntries: 3,
       leaderCheckMs: 50,

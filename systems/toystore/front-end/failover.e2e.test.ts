@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
 import { Store } from './testing/store.ts';
 
-/** Orders while the replicas lose their leader: whoever asks feels at most that it takes longer. */
+/** Tests orders during leader failover, which clients must notice only as latency. */
 
 let store: Store;
 
@@ -21,10 +21,10 @@ const purchase = { name: 'Tux', quantity: 1 };
 const buy = () => store.frontEnd.ask('POST', '/orders', purchase);
 const buyMany = (count: number) => Promise.all(Array.from({ length: count }, buy));
 const ok = (count: number) => Array.from({ length: count }, () => 200);
-/** A client that waits no longer says so. */
+/** The header with which a client sets a short timeout. */
 const impatient = { 'x-holdfast-timeout-ms': '700' };
 
-it('a leader that is killed: purchases under way are answered by the next one, and made once', async () => {
+it('completes in-flight purchases exactly once at the next leader when the leader is killed', async () => {
   const { orders } = store;
   await buy();
   const [ordersBefore, askedBefore] = [orders.orders.length, orders.asked.length];
@@ -41,11 +41,11 @@ it('a leader that is killed: purchases under way are answered by the next one, a
   expect(new Set(told.map(({ text }) => text)).size).toBe(20);
   expect((await query).status).toBe(200);
   expect(orders.orders).toHaveLength(ordersBefore + 20);
-  // They waited for the next leader together: none was sent about in search of it.
+  // The purchases waited for the next leader together. None was retried in search of it.
   expect(orders.asked.length - askedBefore).toBe(40);
 });
 
-it('a leader that hangs is left as soon as another one leads', async () => {
+it('abandons a hanging leader as soon as another replica leads', async () => {
   const { orders } = store;
   const before = orders.asked.length;
   orders.hanging.add(3);
@@ -55,7 +55,7 @@ it('a leader that hangs is left as soon as another one leads', async () => {
   expect((await bought).map(({ status }) => status)).toEqual(ok(5));
 });
 
-it('a leader that steps down names the next one, which gets the request with the same key', async () => {
+it('retries with the same key at the successor that a former leader names', async () => {
   const { orders } = store;
   const before = orders.asked.length;
   orders.successor = 2;
@@ -65,7 +65,7 @@ it('a leader that steps down names the next one, which gets the request with the
   expect(first?.key).toBe(second?.key);
 });
 
-it('a leader whose disk is full: purchases wait until it has handed over', async () => {
+it('holds purchases until a leader with a full disk has handed over', async () => {
   const { orders } = store;
   const before = orders.asked.length;
   orders.full.add(3);
@@ -75,7 +75,7 @@ it('a leader whose disk is full: purchases wait until it has handed over', async
   expect((await bought).map(({ status }) => status)).toEqual(ok(5));
 });
 
-it.each([0, 150])('says that the disk is full when nobody has room and says so in %i ms', async (ms) => {
+it.each([0, 150])('returns 503 when the leader reports a full disk after %i ms', async (ms) => {
   store.orders.fullAfterMs = ms;
   store.orders.full.add(3);
   expect(await store.frontEnd.ask('POST', '/orders', purchase, impatient)).toMatchObject({
@@ -84,7 +84,7 @@ it.each([0, 150])('says that the disk is full when nobody has room and says so i
   });
 });
 
-it('without a leader a purchase fails when its caller would wait no longer, and is never made', async () => {
+it("fails a purchase at the caller's deadline without a leader, and never places it", async () => {
   const { orders } = store;
   const before = orders.orders.length;
   orders.leader = undefined;
@@ -99,21 +99,21 @@ it('without a leader a purchase fails when its caller would wait no longer, and 
   expect(orders.orders).toHaveLength(before);
 });
 
-it('a purchase that a replica took and nobody answered is not said to have failed', async () => {
+it('returns 504 for a purchase whose outcome is unknown', async () => {
   const unknown = {
     status: 504,
     body: { error: { code: 504, message: expect.stringMatching(/did not report the outcome in time/) } },
   };
   store.orders.hanging.add(3);
   expect(await store.frontEnd.ask('POST', '/orders', purchase, impatient)).toMatchObject(unknown);
-  // Nor one that its leader had to leave in the middle.
+  // The outcome is also unknown when the leader steps down during the purchase.
   await store.orders.heal();
   store.orders.leader = undefined;
   store.orders.isUnsure = true;
   expect(await store.frontEnd.ask('POST', '/orders', purchase, impatient)).toMatchObject(unknown);
 });
 
-it('at its start it finds a leader that is not the preferred one', async () => {
+it('finds a leader other than the preferred replica at startup', async () => {
   store.orders.leader = 1;
   await store.frontEnd.kill();
   await store.frontEnd.start();

@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vite
 import { limits } from './testing/limits.ts';
 import { Store } from './testing/store.ts';
 
-/** The page as people use it, in a real browser. */
+/** Tests the page in a real browser. */
 
 vi.setConfig({ testTimeout: limits.testMs });
 
@@ -56,7 +56,7 @@ it('takes no order from a page of another origin', async () => {
   expect([response.status(), store.orders.orders.length]).toEqual([403, before]);
 });
 
-it('shows every toy as text, with its price and what is in stock, and asks nobody else', async () => {
+it('shows escaped toy names with price and stock, and makes no third-party requests', async () => {
   const foreign: string[] = [];
   page.on('request', (request) => {
     if (!request.url().startsWith(store.frontEnd.url)) foreign.push(request.url());
@@ -71,7 +71,7 @@ it('shows every toy as text, with its price and what is in stock, and asks nobod
   expect(complaints).toEqual([]);
 });
 
-it('shows what others buy, without being loaded again', async () => {
+it('updates the stock without a reload when another customer buys', async () => {
   await store.catalog.sell('Tux', 5);
   await card('Tux').getByText('95 in stock').waitFor();
 });
@@ -93,7 +93,7 @@ it('buys with the keyboard alone, and finds the order again', async () => {
   expect(complaints).toEqual([]);
 });
 
-it('says what is wrong, next to where it is', async () => {
+it('shows each error next to the field that caused it', async () => {
   const buy = async (quantity: string): Promise<void> => {
     await page.getByLabel('How many of Tux').fill(quantity);
     await page.getByRole('button', { name: 'Buy Tux' }).click();
@@ -110,7 +110,7 @@ it('says what is wrong, next to where it is', async () => {
   await page.getByText('Type the number of an order').waitFor();
 });
 
-it('a purchase that nobody answered is asked for again with the same key', async () => {
+it('retries a purchase with the same idempotency key after a lost response', async () => {
   await context.setOffline(true);
   await page.getByRole('button', { name: 'Buy Tux' }).click();
   await card('Tux').getByText('The shop cannot be reached.').waitFor();
@@ -118,7 +118,7 @@ it('a purchase that nobody answered is asked for again with the same key', async
   const keys: (string | undefined)[] = [];
   await page.route('**/orders', async (route) => {
     keys.push(route.request().headers()['idempotency-key']);
-    // The first one arrives, and its answer is lost.
+    // The first request arrives, but its response is lost.
     if (keys.length === 1) {
       await route.fetch();
       await route.abort();
@@ -134,7 +134,7 @@ it('a purchase that nobody answered is asked for again with the same key', async
   expect(new Set(keys).size).toBe(1);
 });
 
-it('says when it may be out of date, and is up to date again by itself', {
+it('warns while the front end or the catalog is down, and recovers automatically', {
   timeout: limits.testMs,
 }, async () => {
   await store.frontEnd.kill();
@@ -147,7 +147,7 @@ it('says when it may be out of date, and is up to date again by itself', {
   await page.getByText('The catalog cannot be reached right now.').waitFor({ state: 'hidden' });
 });
 
-it('nothing is cut off or too small to touch, from the smallest phone to a desk', async () => {
+it('has no horizontal overflow or small touch targets from 320 to 1280 px', async () => {
   const heights = '[...document.querySelectorAll("button, input")].map((each) => each.offsetHeight)';
   for (const width of [320, 375, 768, 1280]) {
     await page.setViewportSize({ width, height: 700 });

@@ -19,7 +19,7 @@ it.each([
   ['/page/page.css', 'text/css; charset=utf-8'],
   ['/page/page.js', 'text/javascript; charset=utf-8'],
   ['/page/icon.svg', 'image/svg+xml'],
-])('GET %s is sent once, and runs nothing that comes from elsewhere', async (path, type) => {
+])('GET %s has an ETag and a same-origin content security policy', async (path, type) => {
   const first = await store.frontEnd.ask('GET', path);
   expect([first.status, first.headers.get('content-type')]).toEqual([200, type]);
   expect(first.headers.get('content-security-policy')).toMatch(/^default-src 'none'; script-src 'self';/);
@@ -29,13 +29,13 @@ it.each([
 });
 
 it.each(['/page', '/page/', '/page/index.html', '/page/../limits.ts', '/favicon.ico'])(
-  '%s: 404',
+  'GET %s returns 404',
   async (path) => {
     expect((await store.frontEnd.ask('GET', path)).status).toBe(404);
   },
 );
 
-it('the stream begins with the catalog, tells of changes, and ends when the service drains', {
+it('the event stream sends the catalog, then changes, and ends when the service drains', {
   timeout: limits.testMs,
 }, async () => {
   await store.cached();
@@ -55,7 +55,7 @@ it('the stream begins with the catalog, tells of changes, and ends when the serv
   await store.frontEnd.start();
 });
 
-it('there are no more streams than can be kept up to date', async () => {
+it('refuses event streams beyond the limit with 503', async () => {
   const streams = await Promise.all(Array.from({ length: bounds.pagesMax }, open));
   const refused = await store.frontEnd.ask('GET', '/page/catalog');
   expect([refused.status, refused.headers.get('retry-after')]).toEqual([503, '5']);

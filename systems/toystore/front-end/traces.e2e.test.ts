@@ -24,7 +24,7 @@ async function start(): Promise<Store> {
 
 const buy = () => store?.frontEnd.ask('POST', '/orders', { name: 'Tux', quantity: 1 });
 
-it('the trace of an order shows who was asked before the leader', { timeout: limits.testMs }, async () => {
+it("an order's trace shows the replica tried before the leader", { timeout: limits.testMs }, async () => {
   const { orders } = await start();
   orders.successor = 2;
   expect((await buy())?.status).toBe(200);
@@ -43,7 +43,7 @@ it('the trace of an order shows who was asked before the leader', { timeout: lim
   ]);
 });
 
-it('looking for the leader fills no traces while a replica is away', {
+it('leader polling creates no spans while a replica is down', {
   timeout: limits.testMs,
 }, async () => {
   const { orders } = await start();

@@ -10,7 +10,7 @@ afterEach(() => store.close());
 
 const few = { prob: '0.5', requests: '40', clients: '5' } as const;
 
-it('says what was measured, in a table, plots and figures, and that all orders are there', async () => {
+it('reports a table, plots and JSON results, and verifies all orders', async () => {
   store = await StandInStore.start();
   const { code, out, err, files } = await visit(store, { ...few, prob: '0,0.5' });
   expect([code, err]).toEqual([0, '']);
@@ -41,7 +41,7 @@ it('says what was measured, in a table, plots and figures, and that all orders a
   }
 });
 
-it('orders only what is left, with the probability it is told', async () => {
+it('orders only toys in stock, with the given probability', async () => {
   store = await StandInStore.start();
   const { code, out } = await visit(store, { ...few, prob: '1', requests: '100' });
   expect(code).toBe(0);
@@ -52,7 +52,7 @@ it('orders only what is left, with the probability it is told', async () => {
   expect(store.orders.length).toBeLessThan(390);
 });
 
-it('does not mind what was ordered before', async () => {
+it('passes when the store already has orders', async () => {
   store = await StandInStore.start();
   expect((await visit(store, few)).code).toBe(0);
   expect((await visit(store, few)).code).toBe(0);
@@ -71,8 +71,8 @@ const faults: readonly (readonly [Fault, RegExp])[] = [
   ['breaks the connection', /errors, the first of them:\n {2}client \d could not order .*: UND_ERR_SOCKET/],
 ];
 
-describe('a store that with an order now and then', () => {
-  it.each(faults)('%s is found out, exit code 1', async (fault, expected) => {
+describe('the load command against a store with an intermittent order fault', () => {
+  it.each(faults)('exits with code 1 when the store %s', async (fault, expected) => {
     store = await StandInStore.start(fault);
     const { code, err, files } = await visit(store, few);
     expect(code).toBe(1);
@@ -82,8 +82,8 @@ describe('a store that with an order now and then', () => {
   });
 });
 
-describe('replicas', () => {
-  it('are killed one after the other, most often the leader, and nobody notices', async () => {
+describe('the load command with --kill', () => {
+  it('kills replicas in turn and reports which were the leader', async () => {
     store = await StandInStore.start();
     const { code, out, killed, files } = await visit(store, {
       prob: '0.5',
@@ -104,20 +104,20 @@ describe('replicas', () => {
     expect(files['latency-over-time.svg']).toContain('leader killed');
   });
 
-  it('are not killed when nothing runs, or too few do', async () => {
+  it('refuses to run unless three replicas are running', async () => {
     store = await StandInStore.start();
     const running = visit(store, { ...few, kill: '5' }, { running: false });
     await expect(running).rejects.toThrow('3 order replicas have to run, not 0. See: npx holdfast ps');
   });
 
-  it('none was killed: it says so', async () => {
+  it('warns when the run ends before the first kill', async () => {
     store = await StandInStore.start();
     const { code, err } = await visit(store, { ...few, kill: '60' });
     expect([code, err]).toEqual([0, expect.stringMatching(/^It ended before a replica was killed/)]);
   });
 });
 
-it('takes a store that somebody else runs as it is, and asks the customers alone', async () => {
+it('checks an external store using only what its clients observe', async () => {
   store = await StandInStore.start('gives its number twice');
   const elsewhere = { ...few, port: `${store.port}` };
   const { code, out, err } = await visit(store, elsewhere, { running: false });
@@ -125,14 +125,14 @@ it('takes a store that somebody else runs as it is, and asks the customers alone
   expect(err).toMatch(/Number \d+ was given twice\./);
 });
 
-it('says when there is no store, and what to do', async () => {
+it('explains how to start the store when it is unreachable', async () => {
   store = await StandInStore.start();
   await expect(visit(store, { host: '127.0.0.1', port: '1' }, { running: false })).rejects.toThrow(
     /127\.0\.0\.1:1 did not list its toys \(ECONNREFUSED\)\. Nothing runs here: start it/,
   );
 });
 
-it('measures from when a lookup should have begun: a pause shows in all that it held up', async () => {
+it('measures latency from the scheduled start, avoiding coordinated omission', async () => {
   store = await StandInStore.start();
   const running = visit(store, { prob: '0', seconds: '2', rate: '200', clients: '2' });
   await expect.poll(() => store.asked, { interval: 5 }).toBeGreaterThan(limits.warmUpLookups + 100);
@@ -141,12 +141,12 @@ it('measures from when a lookup should have begun: a pause shows in all that it 
   store.delayMs = 0;
   const { files } = await running;
   const { parts } = JSON.parse(files['results.json']) as { parts: { lookups: Summary }[] };
-  // Two lookups were slow. Another hundred should have begun meanwhile, and waited for some of it.
+  // Two lookups were slow. Another hundred were due meanwhile and waited for part of that time.
   expect(parts[0]?.lookups.p99Ms).toBeGreaterThan(300);
   expect(parts[0]?.lookups.count).toBe(400);
 });
 
-it('ends at an interruption with what it has', async () => {
+it('reports partial results when it is interrupted', async () => {
   store = await StandInStore.start();
   const interruption = new AbortController();
   const running = visit(store, { prob: '0.5', seconds: '60' }, { interrupted: interruption.signal });
@@ -157,7 +157,7 @@ it('ends at an interruption with what it has', async () => {
   expect(out).toContain('The 3 replicas hold the same orders');
 });
 
-it('does not begin when there is no place for what it measures', async () => {
+it('fails before sending load when the output folder cannot be created', async () => {
   store = await StandInStore.start();
   await expect(visit(store, { ...few, out: path.join(import.meta.filename, 'x') })).rejects.toThrow(
     /ENOTDIR/,

@@ -15,7 +15,7 @@ const holding = (replica: string, orders: number): FinalLog => ({
   entries: Array.from({ length: orders }, (_, number) => ({ number, content: '3 Tux' })),
 });
 
-/** `exactly-once: broken` */
+/** Returns one line per check, such as `exactly-once: broken`. */
 function outcomes(appends: readonly Append[], finals: readonly FinalLog[]): readonly string[] {
   return logChecks({ appends: [...appends], reads: [] }, finals, 0).map(({ name, ...check }) => {
     if (check.notJudged !== undefined) return `${name}: not judged`;
@@ -23,7 +23,7 @@ function outcomes(appends: readonly Append[], finals: readonly FinalLog[]): read
   });
 }
 
-it('says of each promise of the log whether it was kept, broken or not judged', () => {
+it('reports each guarantee of the order log as kept, broken or not judged', () => {
   const inTurn = [ordered(0, 0), ordered(10, 1)];
   expect(outcomes(inTurn, [holding('order-1', 2)])).toEqual([
     'convergence: kept',
@@ -47,8 +47,8 @@ it('says of each promise of the log whether it was kept, broken or not judged', 
   ]);
 });
 
-describe('with customers in the shop', () => {
-  /** Runs until the clients have made so many requests, and the store has so many orders. */
+describe("the drill's clients", () => {
+  /** Runs until the clients have made `askedMin` requests and the store has `ordersMin` orders. */
   async function drillOn(store: StandInStore, askedMin: number, ordersMin = 0): Promise<readonly Check[]> {
     const isBusy = Promise.withResolvers<void>();
     let asked = 0;
@@ -65,7 +65,7 @@ describe('with customers in the shop', () => {
   const outcomeOf = (checks: readonly Check[], promise: string): readonly string[] | undefined =>
     checks.find(({ name }) => name === promise)?.counterExample;
 
-  it('says what became of the orders also when the catalog does not show its books', async () => {
+  it('still check the orders when the catalog does not return its ledger', async () => {
     const store = await StandInStore.start();
     onTestFinished(() => store.close());
     const [stock, ...others] = (await drillOn(store, 1)).toReversed();
@@ -73,7 +73,7 @@ describe('with customers in the shop', () => {
     expect(stock?.notJudged).toMatch(/^The catalog did not return its ledger \(404 /);
   });
 
-  it('does not mind that somebody else buys something', async () => {
+  it('tolerate a purchase by another client', async () => {
     const store = await StandInStore.start();
     onTestFinished(() => store.close());
     const drill = drillOn(store, 10);
@@ -83,7 +83,7 @@ describe('with customers in the shop', () => {
     expect(store.orders.filter(({ quantity }) => quantity === 1)).toHaveLength(1);
   });
 
-  it('finds an order that was made twice', async () => {
+  it('detect a duplicated order', async () => {
     const store = await StandInStore.start('makes it twice');
     onTestFinished(() => store.close());
     // The store doubles every tenth order.

@@ -8,7 +8,7 @@ afterEach(() => store.close());
 const buy = (): Promise<Response> =>
   fetch(`${store.address}/orders`, { method: 'POST', body: '{"name":"Tux","quantity":1}' });
 
-it('tell their orders, however many pieces that takes', async () => {
+it('reads the complete order log of every replica, however many chunks it takes', async () => {
   store = await StandInStore.start();
   expect(await countOrders(store.replicas)).toBe(0);
   for (let count = 0; count < 120; count++) await buy();
@@ -20,14 +20,14 @@ it('tell their orders, however many pieces that takes', async () => {
   }
 });
 
-it('are waited for within a bound while one lags', async () => {
+it('waits only a bounded time for a lagging replica', async () => {
   store = await StandInStore.start('keeps it from a replica');
   await buy();
   const lengths = (await finalLogs(store.replicas, 300)).map(({ entries }) => entries.length);
   expect(lengths).toEqual([1, 0, 1]);
 });
 
-it('say who leads, and whether they are there', async () => {
+it('finds the leader and tells which replicas are participating', async () => {
   store = await StandInStore.start();
   expect((await leaderOf(store.replicas))?.name).toBe('toystore-order-3');
   store.leader = 9;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { options, readSettings } from './settings.ts';
 
-it('is five clients and five chances, with the cache and without, unless told otherwise', () => {
+it('defaults to five clients and five order probabilities, with and without the cache', () => {
   expect(readSettings({})).toMatchObject({
     chances: [0, 0.2, 0.4, 0.6, 0.8],
     clients: 5,
@@ -11,7 +11,7 @@ it('is five clients and five chances, with the cache and without, unless told ot
   });
 });
 
-it('takes every option that help shows', () => {
+it('accepts every option that the help lists', () => {
   const { frontEnd } = readSettings({ host: 'shop.example', port: '80', prob: '0.5', requests: '10' });
   expect(frontEnd).toBe('http://shop.example:80');
   expect(readSettings({ host: '::1' }).frontEnd).toBe('http://[::1]:8100');
@@ -40,7 +40,7 @@ it('takes every option that help shows', () => {
   expect(known.toSorted()).toEqual([...Object.keys(given), 'prob', 'requests', 'host', 'port'].toSorted());
 });
 
-describe('refuses what it cannot do', () => {
+describe('invalid load settings', () => {
   it.each([
     [{ prob: '1.5' }, '--prob must be a number from 0 to 1, or several with commas, not "1.5".'],
     [{ prob: '0.5,' }, '--prob must be a number from 0 to 1, or several with commas, not "0.5,".'],
@@ -58,7 +58,7 @@ describe('refuses what it cannot do', () => {
       { host: 'shop', kill: '5' },
       '--cache and --kill are for the toy store of holdfast up: leave out --host and --port.',
     ],
-  ])('%j', (given, message) => {
+  ])('are rejected: %j', (given, message) => {
     expect(() => readSettings(given)).toThrow(message);
   });
 });

@@ -35,7 +35,7 @@ afterAll(async () => {
 });
 
 it(
-  'what holdfast up runs is put under load, with the cache and without, while replicas are killed',
+  'load-tests a running topology with and without the cache while replicas are killed',
   async () => {
     const load = new ServiceProcess(cli, {
       args: ['load', 'toystore', '--config', config, '--prob', '0.5', '--seconds', '4', '--kill', '2'],

@@ -24,7 +24,7 @@ function buy(body: unknown, headers: Readonly<Record<string, string>> = {}): Pro
   return store.askLeader('POST', '/orders', body, { ...key, ...headers });
 }
 
-/** As all replicas have it. */
+/** Returns the last order number once all replicas agree. */
 async function lastNumber(): Promise<unknown> {
   await store.exports();
   return (await replica.ask('GET', '/get_last_order_number')).body.order_number;
@@ -36,18 +36,18 @@ const orders = [
   { number: 2, name: 'Tux', quantity: 3 },
 ];
 
-describe('what every replica tells everybody', () => {
-  it.each(['/ping', '/ping/'])('%s', async (path) => {
+describe('the public routes of an order replica', () => {
+  it.each(['/ping', '/ping/'])('GET %s reports that the service is responsive', async (path) => {
     const { status, body } = await replica.ask('GET', path);
     expect([status, body]).toEqual([200, { message: 'Order service is responsive' }]);
   });
 
-  it('/leader', async () => {
+  it('GET /leader returns the leader id and the term', async () => {
     const { body } = await replica.ask('GET', '/leader');
     expect(body).toEqual({ leader_id: expect.any(Number), term: expect.any(Number) });
   });
 
-  it('/get_last_order_number and /get_missed_orders/<n>', async () => {
+  it('return the last order number and the orders after a given number', async () => {
     expect(await lastNumber()).toBe(2);
     const missed = async (after: string) => (await replica.ask('GET', `/get_missed_orders/${after}`)).body;
     expect(await missed('-1')).toEqual({ orders });
@@ -56,7 +56,7 @@ describe('what every replica tells everybody', () => {
     expect(await missed('999999999999999')).toEqual({ orders: [] });
   });
 
-  it.each(['x', '1.5', '1e99', '%20'])('/get_missed_orders/%s is no number', async (text) => {
+  it.each(['x', '1.5', '1e99', '%20'])('GET /get_missed_orders/%s returns 400', async (text) => {
     const { status, body } = await replica.ask('GET', `/get_missed_orders/${text}`);
     expect([status, body]).toEqual([
       400,
@@ -64,7 +64,7 @@ describe('what every replica tells everybody', () => {
     ]);
   });
 
-  it('/orders.csv, the same everywhere', async () => {
+  it('GET /orders.csv is identical on every replica', async () => {
     const expected = 'number,name,quantity\n0,Tux,1\n1,"Lego, ""large""",2\n2,Tux,3\n';
     expect(await store.exports()).toEqual([expected, expected, expected]);
     const { headers } = await replica.ask('GET', '/orders.csv');
@@ -72,8 +72,8 @@ describe('what every replica tells everybody', () => {
   });
 });
 
-describe('what the leader does for the front ends', () => {
-  it('finds an order', async () => {
+describe('the internal routes of the order leader', () => {
+  it('GET /orders/<n> returns the order', async () => {
     const { status, body } = await store.askLeader('GET', '/orders/1', undefined, key);
     expect([status, body]).toEqual([200, { data: orders[1] }]);
   });
@@ -83,7 +83,7 @@ describe('what the leader does for the front ends', () => {
     ['-1', 404, 'order not found'],
     ['1e99', 404, 'order not found'],
     ['abc', 400, 'the order number must be a number'],
-  ])('/orders/%s is answered with %i', async (number, code, message) => {
+  ])('GET /orders/%s returns %i', async (number, code, message) => {
     const { status, body } = await store.askLeader('GET', `/orders/${number}`, undefined, key);
     expect([status, body]).toEqual([code, { error: { code, message } }]);
   });
@@ -103,7 +103,7 @@ describe('what the leader does for the front ends', () => {
     [{ quantity: 1 }, 400, 'name must be a text'],
     [[], 400, expect.stringContaining('JSON object')],
     ['{', 400, expect.stringContaining('not JSON')],
-  ])('an order of %j is answered with %i', async (wish, code, message) => {
+  ])('POST /orders with %j returns %i', async (wish, code, message) => {
     const { status, body } = await buy(wish);
     expect([status, body]).toEqual([code, { error: { code, message } }]);
     expect(await lastNumber()).toBe(2);
@@ -112,7 +112,7 @@ describe('what the leader does for the front ends', () => {
   it.each([
     ['POST', '/orders', { name: 'Tux', quantity: 5_000 }],
     ['GET', '/orders/0', undefined],
-  ])('a follower says who leads: %s %s', async (method, path, body) => {
+  ])('followers name the leader in response to %s %s', async (method, path, body) => {
     const isSaid = async (): Promise<boolean> => {
       const answers = await Promise.all(store.replicas.map((each) => each.ask(method, path, body, key)));
       const led = answers.findIndex(({ status }) => status !== 421);
@@ -124,23 +124,26 @@ describe('what the leader does for the front ends', () => {
     expect(await lastNumber()).toBe(2);
   });
 
-  it.each([{}, { [keyHeader]: 'another-key' }])('nothing without the cluster key: %j', async (headers) => {
-    const bought = await store.askLeader('POST', '/orders', { name: 'Tux', quantity: 1 }, headers);
-    const looked = await store.askLeader('GET', '/orders/0', undefined, headers);
-    expect([bought.status, looked.status]).toEqual([401, 401]);
-    expect(await lastNumber()).toBe(2);
-  });
+  it.each([{}, { [keyHeader]: 'another-key' }])(
+    'return 401 without the cluster key: %j',
+    async (headers) => {
+      const bought = await store.askLeader('POST', '/orders', { name: 'Tux', quantity: 1 }, headers);
+      const looked = await store.askLeader('GET', '/orders/0', undefined, headers);
+      expect([bought.status, looked.status]).toEqual([401, 401]);
+      expect(await lastNumber()).toBe(2);
+    },
+  );
 });
 
 describe('an Idempotency-Key', () => {
-  it('makes one order of many requests, at the same time and later', async () => {
+  it('deduplicates concurrent and later requests into one order', async () => {
     const header = { 'idempotency-key': 'only once' };
     const ask = async () => (await buy({ name: 'Tux', quantity: 1 }, header)).body;
     const answers = await Promise.all([ask(), ask(), ask()]);
     expect([...answers, await ask()]).toEqual(Array(4).fill({ data: { order_number: 3 } }));
   });
 
-  it('of an order that came to nothing may be used again', async () => {
+  it('can be reused after its order was refused', async () => {
     const header = { 'idempotency-key': 'a second chance' };
     expect((await buy({ name: 'Tux', quantity: 5_000 }, header)).status).toBe(400);
     expect((await buy({ name: 'Tux', quantity: 1 }, header)).body).toEqual({

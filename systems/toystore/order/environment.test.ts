@@ -5,8 +5,8 @@ import { readEnvironment } from './environment.ts';
 const alone = { HOLDFAST_REGISTRY: 'none' };
 const addresses = 'a:1,b:2,c:3';
 
-describe('what an order replica is by its environment', () => {
-  it('the first of three on this machine, when nothing is said', () => {
+describe('the environment of an order replica', () => {
+  it('defaults to the first of three local replicas', () => {
     expect(readEnvironment({})).toEqual({
       id: 1,
       members: [
@@ -28,11 +28,11 @@ describe('what an order replica is by its environment', () => {
     [{ ORDER_PORT_3: '9000', PORT: '9000' }, 3, 9000],
     [{ ORDER_ADDRESSES: addresses, ORDER_ADDRESS: 'c:3' }, 3, 3],
     [{ ORDER_ADDRESSES: ' a:1, b:2', ORDER_ID: '2' }, 2, 2],
-  ])('%j', (variables, id, port) => {
+  ])('determines the id and the port from %j', (variables, id, port) => {
     expect(readEnvironment(variables)).toMatchObject({ id, port });
   });
 
-  it('listens where it is told to, and the others find it where they are told to', () => {
+  it('configures the listening address and the addresses of the members separately', () => {
     const own = readEnvironment({ ORDER_ID: '2', PORT: '9000' });
     expect(own.members[1]?.address).toBe('127.0.0.1:9000');
     const behindProxy = readEnvironment({ ORDER_ID: '2', PORT: '9000', ORDER_PORT_2: '9100' });
@@ -47,14 +47,14 @@ describe('what an order replica is by its environment', () => {
     expect(readEnvironment({ ORDER_ID: '3', ORDER_HOST_3: '::2' }).listenOn).toBe('::');
   });
 
-  it('has a folder of its own, also where all are given the same one', () => {
+  it('gives each replica its own folder under a shared DATA_DIR', () => {
     expect(readEnvironment({ ORDER_ID: '2', DATA_DIR: 'd' }).folder).toBe(join('d', 'order-2'));
     expect(readEnvironment({ DATA_DIR: ':memory:' }).folder).toBeUndefined();
     const named = readEnvironment({ HOLDFAST_INSTANCE: 'toystore-order-7' });
     expect(named.folder).toBe(join('.holdfast', 'data', 'toystore-order-7'));
   });
 
-  it('finds the catalog in the registry, or where it is told to', () => {
+  it('locates the catalog through the registry unless an address is configured', () => {
     expect(readEnvironment({}).catalog).toBeUndefined();
     expect(readEnvironment(alone).catalog).toBe('127.0.0.1:8101');
     expect(readEnvironment({ CATALOG_PORT: '9' }).catalog).toBe('127.0.0.1:9');
@@ -72,7 +72,7 @@ describe('what an order replica is by its environment', () => {
     [{ ORDER_ADDRESSES: Array.from({ length: 10 }, (_, index) => `a:${index + 1}`).join() }, /up to 9/],
     [{ ORDER_PORT_2: 'x' }, /ORDER_PORT_2 must be a whole number from 1 to 65535/],
     [{ CATALOG_PORT: '70000' }, /CATALOG_PORT must be a whole number from 1 to 65535/],
-  ])('%j is refused with a sentence', (variables, message) => {
+  ])('rejects %j with an explanation', (variables, message) => {
     expect(() => readEnvironment(variables)).toThrow(message);
   });
 });

@@ -20,7 +20,7 @@ async function stockTaken(): Promise<readonly [taken: number, released: number]>
   return [account?.taken ?? 0, account?.released ?? 0];
 }
 
-/** Nothing was sold, and whatever was taken from stock is back. */
+/** Checks that nothing was sold and that all stock taken was returned. */
 async function expectNothingSold(): Promise<void> {
   const isBack = async (): Promise<boolean> => {
     const [taken, released] = await stockTaken();
@@ -30,18 +30,18 @@ async function expectNothingSold(): Promise<void> {
   expect(await store.exports()).toEqual(Array(3).fill('number,name,quantity\n'));
 }
 
-it('an order that the catalog is too late for fails, and is no order afterwards', { timeout }, async () => {
+it('fails an order when the catalog is too slow, and never places it later', { timeout }, async () => {
   store.catalog.pause();
   const headers = { ...key, 'x-holdfast-timeout-ms': '3000' };
   const { status, body } = await store.askLeader('POST', '/orders', tux, headers);
   const message = 'the order could not be completed in time: it was given up, and nothing was bought';
   expect([status, body]).toEqual([503, { error: { code: 503, message } }]);
-  // What was sent to it reaches it now.
+  // The catalog now receives the requests sent while it was paused.
   store.catalog.resume();
   await expectNothingSold();
 });
 
-it('nobody gets an order who has left before it was made', { timeout }, async () => {
+it('places no order for a client that has disconnected', { timeout }, async () => {
   const [before] = await stockTaken();
   store.catalog.pause();
   await until(async () => {
@@ -56,7 +56,7 @@ it('nobody gets an order who has left before it was made', { timeout }, async ()
   await expectNothingSold();
 });
 
-it('orders and their keys outlast the end of all replicas', { timeout }, async () => {
+it('keeps orders and idempotency keys when all replicas are killed', { timeout }, async () => {
   const first = { data: { order_number: 0 } };
   expect((await store.askLeader('POST', '/orders', tux, key)).body).toEqual(first);
   await Promise.all(store.replicas.map((replica) => replica.kill()));

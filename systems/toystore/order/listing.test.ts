@@ -13,7 +13,7 @@ function listOf(count: number) {
 
 const textOf = (parts: Iterable<string>): string => [...parts].join('');
 
-it('a line an order, fields quoted where they have to be (RFC 4180)', () => {
+it('writes one CSV line per order, quoting fields as RFC 4180 requires', () => {
   expect(textOf(csvOf(listOf(7).list()))).toBe(
     [
       'number,name,quantity',
@@ -40,13 +40,13 @@ it.each([
   ["'=1", "''=1"],
   ['a;=1', '"a;=1"'],
   ['Yo-yo', 'Yo-yo'],
-])('a name that a spreadsheet would evaluate stays text: %j', (name, field) => {
+])('escapes a name that a spreadsheet would evaluate: %j', (name, field) => {
   const orders = new Orders();
   orders.add(name, 1);
   expect(textOf(csvOf(orders.list()))).toBe(`number,name,quantity\n0,${field},1\n`);
 });
 
-it('nothing is missing between the parts, and nothing that comes later is in them', () => {
+it('streams a complete listing in chunks and excludes orders added meanwhile', () => {
   const count = 2 * limits.partOrders + 1;
   const orders = listOf(count);
   const csv = csvOf(orders.list());
@@ -62,7 +62,7 @@ it('nothing is missing between the parts, and nothing that comes later is in the
   expect(parsed.orders[1]).toEqual({ number: 2, name: 'The "Game"', quantity: 3 });
 });
 
-it('an empty list is one', () => {
+it('writes a valid CSV and JSON listing when there are no orders', () => {
   expect(textOf(csvOf(listOf(0).list()))).toBe('number,name,quantity\n');
   expect(textOf(jsonOf(listOf(3).list(), 9))).toBe('{"orders":[]}');
 });

@@ -15,8 +15,8 @@ it(`loses, doubles and mixes up no order in ${seeds} runs`, { timeout: 120_000 }
   expect(orders).toBeGreaterThan(20 * seeds);
 });
 
-// What a stopped process read late became an order after its buyer had been told that it failed.
-it.each([10_628, 10_903, 11_749])('goes well with seed %i, which failed once', (seed) => {
+// Regression: a request that a paused process read late became an order after its buyer saw it fail.
+it.each([10_628, 10_903, 11_749])('passes with the regression seed %i', (seed) => {
   const schedule = new Schedule(seed);
   schedule.run();
   expect(problemsOf(schedule)).toEqual([]);

@@ -21,7 +21,7 @@ function opened(): Ledger {
 
 const left = (ledger: Ledger): number[] => ledger.stock.holdings.map(leftOf);
 
-/** All there is to a ledger, as bytes. */
+/** Returns the whole state of a ledger as snapshot bytes. */
 function bytesOf(ledger: Ledger): string[] {
   const next = snapshotOf(ledger);
   const parts: string[] = [];
@@ -33,7 +33,9 @@ function restored(ledger: Ledger): Ledger {
   return bytesOf(ledger).reduce((read, part) => readPart(read, Buffer.from(part, 'hex')), new Ledger());
 }
 
-/** A ledger, a simple model, and a ledger made of the first one's entries, through the same requests. */
+/**
+ * Runs the same requests through a ledger and a simple model, and replays the entries into a second ledger.
+ */
 function runHistory(seed: number): void {
   const prng = new Prng(seed);
   const ledger = opened();
@@ -65,7 +67,7 @@ function runHistory(seed: number): void {
   expect(bytesOf(replayed), `seed ${seed}`).toEqual(bytesOf(ledger));
 }
 
-it('answers as a simple model does, and is the same when its entries are replayed', {
+it('the ledger matches a simple model, and replaying its entries reproduces it', {
   timeout: 60_000,
 }, () => {
   for (let seed = 1; seed <= 60; seed++) runHistory(seed);
@@ -83,7 +85,7 @@ describe('a request', () => {
     return decision;
   };
 
-  it('that was refused is refused for ever, though there is enough by now', () => {
+  it('stays refused on retry even when stock has become available', () => {
     const ledger = opened();
     expect(take(ledger, 1, 15)).toBe('15 Tux');
     expect(take(ledger, 2, 15)).toBe('not-enough-stock');
@@ -92,20 +94,20 @@ describe('a request', () => {
     expect(take(ledger, 3, 15)).toBe('15 Tux');
   });
 
-  it('has its first answer, whatever it asks for later', () => {
+  it('gets its first result on retry even with a different quantity', () => {
     const ledger = opened();
     expect([take(ledger, 1, 2), take(ledger, 1, 5)]).toEqual(['2 Tux', '2 Tux']);
     expect(left(ledger)).toEqual([18, 15, 0]);
   });
 
-  it('that is released before it comes takes nothing', () => {
+  it('takes no stock when its release arrives first', () => {
     const ledger = opened();
     expect(release(ledger, 7).verdict).toEqual({ kind: 'released', isBack: false });
     expect(take(ledger, 7, 1)).toBe('released');
     expect(left(ledger)).toEqual([20, 15, 0]);
   });
 
-  it('is released once, and says each time that its stock is back', () => {
+  it('returns its stock once when it is released twice', () => {
     const ledger = opened();
     take(ledger, 'a', 4);
     const answers = [release(ledger, 'a'), release(ledger, 'a')].map(({ verdict }) => verdict);
@@ -116,7 +118,7 @@ describe('a request', () => {
     expect(left(ledger)).toEqual([20, 15, 0]);
   });
 
-  it('below what is settled is forgotten, and refused for ever; texts are not', () => {
+  it('is forgotten and refused when its numeric id is below the settled mark', () => {
     const ledger = opened();
     for (const id of [1, 2, 'text', 3]) take(ledger, id, 1);
     expect(take(ledger, 9, 1, 3)).toBe('1 Tux');
@@ -124,14 +126,14 @@ describe('a request', () => {
     expect([take(ledger, 1, 1), take(ledger, 2, 1), take(ledger, 0, 1)]).toEqual(Array(3).fill('settled'));
     expect(release(ledger, 1).verdict).toEqual({ kind: 'settled' });
     expect([take(ledger, 3, 5), take(ledger, 'text', 5)]).toEqual(['1 Tux', '1 Tux']);
-    // An older mark, of one who has slept, changes nothing.
+    // A stale mark from a paused caller has no effect.
     expect(take(ledger, 10, 1, 1)).toBe('1 Tux');
     expect(take(ledger, 2, 1)).toBe('settled');
     expect(take(ledger, 4, 1, 5)).toBe('settled');
     expect(left(ledger)).toEqual([14, 15, 0]);
   });
 
-  it('is forgotten when there are too many that nobody settles: the oldest first', {
+  it('is evicted oldest first when too many remain unsettled', {
     timeout: 60_000,
   }, () => {
     const ledger = opened();
@@ -141,7 +143,7 @@ describe('a request', () => {
   });
 });
 
-it('is stocked up where few are left, and nowhere else', () => {
+it('the ledger restocks only the products at or below the threshold', () => {
   const ledger = opened();
   const entries = ledger.restock(15, 100);
   expect(entries).toEqual([

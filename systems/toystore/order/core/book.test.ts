@@ -6,7 +6,7 @@ import { type Command, decodeStanding, encodeCommand, type Standing } from './co
 
 const keyOf = (number: number): string => digestOf(String(number));
 
-/** A book, and the log that it reads. */
+/** Applies commands to a book with consecutive log indexes. */
 class Reader {
   readonly book = new Book();
   index = 0;
@@ -71,7 +71,7 @@ describe('the order book', () => {
     expect(reader.book.orders.length).toBe(1);
   });
 
-  it('knows a pending or accepted request by its key; one that came to nothing frees it', () => {
+  it('deduplicates pending and accepted requests by key, and frees the key of an abandoned one', () => {
     const reader = new Reader();
     const request = reader.intent(1);
     expect(reader.intent(1, 'Uno', 9)).toBe(request);
@@ -88,7 +88,7 @@ describe('the order book', () => {
     expect(reader.book.orderWith(keyOf(2))).toBeUndefined();
   });
 
-  it('says below which request nothing is left to do at the catalog', () => {
+  it('advances settledBelow only past requests that need no more catalog calls', () => {
     const reader = new Reader();
     expect(reader.book.settledBelow).toBe(1);
     const [first, second] = [reader.intent(1), reader.intent(2)];
@@ -100,16 +100,16 @@ describe('the order book', () => {
     expect(reader.book.settledBelow).toBe(second + 1);
   });
 
-  it('names the requests of a log that began anew as no earlier one did', () => {
+  it('offsets request ids so that a new log never reuses those of an earlier one', () => {
     const reader = new Reader();
     const offset = 1_893_456_000_000_000;
     expect(reader.intent(1, 'Tux', 1, offset)).toBe(offset);
     expect(reader.intent(2, 'Tux', 1, offset - 5_000)).toBe(offset + 1);
-    // As one that was put back from a copy, while another had its time.
+    // This is the case of a log restored from a backup after another log was in use.
     expect(reader.intent(3, 'Tux', 1, offset + 5_000)).toBe(offset + 5_000);
   });
 
-  it('finds the requests of an early log under the names they had', () => {
+  it('keeps the original request ids for intents in the legacy format', () => {
     const reader = new Reader();
     const early = { kind: 'early-intent', name: 'Tux', quantity: 1 } as const;
     reader.do({ ...early, key: keyOf(1), offset: 1_000 });
@@ -121,7 +121,7 @@ describe('the order book', () => {
 });
 
 describe('a snapshot', () => {
-  it('holds the book as it was, whatever comes while it is read', () => {
+  it('captures the book at its start despite concurrent commands', () => {
     const reader = new Reader();
     for (let key = 1; key <= limits.pageOrders + 10; key++) reader.accept(key, `toy ${key % 150}`, key);
     for (let key = 10_001; key <= 10_250; key++) reader.intent(key, 'Uno');
@@ -150,7 +150,7 @@ describe('a snapshot', () => {
     expect([...copy.open]).toEqual([]);
   });
 
-  it('has one form: a change needs another version', () => {
+  it('matches the golden encoding', () => {
     const reader = new Reader();
     reader.accept(1, 'Tux', 2);
     reader.do({ kind: 'abandoned', request: reader.intent(2, 'Uno', 3) });

@@ -7,7 +7,7 @@ function purchase(stage: Stage): Purchase {
   return new Purchase({ key: '', name: 'Tux', quantity: 1, stage, request: 1, nowMs: 0 });
 }
 
-it('asks for stock first, and yet takes stock back while more and more is asked for', () => {
+it('prioritizes taking stock without starving releases', () => {
   const queue = new CatalogQueue();
   queue.add(purchase('releasing'));
   const stages: (Stage | undefined)[] = [];

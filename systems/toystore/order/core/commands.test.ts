@@ -11,7 +11,7 @@ import {
 
 const key = '00112233445566778899aabbccddeeff';
 
-// What stands here is on disks: a form may be added, none may change.
+// These encodings exist on disks. A format may be added, but none may change.
 const commands: readonly [Command, string][] = [
   [
     { kind: 'early-intent', key, name: 'Tux 🐧', quantity: 300, offset: 1_893_456_000_000_000 },
@@ -36,18 +36,18 @@ const standings: readonly [Standing, string][] = [
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 describe('the wire format', () => {
-  it.each(commands)('%j', (command, bytes) => {
+  it.each(commands)('matches the golden encoding of the command %j', (command, bytes) => {
     expect(hex(encodeCommand(command))).toBe(bytes);
     expect(decodeCommand(Buffer.from(bytes, 'hex'))).toEqual(command);
   });
 
-  it.each(standings)('%j', (standing, bytes) => {
+  it.each(standings)('matches the golden encoding of the result %j', (standing, bytes) => {
     expect(hex(encodeStanding(standing))).toBe(bytes);
     expect(decodeStanding(Buffer.from(bytes, 'hex'))).toEqual(standing);
   });
 
   it.each(['', '06', '0607', '01', '010700', '028001', '02800102', '0011'])(
-    '%j is none of ours',
+    'rejects the malformed command %j',
     (bytes) => {
       expect(() => decodeCommand(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
     },

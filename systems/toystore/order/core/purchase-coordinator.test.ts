@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 
 describe('a purchase', () => {
-  it('goes into the log, to the catalog, into the log, and is answered', () => {
+  it('logs its intent, takes stock, logs its outcome and then responds', () => {
     scene.order(1, 'a');
     expect(scene.news()).toBe('propose intent');
     scene.commit();
@@ -23,7 +23,7 @@ describe('a purchase', () => {
     expect(scene.coordinator.isIdle).toBe(true);
   });
 
-  it('that the catalog refuses is refused', () => {
+  it('is refused when the catalog has too little stock', () => {
     scene.order(1, 'a');
     scene.commit();
     scene.answer('refused');
@@ -31,7 +31,7 @@ describe('a purchase', () => {
     expect(scene.news()).toContain('tell 1 refused not-enough-stock');
   });
 
-  it('is one for all who ask with its key, at any time', () => {
+  it('is shared by all requests with its key, at any stage', () => {
     scene.order(1, 'a');
     scene.order(2, 'a');
     scene.commit();
@@ -46,7 +46,7 @@ describe('a purchase', () => {
     );
   });
 
-  it('is not accepted for somebody who left; who comes back for it gets it', () => {
+  it('is not accepted after its client disconnects, until a retry arrives', () => {
     scene.order(1, 'a');
     scene.commit();
     scene.step({ type: 'left', ticket: 1 });
@@ -59,7 +59,7 @@ describe('a purchase', () => {
     expect(scene.news()).toBe('propose accepted, tell 2 accepted 0');
   });
 
-  it('is turned away where nobody leads, also from the midst of it', () => {
+  it('is redirected when leadership is lost, even midway', () => {
     scene.order(1, 'a');
     scene.commit();
     scene.news();
@@ -69,7 +69,7 @@ describe('a purchase', () => {
     expect(scene.news()).toBe('tell 1 elsewhere, tell 2 elsewhere');
   });
 
-  it('may have been made where nobody leads any more, once that is on its way into the log', () => {
+  it('has an unknown outcome when leadership is lost after its acceptance is proposed', () => {
     scene.order(1, 'a');
     scene.commit();
     scene.answer('taken');
@@ -80,14 +80,14 @@ describe('a purchase', () => {
   });
 });
 
-describe('a purchase that takes too long', () => {
+describe('a purchase that times out', () => {
   beforeEach(() => {
     scene.order(1, 'a', 1_000);
     scene.commit();
     scene.news();
   });
 
-  it('fails only once that is committed; its stock is taken back until the catalog confirms it', () => {
+  it('fails once its abandonment is committed, and retries the release until it is confirmed', () => {
     scene.tick(999);
     expect(scene.news()).toBe('');
     scene.tick(1);
@@ -105,7 +105,7 @@ describe('a purchase that takes too long', () => {
     expect(scene.coordinator.isIdle).toBe(true);
   });
 
-  it('is not revived by a catalog that answers late', () => {
+  it('is not revived by a late catalog response', () => {
     scene.tick(1_000);
     scene.answer('taken');
     scene.commit();
@@ -126,7 +126,7 @@ describe('a new leader', () => {
     scene.step({ type: 'leading' });
   });
 
-  it('goes on with what somebody asks for, and gives up what nobody does', () => {
+  it('resumes the purchases that a client retries and abandons the others', () => {
     scene.tick(limits.orphanMs - 1);
     expect(scene.news()).toBe('');
     scene.order(3, 'b');
@@ -138,15 +138,15 @@ describe('a new leader', () => {
   });
 });
 
-describe('a log that refuses', () => {
-  it('an intent: nothing has happened', () => {
+describe('a proposal that the log refuses', () => {
+  it('fails the purchase without side effects when it is the intent', () => {
     scene.order(1, 'a');
     scene.refuse('full');
     expect(scene.news()).toBe('propose intent, tell 1 failed full');
     expect(scene.coordinator.isIdle).toBe(true);
   });
 
-  it('an outcome: it is tried again', () => {
+  it('is retried when it is the outcome', () => {
     scene.order(1, 'a');
     scene.commit();
     scene.answer('taken');
@@ -159,7 +159,7 @@ describe('a log that refuses', () => {
   });
 });
 
-it('a catalog that fails is asked for one thing, then for more and more', () => {
+it('probes a failed catalog with one call, then doubles the concurrency', () => {
   for (let ticket = 1; ticket <= 20; ticket++) scene.order(ticket, `${ticket}`);
   scene.commit();
   expect(scene.answer('unanswered')).toBe(20);
@@ -167,7 +167,7 @@ it('a catalog that fails is asked for one thing, then for more and more', () => 
   expect([1, 2, 3, 4].map(() => scene.answer('taken'))).toEqual([1, 2, 4, 8]);
 });
 
-it('there are only so many purchases at a time', () => {
+it('fails a purchase as busy beyond the concurrency limit', () => {
   for (let ticket = 1; ticket <= limits.purchasesMax; ticket++) scene.order(ticket, `${ticket}`);
   scene.news();
   scene.order(0, 'one more');
