@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Instance } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
-/** What one store by itself answers, and the plain routes beside it. */
+/** Tests the responses of a standalone store and of its plain routes. */
 
 let folder: string;
 let kvs: Instance;
@@ -22,14 +22,14 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-describe('the plain service', () => {
+describe('the /hello and /test routes', () => {
   it.each([
     ['GET', '/hello', 200, { message: 'world' }],
     ['POST', '/hello/Ada', 200, { message: 'Hi, Ada.' }],
     ['POST', '/hello/J%C3%BCrgen%20%22J%22', 200, { message: 'Hi, Jürgen "J".' }],
     ['GET', '/test', 200, { message: 'test is successful' }],
     ['POST', '/test?msg=a%20b&other=1', 200, { message: 'a b' }],
-  ])('%s %s: %i', async (method, target, status, body) => {
+  ])('%s %s returns %i', async (method, target, status, body) => {
     expect(await kvs.ask(method, target)).toMatchObject({ status, body });
     expect((await kvs.ask(method, target, 'no JSON')).status).toBe(status);
   });
@@ -41,7 +41,7 @@ describe('the plain service', () => {
     ['POST', '/test?msg=', 400],
     ['GET', '/nothing', 404],
     ['PUT', '/test', 405],
-  ])('%s %s: %i', async (method, target, status) => {
+  ])('%s %s returns %i with an error message', async (method, target, status) => {
     const told = await kvs.ask(method, target);
     expect(told.status).toBe(status);
     expect(told.body.error).toMatch(/\w/);
@@ -49,7 +49,7 @@ describe('the plain service', () => {
 });
 
 describe('a key', () => {
-  it('is created, replaced, found and deleted; no answer has metadata', async () => {
+  it('is created, replaced, read and deleted without causal metadata in the responses', async () => {
     const told = [
       await kvs.ask('PUT', '/kvs/a', { value: 1 }),
       await kvs.ask('GET', '/kvs/a'),
@@ -81,7 +81,7 @@ describe('a key', () => {
     ' ',
     '\u0000',
     'k'.repeat(50),
-  ])('%j is a key like any other', async (key) => {
+  ])('can be %j', async (key) => {
     const target = `/kvs/${encodeURIComponent(key)}`;
     expect((await kvs.ask('PUT', target, { value: key })).status).toBe(201);
     expect((await kvs.ask('GET', target)).body).toEqual({ result: 'found', value: key });
@@ -94,7 +94,7 @@ describe('a key', () => {
     ['😀'.repeat(51), 'of 51 characters of two units'],
     ['k'.repeat(8_000), 'of thousands'],
     ['ü'.repeat(8_000), 'of thousands that are encoded'],
-  ])('%# is too long', async (key) => {
+  ])('is rejected as too long (case %#)', async (key) => {
     const target = `/kvs/${encodeURIComponent(key)}`;
     for (const [method, body] of [['PUT', { value: 1 }], ['PUT', {}], ['GET'], ['DELETE']] as const) {
       expect(await kvs.ask(method, target, body)).toMatchObject({
@@ -104,11 +104,14 @@ describe('a key', () => {
     }
   });
 
-  it.each(['/kvs/%ff', '/kvs/%', '/kvs/%zz', '/kvs/%c3%28', '/kvs/'])('%s is none', async (target) => {
-    const told = await kvs.ask('PUT', target, { value: 1 });
-    expect(told.status).toBe(400);
-    expect(told.body.error).toMatch(/\w/);
-  });
+  it.each(['/kvs/%ff', '/kvs/%', '/kvs/%zz', '/kvs/%c3%28', '/kvs/'])(
+    'in %s returns 400',
+    async (target) => {
+      const told = await kvs.ask('PUT', target, { value: 1 });
+      expect(told.status).toBe(400);
+      expect(told.body.error).toMatch(/\w/);
+    },
+  );
 });
 
 describe('a value', () => {
@@ -125,13 +128,13 @@ describe('a value', () => {
     '{"__proto__":{"a":1},"constructor":{"prototype":1},"a":1,"a":2}',
     '{ "spaces" : [ 1 , 2 ] }',
     '['.repeat(1_000) + ']'.repeat(1_000),
-  ])('%s comes back as it was', async (value) => {
+  ])('round-trips unchanged: %s', async (value) => {
     const put = await kvs.ask('PUT', '/kvs/value', `{"value":${value}}`);
     expect([200, 201]).toContain(put.status);
     expect((await kvs.ask('GET', '/kvs/value')).text).toBe(`{"result":"found","value":${value}}`);
   });
 
-  it('of half a million nested lists ends nothing', async () => {
+  it('of 500,000 nested arrays does not crash the server', async () => {
     const value = '['.repeat(500_000) + ']'.repeat(500_000);
     expect((await kvs.ask('PUT', '/kvs/deep', `{"value":${value}}`)).status).toBe(201);
     expect((await kvs.ask('DELETE', '/kvs/deep')).status).toBe(200);
@@ -178,8 +181,8 @@ describe('a value', () => {
     '"text"',
     '{"value":1}}',
     Buffer.from([0x7b, 0xff, 0x7d]),
-  ])('cannot come in %s', async (body) => {
-    // Also for a key that is too long: the body comes first.
+  ])('is rejected with 400 when the body is %s', async (body) => {
+    // The body is validated first, so the error is the same when the key is too long.
     for (const key of ['refused', 'k'.repeat(60)]) {
       const told = await kvs.ask('PUT', `/kvs/${key}`, body);
       expect(told.status).toBe(400);
@@ -189,19 +192,19 @@ describe('a value', () => {
   });
 });
 
-it('there is no view, and no more than one copy', async () => {
+it('a standalone store has no view and accepts only one copy', async () => {
   expect((await kvs.ask('GET', '/view')).status).toBe(404);
   expect((await kvs.ask('PUT', '/kvs/c', { value: 1, copies: 2 })).status).toBe(400);
   expect((await kvs.ask('PUT', '/kvs/c', { value: 1, copies: 1 })).status).toBe(201);
 });
 
-it('a full disk refuses writes, with Retry-After, and reads go on; with room writes do too', {
+it('a full disk refuses writes with Retry-After but serves reads, then recovers', {
   timeout: limits.testMs,
 }, async () => {
   await kvs.ask('PUT', '/kvs/before', { value: 1 });
   await kvs.inject({ kind: 'disk', full: true });
   try {
-    // Those on their way when the disk is found full are answered that nobody knows; later ones that it is.
+    // Writes in flight when the disk fills get 504 (outcome unknown). Later ones get 507.
     let told = await kvs.ask('PUT', '/kvs/full', { value: 0 });
     expect(told).toMatchObject({ status: 504, body: { error: expect.stringMatching(/not known/) } });
     await until(async () => {
@@ -220,7 +223,7 @@ it('a full disk refuses writes, with Retry-After, and reads go on; with room wri
 });
 
 it(
-  'everything is there after kill -9',
+  'all acknowledged writes survive kill -9',
   async () => {
     for (let count = 0; count < 20; count++) await kvs.ask('PUT', `/kvs/durable${count}`, { value: count });
     await kvs.kill();
@@ -233,7 +236,7 @@ it(
 );
 
 it(
-  'a second instance on the same folder is refused with one sentence',
+  'a second instance on the same data folder exits with a one-line error',
   async () => {
     const second = new Instance(await freePort(), { DATA_DIR: folder }).spawn();
     expect(await second.ended()).toBe(1);
@@ -242,7 +245,7 @@ it(
   limits.testMs,
 );
 
-it('a port that is taken is said in one line, and nothing was opened or written', {
+it('exits with a one-line error and creates no files when its port is in use', {
   timeout: limits.testMs,
 }, async () => {
   const data = path.join(folder, 'never');

@@ -13,7 +13,7 @@ import { Cluster } from './testing/cluster.ts';
 import { Instance } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
-/** `holdfast kvs ...` as a person types it, against replicas that run. */
+/** Runs the `holdfast kvs` commands against live replicas. */
 
 const root = path.resolve(import.meta.dirname, '../..');
 const bin = path.join(root, 'src/cli/bin.mjs');
@@ -32,7 +32,7 @@ afterAll(async () => {
   for (const each of folders) await rm(each, { recursive: true, force: true });
 });
 
-/** Where the commands find replicas at these ports. */
+/** Creates a project folder whose config lists replicas at these ports. */
 async function folderFor(ports: readonly number[]): Promise<string> {
   const made = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-cli-'));
   folders.push(made);
@@ -65,7 +65,7 @@ function kvsIn(cwd: string, ...args: readonly string[]): Promise<Ran> {
   });
 }
 
-it('puts, gets and deletes, each command after the one before, on any replica', {
+it('put, get and delete keep causal order across commands and replicas', {
   timeout: limits.testMs,
 }, async () => {
   const [first = '', second = ''] = cluster.addresses;
@@ -93,7 +93,7 @@ it('says what to do when a replica does not cover the last token', { timeout: li
   expect((await kvs('get', 'greeting', '--fresh')).code).toBe(0);
   expect(await kvs('token', '--fresh')).toEqual({ code: 0, out: '', err: '' });
   expect((await kvs('token')).out).toBe('');
-  // Also when there is nothing to be seen: what was seen before is not gone on from.
+  // `--fresh` discards the old token even when the key does not exist.
   await writeFile(path.join(folder, '.holdfast/kvs-token'), 'AQEAAan12Y9gvUceAw\n');
   expect((await kvs('get', 'none', '--fresh')).err).toContain('Key does not exist');
   expect((await kvs('token')).out).toBe('');
@@ -107,7 +107,9 @@ it('shows and changes the view', { timeout: limits.testMs }, async () => {
   expect(await kvs('view', 'remove', other)).toMatchObject({ code: 1 });
 });
 
-it('says why there is no view', { timeout: limits.testMs }, async () => {
+it('view explains its failure on a standalone store and on a proxy', {
+  timeout: limits.testMs,
+}, async () => {
   const alone = await new Instance(await freePort(), {}).start();
   const ran = await kvs('view', '--replica', alone.address);
   await alone.kill();
@@ -128,20 +130,20 @@ it.each([
   [['view', 'grow', 'x'], 'Usage: npx holdfast kvs view'],
   [['get', 'a', '--replica', '4'], 'There is no replica 4: they are numbered from 1 to 3.'],
   [['get', 'a', '--replica', 'x'], '--replica is a number from 1 on or host:port, not "x".'],
-])('%j says how it is meant', { timeout: limits.testMs }, async (args, message) => {
+])('%j exits 2 with a usage hint', { timeout: limits.testMs }, async (args, message) => {
   const ran = await kvs(...args);
   expect(ran.code).toBe(2);
   expect(ran.err).toContain(message);
 });
 
-it('takes any key', { timeout: limits.testMs }, async () => {
+it('put and get accept keys with special characters', { timeout: limits.testMs }, async () => {
   for (const key of ['.', '..', 'a?b#c%', '💐']) {
     expect((await kvs('put', key, JSON.stringify(key))).code).toBe(0);
     expect((await kvs('get', key)).out).toBe(JSON.stringify(key));
   }
 });
 
-it('shows the cluster key to nobody who is asked for a key', { timeout: limits.testMs }, async () => {
+it('get and put never send the cluster key', { timeout: limits.testMs }, async () => {
   const seen: IncomingHttpHeaders[] = [];
   const stranger = createServer((request, response) => {
     seen.push(request.headers);
@@ -164,7 +166,7 @@ it('goes to the next replica when one is down', { timeout: limits.testMs }, asyn
   expect(down.err).toContain('cannot be reached (ECONNREFUSED)');
 });
 
-it('passes over one that is down and one that hangs', { timeout: limits.testMs }, async () => {
+it('skips a dead replica and a hanging one', { timeout: limits.testMs }, async () => {
   cluster.at(1).pause();
   try {
     const out = `created on ${cluster.at(2).address}`;
@@ -174,7 +176,7 @@ it('passes over one that is down and one that hangs', { timeout: limits.testMs }
   }
 });
 
-describe('a replica that takes a request and never answers it', () => {
+describe('a command whose replica drops the connection', () => {
   const seen: string[] = [];
   let stubs: readonly Server[];
   let cwd: string;
@@ -203,7 +205,7 @@ describe('a replica that takes a request and never answers it', () => {
     [['put', 'half', '1'], 'PUT /kvs/half', 'kvs get <key>'],
     [['delete', 'a'], 'DELETE /kvs/a', 'kvs get <key>'],
     [['view', 'add', '127.0.0.1:1'], 'PUT /view', 'kvs view'],
-  ])('%j is asked of no other; that it may have been done is said', async (args, asked, look) => {
+  ])('%j is not retried and reports an unknown outcome', async (args, asked, look) => {
     const ran = await kvsIn(cwd, ...args);
     expect(ran).toMatchObject({ code: 1, out: '' });
     expect(ran.err).toMatch(/ has not responded \(ECONNRESET\): it may or may not have been done\. /);
@@ -214,7 +216,7 @@ describe('a replica that takes a request and never answers it', () => {
   it.each([
     [['get', 'a'], 'GET /kvs/a'],
     [['view'], 'GET /view'],
-  ])('%j is asked of the next one', async (args, asked) => {
+  ])('%j is retried on the next replica', async (args, asked) => {
     expect((await kvsIn(cwd, ...args)).code).toBe(0);
     expect(seen).toContain(`stands: ${asked}`);
   });

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, expect, it } from 'vitest';
 
-/** The health check of the image, as a process. */
+/** Runs the container image's health check as a process. */
 
 const server = createServer((request, response) => {
   response.writeHead(request.url === '/ready' ? 200 : 404).end();
@@ -25,11 +25,11 @@ async function isHealthy(env: Readonly<Record<string, string>>): Promise<boolean
 }
 
 it.each([
-  // As it listens, as it is told, and where it does not.
+  // Each row has the listening address, the HOST values that reach it and one that does not.
   ['127.0.0.1', ['', '0.0.0.0', '::', '[::]', '127.0.0.1', ' localhost '], '127.0.0.2'],
   ['127.0.0.2', ['127.0.0.2'], '0.0.0.0'],
   ['::1', ['::1', '[::1]'], '127.0.0.1'],
-])('asks an instance on %s where it listens', async (at, hosts, elsewhere) => {
+])('the health check reaches an instance listening on %s', async (at, hosts, elsewhere) => {
   await once(server.listen(0, at), 'listening');
   const PORT = String((server.address() as AddressInfo).port);
   for (const HOST of hosts) expect([HOST, await isHealthy({ HOST, PORT })]).toEqual([HOST, true]);

@@ -7,7 +7,7 @@ import { Cluster, get, metadataOf, put } from './testing/cluster.ts';
 import { Instance } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
-/** What is said and served when a journal is not what was written. */
+/** Tests what is logged and served when a journal is corrupt. */
 
 const endings: (() => Promise<unknown>)[] = [];
 
@@ -15,7 +15,7 @@ afterEach(async () => {
   await Promise.all(endings.splice(0).map((end) => end()));
 });
 
-/** Changes one byte of where the text stands in the journal. */
+/** Corrupts one byte of `text` in the journal. */
 async function damage(folder: string, text: string): Promise<void> {
   for (const name of await readdir(folder)) {
     const file = path.join(folder, name);
@@ -29,7 +29,7 @@ async function damage(folder: string, text: string): Promise<void> {
   throw new Error(`There is no ${text} in ${folder}.`);
 }
 
-it('one store says file and offset, and serves what is left', { timeout: limits.testMs }, async () => {
+it('a corrupt journal is logged and its intact part served', { timeout: limits.testMs }, async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
   const kvs = await new Instance(await freePort(), { DATA_DIR: folder }).start();
   endings.push(async () => {
@@ -48,7 +48,7 @@ it('one store says file and offset, and serves what is left', { timeout: limits.
   expect((await kvs.ask('PUT', '/kvs/after', { value: 2 })).status).toBeLessThan(300);
 });
 
-it('a replica gets from its peers what its disk has lost', { timeout: limits.testMs }, async () => {
+it('a replica recovers corrupted records from its peers', { timeout: limits.testMs }, async () => {
   const cluster = await Cluster.start(2);
   endings.push(() => cluster.stop());
   const [first, second] = cluster.replicas as [Instance, Instance];

@@ -15,7 +15,7 @@ let cluster: Cluster;
 let first: Instance;
 let second: Instance;
 let third: Instance;
-/** Covers all keys. */
+/** Causal metadata that covers all keys. */
 let metadata: unknown;
 
 beforeAll(async () => {
@@ -31,16 +31,16 @@ beforeEach(() => cluster.whole(), limits.testMs);
 
 afterAll(() => cluster?.stop());
 
-/** Whether those views are exactly so. */
+/** Returns whether each of `replicas` has exactly this view. */
 async function areViews(replicas: readonly Instance[], view: readonly Instance[]): Promise<boolean> {
   const views = await Promise.all(replicas.map(viewOf));
   const expected = String(view.map(({ address }) => address));
   return views.every((each) => String(each) === expected);
 }
 
-/** Resolves when it is in every view and has everything; to how long that took from its start. */
+/** Starts a replica and returns how long it takes to appear in every view and have all data. */
 async function start(replica: Instance, token: unknown): Promise<number> {
-  // Its own time: what the machine needs to load it is not the store's.
+  // The clock starts after the process has loaded, since loading is not the store's time.
   await replica.start();
   const others = cluster.replicas.filter((each) => each !== replica);
   const isComplete = async (): Promise<boolean> => {
@@ -59,7 +59,7 @@ async function expectAll(replica: Instance, token: unknown): Promise<void> {
 
 describe('a replica that dies', () => {
   it.each(['SIGTERM', 'SIGSTOP'] as const)(
-    'by %s is out of the views of the others within 6 s, without traffic',
+    "by %s leaves the other replicas' views within 6 s, without traffic",
     { timeout: limits.testMs },
     async (signal) => {
       if (signal === 'SIGSTOP') third.pause();
@@ -72,7 +72,7 @@ describe('a replica that dies', () => {
   );
 
   it.each(['its disk', 'an empty disk'])(
-    'by kill -9 is out as soon, and complete within 3 s of its start with %s',
+    'by kill -9 leaves the views within 6 s and catches up within 3 s of a start with %s',
     { timeout: limits.testMs },
     async (disk) => {
       await third.kill();
@@ -86,7 +86,7 @@ describe('a replica that dies', () => {
   );
 });
 
-it('a replica at a new address is complete within 3 s of its start', {
+it('a replica at a new address catches up within 3 s of its start', {
   timeout: limits.testMs,
 }, async () => {
   const joiner = await cluster.joiner();
@@ -115,7 +115,7 @@ it('a replica that was removed stays out until it is added again or started agai
   await until(isOver, 'it stays out, though it lives and speaks');
   expect((await second.ask('PUT', '/view', body)).status).toBe(201);
   await until(isIn, 'it is in again', backMs);
-  // Being named is the beginning of its way back: it has arrived when it has what was written meanwhile.
+  // Adding it only starts the rejoin, which is complete once it has the writes that it missed.
   const written = metadataOf(await put(first, 'meanwhile', 1));
   const isBack = async (): Promise<boolean> => (await get(third, 'meanwhile', written)).status === 200;
   await until(isBack, 'it takes part again');

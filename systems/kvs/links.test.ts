@@ -4,7 +4,7 @@ import { Cluster, viewOf } from './testing/cluster.ts';
 import { Instance } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
-/** Who gets at replicas that have a cluster key, and what a stranger cannot do. */
+/** Tests access control on replicas that have a cluster key. */
 
 const key = 'the-key-of-this-test';
 let cluster: Cluster;
@@ -15,7 +15,7 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.stop());
 
-it('a replica with another key, or none, is let in nowhere, and both sides say why', {
+it('a replica with a wrong or missing cluster key is refused, and both sides log why', {
   timeout: limits.testMs,
 }, async () => {
   const strangers = [];
@@ -32,7 +32,7 @@ it('a replica with another key, or none, is let in nowhere, and both sides say w
   await Promise.all(strangers.map((stranger) => stranger.kill()));
 });
 
-it('changing the view takes the key, reading it does not', async () => {
+it('changing the view requires the cluster key, but reading it does not', async () => {
   const member = { 'socket-address': '127.0.0.1:1' };
   for (const method of ['PUT', 'DELETE']) {
     expect((await cluster.at(0).ask(method, '/view', member)).status).toBe(401);
@@ -42,7 +42,7 @@ it('changing the view takes the key, reading it does not', async () => {
   expect(told.status).toBe(404);
 });
 
-it('garbage behind the first bytes of a link ends that connection, and nothing else', async () => {
+it('garbage after the link preamble closes only that connection', async () => {
   const socket = connect({ port: cluster.at(0).port, host: '127.0.0.1' });
   socket.on('error', () => {});
   socket.write('HOLDLNK1');
@@ -51,7 +51,7 @@ it('garbage behind the first bytes of a link ends that connection, and nothing e
   expect((await cluster.at(0).ask('GET', '/health')).status).toBe(200);
 });
 
-it('a replica drains at once although its links stand', { timeout: limits.testMs }, async () => {
+it('a replica drains on SIGTERM despite open peer links', { timeout: limits.testMs }, async () => {
   const [, second] = cluster.replicas as [Instance, Instance];
   expect(await second.stop('SIGTERM')).toBe(0);
   expect(second.lines.at(-1)).toContain('stopped');

@@ -10,7 +10,7 @@ afterEach(async () => {
   sink.stop();
 });
 
-it('a replica tells who belongs to the store, how far each peer is, and what its disk does', async () => {
+it('a replica exports membership, replication and journal metrics', async () => {
   sink = await OtlpSink.start();
   cluster = await Cluster.start(2, {
     OTEL_EXPORTER_OTLP_ENDPOINT: sink.url,
@@ -30,7 +30,7 @@ it('a replica tells who belongs to the store, how far each peer is, and what its
   await told('store.live', 2);
   await told('link.events');
   await told('journal.commit.duration');
-  // Its opening and the write, known to both of them.
+  // Both replicas have applied its opening record and the write.
   await sink.find(({ points }) => {
     const knowing = points.filter(
       ({ name, value, attributes }) =>

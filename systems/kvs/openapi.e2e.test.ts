@@ -10,7 +10,7 @@ import { documented, problemsOf, routes } from './testing/contract.ts';
 import { Instance } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
-/** The OpenAPI document against replicas that run. */
+/** Checks the OpenAPI document against live replicas. */
 
 const key = 'a-key-that-only-this-test-uses';
 
@@ -40,21 +40,21 @@ async function ask(
   return told;
 }
 
-/** What takes a state that a request alone does not bring about, or too long to bring about here. */
+/** Documented responses that need a state which is impossible or too slow to produce here. */
 const elsewhere = [
-  // Starting and draining: the tests of services.
+  // The service tests cover starting and draining.
   'GET /ready 503',
-  // Too much on its way to the disk.
+  // These need too many writes waiting for the disk.
   'PUT /view 503',
   'DELETE /view 503',
-  // The same as for PUT.
+  // These behave as they do for PUT.
   'DELETE /view 504',
   'DELETE /kvs/{key} 504',
-  // 256 members.
+  // This needs 256 members.
   'PUT /view 409',
 ];
 
-it('every documented answer is given, and has the documented shape', {
+it('every documented response occurs and matches its schema', {
   timeout: limits.testMs,
 }, async () => {
   const forged = { 'causal-metadata': 'forged' };
@@ -113,7 +113,7 @@ async function aloneThereIsNoView(): Promise<void> {
   }
 }
 
-/** Copies that nobody confirms. */
+/** Kills the peers, so that writes with several copies are unconfirmed. */
 async function cutOff(): Promise<void> {
   for (const other of cluster.replicas.slice(1)) await other.kill();
   await ask('PUT /kvs/{key}', '/kvs/copies', { value: 1, copies: 3 });
@@ -128,7 +128,7 @@ async function fullDisk(): Promise<void> {
     const { status } = await at.ask(method, '/_holdfast/faults', fault, { [keyHeader]: key });
     expect(status).toBeLessThan(300);
   };
-  // Whoever finds the disk full is answered all the same.
+  // The request that first hits the full disk still gets a response.
   await faults('POST', { kind: 'disk', full: true });
   expect((await ask('PUT /view', '/view', { 'socket-address': '127.0.0.1:4' })).status).toBe(504);
   await faults('DELETE');
@@ -147,7 +147,7 @@ async function fullDisk(): Promise<void> {
   await ask('PUT /view', '/view', { 'socket-address': '127.0.0.1:3' });
 }
 
-it('every route that there is is documented', async () => {
+it('the OpenAPI document lists exactly the registered routes', async () => {
   const app = fastify({ exposeHeadRoutes: false });
   const found = ['GET /health', 'GET /ready'];
   app.addHook('onRoute', ({ method, url }) => {

@@ -4,9 +4,9 @@ import { Cluster, del, get, metadataOf, put, viewOf } from './testing/cluster.ts
 import type { Instance } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
-/** What replicas answer that do not reach each other, and when they find together again. */
+/** Tests replicas during a network partition and after it heals. */
 
-/** By when the others count as gone, and when they are back. */
+/** Deadlines for peers to leave the view and to return to it. */
 const goneMs = 6_000;
 const backMs = 10_000;
 
@@ -27,7 +27,7 @@ afterEach(async () => {
 
 afterAll(() => cluster?.stop());
 
-/** Metadata that every replica covers. */
+/** Writes a key and returns its metadata once every replica covers it. */
 async function common(key: string, value: unknown): Promise<unknown> {
   const metadata = metadataOf(await put(alone, key, value));
   for (const replica of others) {
@@ -36,8 +36,8 @@ async function common(key: string, value: unknown): Promise<unknown> {
   return metadata;
 }
 
-describe('a replica that is cut off from all others', () => {
-  it('answers reads and writes at once, from the first moment on', { timeout: limits.testMs }, async () => {
+describe('a replica partitioned from all others', () => {
+  it('serves reads and writes without waiting for its peers', { timeout: limits.testMs }, async () => {
     await cluster.isolate(alone);
     let metadata: unknown = null;
     const latenciesMs: number[] = [];
@@ -49,18 +49,18 @@ describe('a replica that is cut off from all others', () => {
       expect([written.status, read.status]).toEqual([201, 200]);
       metadata = metadataOf(read);
     }
-    // The median: single ones may meet a busy machine. What waits for a peer to count as cut takes 750 ms.
+    // Use the median, since a busy machine slows single requests. Waiting for a peer would take 750 ms.
     expect(latenciesMs.sort((one, two) => one - two)[25]).toBeLessThan(500);
   });
 
-  it('says so when copies are not confirmed, and has written', { timeout: limits.testMs }, async () => {
+  it('stores a write but reports its copies as unconfirmed', { timeout: limits.testMs }, async () => {
     await cluster.isolate(alone);
     const told = await alone.ask('PUT', '/kvs/copies', { value: 1, copies: 2 });
     expect(told).toMatchObject({ status: 202, body: { result: 'created', replication: 'unconfirmed' } });
     expect((await get(alone, 'copies', metadataOf(told))).status).toBe(200);
   });
 
-  it('is out of the views of the others, they of its own; it comes back by itself', {
+  it('and its peers drop each other from their views, then reconnect after healing', {
     timeout: limits.testMs,
   }, async () => {
     await cluster.isolate(alone);
@@ -75,8 +75,8 @@ describe('a replica that is cut off from all others', () => {
   });
 });
 
-describe('a link that was cut', () => {
-  it('carries nothing for a while: the stale replica refuses newer metadata and serves older', {
+describe('a healed partition', () => {
+  it('delays replication, so the stale replica refuses newer metadata and serves older', {
     timeout: limits.testMs,
   }, async () => {
     const [b] = others;
@@ -102,7 +102,7 @@ describe('a link that was cut', () => {
     expect(firstMs).toBeLessThan(6_500);
   });
 
-  it('has every write, delete and view change of both sides in the end, the same everywhere', {
+  it('converges on every write, delete and view change of both sides', {
     timeout: limits.testMs,
   }, async () => {
     const [b] = others;
@@ -112,7 +112,7 @@ describe('a link that was cut', () => {
     const left = metadataOf(await put(alone, 'left', 1, metadataOf(await put(alone, 'both', 'a', base))));
     expect((await del(alone, 'deleted', left)).status).toBe(200);
     const right = metadataOf(await put(b, 'right', 2, metadataOf(await put(b, 'both', 'b', base))));
-    // What one replica refuses, for it does not have what it depends on, still reaches it later.
+    // A write that one replica refuses for missing dependencies still reaches it later by replication.
     expect((await put(alone, 'refused', 1, right)).status).toBe(503);
     const refused = metadataOf(await put(b, 'refused', 1, right));
     const member = { 'socket-address': '127.0.0.1:1' };

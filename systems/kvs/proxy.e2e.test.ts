@@ -11,7 +11,7 @@ import { afterEach, beforeAll, expect, it } from 'vitest';
 import { Instance } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
-/** An instance that passes everything on. */
+/** Tests an instance in forwarding mode. */
 
 let mainPort: number;
 let main: Instance | undefined;
@@ -30,7 +30,7 @@ afterEach(() => void stub?.close());
 
 const unreachable = { status: 503, text: '{"error":"Cannot forward request"}' };
 
-it('a main instance that is not there: 503, whatever is asked', async () => {
+it('the proxy returns 503 for every request when the main instance is down', async () => {
   for (const [method, target] of [
     ['GET', '/kvs/a'],
     ['PUT', '/kvs/a'],
@@ -54,7 +54,7 @@ it.each(['hangs', 'hangs up', 'answers garbage'])('a main instance that %s: 503'
   expect(performance.now() - startedMs).toBeLessThan(6_000);
 });
 
-it('what Connection names goes no further, in either direction', async () => {
+it('the proxy strips the hop-by-hop headers named in Connection in both directions', async () => {
   let seen: IncomingHttpHeaders = {};
   const server = createHttpServer((request, response) => {
     seen = request.headers;
@@ -77,16 +77,16 @@ it('what Connection names goes no further, in either direction', async () => {
   }
 });
 
-it('says at its start that it is a proxy, and of which instance', async () => {
+it('the proxy logs its upstream at startup', async () => {
   await proxy.line(new RegExp(` INFO .* this proxy passes every request on to=127.0.0.1:${mainPort}$`));
 });
 
-it('its health is its own', async () => {
+it('the proxy serves /health and /ready itself', async () => {
   expect((await proxy.ask('GET', '/health')).status).toBe(200);
   expect((await proxy.ask('GET', '/ready')).status).toBe(200);
 });
 
-it('what is asked of it the main instance answers', { timeout: limits.testMs }, async () => {
+it('the proxy forwards requests and relays the responses', { timeout: limits.testMs }, async () => {
   main = await new Instance(mainPort, {}).start();
   const asked: readonly (readonly [string, string, unknown?])[] = [
     ['PUT', '/kvs/a%2Fb%20%3F', { value: { n: 1 } }],
@@ -107,7 +107,7 @@ it('what is asked of it the main instance answers', { timeout: limits.testMs }, 
   for (const [method, target, body] of asked) {
     const told = await proxy.ask(method, target, body);
     const isChange = method === 'PUT' || method === 'DELETE';
-    // What changed nothing the main instance answers the same.
+    // For requests that change nothing, the main instance gives the same response directly.
     if (!isChange) expect(told.text).toBe((await main.ask(method, target, body)).text);
     expect(told.headers.get('content-type')).toContain('application/json');
     statuses.push(told.status);

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Cluster, del, get, metadataOf, put } from './testing/cluster.ts';
 import { limits } from './testing/limits.ts';
 
-/** What three replicas answer, all of them well. */
+/** Tests the responses of three healthy replicas. */
 
 let cluster: Cluster;
 
@@ -13,7 +13,7 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.stop());
 
-/** As clients do it: what is refused because something it depends on has not arrived yet is asked again. */
+/** Retries a request that is refused for missing causal dependencies, as a client would. */
 async function covered(ask: () => Promise<ServiceResponse>): Promise<ServiceResponse> {
   let told = await ask();
   await until(async () => {
@@ -46,7 +46,7 @@ describe('a key on several replicas', () => {
     }
   });
 
-  it('is answered without metadata as well, and metadata may be empty', async () => {
+  it('is served when the metadata is absent or empty', async () => {
     const told = await cluster.at(0).ask('GET', '/kvs/never');
     expect(told).toMatchObject({ status: 404, body: { 'causal-metadata': '' } });
     for (const metadata of [null, undefined, '']) {
@@ -54,7 +54,7 @@ describe('a key on several replicas', () => {
     }
   });
 
-  it('takes metadata from a header; that of the body counts more', async () => {
+  it('takes metadata from a header, but prefers that of the body', async () => {
     const token = String(metadataOf(await put(cluster.at(0), 'header', 1)));
     const headers = { 'causal-metadata': token };
     const byHeader = () => cluster.at(1).ask('GET', '/kvs/header', undefined, headers);
@@ -67,11 +67,11 @@ describe('a key on several replicas', () => {
 
   it.each([
     ['forged', 'forged'],
-    ['no text', 5],
+    ['not a string', 5],
     ['an object', { clock: [1, 2] }],
     ['long', 'A'.repeat(500_000)],
     ['of a replica that does not exist', 'AQEAAan12Y9gvUceAw'],
-  ])('answers 503 to metadata that is %s, for reads and for writes', async (_what, metadata) => {
+  ])('returns 503 on reads and writes when the metadata is %s', async (_what, metadata) => {
     for (const ask of [get, del]) {
       const startedMs = performance.now();
       const told = await ask(cluster.at(0), 'a', metadata);
@@ -87,8 +87,8 @@ describe('a key on several replicas', () => {
   });
 });
 
-describe('copies', () => {
-  it('waits for as many disks', async () => {
+describe('the copies option', () => {
+  it('makes a write wait for that many disks', async () => {
     const told = await cluster.at(0).ask('PUT', '/kvs/copies', { value: 1, copies: 3 });
     expect(told).toMatchObject({ status: 201, body: { result: 'created' } });
     const deleted = await cluster.at(0).ask('DELETE', '/kvs/copies', undefined, { copies: '2' });
@@ -105,8 +105,8 @@ describe('copies', () => {
   });
 });
 
-describe('a listing', () => {
-  it('has pages of keys in order, and gives the metadata back', async () => {
+describe('a key listing', () => {
+  it('is paginated in key order and returns the causal metadata', async () => {
     let metadata: unknown = null;
     for (const key of ['list/c', 'list/a', 'list/b', 'lisz']) {
       metadata = metadataOf(await put(cluster.at(0), key, 1, metadata));
@@ -130,14 +130,14 @@ describe('a listing', () => {
 });
 
 describe('the view', () => {
-  it('has the replicas in the order they joined', async () => {
+  it('lists the replicas in join order', async () => {
     for (const replica of cluster.replicas) {
       const told = await replica.ask('GET', '/view');
       expect(told).toMatchObject({ status: 200, body: { view: cluster.addresses } });
     }
   });
 
-  it('tells what changed', async () => {
+  it('reports whether each PUT and DELETE changed it', async () => {
     const one = { 'socket-address': '127.0.0.1:1' };
     const ask = (method: string, at = 0) => cluster.at(at).ask(method, '/view', one);
     expect(await ask('PUT')).toMatchObject({ status: 201, body: { result: 'added' } });
@@ -150,7 +150,7 @@ describe('the view', () => {
     });
   });
 
-  it('takes another text for another replica, also where it leads to the same process', async () => {
+  it("treats an alias of a replica's address as a separate member", async () => {
     const { port } = cluster.at(1);
     for (const alias of [`localhost:${port}`, `127.1:${port}`]) {
       const ask = (method: string) => cluster.at(0).ask(method, '/view', { 'socket-address': alias });
@@ -160,7 +160,7 @@ describe('the view', () => {
     }
   });
 
-  it('decides changes of one address one after the other, however close they come', async () => {
+  it('serializes concurrent changes of one address', async () => {
     const one = { 'socket-address': '127.0.0.1:2' };
     const atOnce = async (method: string): Promise<number[]> => {
       const all = Array.from({ length: 5 }, () => cluster.at(0).ask(method, '/view', one));
@@ -170,7 +170,7 @@ describe('the view', () => {
     expect(await atOnce('DELETE')).toEqual([200, 404, 404, 404, 404]);
   });
 
-  it('takes only host:port, and says so without what was sent', async () => {
+  it('accepts only host:port and does not echo invalid input', async () => {
     for (const text of [
       ' 127.0.0.1:9',
       'a\nb:80',
@@ -193,11 +193,11 @@ describe('the view', () => {
     { 'socket-address': 'x' },
     { 'socket-address': 'x:0' },
     { 'socket-address': 'x:99999' },
-    // Half of a character: other replicas would read another address.
+    // Other replicas would decode a lone surrogate as a different address.
     { 'socket-address': '\ud800:80' },
     { 'socket-address': '' },
     { 'socket-address': `${'x'.repeat(300)}:80` },
-  ])('%j is no replica', async (body) => {
+  ])('rejects the body %j with 400', async (body) => {
     for (const method of ['PUT', 'DELETE']) {
       expect((await cluster.at(0).ask(method, '/view', body)).status).toBe(400);
     }

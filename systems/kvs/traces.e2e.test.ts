@@ -16,7 +16,7 @@ it('the trace of a write shows the replica that confirmed the second copy', asyn
   cluster = await Cluster.start(2, env);
   const put = (key: string, copies: number) =>
     cluster?.at(0).ask('PUT', `/kvs/${key}`, { value: 1, copies, 'causal-metadata': null });
-  // What nobody waits for is in no trace.
+  // Replication that no request waits for is not traced.
   expect((await put('plain', 1))?.status).toBe(201);
   expect(await put('safe', 2)).toMatchObject({ status: 201 });
   const copy = await sink.find(({ spans }) => spans.find(({ name }) => name === 'store copy'));

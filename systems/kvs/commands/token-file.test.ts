@@ -23,7 +23,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true }));
 
-it('is kept, in a folder that is made for it, and forgotten', () => {
+it('stores, reads and deletes the token, creating its folder', () => {
   const inner = path.join(folder, 'a/b');
   expect(readToken(inner)).toBe('');
   keepToken(inner, 'one');
@@ -32,7 +32,7 @@ it('is kept, in a folder that is made for it, and forgotten', () => {
   expect(readToken(inner)).toBe('');
 });
 
-it('is another file each time, which takes the place of the one before with its mode', () => {
+it('replaces the token file atomically and preserves its mode', () => {
   keepToken(folder, 'one');
   for (const mode of [0o600, 0o666]) {
     chmodSync(file, mode);
@@ -47,7 +47,7 @@ it('is another file each time, which takes the place of the one before with its 
   }
 });
 
-it('leaves nothing beside it when it cannot take its place', () => {
+it('leaves no temporary file when replacing the token file fails', () => {
   mkdirSync(path.join(file, 'in the way'), { recursive: true });
   expect(() => keepToken(folder, 'one')).toThrow();
   expect(readdirSync(folder)).toEqual(['kvs-token']);

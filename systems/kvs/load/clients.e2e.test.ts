@@ -16,7 +16,7 @@ beforeAll(async () => {
 afterEach(() => void front?.close());
 afterAll(() => replica?.kill());
 
-/** Passes requests on to the replica, but for what it `loses` of each. */
+/** Starts a proxy to the replica that drops the requests or responses that `loses` selects. */
 async function lossyFront(
   loses: (method: string, url: string) => 'request' | 'answer' | false,
 ): Promise<string> {
@@ -36,7 +36,7 @@ async function keysLeft(prefix: string): Promise<number> {
   return ((await replica.ask('GET', `/kvs?prefix=${prefix}`)).body.keys as readonly string[]).length;
 }
 
-it('take away also what was written without an answer, and ask again where a delete failed', async () => {
+it('cleanup deletes writes whose response was lost and retries failed deletes', async () => {
   const prefix = 'unanswered-';
   let deletes = 0;
   const address = await lossyFront((method) =>
@@ -49,7 +49,7 @@ it('take away also what was written without an answer, and ask again where a del
   expect(await keysLeft(prefix)).toBe(0);
 });
 
-it('wait for a replica that stays away once for all sessions, and say that it is not clean', async () => {
+it('all sessions share one wait for a dead replica, and cleanup reports it', async () => {
   const away = `127.0.0.1:${await freePort()}`;
   const options = { addresses: [replica.address, away], sessions: 30, restMs: 50, settleMaxMs: 2_000 };
   const clients = new StoreClients({ ...options, prefix: 'away-' }).start();
@@ -62,13 +62,13 @@ it('wait for a replica that stays away once for all sessions, and say that it is
   expect(lost?.notJudged).toMatch(/^Not every replica has caught up yet/);
   await expect(clients.clean()).rejects.toThrow(`${away} does not delete away-`);
   expect(await keysLeft('away-')).toBe(0);
-  // One after the other they would need a minute.
+  // Waiting session by session would take a minute.
 }, 45_000);
 
 it.each([
   [1, { counterExample: [] }],
   [Number.POSITIVE_INFINITY, { notJudged: expect.stringMatching(/did not report its contents/) }],
-])('take no key for lost whose read is not answered %d times', async (times, outcome) => {
+])('a key is not reported as lost when its read fails %d times', async (times, outcome) => {
   const prefix = `silent-${times}-`;
   let reads = 0;
   const address = await lossyFront(

@@ -10,7 +10,7 @@ it.each([
   ['[::1]:80', '::1', 80],
   ['[::ffff:127.0.0.1]:80', '::ffff:127.0.0.1', 80],
   [longest, longest.slice(0, -':80'.length), 80],
-])('%s is an address', (text, host, port) => {
+])('parses the address %s', (text, host, port) => {
   expect(parseAddress(text)).toEqual({ host, port });
 });
 
@@ -37,7 +37,7 @@ it.each([
   'a,b:80',
   'x\u202e:80',
   'ü:80',
-  // Lower case is k and s: not by a rule of ours.
+  // These fold to k and s under Unicode case rules, which must not apply here.
   '\u212a:80',
   '\u017f:80',
   'x:\u0661',
@@ -51,6 +51,6 @@ it.each([
   '[:::]:80',
   '[fe80::1%eth0]:80',
   `h${longest}`,
-])('%j is none', (text) => {
+])('rejects the address %j', (text) => {
   expect(parseAddress(text)).toBeUndefined();
 });

@@ -8,8 +8,8 @@ function addresses(count: number): string {
   return Array.from({ length: count }, (_, at) => `10.0.1.1:${at + 1}`).join(',');
 }
 
-describe('the environment', () => {
-  it('says nothing: one store on loopback, at 8090', () => {
+describe("the store's environment", () => {
+  it('defaults to a standalone store on loopback port 8090', () => {
     expect(readEnvironment({})).toMatchObject({
       mode: { kind: 'alone' },
       port: 8090,
@@ -18,7 +18,7 @@ describe('the environment', () => {
     });
   });
 
-  it('with SOCKET_ADDRESS: reached from everywhere, at its port, with a folder of its own', () => {
+  it('derives the port, a wildcard listener and the data folder from SOCKET_ADDRESS', () => {
     expect(readEnvironment({ SOCKET_ADDRESS: '10.0.0.1:8099' })).toMatchObject({
       mode: { kind: 'alone', address: '10.0.0.1:8099' },
       port: 8099,
@@ -28,7 +28,7 @@ describe('the environment', () => {
     expect(readEnvironment({ SOCKET_ADDRESS: '[::1]:8099' }).listenOn).toBe('::');
   });
 
-  it('with VIEW: a replica; its own address is added where it is missing', () => {
+  it('selects replica mode with VIEW and adds the local address if it is missing', () => {
     const { mode } = readEnvironment({ SOCKET_ADDRESS: '10.0.0.2:8090', VIEW: view });
     expect(mode).toEqual({
       kind: 'replica',
@@ -43,7 +43,7 @@ describe('the environment', () => {
     });
   });
 
-  it('with FORWARDING_ADDRESS: a proxy', () => {
+  it('selects proxy mode with FORWARDING_ADDRESS', () => {
     expect(readEnvironment({ FORWARDING_ADDRESS: '10.0.0.1:8090' }).mode).toEqual({
       kind: 'proxy',
       to: '10.0.0.1:8090',
@@ -57,7 +57,7 @@ describe('the environment', () => {
     { to: '127.0.0.1:9000', SOCKET_ADDRESS: '10.0.0.1:9000' },
     { to: '10.0.0.1:9000', PORT: '8000', SOCKET_ADDRESS: '10.0.0.1:9000' },
     { to: 'kvs-1:8090', HOST: 'kvs-1' },
-  ])('is refused for a proxy of itself: %j', ({ to, ...others }) => {
+  ])('rejects a proxy that forwards to itself: %j', ({ to, ...others }) => {
     const variables = { FORWARDING_ADDRESS: to, ...others };
     expect(() => readEnvironment(variables)).toThrow(/^FORWARDING_ADDRESS is the address of this proxy/);
   });
@@ -66,14 +66,14 @@ describe('the environment', () => {
     { to: '127.0.0.1:8091' },
     { to: '127.0.0.1:8090', PORT: '9000' },
     { to: '10.0.0.2:8090', SOCKET_ADDRESS: '10.0.0.1:8090' },
-    // Its own address is another one of this machine.
+    // The proxy listens on a different address of this machine.
     { to: '127.0.0.1:8090', HOST: '10.0.0.1' },
     { to: '127.0.0.1:8090', HOST: '127.0.0.2' },
-  ])('may name another instance on the same machine: %j', ({ to, ...others }) => {
+  ])('accepts a proxy to another instance on the same machine: %j', ({ to, ...others }) => {
     expect(readEnvironment({ FORWARDING_ADDRESS: to, ...others }).mode).toEqual({ kind: 'proxy', to });
   });
 
-  it('takes as many addresses as the view may have, the own one among them', () => {
+  it('limits the size of VIEW, counting the local address', () => {
     const VIEW = addresses(limits.viewMax - 1);
     const { mode } = readEnvironment({ SOCKET_ADDRESS: '10.0.0.1:1', VIEW });
     expect(mode).toMatchObject({ isAdded: true, members: { length: limits.viewMax } });
@@ -81,13 +81,13 @@ describe('the environment', () => {
     expect(() => readEnvironment(more)).toThrow('VIEW has 257 addresses with its own: 256 are the most.');
   });
 
-  it('says where data is kept, or that none is', () => {
+  it('selects the data folder, or memory, from DATA_DIR and the instance name', () => {
     expect(readEnvironment({ DATA_DIR: ':memory:' }).folder).toBeUndefined();
     expect(readEnvironment({ DATA_DIR: '/data' }).folder).toBe('/data');
     expect(readEnvironment({ HOLDFAST_INSTANCE: 'kvs-2' }).folder).toBe('.holdfast/data/kvs-2');
   });
 
-  it('with empty variables is as without them', () => {
+  it('treats empty variables as unset', () => {
     expect(readEnvironment({ VIEW: '', SHARD_COUNT: ' ', FORWARDING_ADDRESS: '' }).mode.kind).toBe('alone');
   });
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { memberText } from './member-text.ts';
 
-describe('the text of a member', () => {
+describe('memberText', () => {
   it.each([
     ['{"value":1}', '1'],
     ['{"value":12345678901234567890.500e+10}', '12345678901234567890.500e+10'],
@@ -15,11 +15,11 @@ describe('the text of a member', () => {
     ['{}', undefined],
     ['{"value": -1 }', '-1'],
     ['{"a":"value","value":false\n}', 'false'],
-  ])('%s: %s', (text, expected) => {
+  ])('extracts the raw value of %s as %s', (text, expected) => {
     expect(memberText(text, 'value')).toBe(expected);
   });
 
-  it('is what JSON.parse finds, whatever the object', () => {
+  it('agrees with JSON.parse on random objects', () => {
     const json = fc.jsonValue({ maxDepth: 4 });
     const names = fc.oneof(fc.constant('value'), fc.string());
     fc.assert(

@@ -8,7 +8,7 @@ let service: RunningService;
 
 afterEach(() => service.drain(0));
 
-it('tells which write decides what a key holds, to who has the cluster key', async () => {
+it('the version route returns the winning write of a key and requires the cluster key', async () => {
   const environment = readEnvironment({ DATA_DIR: ':memory:' });
   service = await startService(kvs({ environment, end: () => {} }), {
     host: nodeHost({ faultsAllowed: false }),

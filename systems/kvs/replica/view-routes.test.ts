@@ -4,7 +4,7 @@ import { afterEach, expect, it } from 'vitest';
 import { readEnvironment } from './environment.ts';
 import { kvs } from './service.ts';
 
-/** A replica whose view has texts that neither VIEW nor PUT /view takes. */
+/** Members of the view that neither VIEW nor PUT /view would accept. */
 
 const odd = ['größe:9', 'x?y#z:1', '127.0.0.1:00080'];
 const address = '127.0.0.1:8090';
@@ -12,7 +12,7 @@ let service: RunningService;
 
 afterEach(() => service.drain(0));
 
-it('any member is taken out; what is neither a member nor an address is told so', async () => {
+it('DELETE /view removes a member with an invalid address but rejects an invalid non-member', async () => {
   const environment = readEnvironment({ DATA_DIR: ':memory:' });
   const mode = { kind: 'replica', address, members: [address, ...odd], isAdded: false } as const;
   service = await startService(kvs({ environment: { ...environment, mode }, end: () => {} }), {

@@ -14,12 +14,12 @@ const smallMib = 40;
 const largeMib = 120;
 const value = 'x'.repeat(256 * 1024);
 
-// Without root there is no disk to fill: the fault below takes its place.
+// Mounting a small disk needs root. Without it, only the injected fault below is tested.
 if (mayMount) {
-  it('a disk that is really full refuses writes, serves reads, heals with room', refusesAndHeals, 240_000);
+  it('a real full disk refuses writes, serves reads and recovers', refusesAndHeals, 240_000);
 }
 
-it('a disk said to be full by a fault refuses and heals the same way', async () => {
+it('an injected full disk refuses writes and recovers', async () => {
   const cluster = await Cluster.start(2);
   stop = () => cluster.stop();
   const [full, other] = [cluster.at(0), cluster.at(1)];
@@ -33,14 +33,14 @@ it('a disk said to be full by a fault refuses and heals the same way', async () 
   }
 }, 240_000);
 
-/** Writes until the disk takes no more, and the one that it had no room for is answered; to all before it. */
+/** Writes until a write fails for lack of space, and returns the keys that were acknowledged. */
 async function filled(replica: Instance): Promise<readonly string[]> {
   const written: string[] = [];
   for (;;) {
     const key = `k${written.length}`;
     const told = await put(replica, key, `${written.length} ${value}`);
     if (told.status !== 201) {
-      // 504: it is on its way, and may yet be done when there is room.
+      // 504 means that the write is pending and may still complete once space is freed.
       expect([504, 507]).toContain(told.status);
       return written;
     }

@@ -7,7 +7,7 @@ import type { Environment, Instance } from '../testing/instance.ts';
 import { Expected } from './testing/expected.ts';
 import { limits } from './testing/limits.ts';
 
-/** Disks that come back as an old copy, empty, or after a long time. */
+/** Tests replicas that return with an old copy of their disk, an empty disk, or after a long absence. */
 
 let cluster: Cluster;
 let all: readonly Instance[];
@@ -25,7 +25,7 @@ async function start(environment: Environment = {}): Promise<void> {
 
 afterEach(() => cluster?.stop());
 
-it('a data folder put back from a copy of it running: it comes back as another, and has all', async () => {
+it('a replica restored from a live copy of its data folder rejoins and catches up', async () => {
   await start();
   const copy = `${cluster.folderOf(third)}-copy`;
   await expected.write('kept', 60, all);
@@ -51,7 +51,7 @@ it('a data folder put back from a copy of it running: it comes back as another, 
   await rm(copy, { recursive: true });
 });
 
-it('a disk wiped: it is let in as another, and has all', async () => {
+it('a replica with a wiped disk rejoins and catches up', async () => {
   await start();
   await expected.write('kept', 100, all);
   await expected.delete('kept', 30, all);
@@ -66,7 +66,7 @@ it('a disk wiped: it is let in as another, and has all', async () => {
   }
 });
 
-it('a clock a year ahead: what it writes wins for a while, everybody goes on, nothing is lost', async () => {
+it("no write is lost when one replica's clock is a year ahead", async () => {
   await start();
   await expected.write('k', 30, all);
   await third.inject({ kind: 'clock', offsetMs: 365 * 24 * 60 * 60_000 });
@@ -83,7 +83,7 @@ it('a clock a year ahead: what it writes wins for a while, everybody goes on, no
   await expected.check();
 });
 
-it('a clock eleven years ahead: the others take nothing from it, until its disk is cleared', async () => {
+it('peers reject a replica whose clock is eleven years ahead until its disk is wiped', async () => {
   await start();
   await expected.write('k', 30, all);
   await third.inject({ kind: 'clock', offsetMs: 11 * 365 * 24 * 60 * 60_000 });
@@ -95,13 +95,13 @@ it('a clock eleven years ahead: the others take nothing from it, until its disk 
     expect((await get(replica, 'absurd', metadataOf(absurd))).status).toBe(503);
     expect((await get(replica, 'absurd')).status).toBe(404);
   }
-  // It takes from the others all the while.
+  // It keeps receiving the other replicas' writes.
   await until(
     async () => (await get(third, 'k29')).status === 200,
     'it has what the others wrote',
     limits.waitMs,
   );
-  // A clock that is set right is not enough: what it wrote already keeps its stamps.
+  // Correcting the clock is not enough, because its existing writes keep their stamps.
   await third.kill();
   await cluster.wipe(third);
   await third.start();
@@ -110,7 +110,7 @@ it('a clock eleven years ahead: the others take nothing from it, until its disk 
   expect((await get(third, 'absurd')).status).toBe(404);
 });
 
-it('dead through many deletes: nothing of them returns, and they are forgotten once it is back', async () => {
+it('deletes missed by a dead replica stay deleted and are collected once it returns', async () => {
   await start({ LOG_LEVEL: 'debug' });
   await expected.write('k', 300, all);
   await expected.check();
@@ -126,13 +126,13 @@ it('dead through many deletes: nothing of them returns, and they are forgotten o
   await expected.check();
 });
 
-it('removed, and deletes elsewhere: what may be deleted is set aside, the rest comes back', async () => {
+it('a removed replica quarantines writes that may be deleted and resubmits the rest', async () => {
   await start({ LOG_LEVEL: 'debug' });
   await expected.write('k', 50, all);
   await expected.check();
   await cluster.isolate(third);
   for (const replica of [first, second]) await replica.line(new RegExp(`cut off peer=${third.address}`));
-  // Acknowledged by the third alone, before and after the deletes that the others will have forgotten.
+  // Only the third replica acknowledges these, before and after the deletes that its peers collect.
   expect((await put(third, 'early', 'of the third')).status).toBe(201);
   await first.ask('DELETE', '/view', { 'socket-address': third.address });
   await until(async () => !(await viewOf(second)).includes(third.address), 'it is out', limits.waitMs);

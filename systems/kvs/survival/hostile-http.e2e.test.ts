@@ -6,7 +6,7 @@ import { sayRaw } from './testing/raw.ts';
 import { newId } from './testing/rogue-peer.ts';
 import { hugeNumber, id, join, u8, varint, vector } from './testing/wire.ts';
 
-/** What strangers may send to the port of a replica: refused, each for itself, and nothing else happens. */
+/** Tests that each malformed request to a replica's port is refused without side effects. */
 
 let cluster: Cluster;
 let replica: Instance;
@@ -19,10 +19,10 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.stop());
 
-/** A wait for what is not there takes 50 ms; on a busy machine the answer some more. */
+/** The causal wait takes 50 ms, and a busy machine adds to that. */
 const refusedMs = 5_000;
 
-/** What no other client notices. */
+/** Checks that writes still replicate and that no replica has logged a crash. */
 async function expectWell(): Promise<void> {
   const key = `well-${newId()}`;
   const written = await put(replica, key, key);
@@ -66,8 +66,8 @@ async function strangeTokens(): Promise<readonly unknown[]> {
   ];
 }
 
-describe('metadata that no replica has given', () => {
-  it('is answered with 503 within its time, for reads and writes, and changes nothing', async () => {
+describe('forged causal metadata', () => {
+  it('returns 503 promptly for reads and writes, and changes nothing', async () => {
     for (const strange of await strangeTokens()) {
       for (const method of ['GET', 'PUT', 'DELETE']) {
         const startedMs = performance.now();
@@ -82,7 +82,7 @@ describe('metadata that no replica has given', () => {
   }, 60_000);
 });
 
-describe('keys', () => {
+describe('unusual keys', () => {
   it.each([
     ['50 characters', 'k'.repeat(50), 201],
     ['50 emoji', '🙈'.repeat(50), 201],
@@ -95,7 +95,7 @@ describe('keys', () => {
     ['controls', '\u0000\r\n\u007f', 201],
     ['__proto__', '__proto__', 201],
     ['constructor', 'constructor', 201],
-  ])('of %s', async (_, key, status) => {
+  ])('get the expected status: %s', async (_, key, status) => {
     const path = `/kvs/${encodeURIComponent(key)}`;
     const told = await replica.ask('PUT', path, { value: key });
     expect(told.status).toBe(status);
@@ -115,7 +115,7 @@ describe('keys', () => {
   );
 });
 
-describe('bodies', () => {
+describe('unusual bodies', () => {
   const deep = 100_000;
 
   it.each<[string, string | Uint8Array, readonly number[]]>([
@@ -134,7 +134,7 @@ describe('bodies', () => {
     ['invalid UTF-8', Buffer.from([0x7b, 0x22, 0xff, 0x22, 0x3a, 0x31, 0x7d]), [400]],
     ['a byte order mark', '\ufeff{"value":1}', [200, 201]],
     ['lone surrogates', '{"value":"\\ud800"}', [200, 201]],
-    ['a number beyond all', '{"value":1e999999}', [200, 201, 400]],
+    ['an overflowing number', '{"value":1e999999}', [200, 201, 400]],
     ['null', 'null', [400]],
     ['text', '"value"', [400]],
     ['NUL', '\u0000', [400]],
@@ -142,7 +142,7 @@ describe('bodies', () => {
     ['copies 0', '{"value":1,"copies":0}', [400]],
     ['copies 1e300', '{"value":1,"copies":1e300}', [400]],
     ['copies of an object', '{"value":1,"copies":{}}', [400]],
-  ])('of %s', async (_, body, statuses) => {
+  ])('get an expected status and leave the store usable: %s', async (_, body, statuses) => {
     const told = await replica.ask('PUT', '/kvs/body', body);
     expect(statuses).toContain(told.status);
     const read = await replica.ask('GET', '/kvs/body');
@@ -162,7 +162,7 @@ describe('bodies', () => {
     '127.0.0.1:99999',
     `${'h'.repeat(300)}:80`,
     '__proto__',
-  ])('a replica at %j is none', async (address) => {
+  ])('with the replica address %j are rejected by /view', async (address) => {
     const before = await replica.ask('GET', '/view');
     for (const method of ['PUT', 'DELETE']) {
       const told = await replica.ask(method, '/view', { 'socket-address': address });
@@ -172,7 +172,7 @@ describe('bodies', () => {
   });
 });
 
-describe('bytes that are no HTTP', () => {
+describe('malformed HTTP', () => {
   it.each<[string, string | Uint8Array]>([
     ['garbage', Buffer.from(Array.from({ length: 4_096 }, (_, at) => (at * 167 + 13) % 256))],
     ['nothing', ''],
@@ -188,16 +188,16 @@ describe('bytes that are no HTTP', () => {
     ],
     ['100 kB of header', `GET /kvs/x HTTP/1.1\r\nX: ${'y'.repeat(100_000)}\r\n\r\n`],
     ['a negative length', 'PUT /kvs/x HTTP/1.1\r\nHost: x\r\nContent-Length: -1\r\n\r\n'],
-    ['a method of its own', 'BREW /kvs/x HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n'],
+    ['an unknown method', 'BREW /kvs/x HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n'],
     ['HTTP/9', 'GET /kvs/x HTTP/9.9\r\n\r\n'],
     ['the preface of HTTP/2, then garbage', `PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n${'\u0001'.repeat(200)}`],
     ['the magic of links, then garbage', `HOLDLNK1${'\u00ff'.repeat(300)}`],
     ['half the magic', 'HOLDLN'],
     ['a link with a frame of 4 GB', join(Buffer.from('HOLDLNK1'), Buffer.alloc(12, 0xff))],
-  ])('%s', async (_, bytes) => {
+  ])('causes neither a success nor a server error: %s', async (_, bytes) => {
     const heard = await sayRaw(replica.port, bytes);
     expect(heard).not.toMatch(/^HTTP\/1.1 (2|50[0-4])/);
   });
 
-  it('leave everybody else alone', () => expectWell(), 60_000);
+  it('does not affect other clients', () => expectWell(), 60_000);
 });

@@ -21,12 +21,12 @@ import { expectWell } from './testing/well.ts';
 import { type Head, hugeNumber, join, member, record, recordKinds, text, varint } from './testing/wire.ts';
 
 /**
- * A peer that was let in and answers with snapshots that are well framed and wrong. The replica that gets
- * them refuses them, goes on, and takes an honest one when it needs one.
+ * An admitted peer sends snapshots that are correctly framed but invalid. The receiving replica must refuse
+ * them, keep running, and still accept a valid snapshot when it needs one.
  */
 
 const mib = 1024 * 1024;
-/** The highest that a replica takes. */
+/** The highest sequence that a replica accepts. */
 const sequenceMax = 2 ** 48;
 
 let cluster: Cluster;
@@ -65,7 +65,7 @@ function write(rogue: RoguePeer, changes: Partial<Head> = {}): Buffer {
   return record(recordKinds.put, headOf(rogue, changes), text('rogue'), text('"rogue"'));
 }
 
-/** The incarnation of a replica, and how much it has written, as its tokens tell. */
+/** Returns a replica's incarnation and last sequence, read from one of its tokens. */
 async function lastOf(replica: Instance): Promise<readonly [origin: string, sequence: number]> {
   const { body } = await put(replica, 'own', 1);
   const token = Buffer.from(body['causal-metadata'] as string, 'base64url');
@@ -73,34 +73,37 @@ async function lastOf(replica: Instance): Promise<readonly [origin: string, sequ
   return [token.subarray(4, 12).toString('hex'), sequence];
 }
 
-/** Made before there is a link: that takes longer than a peer may be silent. */
+/** These are built before the link opens, because building them takes longer than a peer may be silent. */
 const manyOrigins = ending(join(varint(0), header({ applied: origins(200_000) })));
 const moreThanAStoreTakes = whole([], { applied: origins(130_000) });
 
-describe('a snapshot that is refused, and its sender cut off:', () => {
+describe('an invalid snapshot from a member', () => {
   it.each<[string, (rogue: RoguePeer) => Uint8Array]>([
     ['nothing', () => Buffer.alloc(0)],
     ['garbage', () => Buffer.alloc(1_000, 0xff)],
     ['a chunk of unknown kind', () => Buffer.of(9, 0)],
     ['an end of unknown kind', () => join(entries([]), varint(0), Buffer.of(9, 1, 2))],
     ['an end with nothing in it', () => ending(Buffer.alloc(0))],
-    ['a write that is cut', (rogue) => whole([write(rogue)]).subarray(0, 20)],
-    ['a write of no length that fits', (rogue) => join(entries([]), varint(hugeNumber), write(rogue))],
-    ['what is no write', (rogue) => whole([member(headOf(rogue), other.address, false)])],
+    ['a truncated write', (rogue) => whole([write(rogue)]).subarray(0, 20)],
+    ['a write with an impossible length', (rogue) => join(entries([]), varint(hugeNumber), write(rogue))],
+    ['a record that is not a write', (rogue) => whole([member(headOf(rogue), other.address, false)])],
     ['a record of unknown kind', (rogue) => whole([record(77, headOf(rogue))])],
-    ['a stamp beyond all', (rogue) => whole([write(rogue, { stamp: hugeNumber })])],
-    ['a dot beyond all', (rogue) => whole([write(rogue, { sequence: hugeNumber })])],
-    ['a highest stamp beyond all', (rogue) => whole([write(rogue)], { stampMax: hugeNumber })],
-    ['a horizon beyond all', (rogue) => whole([write(rogue)], { horizon: hugeNumber })],
-    ['a header that is cut', (rogue) => whole([write(rogue)], { lives: [Buffer.of(1)] })],
+    ['a stamp out of range', (rogue) => whole([write(rogue, { stamp: hugeNumber })])],
+    ['a dot out of range', (rogue) => whole([write(rogue, { sequence: hugeNumber })])],
+    ['a maximum stamp out of range', (rogue) => whole([write(rogue)], { stampMax: hugeNumber })],
+    ['a horizon out of range', (rogue) => whole([write(rogue)], { horizon: hugeNumber })],
+    ['a truncated header', (rogue) => whole([write(rogue)], { lives: [Buffer.of(1)] })],
     ['a vector of more origins than bytes', () => ending(join(varint(0), varint(hugeNumber)))],
     ['a vector of too many origins', () => manyOrigins],
     [
-      'lists of more than there is',
+      'a list length beyond the data',
       () => ending(join(varint(0), header().subarray(0, 5), varint(2 ** 40))),
     ],
-    ['a sequence beyond all', () => whole([], { applied: [[newId(), hugeNumber]] })],
-    ['a claim beyond all', () => whole([], { steps: [claimEntry(newId(), newId(), 1, sequenceMax + 1)] })],
+    ['a sequence out of range', () => whole([], { applied: [[newId(), hugeNumber]] })],
+    [
+      'a claim out of range',
+      () => whole([], { steps: [claimEntry(newId(), newId(), 1, sequenceMax + 1)] }),
+    ],
     ['more origins than a store takes', () => moreThanAStoreTakes],
     ['a write of another group', (rogue) => whole([write(rogue, { group: 7 })])],
     [
@@ -108,18 +111,18 @@ describe('a snapshot that is refused, and its sender cut off:', () => {
       (rogue) => whole([record(recordKinds.put, headOf(rogue), text('k'.repeat(2_000)), text('1'))]),
     ],
     [
-      'a life beyond all stamps',
+      'an incarnation with a stamp out of range',
       (rogue) => whole([], { lives: [lifeEntry(rogue.origin, newId(), 1, hugeNumber)] }),
     ],
     [
-      'a member by a word beyond all stamps',
+      'a member change with a stamp out of range',
       (rogue) =>
         whole([], {
           members: [memberEntry(other.address, false, { stamp: hugeNumber, origin: rogue.origin })],
         }),
     ],
     [
-      'a member by a word above any operator',
+      'a member change with a rank above the operator rank',
       (rogue) =>
         whole([], {
           members: [memberEntry(other.address, false, { rank: 255, stamp: 1, origin: rogue.origin })],
@@ -130,7 +133,7 @@ describe('a snapshot that is refused, and its sender cut off:', () => {
       () => whole([], { members: [memberEntry('nowhere', true, { stamp: 1, origin: newId() })] }),
     ],
   ])(
-    '%s',
+    'closes the link: %s',
     async (_, chunk) => {
       await asMember(async (rogue) => {
         await sendSnapshot(rogue, [framed(chunk(rogue))]);
@@ -140,7 +143,7 @@ describe('a snapshot that is refused, and its sender cut off:', () => {
     60_000,
   );
 
-  it('more of the replica itself than it ever wrote', async () => {
+  it('closes the link when it has local records that the replica never wrote', async () => {
     await asMember(async (rogue) => {
       const [origin, last] = await lastOf(target);
       await sendSnapshot(rogue, [framed(whole([write(rogue)], { applied: [[origin, last + 100]] }))]);
@@ -148,7 +151,7 @@ describe('a snapshot that is refused, and its sender cut off:', () => {
     });
   }, 60_000);
 
-  it('an end in pieces that never ends', async () => {
+  it('closes the link when its header never ends', async () => {
     await asMember(async (rogue) => {
       const piece = framed(ending(Buffer.alloc(3 * mib), false));
       await sendSnapshot(
@@ -159,11 +162,11 @@ describe('a snapshot that is refused, and its sender cut off:', () => {
     });
   }, 120_000);
 
-  it('a whole one, changed at random', async () => {
+  it('does no harm when it is a random mutation of a valid one', async () => {
     const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
     const prng = new Prng(seed);
     const lies = asMember(async (rogue) => {
-      // Each that stays open holds things up for ten seconds.
+      // Each stream that stays open blocks for ten seconds.
       for (let round = 0; round < 6; round++) {
         const { ups } = rogue;
         const changed = record(recordKinds.put, headOf(rogue), text('changed'), text('"changed"'));
@@ -179,19 +182,15 @@ describe('a snapshot that is refused, and its sender cut off:', () => {
   }, 120_000);
 });
 
-describe('a stream that leads to nothing:', () => {
+describe('an incomplete or unsolicited snapshot stream', () => {
   it.each<[string, (rogue: RoguePeer) => readonly Uint8Array[], string | RegExp]>([
     ['a chunk over the bound', () => [framed(Buffer.alloc(10), 5 * mib)], /too long/],
-    [
-      'a chunk that is announced longer than it is',
-      (rogue) => [framed(whole([write(rogue)]), 90_000)],
-      /.*/,
-    ],
+    ['a chunk shorter than its declared length', (rogue) => [framed(whole([write(rogue)]), 90_000)], /.*/],
     ['half a length', () => [Buffer.of(1, 0)], /.*/],
     ['writes without an end', (rogue) => [framed(entries([write(rogue)]))], /.*/],
     ['nothing at all', () => [], /.*/],
   ])(
-    '%s',
+    'does no harm: %s',
     async (_, pieces, told) => {
       await asMember(async (rogue) => {
         expect(await sendSnapshot(rogue, pieces(rogue))).toMatch(told);
@@ -200,7 +199,7 @@ describe('a stream that leads to nothing:', () => {
     60_000,
   );
 
-  it('that stays open is given up in the end', async () => {
+  it('times out when it stays open', async () => {
     await asMember(async (rogue) => {
       const told = sendSnapshot(rogue, [framed(entries([write(rogue)]))], { staysOpen: true });
       expect(await told).toMatch(/for too long/);
@@ -208,10 +207,10 @@ describe('a stream that leads to nothing:', () => {
   }, 60_000);
 
   it.each([
-    ['that answers nothing', { epoch: 99 }],
-    ['that nobody asked for', { isWhole: true }],
+    ['with an unknown epoch', { epoch: 99 }],
+    ['with an unrequested full state', { isWhole: true }],
   ])(
-    '%s',
+    '%s is ignored',
     async (_, head) => {
       await asMember(async (rogue) => {
         await sendSnapshot(rogue, [framed(whole([write(rogue)]))], head);
@@ -221,18 +220,21 @@ describe('a stream that leads to nothing:', () => {
   );
 });
 
-describe('a snapshot whose lies change nothing:', () => {
+describe('a snapshot with false metadata', () => {
   it.each<[string, () => Promise<Uint8Array>]>([
-    ['what nobody has written', async () => whole([], { applied: [[newId(), 5]], stable: [[newId(), 5]] })],
     [
-      'another node for an incarnation',
+      'records that were never written',
+      async () => whole([], { applied: [[newId(), 5]], stable: [[newId(), 5]] }),
+    ],
+    [
+      'a wrong node for an incarnation',
       async () => {
         const [origin] = await lastOf(other);
         return whole([], { lives: [lifeEntry(origin, newId(), hugeNumber, Date.now() * 1024)] });
       },
     ],
     [
-      'that others have claimed everything',
+      'forged claims of other replicas',
       async () => {
         const [origin] = await lastOf(other);
         const [own] = await lastOf(target);
@@ -244,7 +246,7 @@ describe('a snapshot whose lies change nothing:', () => {
       },
     ],
   ])(
-    '%s',
+    'does no harm: %s',
     async (_, chunk) => {
       await asMember(async (rogue) => {
         expect(await sendSnapshot(rogue, [framed(await chunk())])).toBe('ended');
@@ -254,7 +256,7 @@ describe('a snapshot whose lies change nothing:', () => {
   );
 });
 
-it('takes an honest snapshot after all that', async () => {
+it('a replica still accepts a valid snapshot after the invalid ones', async () => {
   const written = await put(other, 'honest', 'yes');
   await target.kill();
   await cluster.wipe(target);

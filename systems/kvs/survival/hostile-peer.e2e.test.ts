@@ -25,8 +25,8 @@ import {
 } from './testing/wire.ts';
 
 /**
- * A peer that speaks the protocol of links and says nonsense over it, before it is let in and after. The good
- * replicas go on, keep what they have, and stay equal.
+ * A peer speaks the link protocol but sends invalid messages, before and after its admission. The healthy
+ * replicas must keep running, keep their data and stay consistent.
  */
 
 let cluster: Cluster;
@@ -55,33 +55,34 @@ function headOf(rogue: RoguePeer, changes: Partial<Head> = {}): Head {
   return { origin: rogue.origin, sequence, stamp: Date.now() * 1024 + sequence, ...changes };
 }
 
-describe('a stranger', () => {
+describe('a peer that was not admitted', () => {
   it.each<[string, (rogue: RoguePeer) => void]>([
-    ['that greets as another group', (rogue) => rogue.greet([], { group: 7 })],
-    ['that greets with 100,000 origins', (rogue) => rogue.greet(origins(100_000))],
-    ['that greets with sequences beyond all', (rogue) => rogue.greet([[newId(), hugeNumber]])],
-    ['that sends records unasked', (rogue) => rogue.say(messages.records, records(1, [Buffer.alloc(9)]))],
-    ['that says the replica was restored', (rogue) => strange(rogue, 'restored')],
-    ['that says the replica was removed', (rogue) => strange(rogue, 'fenced')],
-    ['that says the replica has to join', (rogue) => strange(rogue, 'rejoin')],
+    ['greets as another group', (rogue) => rogue.greet([], { group: 7 })],
+    ['greets with 100,000 origins', (rogue) => rogue.greet(origins(100_000))],
+    ['greets with sequences out of range', (rogue) => rogue.greet([[newId(), hugeNumber]])],
+    ['sends unrequested records', (rogue) => rogue.say(messages.records, records(1, [Buffer.alloc(9)]))],
+    ['says the replica was restored', (rogue) => strange(rogue, 'restored')],
+    ['says the replica was removed', (rogue) => strange(rogue, 'fenced')],
+    ['says the replica must rejoin', (rogue) => strange(rogue, 'rejoin')],
     [
-      'that confirms what it never got',
+      'acknowledges records that it never received',
       (rogue) => rogue.say(messages.ack, join(id(newId()), varint(hugeNumber))),
     ],
-    ['that asks for everything', (rogue) => rogue.say(messages.pull, join(varint(1), vector([])))],
+    ['pulls all records', (rogue) => rogue.say(messages.pull, join(varint(1), vector([])))],
     [
-      'that begins a snapshot',
+      'begins a snapshot',
       (rogue) => void sendSnapshot(rogue, [framed(Buffer.alloc(1_000, 0xff))], { epoch: 1 }),
     ],
-    ['of another kind', (rogue) => rogue.say(999, Buffer.alloc(10))],
+    ['sends a message of an unknown kind', (rogue) => rogue.say(999, Buffer.alloc(10))],
   ])(
-    '%s',
+    'does no harm when it %s',
     async (_, attack) => {
       const key = `kept-${newId()}`;
       const kept = await put(target, key, 1);
       await asRogue(async (rogue) => {
         attack(rogue);
-        // Link messages come in order: what is told after them was told in their knowledge.
+        // Link messages are ordered, so a response to this greeting proves that the earlier ones were
+        // handled.
         rogue.greet();
         await until(async () => rogue.heard.has(messages.verdict) || rogue.downs > 0, 'it was heard');
       });
@@ -93,28 +94,28 @@ describe('a stranger', () => {
   );
 });
 
-describe('a peer that was let in', () => {
+describe('an admitted peer', () => {
   it.each<[string, (rogue: RoguePeer) => readonly Uint8Array[]]>([
     ['members without an address', (rogue) => [member(headOf(rogue), 'nowhere', true)]],
     ['a member with a long address', (rogue) => [member(headOf(rogue), `${'h'.repeat(9_000)}:80`, true)]],
     ['its own incarnation as abandoned', (rogue) => [abandoning(rogue, rogue.origin), write(rogue)]],
+    ['another incarnation as abandoned', (rogue) => [abandoning(rogue, newId()), write(rogue)]],
     [
-      'an incarnation of everybody else as abandoned',
-      (rogue) => [abandoning(rogue, newId()), write(rogue)],
+      'a voucher for itself at the maximum sequence',
+      (rogue) => [vouching(rogue, rogue.origin), write(rogue)],
     ],
-    ['itself as vouched for beyond all', (rogue) => [vouching(rogue, rogue.origin), write(rogue)]],
-    ['others as vouched for beyond all', (rogue) => [vouching(rogue, newId()), write(rogue)]],
-    ['a stamp beyond all', (rogue) => [write(rogue, { stamp: hugeNumber })]],
-    ['a stamp beyond all for a write handed in again', (rogue) => [again(rogue, hugeNumber)]],
+    ['a voucher for others at the maximum sequence', (rogue) => [vouching(rogue, newId()), write(rogue)]],
+    ['a stamp out of range', (rogue) => [write(rogue, { stamp: hugeNumber })]],
+    ['a resubmitted write with a stamp out of range', (rogue) => [again(rogue, hugeNumber)]],
     ['records of another group', (rogue) => [write(rogue, { group: 9 })]],
     ['a record far ahead', (rogue) => [write(rogue, { sequence: hugeNumber })]],
-    ['records that wait for ever', (rogue) => waiting(rogue)],
+    ['records whose dependencies never arrive', (rogue) => waiting(rogue)],
     ['a record that depends on itself', (rogue) => [write(rogue, { dependencies: [[rogue.origin, 5]] })]],
     ['a record of unknown kind', (rogue) => [record(77, headOf(rogue))]],
     ['half a record', (rogue) => [write(rogue).subarray(0, 20)]],
     ['an empty record', () => [Buffer.alloc(0)]],
   ])(
-    'sends %s',
+    'does no harm when it sends %s',
     async (_, attack) => {
       await asRogue(async (rogue) => {
         await rogue.enter();
@@ -132,7 +133,7 @@ describe('a peer that was let in', () => {
     60_000,
   );
 
-  it('sends records of the replica itself', async () => {
+  it("is disconnected when it forges the replica's own records", async () => {
     await asRogue(async (rogue) => {
       await rogue.enter();
       const { body } = await put(target, 'own', 1);
@@ -149,7 +150,7 @@ describe('a peer that was let in', () => {
     });
   }, 60_000);
 
-  it('sends what it has heard and said before, changed at random', async () => {
+  it('does no harm when it replays randomly mutated messages', async () => {
     const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
     const prng = new Prng(seed);
     const lies = asRogue(async (rogue) => {

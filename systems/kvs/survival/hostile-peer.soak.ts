@@ -11,7 +11,7 @@ let cluster: Cluster;
 
 afterEach(() => cluster?.stop());
 
-it('lies for a long time', async () => {
+it('replicas stay healthy through 100 rounds of mutated peer messages', async () => {
   cluster = await Cluster.start(2);
   const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
   const prng = new Prng(seed);
@@ -29,10 +29,10 @@ it('lies for a long time', async () => {
   }
 });
 
-/** A good part of what 60 of these strangers say, were it kept, is more than this. */
+/** Keeping even a large part of the 60 greetings would exceed this heap. */
 const heapMib = 160;
 
-it('60 strangers, each from elsewhere and with many origins: nothing of them is kept', async () => {
+it('large greetings from 60 unknown peers are not retained in memory', async () => {
   cluster = await Cluster.start(2, { NODE_OPTIONS: `--max-old-space-size=${heapMib}` });
   for (let count = 0; count < 60; count++) {
     const rogue = await RoguePeer.connect({ target: cluster.at(0).address });

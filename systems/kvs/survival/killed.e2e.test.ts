@@ -6,7 +6,7 @@ let cluster: Cluster;
 
 afterEach(() => cluster?.stop());
 
-it('kill -9 of all replicas at once amid writes, three times: nothing acknowledged is lost', async () => {
+it('no acknowledged write is lost when all replicas are killed with -9 three times', async () => {
   cluster = await Cluster.start(3);
   const load = new Load(cluster.replicas, 4).start();
   for (let round = 0; round < 3; round++) {

@@ -8,7 +8,7 @@ let cluster: Cluster;
 
 afterEach(() => cluster?.stop());
 
-it('kill -9 of all replicas at once amid thousands of writes a second, 50 times: none is lost', async () => {
+it('no acknowledged write is lost when all replicas are killed 50 times under heavy load', async () => {
   cluster = await Cluster.start(3);
   const load = new Load(cluster.replicas, 3).start();
   const writers = new Writers(cluster.replicas, 48);
@@ -31,14 +31,14 @@ it('kill -9 of all replicas at once amid thousands of writes a second, 50 times:
   for (const replica of cluster.replicas) expect(await writers.missingAt(replica)).toEqual([]);
 }, 1_500_000);
 
-it('one replica killed every second under load: sessions move on, nothing acknowledged is lost', async () => {
+it('no acknowledged write is lost when one replica is killed every second under load', async () => {
   cluster = await Cluster.start(3);
   const load = new Load(cluster.replicas, 8).start();
   for (let round = 0; round < 30; round++) {
     await pass(1_000);
     const replica = cluster.at((round * 2 + (round >> 2)) % 3);
     await replica.kill();
-    // Not everybody: who has seen what only this one had has to wait for it.
+    // Do not wait for every session: one that saw a write only this replica had must wait for it.
     await load.more(20);
     await replica.start();
     await load.everybody();

@@ -11,12 +11,12 @@ let cluster: Cluster;
 
 afterEach(() => cluster?.stop());
 
-/** Of all replicas together; one of a bench uses 64. */
+/** Total across all replicas. A benchmark uses 64. */
 const connections = 2_000;
 const overloadMs = 10_000;
 const grownMibMax = 200;
 
-it('2,000 connections that never pause: all are answered, memory is bounded, nothing is lost', async () => {
+it('2,000 busy connections all get responses, with bounded memory and no lost write', async () => {
   cluster = await Cluster.start(3);
   const steady = new Load(cluster.replicas, 3).start();
   await steady.more(100);
@@ -61,7 +61,7 @@ async function overload(url: string, endMs: number, statuses: Map<number | strin
   await pool.destroy();
 }
 
-it.each([1_000, 3_000, 10_000])('one replica stopped for %i ms under load, and continued', async (ms) => {
+it.each([1_000, 3_000, 10_000])('no write is lost when a replica pauses for %i ms', async (ms) => {
   cluster = await Cluster.start(3);
   const load = new Load(cluster.replicas, 6).start();
   for (const replica of cluster.replicas) {
@@ -75,7 +75,7 @@ it.each([1_000, 3_000, 10_000])('one replica stopped for %i ms under load, and c
   await load.verify();
 });
 
-it('all replicas stopped for 5 s and continued: nobody is lost, all is taken up again', async () => {
+it('replication resumes without loss after all replicas are paused for 5 s', async () => {
   cluster = await Cluster.start(3);
   const load = new Load(cluster.replicas, 6).start();
   await load.more(100);

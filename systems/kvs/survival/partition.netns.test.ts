@@ -4,8 +4,8 @@ import { metadataOf, type Replica, type ReplicaResponse } from './testing/replic
 import { WiredCluster } from './testing/wired-cluster.ts';
 
 /**
- * Replicas on machines of their own whose cables are pulled: nothing of the replicas takes part in the cut,
- * and no connection is told of it.
+ * Each replica runs in its own network namespace, and its link is taken down. The replicas take no part in
+ * causing the partition, and no connection is notified of it.
  */
 
 let cluster: WiredCluster;
@@ -20,16 +20,16 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.stop());
 
-/** What the contract allows for. */
+/** Deadlines that the contract allows. */
 const goneMs = 6_000;
 const backMs = 10_000;
 const quietMs = 2_500;
-/** Late timers of a loaded machine. */
+/** Slack for late timers on a loaded machine. */
 const slackMs = 500;
-/** An answer that waited for a peer took longer; one on a machine at leisure takes a few milliseconds. */
+/** A response that waited for a peer takes longer than this. On an idle machine one takes a few ms. */
 const answerMs = 500;
 
-it('a replica whose cable is pulled answers, leaves the views, and is back with both sides', async () => {
+it('an unplugged replica keeps serving, leaves the views and converges when reconnected', async () => {
   const before = metadataOf(await alone.put('x', 'old'));
   await cluster.everywhere('x', before);
   await cluster.network.unplug(0);
@@ -69,7 +69,7 @@ it('a replica whose cable is pulled answers, leaves the views, and is back with 
   }
 }, 60_000);
 
-it('a cut both sides of which wrote, deleted and changed the view: stale for 2.5 s, then equal', async () => {
+it('after writes on both sides of a partition, replicas stay stale for 2.5 s, then converge', async () => {
   const [one, two] = ['10.77.0.9:8090', '10.77.0.10:8090'];
   for (const key of ['both', 'deleted', 'contested']) await second.put(key, 'old');
   const old = metadataOf(await second.put('last', 'old'));

@@ -16,7 +16,7 @@ afterAll(() => cluster?.stop());
 
 const backMs = 10_000;
 
-it('what is lost one way only is a cut like any other', async () => {
+it('one-way packet loss is handled as a partition', async () => {
   const before = metadataOf(await alone.put('one-way', 'old'));
   await cluster.everywhere('one-way', before);
   await cluster.network.lose(0, 1);
@@ -28,10 +28,10 @@ it('what is lost one way only is a cut like any other', async () => {
   await until(async () => sees(second, cluster.replicas), 'the view is whole', backMs);
 }, 60_000);
 
-/** How long a cable is out: shorter than a cut, about as long, and longer than death. */
+/** Outage durations: below the partition threshold, around it, and above the failure timeout. */
 const outMs = [300, 600, 750, 900, 2_000, 4_000, 7_000];
 
-it('a cable that is pulled again and again, for shorter and longer: nothing is lost', async () => {
+it('no write is lost when links flap for various durations', async () => {
   let metadata = metadataOf(await alone.put('flapping', -1));
   for (let round = 0; round < 21; round++) {
     const at = round % 3;
@@ -47,7 +47,7 @@ it('a cable that is pulled again and again, for shorter and longer: nothing is l
     await cluster.network.plug(at);
     const pluggedMs = performance.now();
     await cluster.everywhere('flapping', metadata);
-    // A machine that does other things as well answers late.
+    // Allow extra time for a busy machine.
     expect(performance.now() - pluggedMs).toBeLessThan(backMs + 1_000);
     for (const each of cluster.replicas) {
       const told = await each.get(`round${round}-${count - 1}`, metadata);
