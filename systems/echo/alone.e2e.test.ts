@@ -34,8 +34,8 @@ async function reply(url: string, init?: RequestInit): Promise<[number, unknown]
   return [response.status, await response.json()];
 }
 
-describe('A by itself', () => {
-  it('answers its rows over HTTP', async () => {
+describe('service A alone', () => {
+  it('serves /health and /echo over HTTP', async () => {
     const a = await start(serviceA);
     expect(await reply(`${a.url}/health`)).toEqual([200, { status: 'ok' }]);
     expect(await reply(`${a.url}/echo?msg=hello`)).toEqual([200, { echo: 'hello' }]);
@@ -45,7 +45,7 @@ describe('A by itself', () => {
     }
   });
 
-  it('answers its rows over gRPC on the same port, to a client of another make', async () => {
+  it('serves gRPC on the same port to a grpc-js client', async () => {
     const a = await start(serviceA);
     const client = new grpcJs.Client(`127.0.0.1:${a.port}`, grpcJs.credentials.createInsecure());
     const same = (bytes: Buffer): Buffer => bytes;
@@ -69,14 +69,14 @@ describe('A by itself', () => {
     expect(await reply(`${a.url}/echo?msg=after`)).toEqual([200, { echo: 'after' }]);
   });
 
-  it('waits as it was told at the start', async () => {
+  it('delays its responses by the -d option', async () => {
     const a = await start(serviceA, ['-d', '0.3']);
     const startedAtMs = performance.now();
     expect(await reply(`${a.url}/echo?msg=x`)).toEqual([200, { echo: 'x' }]);
     expect(performance.now() - startedAtMs).toBeGreaterThanOrEqual(300);
   });
 
-  it('changes its delay while it runs, with the cluster key, and refuses what is none', async () => {
+  it('changes its delay at runtime, requiring the cluster key and a valid number', async () => {
     const key = 'k'.repeat(32);
     const a = await start(serviceA, [], { CLUSTER_KEY: key });
     const put = (body: string, headers: Record<string, string> = { 'x-holdfast-key': key }) =>
@@ -120,12 +120,12 @@ describe('A by itself', () => {
     for (const each of a.lines) expect(() => JSON.parse(each)).not.toThrow();
   });
 
-  it('says that it is open without a key', async () => {
+  it('warns when CLUSTER_KEY is not set', async () => {
     const a = await start(serviceA);
     await a.line(/WARN service=A error="CLUSTER_KEY is not set/);
   });
 
-  it('ends with one clear line when its port is taken', async () => {
+  it('exits with a one-line error when its port is in use', async () => {
     const taken = createServer().listen(0, '127.0.0.1');
     await once(taken, 'listening');
     const address = taken.address();
@@ -147,7 +147,7 @@ describe('A by itself', () => {
     expect(a.lines.join('\n')).toContain(words);
   });
 
-  it('finishes what is under way when it is asked to stop, and exits 0', async () => {
+  it('finishes in-flight requests on SIGTERM and exits 0', async () => {
     const a = await start(serviceA, ['-d', '0.5']);
     const under = reply(`${a.url}/echo?msg=last`);
     expect((await fetch(`${a.url}/ready`)).status).toBe(200);
@@ -157,8 +157,8 @@ describe('A by itself', () => {
   });
 });
 
-describe('B by itself', () => {
-  it('takes --via and CALL_VIA, and nothing else', async () => {
+describe('service B alone', () => {
+  it('selects the protocol from CALL_VIA and rejects an unknown --via', async () => {
     const b = await start(serviceB, [], { CALL_VIA: 'grpc', SERVICE_A_URL: 'http://127.0.0.1:1' });
     await reply(`${b.url}/call-echo?msg=x`);
     await b.line(/INFO service=B calling service=A procedure=Echo msg="x"/);
@@ -167,7 +167,7 @@ describe('B by itself', () => {
     expect(wrong.lines.join('\n')).toContain('B calls A over http or grpc, not "pigeon".');
   });
 
-  it('logs what it calls and what came of it', async () => {
+  it('logs each call and its outcome', async () => {
     const a = await start(serviceA);
     const b = await start(serviceB, [], { SERVICE_A_URL: a.url });
     await reply(`${b.url}/call-echo?msg=hello`);
@@ -182,7 +182,7 @@ describe('B by itself', () => {
     expect(line).toMatch(/ECONNREFUSED.*" latency_ms=\d+$/);
   });
 
-  it('refuses an address of A that is none', async () => {
+  it('exits when SERVICE_A_URL is invalid', async () => {
     const b = new ServiceProcess(serviceB, { env: { SERVICE_A_URL: 'localhost:8080' } }).spawn();
     expect(await b.ended()).toBe(1);
     expect(b.lines.join('\n')).toContain('The address of echo-a must look like http://127.0.0.1:8080');
@@ -196,7 +196,7 @@ it.each(['-1', 'soon', ''])('`holdfast echo delay` refuses %j', async (seconds) 
   expect(complaints).toEqual([`The delay must be a number of seconds from 0 to 5, not "${seconds}".`]);
 });
 
-describe('options', () => {
+describe("the echo services' options", () => {
   it.each<[string[], number]>([
     [[], 0],
     [['-d', '2'], 2],
@@ -206,11 +206,11 @@ describe('options', () => {
     [['--delay=0.1'], 0.1],
     [['-d', '9'], 5],
     [['-d', '-3'], 0],
-  ])('delay %j', (args, seconds) => {
+  ])('parses and clamps the delay in %j', (args, seconds) => {
     expect(delayIn(args)).toBe(seconds);
   });
 
-  it.each(['', ' ', 'x', Number.NaN, null, undefined, {}, [], true])('no delay: %j', (value) => {
+  it.each(['', ' ', 'x', Number.NaN, null, undefined, {}, [], true])('rejects the delay %j', (value) => {
     expect(() => clampDelay(value)).toThrow('must be a number of seconds');
   });
 
@@ -219,11 +219,11 @@ describe('options', () => {
     [[], 'grpc', 'grpc'],
     [['--via', 'http'], 'grpc', 'http'],
     [['--via=grpc'], undefined, 'grpc'],
-  ])('via %j, CALL_VIA %s: %s', (args, CALL_VIA, via) => {
+  ])('%j with CALL_VIA=%s selects %s', (args, CALL_VIA, via) => {
     expect(viaFrom(args, { CALL_VIA })).toBe(via);
   });
 
-  it('no via', () => {
+  it('rejects --via without a value and an unknown option', () => {
     expect(() => viaFrom(['--via'], {})).toThrow('over http or grpc');
     expect(() => viaFrom(['-x'], {})).toThrow('There is no option -x');
   });

@@ -74,7 +74,7 @@ class Place {
     return { HOLDFAST_REGISTRY: this.#registry?.url ?? 'none', CLUSTER_KEY: key };
   }
 
-  /** Always at the same port, so that it can come back. */
+  /** Starts A on a fixed port, so that it can be restarted. */
   async a(...args: string[]): Promise<ServiceProcess> {
     const a = await start(serviceA, { port: this.portOfA, args, env: this.env });
     if (this.found === 'registry') await a.line(/ registered /);
@@ -88,7 +88,7 @@ class Place {
   }
 }
 
-/** How A is found has nothing to do with how it is called: each is here once. */
+/** Discovery is independent of the protocol, so each is tested once. */
 const ways = [
   { via: 'http', found: 'registry' },
   { via: 'grpc', found: 'SERVICE_A_URL' },
@@ -106,7 +106,7 @@ describe.each(ways)('B calls A over $via, found through $found', ({ via, found }
     expect((await get(`${b.url}/call-echo`)).body).toEqual(echoed(''));
   });
 
-  it('A stopped: 503 at once, B healthy; A back: the next call succeeds', async () => {
+  it('returns 503 at once while A is stopped, stays healthy, and recovers with A', async () => {
     const place = await Place.make(found);
     const a = await place.a();
     const b = await place.b(via);
@@ -124,7 +124,7 @@ describe.each(ways)('B calls A over $via, found through $found', ({ via, found }
     expect((await callEcho(b, 'three')).body).toEqual(echoed('three'));
   });
 
-  it('A never started: 503 at once', async () => {
+  it('returns 503 at once when A was never started', async () => {
     const place = await Place.make(found);
     const b = await place.b(via);
     const { status, body, tookMs } = await callEcho(b, 'x');
@@ -132,7 +132,7 @@ describe.each(ways)('B calls A over $via, found through $found', ({ via, found }
     expect(tookMs).toBeLessThan(900);
   });
 
-  it('A slow: 503 after one second; its log says why', async () => {
+  it('returns 503 after one second and logs the timeout when A is slow', async () => {
     const place = await Place.make(found);
     await place.a('--delay', '3');
     const b = await place.b(via);
@@ -146,7 +146,7 @@ describe.each(ways)('B calls A over $via, found through $found', ({ via, found }
     expect(line).toMatch(/did not respond within 1000 ms\." latency_ms=1\d\d\d$/);
   });
 
-  it('A killed in mid-answer: 503', async () => {
+  it('returns 503 when A is killed during the call', async () => {
     const place = await Place.make(found);
     const a = await place.a('-d', '5');
     const b = await place.b(via);
@@ -159,7 +159,7 @@ describe.each(ways)('B calls A over $via, found through $found', ({ via, found }
   });
 });
 
-describe('A answers, but not as it should', () => {
+describe('B with an invalid response from A', () => {
   async function through(via: string, fake: FakeA): Promise<Reply> {
     running.push(fake);
     const env = { HOLDFAST_REGISTRY: 'none', SERVICE_A_URL: fake.address };
@@ -183,7 +183,7 @@ describe('A answers, but not as it should', () => {
     ['404', json('404 Not Found', ''), 'Provider responded with status 404: ""'],
     ['302', json('302 Found', ''), 'Provider responded with status 302: ""'],
     [
-      'no JSON',
+      'invalid JSON',
       json('200 OK', '<html>'),
       'Provider responded with something that is not an echo: "<html>"',
     ],
@@ -193,7 +193,7 @@ describe('A answers, but not as it should', () => {
       'Provider responded with something that is not an echo: "{\\"echo\\":7}"',
     ],
     ['null', json('200 OK', 'null'), 'Provider responded with something that is not an echo: "null"'],
-    ['no HTTP', '220 smtp ready\r\n', 'not HTTP'],
+    ['another protocol', '220 smtp ready\r\n', 'not HTTP'],
     [
       'half a body',
       'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{"echo":',
@@ -201,7 +201,7 @@ describe('A answers, but not as it should', () => {
     ],
     ['half a header', 'HTTP/1.1 200 OK\r\nContent-Le', 'Provider is down or unreachable'],
     ['nothing', '', 'Provider is down or unreachable'],
-  ])('HTTP, %s: 503 that says so', async (_, bytes, words) => {
+  ])('returns a descriptive 503 over HTTP for %s', async (_, bytes, words) => {
     const { status, body, tookMs } = await through('http', await answering(bytes));
     expect(status).toBe(503);
     expect(body).toEqual(unavailable(expect.stringContaining(words)));
@@ -234,7 +234,7 @@ describe('A answers, but not as it should', () => {
       'in the middle of a message',
     ],
     [
-      'no echo in it',
+      'a message without an echo',
       () =>
         answeringHttp2((stream) => {
           stream.respond({ ':status': 200 }, { waitForTrailers: true });
@@ -244,7 +244,7 @@ describe('A answers, but not as it should', () => {
       'Provider responded with something that is not an echo: "hi"',
     ],
     ['HTTP/1.1', () => answering('HTTP/1.1 400 Bad Request\r\n\r\n'), 'Provider is down or unreachable'],
-  ])('gRPC, %s: 503 that says so', async (_, fake, words) => {
+  ])('returns a descriptive 503 over gRPC for %s', async (_, fake, words) => {
     const { status, body, tookMs } = await through('grpc', await fake());
     expect(status).toBe(503);
     expect(body).toEqual(unavailable(expect.stringContaining(words)));

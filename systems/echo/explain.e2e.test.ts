@@ -17,7 +17,7 @@ interface Caller {
 }
 
 describe('holdfast calls explain', { timeout: 30_000 }, () => {
-  it('shows every caller of a service and what it thinks of each instance', async () => {
+  it('shows every caller of a service with its view of each instance', async () => {
     const [b] = running.addressesOf('echo-b');
     for (let index = 0; index < 5; index++) await fetch(`${b}/call-echo?msg=x`);
     const lines = (await running.run('calls', 'explain', 'echo-a')).split('\n');
@@ -30,7 +30,7 @@ describe('holdfast calls explain', { timeout: 30_000 }, () => {
     }
   });
 
-  it('says the same as JSON', async () => {
+  it('prints the same information with --json', async () => {
     const callers = JSON.parse(await running.run('calls', 'explain', 'echo-a', '--json')) as Caller[];
     const [b] = callers;
     expect(b?.caller).toBe('echo-b-1');
@@ -38,7 +38,7 @@ describe('holdfast calls explain', { timeout: 30_000 }, () => {
     expect(picks).toBeGreaterThanOrEqual(5);
   });
 
-  it('shows an instance that hangs as one that is not chosen', async () => {
+  it('shows that a hanging instance is picked less often', async () => {
     const [b] = running.addressesOf('echo-b');
     await running.run('pause', 'echo-a-1');
     try {
@@ -58,7 +58,7 @@ describe('holdfast calls explain', { timeout: 30_000 }, () => {
     [['calls', 'explain', 'gateway'], 1, 'No running process calls gateway.'],
     [['calls', 'show', 'echo-a'], 2, 'Name the service to explain: npx holdfast calls explain echo-a'],
     [['calls', 'explain'], 2, 'Name the service to explain: npx holdfast calls explain echo-a'],
-  ])('answers %j with exit code %i', async (args, code, text) => {
+  ])('%j exits with code %i and an explanation', async (args, code, text) => {
     const failure = await running.run(...args).catch((error: unknown) => error);
     expect(failure).toMatchObject({ code, stderr: expect.stringContaining(text) });
   });

@@ -10,7 +10,7 @@ afterEach(async () => {
   topology = undefined;
 });
 
-// Its clients come over both; the soak test has B call over HTTP as well.
+// The clients use both protocols. The soak test also has B call A over HTTP.
 describe('a rolling restart, B calling A over gRPC', () => {
   it('of A, then of B, fails no request', async () => {
     const running = await RunningTopology.start('grpc');

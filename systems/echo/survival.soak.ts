@@ -12,7 +12,7 @@ async function pass(ms: number): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-it('the registry away for 30 s at 200 requests/s: nobody notices', async () => {
+it('no request fails when the registry is down for 30 s at 200 requests/s', async () => {
   const made = await Cluster.start('http');
   cluster = made;
   const stop = (async () => {

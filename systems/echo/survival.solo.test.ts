@@ -12,9 +12,9 @@ async function pass(ms: number): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-// The soak test does it over HTTP as well.
+// The soak test also covers HTTP.
 describe('over gRPC at 200 requests/s', () => {
-  it('an instance killed with -9, and again, is felt as latency, not as an error', async () => {
+  it('no request fails when two instances are killed with -9 in turn', async () => {
     const made = await Cluster.start('grpc');
     cluster = made;
     const { failures, sent } = await loadUntil(made.callEcho, 200, killTwice(made));
@@ -23,7 +23,7 @@ describe('over gRPC at 200 requests/s', () => {
   }, 60_000);
 });
 
-/** The instances one after the other, the first of them back in between. */
+/** Kills both instances in turn, restarting the first in between. */
 async function killTwice(made: Cluster): Promise<void> {
   const [first, second] = made.instances;
   await pass(700);
@@ -35,9 +35,9 @@ async function killTwice(made: Cluster): Promise<void> {
   await pass(700);
 }
 
-describe('the registry away', () => {
-  // Longer than the leases last; the soak test takes thirty seconds.
-  it('is not noticed, nor is its return', async () => {
+describe('a registry outage', () => {
+  // The outage outlasts the leases. The soak test uses 30 s.
+  it('fails no request, during the outage or after the restart', async () => {
     const made = await Cluster.start('http');
     cluster = made;
     const { failures } = await loadUntil(made.callEcho, 200, registryAway(made, 8_000));

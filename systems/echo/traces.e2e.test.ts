@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Cluster } from './testing/cluster.ts';
 
 /** The gateway, B and two instances of A: processes that export to the same sink. B calls A over gRPC. */
-describe('a request that is repeated on its way', () => {
+describe('a request that is retried downstream', () => {
   let sink: OtlpSink;
   let cluster: Cluster;
   let gateway: ServiceProcess;
@@ -23,14 +23,14 @@ describe('a request that is repeated on its way', () => {
     sink?.stop();
   });
 
-  it('is one trace, with every attempt, why it went there, and what each process did', async () => {
+  it('is one trace with every attempt, its balancing decision and the logs', async () => {
     await cluster.b.ask(
       'POST',
       '/_holdfast/faults',
       { kind: 'call', service: 'echo-a', instance: 'echo-a-1', drop: true },
       { 'x-holdfast-key': cluster.key },
     );
-    // The balancer draws: soon one goes to the instance that is cut off.
+    // The balancer picks at random, so a call soon goes to the instance that drops calls.
     const isFailed = ({ attributes }: ExportedSpan): boolean =>
       attributes['holdfast.instance'] === 'echo-a-1' && attributes['holdfast.result'] === 'error';
     let failed: ExportedSpan | undefined;
