@@ -18,13 +18,13 @@ const refused = (address: string): LogEvent => ({
   event: { type: 'refused', address, there: false, reason: 'key-wrong', why: 'The key is wrong.' },
 });
 
-it('who leads is told', () => {
+it('logs a new leader and a step-down', () => {
   observe({ type: 'leader', id: 3, term: 7 });
   observe({ type: 'stepped-down', term: 8, why: 'a later term' });
   expect(lines).toEqual(['leader id=3 term=7\n', 'stepped down term=8 because="a later term"\n']);
 });
 
-it('a replica that is alone says once that it stands for a term', () => {
+it('logs repeated elections once per term', () => {
   for (const term of [8, 8, 8, 9]) observe({ type: 'election', term, cause: 'timeout' });
   expect(lines).toEqual([
     'election started term=8 because=timeout\n',
@@ -32,7 +32,7 @@ it('a replica that is alone says once that it stands for a term', () => {
   ]);
 });
 
-it('a journal that cannot be cut short is one line, until it could', () => {
+it('logs a compaction failure once until a compaction succeeds', () => {
   const failure = { kind: 'full', message: 'ENOSPC' } as const;
   const failed = (): void => {
     observe({ type: 'snapshot-failed', position: 1, failure });

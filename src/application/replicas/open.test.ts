@@ -13,7 +13,7 @@ let folder: string;
 
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-/** The real disk, which from a moment on fails every write, as a broken one does. */
+/** Wraps a real disk and fails every write once `isBroken` is set. */
 class BreakingDisk {
   isBroken = false;
   readonly disk: Disk;
@@ -64,7 +64,7 @@ async function open(host: Host): Promise<Opened> {
   return { store, lines, ended: ended.promise };
 }
 
-it('a disk that breaks ends the process, says so, and acknowledges nothing more', async () => {
+it('a disk write failure is logged as fatal, and no further write is acknowledged', async () => {
   folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
   const breaking = new BreakingDisk(nodeHost({ faultsAllowed: false }).disk);
   const { store, lines, ended } = await open({

@@ -27,7 +27,7 @@ function tell(event: Partial<Extract<LinkEvent, { type: 'refused' }>>, times = 1
   for (let time = 0; time < times; time++) observe({ type: 'link', event: { ...refused, ...event } });
 }
 
-it('a refusal that comes again and again is one line, and one more each hundred times', () => {
+it('logs a repeated peer refusal once, then at every hundredth occurrence', () => {
   tell({}, limits.refusalsEach - 1);
   expect(lines).toEqual([line]);
   tell({}, limits.refusalsEach + 1);
@@ -35,7 +35,7 @@ it('a refusal that comes again and again is one line, and one more each hundred 
   expect(lines).toEqual([line, counted(limits.refusalsEach), counted(2 * limits.refusalsEach)]);
 });
 
-it('another peer, another reason and the other side are lines of their own', () => {
+it('logs refusals separately for each peer, reason and side', () => {
   for (let time = 0; time < 3; time++) {
     tell({});
     tell({ address: undefined });
@@ -46,14 +46,14 @@ it('another peer, another reason and the other side are lines of their own', () 
   expect(lines).toHaveLength(5);
 });
 
-it('a refusal is news again when a link has stood and is down', () => {
+it('logs a refusal again after the link has been up and gone down', () => {
   tell({}, 5);
   const { address } = refused;
   observe({
     type: 'link',
     event: { type: 'up', address, session: 's', version: 1, proved: true, number: 1 },
   });
-  // Of a connection that was older than the link.
+  // These refusals come from a connection that predates the link.
   tell({}, 5);
   expect(lines).toEqual([line, 'peer up peer=10.0.0.2:8090 proved=true\n']);
   observe({
@@ -65,7 +65,7 @@ it('a refusal is news again when a link has stood and is down', () => {
   expect(lines).toHaveLength(4);
 });
 
-it('of many strangers it remembers the last', () => {
+it('remembers only the most recently refused peers', () => {
   for (let port = 1; port <= limits.refusedPeersMax; port++) tell({ address: `10.0.0.9:${port}` });
   tell({ address: '10.0.0.9:1' });
   expect(lines).toHaveLength(limits.refusedPeersMax);
@@ -76,7 +76,7 @@ it('of many strangers it remembers the last', () => {
   expect(lines).toHaveLength(limits.refusedPeersMax + 2);
 });
 
-it('says what to do about starts that come to an end, and who was not let in', () => {
+it('logs advice when the start limit is near and when a join is refused', () => {
   observe({ type: 'many-starts', starts: 60_000, startsMax: 65_536 });
   observe({ type: 'join-refused', peer: '10.0.0.9:8090', membersMax: 256 });
   expect(lines).toEqual([

@@ -10,7 +10,10 @@ beforeEach(() => {
   core = new LeaderCore({ checkMs });
 });
 
-/** What it does then, a word each: `a>3` sends request a to replica 3, `?3` asks it, `+3` and `-3` report. */
+/**
+ * Returns the effects, one word each: `a>3` sends request a to replica 3, `?3` polls it, and `+3` and `-3`
+ * report it as found or lost.
+ */
 function step(...events: readonly LeaderEvent<string>[]): string {
   return events.flatMap((event) => core.step(event).map(wordOf)).join(' ');
 }
@@ -37,31 +40,31 @@ const away = (name: string, replica: string, hint?: string) =>
 const checked = (replica: string, result: 'leads' | 'follows' | 'gone' | 'silent') =>
   ({ type: 'checked', replica, result }) as const;
 
-describe('at the start', () => {
-  it('requests wait until replicas are known; the preferred one gets them, and all are asked', () => {
+describe('leader discovery at startup', () => {
+  it('holds requests until replicas are known, then tries the preferred one and polls all', () => {
     expect(step(request('a'))).toBe('');
     expect(step(replicas)).toBe('+3 a>3 ?3 ?2 ?1 250ms');
     expect(step(request('b'))).toBe('b>3');
   });
 
-  it('the one that proves to lead gets what another one has not answered yet', () => {
+  it('resends pending requests to the replica that reports itself as leader', () => {
     step(request('a'), request('b'), replicas, settled('b'));
     expect(step(checked('1', 'leads'))).toBe('+1 a>1');
     expect(step(checked('3', 'follows'), request('c'))).toBe('c>1');
   });
 
-  it('a follower that says who leads is believed at once', () => {
+  it("follows a follower's leader hint immediately", () => {
     step(request('a'), replicas);
     expect(step(away('a', '3', '2'))).toBe('+2 a>2');
   });
 });
 
-describe('a leader that is gone', () => {
+describe('a failed leader', () => {
   beforeEach(() => {
     step(replicas, checked('3', 'leads'), checked('2', 'follows'), checked('1', 'follows'));
   });
 
-  it('is left when it turns one request away; all wait for the next one and go there once', () => {
+  it('is dropped on its first rejection, and all requests are resent once to its successor', () => {
     step(request('a'), request('b'));
     expect(step(away('a', '3'))).toBe('-3 ?3 ?2 ?1 50ms');
     expect(step(away('b', '3'), request('c'))).toBe('');
@@ -71,12 +74,12 @@ describe('a leader that is gone', () => {
     expect(step(woken)).toBe('?2 250ms');
   });
 
-  it('is found out without a request, by asking', () => {
+  it('is detected by polling when there are no requests', () => {
     expect(step(woken)).toBe('?3 ?2 ?1 250ms');
     expect(step(checked('3', 'gone'))).toBe('-3 ?3 50ms');
   });
 
-  it('is left when it hangs, as soon as another one leads', () => {
+  it('is dropped while it hangs, as soon as another replica leads', () => {
     step(request('a'), woken);
     expect(step(checked('2', 'follows'), checked('1', 'follows'), woken)).toBe('?2 ?1 250ms');
     expect(step(checked('3', 'silent'))).toBe('');
@@ -84,19 +87,19 @@ describe('a leader that is gone', () => {
     expect(step(away('a', '3'))).toBe('');
   });
 
-  it('is left when it is not listed any more', () => {
+  it('is dropped when it is no longer listed', () => {
     step(request('a'));
     expect(step({ type: 'replicas', replicas: ['2', '1'] })).toBe('-3 ?2 ?1 50ms');
     expect(step(checked('3', 'leads'))).toBe('');
   });
 
-  it('keeps what is under way there when it leads again', () => {
+  it('is not resent its in-flight requests when it leads again', () => {
     step(request('a'), request('b'), away('a', '3'));
     expect(step(checked('3', 'leads'))).toBe('+3 a>3');
   });
 });
 
-it('replicas that send requests in a circle are followed a few times, then asked in turns', () => {
+it('circular leader hints are followed only a bounded number of times', () => {
   step(request('a'), replicas);
   let at = '3';
   let sendings = 0;
@@ -111,7 +114,7 @@ it('replicas that send requests in a circle are followed a few times, then asked
   expect(core.leader).toBeUndefined();
 });
 
-it('a replica that leads and turns everything away costs no more than a few sendings a round', () => {
+it('resends to a leader that rejects everything are bounded per polling round', () => {
   step(request('a'), replicas, checked('3', 'leads'));
   let sendings = 0;
   for (let turn = 0; turn < 100; turn++) {
@@ -121,7 +124,7 @@ it('a replica that leads and turns everything away costs no more than a few send
   expect(sendings).toBeLessThanOrEqual(limits.hasteMax + 1);
 });
 
-it('a leader gets no more at once than it may have; the others follow in their order', () => {
+it('limits the requests in flight at the leader and queues the rest in order', () => {
   step(replicas);
   const many = Array.from({ length: limits.atLeaderMax }, (_, at) => request(`r${at}`));
   expect(step(...many).split(' ')).toHaveLength(limits.atLeaderMax);
@@ -131,12 +134,12 @@ it('a leader gets no more at once than it may have; the others follow in their o
   expect(step(settled('r1'), settled('r2'))).toBe('b>2');
 });
 
-it('what is settled is sent nowhere', () => {
+it('never sends a request that has already settled', () => {
   step(request('a'), settled('a'));
   expect(step(replicas)).toBe('+3 ?3 ?2 ?1 250ms');
 });
 
-it('without any replica requests wait', () => {
+it('holds requests while there are no replicas', () => {
   step(replicas);
   expect(step({ type: 'replicas', replicas: [] }, request('a'), woken)).toBe('-3 50ms 50ms');
   expect(step(replicas)).toBe('+3 a>3 ?3 ?2 ?1 250ms');
