@@ -10,8 +10,8 @@ function simulate(...args: string[]) {
   return { status, last: stdout.trimEnd().split('\n').at(-1), stdout };
 }
 
-describe('the program', () => {
-  it('ends with its sum and says by its status whether all is well', { timeout: 120_000 }, () => {
+describe('the simulation command', () => {
+  it('prints a summary last and reports the result in its exit code', { timeout: 120_000 }, () => {
     expect(simulate('--scenario=registry', '--seeds=2')).toMatchObject({
       status: 0,
       last: '1 passed, 0 failed',

@@ -6,7 +6,7 @@ import { runSession } from './session.ts';
 function run(options: Partial<SimulationOptions>, regressions = new Map<string, readonly number[]>()) {
   const lines: string[] = [];
   const all = { scenario: undefined, seed: undefined, seeds: 3, trace: false, ...options };
-  // `npm test` looks for all of them once the tests have passed.
+  // `npm test` checks all canaries after the tests have passed.
   const planted = canaries.slice(0, 2);
   const sum = runSession({ options: all, regressions, planted, print: (line) => lines.push(line) });
   return { ...sum, lines };
@@ -27,7 +27,7 @@ describe('npm run sim', () => {
     expect(perScenario[5]).toMatch(/^canaries: 2 of 2 planted bugs found: passed$/);
   });
 
-  it('shows what fails: the end of the story, what broke, how to see it again', () => {
+  it('reports a failure with the end of its trace, its cause and a replay command', () => {
     const { passed, failed, lines } = run({ scenario: 'registry-no-renewal' });
     expect([passed, failed]).toEqual([0, 1]);
     const text = lines.join('\n');
@@ -37,7 +37,7 @@ describe('npm run sim', () => {
     expect(lines.at(-1)).toMatch(/^registry-no-renewal: .*: FAILED$/);
   });
 
-  it('tells one seed in full, twice, and the same each time', () => {
+  it('prints the full trace of a single seed deterministically', () => {
     const first = run({ scenario: 'registry', seed: 7 });
     const second = run({ scenario: 'registry', seed: 7 });
     expect(first.lines).toEqual(second.lines);
@@ -48,7 +48,7 @@ describe('npm run sim', () => {
   });
 });
 
-describe('its options', () => {
+describe('the options of npm run sim', () => {
   it.each([
     [[], { scenario: undefined, seed: undefined, seeds: undefined, trace: false }],
     [
@@ -60,7 +60,7 @@ describe('its options', () => {
       ['--scenario', allCanaries, '--trace'],
       { scenario: allCanaries, seed: undefined, seeds: undefined, trace: true },
     ],
-  ])('%j', (args, options) => {
+  ])('parses %j', (args, options) => {
     expect(parseOptions(args)).toEqual({ ok: true, options });
   });
 
@@ -71,7 +71,7 @@ describe('its options', () => {
     [['--seed=4294967296'], /--seed takes a whole number/],
     [['--sedes=1'], /--sedes/],
     [['--help'], /^npm run sim/],
-  ])('%j is answered with how it is done', (args, text) => {
+  ])('prints the usage for %j', (args, text) => {
     const parsed = parseOptions(args);
     expect(parsed.ok ? '' : parsed.text).toMatch(text);
     expect(parsed.ok ? '' : parsed.text).toMatch(/Scenarios:\n {2}registry/);

@@ -17,7 +17,7 @@ it.each([1, 1_001, 2_001, 3_001, 4_001])('jobs take effect once in 1,000 seeds f
   expect(Object.keys(faults)).toEqual(expect.arrayContaining(['crash', 'pause', 'clock', 'commit']));
 });
 
-it('an effect of an hour keeps its lease, and runs once', async () => {
+it('a job effect that lasts an hour keeps its lease and runs once', async () => {
   const Long = defineJob('long', z.null());
   const seen = [];
   const effect = async ({ attempt }, { signal }) => {

@@ -1,4 +1,4 @@
-// Each scenario passes, and fails once the fix that it depends on is taken back.
+// Each scenario passes, and fails once the fix that it depends on is reverted.
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
 import { sql } from 'holdfast/database';
