@@ -8,7 +8,7 @@ const success = (name: string): number => {
 };
 
 describe('one slow instance of ten', () => {
-  it('costs round robin what was published, and p2c on peak EWMA less than the best published', () => {
+  it('fails about 5 % of calls with round robin and under 0.1 % with p2c on peak EWMA', () => {
     const roundRobin = success('round-robin alone');
     expect(roundRobin).toBeGreaterThan(0.945);
     expect(roundRobin).toBeLessThan(0.955);
@@ -16,12 +16,12 @@ describe('one slow instance of ten', () => {
     expect(success('p2c alone')).toBeGreaterThan(0.999);
   });
 
-  it('costs hardly a call with all defaults, and none that may be repeated', () => {
+  it('fails under 0.1 % of calls with the defaults, and no idempotent call', () => {
     expect(success('all defaults')).toBeGreaterThan(0.999);
     expect(success('all defaults, idempotent calls')).toBe(1);
   });
 
-  it('gives the same figures for the same seed', () => {
+  it('gives the same results for the same seed', () => {
     const [variant] = variants as [Variant];
     expect(runExperiment(variant, 7)).toEqual(runExperiment(variant, 7));
   });

@@ -7,7 +7,7 @@ import { purposes } from './traffic.ts';
 const sizes = (mean: number): Sizes => ({ mean, p50: mean, p99: 2 * mean, max: 3 * mean });
 const none = Object.fromEntries(purposes.map((purpose) => [purpose, 0])) as unknown as Figures['perWrite'];
 
-/** As a store does it that keeps its promises: nothing grows but with the replicas. */
+/** Returns the metrics of a well-behaved store, in which costs grow only with the number of replicas. */
 function figuresFor(setting: Figures['setting']): Figures {
   const { replicas, restarts } = setting;
   const origins = replicas + restarts;
@@ -29,7 +29,7 @@ function figuresFor(setting: Figures['setting']): Figures {
   };
 }
 
-/** What is said when the figures are those, changed where it is told. */
+/** Returns the conclusions for those metrics after applying `change`. */
 function said(change: (figures: Figures) => Partial<Figures> = () => ({})): string {
   const measured = axes.map((axis) => ({
     axis,
@@ -41,7 +41,7 @@ function said(change: (figures: Figures) => Partial<Figures> = () => ({})): stri
   return conclusions(measured).join(' ').replace(/\s+/g, ' ');
 }
 
-it('says what was measured', () => {
+it('the conclusions state the measured sizes and growth rates', () => {
   expect(said()).toContain('A token has at most 1 entry for each replica: up to 60 bytes with 3 replicas');
   expect(said()).toContain('costs 150 to 150 bytes for each other replica, so it grows in proportion.');
   expect(said()).toContain(
@@ -68,7 +68,7 @@ it.each<[string, (figures: Figures) => Partial<Figures>, string]>([
     'tokens grow by 1000 %',
   ],
   ['claims', ({ origins }) => ({ claimPairs: origins ** 2 }), 'which are gone have made are kept.'],
-])('%s: says that they grow when they do', (_, change, sentence) => {
+])('the conclusions report growth of %s only when it was measured', (_, change, sentence) => {
   expect(said()).not.toContain(sentence);
   expect(said(change)).toContain(sentence);
 });

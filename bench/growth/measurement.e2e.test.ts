@@ -20,11 +20,11 @@ const seed = 11;
 
 interface Applied {
   readonly measured: Measured;
-  /** By kind: records of others that replicas have applied, from the first to the last moment. */
+  /** Number of remote records that replicas applied during the whole run, by kind. */
   readonly applied: ReadonlyMap<StoreRecord['kind'], number>;
 }
 
-/** Each incarnation's opening comes first in its stream: so it is known who applies another's record. */
+/** An incarnation's opening comes first in its stream, which identifies the replica that owns each origin. */
 function measureAndWatch(of: Partial<Setting>): Applied {
   const own = new Map<string, number>();
   const applied = new Map<StoreRecord['kind'], number>();
@@ -39,7 +39,7 @@ function measureAndWatch(of: Partial<Setting>): Applied {
 describe('a small measurement', () => {
   const { measured, applied } = measureAndWatch({});
 
-  it('asks at the rate it says, and every request is answered', () => {
+  it('sends requests at the configured rate without failures', () => {
     const { reads, writes, failures, tokens } = measured;
     expect(reads + writes).toBe(tokens.length);
     expect(tokens.length).toBeGreaterThan(460);
@@ -49,13 +49,13 @@ describe('a small measurement', () => {
     expect(failures).toBe(0);
   });
 
-  it('sees each record on its way to each other replica', () => {
+  it('counts each record once for each replica that receives it', () => {
     const { counts } = measured.total;
     const [writes, claims, openings] = (['write', 'claim', 'opening'] as const).map(
       (kind) => applied.get(kind) ?? 0,
     ) as [number, number, number];
     expect(writes).toBeGreaterThan(300);
-    // Who is asked what is lacking sends what is on its way from a third as well: a few come twice.
+    // A few records arrive twice, because a pull also returns records in flight from a third replica.
     expect(counts.writes).toBeGreaterThanOrEqual(writes);
     expect(counts.writes).toBeLessThan(writes * 1.02);
     expect(counts.claims).toBeGreaterThanOrEqual(claims);
@@ -69,12 +69,12 @@ describe('a small measurement', () => {
     expect(measured.total.bytes.other).toBe(0);
   });
 
-  it('counts for a write the records that the two others get, of the size they have', () => {
+  it('attributes two records of the expected size to each write', () => {
     const { bytes, counts, writes } = measured;
-    // Some are on their way as the measured time begins or ends.
+    // Some records are in flight when the measurement starts or ends.
     expect(Math.abs(counts.writes - 2 * writes)).toBeLessThanOrEqual(4);
     const each = bytes.writes / counts.writes;
-    // Of a frame and its message 16 bytes; of the record 24 with its key; 22 of the value.
+    // The frame and message take 16 bytes, the record with its key 24, and the value 22.
     expect(each).toBeGreaterThan(60);
     expect(each).toBeLessThan(100);
   });
@@ -82,10 +82,10 @@ describe('a small measurement', () => {
   it('has nothing but heartbeats and anti-entropy when idle', () => {
     const { heartbeats, antiEntropy } = measured.idleBytes;
     expect(totalOf(measured.idleBytes)).toBe(heartbeats + antiEntropy);
-    // Of 12 bytes, four a second at most on each of six ways.
+    // A heartbeat has 12 bytes, and each of the six directions carries at most four per second.
     expect(heartbeats).toBeGreaterThan(12 * 6 * 3 * 12);
     expect(heartbeats).toBeLessThanOrEqual(12 * 6 * 4 * 13);
-    // A vector of three entries every three seconds or so.
+    // Each direction carries a vector of three entries about every three seconds.
     expect(antiEntropy / 6).toBeGreaterThan(3 * 40);
     expect(antiEntropy / 6).toBeLessThan(6 * 60);
   });
@@ -99,14 +99,14 @@ describe('a small measurement', () => {
   });
 });
 
-it('gives the same figures for the same seed, and others for another', () => {
+it('gives the same results for the same seed and different ones for another', () => {
   const short: Load = { ...load, warmupMs: 7_000, measuredMs: 1_000, idleMs: 1_000 };
   const one = measure(setting, short, seed);
   expect(measure(setting, short, seed)).toEqual(one);
   expect(measure(setting, short, seed + 1).traceHash).not.toBe(one.traceHash);
 });
 
-it('makes an incarnation of every restart, and loses no request to them', () => {
+it('counts an incarnation for every restart and fails no request', () => {
   const { measured } = measureAndWatch({ restarts: 5 });
   expect(measured.origins).toBe(8);
   expect(measured.failures).toBe(0);

@@ -4,7 +4,7 @@ import { type Amounts, difference, FrameMeter, purposes, Traffic, totalOf } from
 
 const heartbeat = frame(16, 0, []);
 const pull = frame(17, 3, [1, 0]);
-/** `epoch 1, no ack`, a put of 3 bytes, a claim of 2, each behind its length. */
+/** Epoch 1, no ack, then a 3-byte put and a 2-byte claim, each prefixed with its length. */
 const records = frame(17, 4, [1, 0, 3, 1, 9, 9, 2, 3, 9]);
 const recordsOverhead = 12 + 2 + 1 + 1;
 
@@ -33,7 +33,7 @@ describe('the bytes of a connection', () => {
     frame(22, 0, [1]),
   ]);
 
-  it('are told apart by what they are for', () => {
+  it('are classified by purpose', () => {
     const { bytes, counts } = metered([whole]);
     expect(present(bytes)).toEqual({
       greetings: linkMagic.byteLength + 14,
@@ -53,7 +53,7 @@ describe('the bytes of a connection', () => {
     });
   });
 
-  it('are all counted, whatever the pieces they are written in', () => {
+  it('are counted the same however the writes are split', () => {
     for (let length = 1; length <= whole.byteLength; length++) {
       const pieces: Uint8Array[] = [];
       for (let at = 0; at < whole.byteLength; at += length) pieces.push(whole.subarray(at, at + length));
@@ -64,7 +64,7 @@ describe('the bytes of a connection', () => {
     }
   });
 
-  it('count once they make a whole frame', () => {
+  it('are counted only once their frame is complete', () => {
     const traffic = metered([linkMagic, heartbeat.subarray(0, 11)]);
     expect(traffic.bytes.heartbeats).toBe(0);
     expect(metered([linkMagic, heartbeat.subarray(0, 11), heartbeat.subarray(11)]).bytes.heartbeats).toBe(
@@ -73,7 +73,7 @@ describe('the bytes of a connection', () => {
   });
 });
 
-it('a difference is taken by purpose', () => {
+it('difference subtracts traffic for each purpose', () => {
   const traffic = metered([linkMagic, pull]);
   const before = traffic.bytes;
   traffic.add('acks', 5);

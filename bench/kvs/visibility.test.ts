@@ -14,7 +14,7 @@ const good: VisibilityResult = {
 };
 const nothing = { p50: 0, p99: 0, p999: 0, max: 0 };
 
-it('a quick run in which nothing went wrong meets the target', () => {
+it('a fast run without errors meets the visibility target', () => {
   expect(targetLine([good, good])).toMatch(
     /^- met: .*1\.80 ms of 10,000 seen, 0 lost, 0 errors, 0\.00 % not made or not watched\)$/,
   );
@@ -27,11 +27,11 @@ it.each<[string, Partial<VisibilityResult>]>([
   ['makes too few writes', { late: 1_000 }],
   ['sees nothing', { seen: 0, latencyUs: nothing }],
   ['only fails', { seen: 0, written: 0, latencyUs: nothing, errors: { 503: 20_000 } }],
-])('one that %s does not', (_, bad) => {
+])('a run that %s misses the visibility target', (_, bad) => {
   expect(targetLine([{ ...good, ...bad }])).toMatch(/^- \*\*not met\*\*: /);
 });
 
-it('nor does one in which a single round saw nothing', () => {
+it('a run misses the visibility target when any round saw no writes', () => {
   expect(targetLine([good, { ...good, seen: 0, latencyUs: nothing }, good])).toContain('**not met**');
   expect(targetLine([])).toContain('**not met**');
 });

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { inOrderOf, inRounds, rows } from './rounds.ts';
 
-it('each round begins with the next candidate, and after the last with the first', () => {
+it('rotates the order of the candidates in each round', () => {
   const orders = [1, 2, 3, 4].map((round) => inOrderOf(round, ['a', 'b', 'c']).join(''));
   expect(orders).toEqual(['abc', 'bca', 'cab', 'abc']);
 });
 
-it('compares what was measured in the same round, whatever the order', async () => {
+it('computes ratios within each round, so that machine drift cancels out', async () => {
   const asked: string[] = [];
   let speed = 1;
   const samples = await inRounds(['slow', 'fast'], 3, async (name) => {

@@ -5,7 +5,7 @@ import { isExact, judge } from './verdict.ts';
 const moments = (...of: readonly (readonly [version: number, atMs: number])[]): Moment[] =>
   of.map(([version, atMs]) => ({ index: 7, version, atUs: atMs * 1_000 }));
 
-// Ready, draining, gone, starting again.
+// The four versions are: ready, draining, gone and restarted.
 const made = moments([1, 0], [2, 4_000], [3, 8_000], [4, 12_000]);
 const listedUs = new Map([[7, 9_000_000]]);
 const outage = { fromUs: 7_000_000, listedUs, settleUs: 10_000_000 };
@@ -28,13 +28,13 @@ describe('the verdict', () => {
     ['repeated', moments([1, 5], [2, 4_003], [3, 8_004], [2, 8_005], [4, 12_005])],
     ['invented', moments([1, 5], [2, 4_003], [3, 8_004], [4, 12_005], [5, 12_006])],
     ['wrongLists', moments([1, 5], [2, 4_003], [3, 8_004], [4, 12_005])],
-  ] as const)('counts what was %s', (what, of) => {
+  ] as const)('counts one error of the kind %s', (what, of) => {
     const verdict = judge(made, [seen([...of], what === 'wrongLists' ? [] : [[7, 4]])]);
     expect(verdict[what]).toBe(1);
     expect(isExact(verdict)).toBe(false);
   });
 
-  it('counts views that show nothing new, and instances that never were', () => {
+  it('counts duplicate views and nonexistent instances', () => {
     const exact = moments([1, 5], [2, 4_003], [3, 8_004], [4, 12_005]);
     expect(judge(made, [{ ...seen(exact), equalViews: 2 }]).repeated).toBe(2);
     const stranger = { index: 8, version: 1, atUs: 1 };
@@ -42,7 +42,7 @@ describe('the verdict', () => {
     expect(verdict).toMatchObject({ invented: 1, wrongLists: 1 });
   });
 
-  it('lets a change be overtaken by the next only around an outage', () => {
+  it('excuses a superseded change only around an outage', () => {
     const withoutGoodbye = [seen(moments([1, 5], [2, 4_003], [4, 12_005]))];
     expect(judge(made, withoutGoodbye, outage)).toMatchObject({ missed: 0, overtaken: 1 });
     const earlier = { ...outage, settleUs: 3_000_000 };
@@ -56,7 +56,7 @@ describe('the verdict', () => {
     expect(judge(made, sooner, back)).toMatchObject({ missed: 1, overtaken: 0 });
   });
 
-  it('misses the last change whatever happened', () => {
+  it('counts an unseen final change as missed even during an outage', () => {
     const verdict = judge(made.slice(0, 3), [seen(moments([1, 5], [2, 4_003]), [[7, 2]])], outage);
     expect(verdict).toMatchObject({ missed: 1, overtaken: 0, wrongLists: 1 });
   });

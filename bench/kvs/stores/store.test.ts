@@ -14,7 +14,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Answers with how often it was started, as its folder tells. */
+/** A server that responds with its number of starts, which it records in its folder. */
 const counting = `
   const fs = require('node:fs');
   const [port, file] = process.argv.slice(1);
@@ -50,7 +50,7 @@ it('starts servers, kills one, and starts it again with its data', async () => {
   expect([await started.read(0, ''), await started.read(1, '')]).toEqual(['1', '2']);
 });
 
-it('says what a server said that ended before it was ready', async () => {
+it('reports the output of a server that exits before it is ready', async () => {
   const [port] = await freePorts(1);
   const failing = Store.start('failing', folder, [member(port as number, 'throw new Error("no room")')]);
   await expect(failing).rejects.toThrow(/failing 1 of 1 ended with 1:.*no room/s);

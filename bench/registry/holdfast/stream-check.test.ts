@@ -2,7 +2,7 @@ import { channel } from 'node:diagnostics_channel';
 import { expect, it } from 'vitest';
 import { StreamCheck } from './stream-check.ts';
 
-/** What undici publishes about a stream of these events. */
+/** Publishes the diagnostics that undici would publish for a stream of these events. */
 function carry(headers: readonly string[], ...events: readonly string[]): void {
   const request = { headers };
   for (const text of events) {
@@ -13,7 +13,7 @@ function carry(headers: readonly string[], ...events: readonly string[]): void {
 const event = (name: string, id: string): string => `event: ${name}\nid: ${id}\ndata: {}\n\n`;
 const alive = (id: string): string => `: alive\nid: ${id}\n\n`;
 
-it('follows revisions from a snapshot or from where a stream resumes, within an epoch', () => {
+it('accepts consecutive revisions after a snapshot or a resumed stream', () => {
   const check = new StreamCheck();
   carry([], event('snapshot', 'e-4'), event('change', 'e-5') + event('change', 'e-6'), alive('e-6'));
   carry(['accept', 'x', 'last-event-id', 'e-6'], event('change', 'e-7'), event('settled', 'e-7'));
@@ -21,7 +21,7 @@ it('follows revisions from a snapshot or from where a stream resumes, within an 
   expect(check.read()).toEqual({ changes: 4, outOfOrder: 0, expired: 0, unexplained: 0 });
 });
 
-it('finds what is left out, comes twice, or belongs to another epoch', () => {
+it('detects skipped and duplicate revisions and those of another epoch', () => {
   const check = new StreamCheck();
   carry([], event('snapshot', 'e-4'), event('change', 'e-6'), event('change', 'e-6'));
   carry(['last-event-id', 'e-6'], event('change', 'f-7'));
