@@ -42,7 +42,7 @@ it('the proxy returns 503 for every request when the main instance is down', asy
   }
 });
 
-it.each(['hangs', 'hangs up', 'answers garbage'])('a main instance that %s: 503', async (what) => {
+it.each(['hangs', 'hangs up', 'answers garbage'])('returns 503 when the upstream %s', async (what) => {
   stub = createServer((socket) => {
     socket.on('error', () => {});
     if (what === 'hangs up') socket.once('data', () => socket.resetAndDestroy());
