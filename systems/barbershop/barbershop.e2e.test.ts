@@ -18,7 +18,7 @@ describe('the barbershop behind its gateway', () => {
   chatAtGateway(stage);
   serversAcceptance(stage);
 
-  it('takes no token that anything is wrong with', async () => {
+  it('rejects every kind of invalid token over HTTP and WebSocket', async () => {
     const { shop, anna, ben } = stage();
     const { url } = await newChat(stage());
     const bad = await badTokens(shop.databaseOf('authen'), anna.token, ben.id);
@@ -35,7 +35,7 @@ describe('the barbershop behind its gateway', () => {
     }
   });
 
-  it('has admins that its command makes', async () => {
+  it('promotes a user with the admin command', async () => {
     const { shop } = stage();
     const before = await join(stage(), 'gina');
     expect(await shop.run('admin', 'nobody')).toMatchObject({
@@ -53,7 +53,7 @@ describe('the barbershop behind its gateway', () => {
     await expectRows(stage(), '/authen', headers, [
       ['GET', '/users/list/all', 200, expect.arrayContaining([gina])],
     ]);
-    // What services say among themselves is not there for anybody outside.
+    // Internal routes are not reachable through the gateway.
     for (const path of ['admins/ben', 'changes?after=0']) {
       const method = path.startsWith('admins') ? 'PUT' : 'GET';
       const { status } = await shop.ask(method, `/authen/_holdfast/${path}`, undefined, headers);
@@ -61,7 +61,7 @@ describe('the barbershop behind its gateway', () => {
     }
   });
 
-  it('loses and doubles nothing when an instance is killed in the middle', async () => {
+  it('loses and duplicates no message when a chat instance is killed mid-conversation', async () => {
     const { shop, anna, ben } = stage();
     const { url } = await newChat(stage());
     const back = (by: User) => (seq: number) => new Chatter(`${url}?after=${seq}`, by.headers);
@@ -73,7 +73,7 @@ describe('the barbershop behind its gateway', () => {
     let killed: Promise<void> | undefined;
     const kill = async (count: number) => {
       if (count === 20) killed = shop.kill('chat-1');
-      // Some messages are on their way when it dies, and some come after that.
+      // Some messages are in flight when it dies, and some are sent afterwards.
       if (count === 100) await killed;
     };
     await Promise.all([first.say('anna', 150, kill), second.say('ben', 150)]);
@@ -88,7 +88,7 @@ describe('the barbershop behind its gateway', () => {
     await Promise.all([first, second].map(({ heard }) => heard.at(-1)?.leave()));
   }, 40_000);
 
-  it('loses and doubles nothing for 200 clients whose instances are killed, one and then all', async () => {
+  it('loses and duplicates no message of 200 clients when one, then all, instances are killed', async () => {
     const { shop } = stage();
     const crowd = await Crowd.gather(shop, { pairs: 2, chatsEach: 10, connectionsEach: 5, restMs: 500 });
     await crowd.says(400);
@@ -99,12 +99,12 @@ describe('the barbershop behind its gateway', () => {
     expect(await crowd.leave()).toEqual([]);
   }, 90_000);
 
-  it('sees within seconds that somebody was at an instance that is dead', async () => {
+  it("updates presence within seconds when a user's instance dies", async () => {
     const { shop, anna, ben } = stage();
     const { url } = await newChat(stage());
     const status = () =>
       fetch(`http://${shop.addressOf('chat-1')}/utilities/status`).catch(() => undefined);
-    // It was killed just now.
+    // The previous test killed this instance.
     await expect.poll(async () => (await status())?.status, { timeout: 15_000 }).toBe(202);
     const at = (instance: string, by: User) =>
       new Chatter(`ws://${shop.addressOf(instance)}/chat/${url.slice(-8)}?live=1`, by.headers);

@@ -5,8 +5,8 @@ import { demo } from './demo/demo.ts';
 import { Barbershop } from './testing/barbershop.ts';
 import { Visitor } from './testing/visitor.ts';
 
-/** With SCREENSHOTS set to a folder, it saves what it sees there. */
-it('an admin compares barbers, and a barber sees only their own figures', async () => {
+/** Set SCREENSHOTS to a folder to save screenshots there. */
+it('an admin compares barbers, and a barber sees only their own statistics', async () => {
   const [shop, browser] = await Promise.all([Barbershop.start(), openBrowser()]);
   onTestFinished(() => browser.close().then(() => shop.stop()), 30_000);
   const addressOf = (name: string) =>

@@ -3,7 +3,7 @@ import { PostgresCluster } from 'holdfast/database/testing/postgres';
 import { expect, it, onTestFinished } from 'vitest';
 import { ChatInstances } from './chat/testing/chat-instances.ts';
 
-it('sign-ups, ratings and chat lose and double nothing while the primary is killed five times', async () => {
+it('no write is lost or duplicated while the PostgreSQL primary is killed five times', async () => {
   const cluster = await PostgresCluster.start({ replicas: 2 });
   onTestFinished(() => cluster.remove());
   const place = { place: cluster.place, env: cluster.env, remove: async () => {} };

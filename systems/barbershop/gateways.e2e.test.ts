@@ -6,7 +6,7 @@ import { join, openStage } from './testing/stage.ts';
 
 const stage = openStage({ isLab: false });
 
-it('trusts a gateway that is added later, and tells it of revocations', async () => {
+it('trusts a gateway that is added later and sends it revocations', async () => {
   const { shop, anna, carl } = stage();
   const signOut = ({ headers }: typeof anna) =>
     shop.ask('POST', '/authen/authen/signout', undefined, headers);

@@ -6,14 +6,14 @@ import { refusalsAtGateway } from './testing/refusal-acceptance.ts';
 import { serversAcceptance } from './testing/servers-acceptance.ts';
 import { openStage } from './testing/stage.ts';
 
-describe('the barbershop in a lab, where people are who they say they are', () => {
+describe('the barbershop with AUTH=lab, which trusts X-User', () => {
   const stage = openStage({ isLab: true });
 
   authenAtGateway(stage);
   chatAtGateway(stage);
   serversAcceptance(stage);
 
-  it('warns that everybody may do everything', () => {
+  it('logs a warning in every service that authentication is off', () => {
     for (const service of ['registry', 'authen', 'chat', 'booking'])
       expect(stage().shop.log).toMatch(new RegExp(`WARN service=${service} .*AUTH=lab: ANY CLIENT `));
   });

@@ -21,7 +21,7 @@ afterAll(async () => {
   await cluster?.remove();
 });
 
-/** After a restart the database cannot tell what became of the transaction. */
+/** After a restart the database cannot report the outcome of the transaction. */
 async function restart(): Promise<void> {
   await cluster.primary.stop();
   await cluster.primary.start();

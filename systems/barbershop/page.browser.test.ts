@@ -7,7 +7,7 @@ import { Guest, type Person } from './demo/guest.ts';
 import { Barbershop } from './testing/barbershop.ts';
 import { Visitor } from './testing/visitor.ts';
 
-/** The page as people use it, in real browsers, with all of the barbershop behind it. */
+/** Tests the page in a real browser against the whole barbershop. */
 
 vi.setConfig({ testTimeout: 90_000, hookTimeout: 90_000 });
 
@@ -44,7 +44,7 @@ afterAll(async () => {
   await shop?.stop();
 });
 
-it('a fresh barbershop has people in it', async () => {
+it('a fresh barbershop shows the demo users, chats and ratings', async () => {
   const rosa = await Visitor.come(gateway, browser, 375);
   await rosa.signIn({ username: 'rosa', password: 'barbershop' });
   await rosa.page
@@ -56,7 +56,7 @@ it('a fresh barbershop has people in it', async () => {
   await rosa.context.close();
 });
 
-it('two people talk, one of them away for a while, and both have everything once in one order', async () => {
+it('two users see every message once and in order despite going offline and instance kills', async () => {
   const person = customer('dunn', '<b>Anna</b>', 'Dunn');
   await Guest.signUp(gateway, person);
   const anna = await Visitor.come(gateway, browser);
@@ -89,7 +89,7 @@ it('two people talk, one of them away for a while, and both have everything once
 
   await Promise.all([shop.kill('chat-1'), shop.kill('chat-2')]);
   await Promise.all([anna.say('Ten is fine'), barber.say('Or eleven')]);
-  // Until an instance runs again and the page has come back to it.
+  // Allow time for an instance to restart and for the page to reconnect.
   const patience = { timeout: 30_000 };
   await expect.poll(async () => (await anna.said()).length, patience).toBe(all.length + 2);
   const said = await anna.said();
@@ -100,7 +100,7 @@ it('two people talk, one of them away for a while, and both have everything once
   await anna.context.close();
 });
 
-it('a connection that says nothing more, and does not end, is replaced', async () => {
+it('replaces a WebSocket that goes silent without closing', async () => {
   const person = customer('gwen', 'Gwen', 'Hall');
   const guest = await Guest.signUp(gateway, person);
   const chat = await guest.talkTo(ofBen);
@@ -119,13 +119,13 @@ it('a connection that says nothing more, and does not end, is replaced', async (
   await expect.poll(() => gwen.page.getByText('Not sent yet').count()).toBe(0);
   isDead = true;
   await ofBen.say(chat, 'Hello Gwen');
-  // The list of chats is asked for now and then, and when somebody looks at the page.
+  // The page polls the chat list periodically and whenever it becomes visible.
   await gwen.page.evaluate("void document.dispatchEvent(new Event('visibilitychange'))");
   await expect.poll(() => gwen.said(), { timeout: 30_000 }).toEqual(['Hello', 'Hello Gwen']);
   await gwen.context.close();
 });
 
-it('a chat goes on when the token was replaced while it came back', async () => {
+it('a chat reconnects when another tab replaces the token during the reconnection', async () => {
   const person = customer('hugo', 'Hugo', 'Lind');
   const guest = await Guest.signUp(gateway, person);
   const chat = await guest.talkTo(ofBen);
@@ -139,7 +139,7 @@ it('a chat goes on when the token was replaced while it came back', async () => 
   let refused = 0;
   await hugo.page.route('**/chats/ticket?*', async (route) => {
     if (refused++ > 0) return route.continue();
-    // As when the password is changed in the other tab: this one hears of the new token before it is refused.
+    // Simulate a password change in the other tab. This tab learns the new token before it gets the 401.
     await other.evaluate(`{
       const session = JSON.parse(localStorage.getItem('barbershop.session'));
       localStorage.setItem('barbershop.session', JSON.stringify({ ...session, token: session.token + ' ' }));
@@ -154,7 +154,7 @@ it('a chat goes on when the token was replaced while it came back', async () => 
   await hugo.context.close();
 });
 
-it.each([-3, 3])('a clock that is wrong by %i hours keeps nobody out', async (hours) => {
+it.each([-3, 3])('sign-in works with a clock that is off by %i hours', async (hours) => {
   const person = customer(`ida${hours}`, 'Ida', 'Holm');
   await Guest.signUp(gateway, person);
   const ida = await Visitor.come(gateway, browser);
@@ -174,7 +174,7 @@ it.each([-3, 3])('a clock that is wrong by %i hours keeps nobody out', async (ho
   await ida.context.close();
 });
 
-it('signing out ends everything, in all tabs and for the token', async () => {
+it('signing out ends the session in all tabs and revokes the token', async () => {
   const person = customer('carla', 'Carla', 'Berg');
   await Guest.signUp(gateway, person);
   const carla = await Visitor.come(gateway, browser);
@@ -196,7 +196,7 @@ it('signing out ends everything, in all tabs and for the token', async () => {
   await carla.context.close();
 });
 
-it('whoever changes the password stays, though another tab hears first that sessions end', async () => {
+it('a user stays signed in after a password change even if another tab clears the session', async () => {
   const person = customer('kurt', 'Kurt', 'Roth');
   await Guest.signUp(gateway, person);
   const kurt = await Visitor.come(gateway, browser);
@@ -220,12 +220,12 @@ it('whoever changes the password stays, though another tab hears first that sess
   await kurt.context.close();
 });
 
-it('a page that the browser brings back knows what has ended meanwhile', async () => {
+it('a page restored from the back/forward cache notices that its session has ended', async () => {
   const person = customer('jane', 'Jane', 'Roe');
   await Guest.signUp(gateway, person);
   const jane = await Visitor.come(gateway, browser);
   await jane.signIn(person, '/account');
-  // Nothing that it asks could tell it.
+  // Block all requests, so that no response can reveal the sign-out.
   await jane.page.route(/\/(chat|authen)\//, (route) => route.abort());
   await jane.page.evaluate(`{
     localStorage.clear();
@@ -235,7 +235,7 @@ it('a page that the browser brings back knows what has ended meanwhile', async (
   await jane.context.close();
 });
 
-it('shows what was said long ago to whoever scrolls up', async () => {
+it('loads older messages on scrolling up', async () => {
   const person = customer('dora', 'Dora', 'Maar');
   const texts = Array.from({ length: 120 }, (_, index) => `Message ${index + 1}`);
   const guest = await Guest.signUp(gateway, person);
@@ -249,7 +249,7 @@ it('shows what was said long ago to whoever scrolls up', async () => {
   for (const count of [100, 120]) {
     await messages.evaluate((box) => box.scrollTo({ top: 0 }));
     await expect.poll(async () => (await dora.said()).length).toBe(count);
-    // Whoever reads stays where they are.
+    // The reader's scroll position is preserved.
     expect(await messages.evaluate((box) => box.scrollTop)).toBeGreaterThan(500);
   }
   expect(await dora.said()).toEqual(texts);
@@ -261,7 +261,7 @@ it('shows what was said long ago to whoever scrolls up', async () => {
   await dora.context.close();
 });
 
-it('an account is made by keyboard alone, gets another password, rates, and is deleted', async () => {
+it('a user signs up by keyboard, rates a barber, changes the password and deletes the account', async () => {
   const eva = await Visitor.come(gateway, browser, 375);
   const { page } = eva;
   await eva.open('/signup');
@@ -375,7 +375,7 @@ it('a barber sets hours and confirms what a customer books, who later cancels an
   await Promise.all([otto.context.close(), lena.context.close()]);
 });
 
-it('every place can be read, heard and touched, in light and dark, on a phone and at a desk', async () => {
+it('every view is accessible and fits the screen, in light and dark mode at all widths', async () => {
   const { page } = barber;
   const sizes = [
     [320, 'light'],
@@ -393,7 +393,7 @@ it('every place can be read, heard and touched, in light and dark, on a phone an
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
       expect(await barber.barriers(scheme)).toEqual([]);
     }
-    // What does not fit scrolls within the page.
+    // Overflowing content scrolls within the page.
     await page.setViewportSize({ width: 768, height: 200 });
     expect(await page.evaluate('document.documentElement.scrollHeight')).toBe(200);
   }

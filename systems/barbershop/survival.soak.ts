@@ -12,7 +12,7 @@ const instances = 3;
 let shop: Barbershop | undefined;
 afterEach(() => shop?.stop());
 
-it('2,000 clients in 200 chats lose and double nothing, whoever is killed', async () => {
+it('2,000 clients in 200 chats lose and duplicate no message while instances are killed', async () => {
   const prng = new Prng(seedOf(import.meta.url));
   shop = await Barbershop.start();
   const crowd = await Crowd.gather(shop, { pairs: 10, chatsEach: 20, connectionsEach: 5, restMs: 4_000 });

@@ -38,7 +38,7 @@ function newcomers(shop: Rollout, barberId: number) {
 }
 
 /** Needs the release: see testing/rollout.ts. */
-it('a rolling upgrade under load loses nothing, and holds back what old instances cannot do', async () => {
+it('a rolling upgrade under load loses nothing and gates features that old instances lack', async () => {
   const shop = new Rollout();
   onTestFinished(() => shop.stop());
   await shop.start();

@@ -31,7 +31,7 @@ beforeAll(async () => {
 });
 afterAll(() => shop?.stop());
 
-it('backfills what an earlier release wrote, also if it is erased before the first run', async () => {
+it('backfills data from an earlier release, even if it is erased before the first run', async () => {
   using database = new DatabaseSync(shop.databaseOf('chat').file, { readOnly: true, returnArrays: true });
   const facts = {
     chats: database.prepare('SELECT id, customer_id, employee_id, last_at_ms FROM chats').all(),
@@ -52,7 +52,7 @@ it('backfills what an earlier release wrote, also if it is erased before the fir
   expect(await admin.ask('GET', `/analytics/barbers/${barberId}`)).toMatchObject(expected);
 });
 
-it('equals the record of a workload with deletions and kills, and a rebuild', async () => {
+it("matches the workload's own record after deletions, kills and a rebuild", async () => {
   const workload = new Workload(`http://${shop.gateway}`, 1);
   for (let count = 0; count < 3; count++) await workload.hire();
   await runWithKills(shop, workload, 40, 20);
@@ -60,7 +60,7 @@ it('equals the record of a workload with deletions and kills, and a rebuild', as
   await expectExactFigures(shop, admin, workload);
 });
 
-it("shows a barber's figures to that barber and to admins only", async () => {
+it("shows a barber's statistics only to that barber and to admins", async () => {
   const [own, other, customer] = [await newUser('employee'), await newUser('employee'), await newUser()];
   await admin.ask('POST', '/analytics/etl/run');
   const statuses = (method: string, path: string) =>
@@ -105,7 +105,7 @@ it('keeps a formula as text in CSV, and exports files that another warehouse rea
   expect(sent.getRows()).toEqual([[rows.reduce((sum, row) => sum + Number(row.messages_sent), 0)]]);
 });
 
-it('holds as_of while a source is down, and loads the others', async () => {
+it('does not advance as_of while a source is down, but loads the other sources', async () => {
   const first = await newUser('employee');
   await admin.ask('POST', '/analytics/etl/run');
   await shop.halt('booking');

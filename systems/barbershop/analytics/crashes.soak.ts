@@ -9,7 +9,7 @@ import { Workload } from './testing/workload.ts';
 
 /** The PostgreSQL case needs the server that `*.postgres.test.ts` use. SEED repeats a workload. */
 it.each(['SQLite', 'PostgreSQL'])(
-  'every figure is exact after kills during loads, on %s',
+  'all statistics are exact after kills during ETL loads on %s',
   async (engine) => {
     const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
     const place = engine === 'PostgreSQL' ? await newPostgres() : undefined;

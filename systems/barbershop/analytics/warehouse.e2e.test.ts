@@ -18,7 +18,7 @@ async function open() {
 }
 
 it.each(['in order', 'shuffled'])(
-  'batches %s, with duplicates, give the figures of the facts',
+  'batches loaded %s, with duplicates, yield the expected statistics',
   async (order) => {
     const [warehouse, prng, chats] = [await open(), new Prng(7), [...inventChats(1, 150, [1, 2])]];
     const facts: Batch = {

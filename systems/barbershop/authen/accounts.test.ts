@@ -28,7 +28,7 @@ const anna = {
 } as const;
 
 let database: Database<Tables>;
-/** What every password that was hashed did cost. */
+/** The Argon2 cost of every hash computed. */
 let work: Argon2Cost[];
 
 async function accountsAt(cost: Argon2Cost): Promise<Accounts> {
@@ -57,7 +57,7 @@ beforeEach(async () => {
 afterEach(() => database.destroy());
 
 describe('signing in', () => {
-  it('takes the same work for a user that does not exist as for a wrong password', async () => {
+  it('does the same hashing work for an unknown user as for a wrong password', async () => {
     const accounts = await accountsAt(cheap);
     await accounts.signUp(anna);
     const workOf = async (username: string, password: string) => {
@@ -70,7 +70,7 @@ describe('signing in', () => {
       expect(await workOf(nobody, 'wrong')).toEqual([cheap]);
   });
 
-  it('hashes a password anew when its cost has changed, once', async () => {
+  it('rehashes a password once after the hash cost changes', async () => {
     await (await accountsAt(cheap)).signUp(anna);
     const accounts = await accountsAt(dearer);
     work = [];
@@ -81,7 +81,7 @@ describe('signing in', () => {
     expect(work).toEqual([cheap, cheap, dearer, dearer]);
   });
 
-  it('is refused after too many failures, from there and at that account alone', async () => {
+  it('is rate-limited per account and address after too many failures', async () => {
     const accounts = await accountsAt(cheap);
     await accounts.signUp(anna);
     const tries = (username: string, count: number) =>
@@ -101,7 +101,7 @@ describe('signing in', () => {
     expect(await accounts.signIn('anna', 'secret', '10.0.0.2')).toBeDefined();
   });
 
-  it('is refused after too many failures of one address, whatever the account', async () => {
+  it('is rate-limited per address after too many failures across accounts', async () => {
     const accounts = await accountsAt(cheap);
     await accounts.signUp(anna);
     for (let index = 0; index < limits.attemptsOfAddressMax; index++) {
@@ -113,7 +113,7 @@ describe('signing in', () => {
     expect(await database.selectFrom('sign_in_attempts').select('subject').execute()).toEqual(rows);
   });
 
-  it('may succeed as often as one likes', async () => {
+  it('does not count successful attempts towards the rate limit', async () => {
     const accounts = await accountsAt(cheap);
     await accounts.signUp(anna);
     for (let time = 0; time < 2 * limits.attemptsAtAccountMax; time++) {
@@ -121,7 +121,7 @@ describe('signing in', () => {
     }
   });
 
-  it('of too many at once with the right password counts as no failure', async () => {
+  it('does not count a rejected burst with the right password as failures', async () => {
     const accounts = await accountsAt(cheap);
     await accounts.signUp(anna);
     const signIn = () => accounts.signIn('anna', 'secret', '::1');
@@ -131,7 +131,7 @@ describe('signing in', () => {
     expect(await signIn()).toBeDefined();
   });
 
-  it('counts no attempt that nobody could judge', async () => {
+  it('does not count an attempt that fails on a corrupt password hash', async () => {
     const accounts = await accountsAt(cheap);
     await accounts.signUp(anna);
     await database.updateTable('users').set({ password: 'damaged' }).execute();
@@ -140,7 +140,7 @@ describe('signing in', () => {
     }
   });
 
-  it('waits in a line that is bounded', async () => {
+  it('rejects password hashing beyond a bounded queue', async () => {
     const passwords = new Passwords(random, cheap);
     const many = Array.from({ length: 35 }, () => passwords.hash('x'));
     const refused = (await Promise.allSettled(many)).filter(({ status }) => status === 'rejected');

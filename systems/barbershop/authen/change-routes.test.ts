@@ -7,7 +7,7 @@ import { changeRoutes } from './change-routes.ts';
 import { Changes } from './changes.ts';
 import { migrations } from './schema.ts';
 
-it('an instance that drains sends whoever follows changes to another, and logs no error', async () => {
+it('a draining instance returns 503 to change feed subscribers without logging an error', async () => {
   const host = nodeHost({ faultsAllowed: false });
   const { clock } = host;
   const database = await openDatabase(

@@ -19,7 +19,7 @@ function instance(env: Readonly<Record<string, string>>): ServiceProcess {
 
 const named = (username: string) => ({ username, password: 'p', first_name: 'A', last_name: 'D' });
 
-it('instances that start together on an empty folder forget nobody, whoever is killed', async () => {
+it('instances started together on an empty folder lose no sign-up when they are killed', async () => {
   place = await newSqlite();
   const { env } = place;
   const instances = await Promise.all(Array.from({ length: 4 }, () => instance(env).start()));
@@ -42,7 +42,7 @@ it('instances that start together on an empty folder forget nobody, whoever is k
   }
 }, 60_000);
 
-it('says in one line why it does not start', async () => {
+it('exits with a one-line error on invalid configuration or an unusable database', async () => {
   const wrong = instance({ GATEWAYS: 'here' }).spawn();
   expect(await wrong.ended()).not.toBe(0);
   expect(wrong.lines).toEqual([expect.stringContaining('GATEWAYS must be addresses such as')]);

@@ -10,9 +10,9 @@ const host = nodeHost({ faultsAllowed: false });
 let port: number;
 let place: TestPlace;
 let authen: Instances;
-/** What the gateway was told. */
+/** The revocation requests that the gateway received. */
 let heard: URL[];
-/** Its key is a new one after each start. */
+/** The gateway's key id, which changes on every start. */
 let kid: string;
 
 const gateway = createServer(({ url = '', method }, response) => {
@@ -38,7 +38,7 @@ async function signOut(): Promise<string> {
   return `/_holdfast/revocations/${id}`;
 }
 
-it('a gateway that was away is told whose tokens count no more once it is back', async () => {
+it('delivers pending revocations to a gateway when it comes back', async () => {
   const before = Date.now();
   const revocation = await signOut();
   const after = Date.now();
@@ -53,7 +53,7 @@ it('a gateway that was away is told whose tokens count no more once it is back',
   await expect.poll(said).toContain('hears of changed users again');
 });
 
-it('a gateway knows before whoever signs out is answered, and is told again after a restart', async () => {
+it('sends a revocation before the sign-out response and again after a gateway restart', async () => {
   await openGateway();
   const revocation = await signOut();
   expect(heard.map(({ pathname }) => pathname)).toEqual([revocation]);
@@ -62,7 +62,7 @@ it('a gateway knows before whoever signs out is answered, and is told again afte
   expect(heard[1]?.href).toBe(heard[0]?.href);
 });
 
-it('a clock that was ahead once does not end the sessions that begin after others', async () => {
+it('a past change with a future timestamp does not extend later revocations', async () => {
   const database = await openDatabase(place.place, { host });
   const inAnHour = Date.now() + 3_600_000;
   await database.insertInto('changes').values({ user_id: 999, at_ms: inAnHour }).execute();

@@ -34,7 +34,7 @@ const forged = (content: object, { id }: SignedIn) =>
   forgedToken(place.place, { user: String(id), ...content });
 
 describe('a token', () => {
-  it('is refused when anything about it is wrong', async () => {
+  it('is refused when it is forged or invalid in any way', async () => {
     const other = await authen.join('other');
     const anna = await authen.join('anna');
     const bad = await badTokens(place.place, anna.token, other.id);
@@ -45,7 +45,7 @@ describe('a token', () => {
     expect((await answerTo(bearer(await forged({}, anna))))[0]).toBe(200);
   });
 
-  it('is no replacement for the word of a gateway, nor is what a client says of itself', async () => {
+  it('is not accepted as a gateway identity token, and X-User is ignored', async () => {
     const { id, token } = await authen.join('ben');
     const none = [401, { detail: 'No auth. credentials provided.' }];
     expect(await answerTo({ 'x-user': String(id) })).toEqual(none);
@@ -66,7 +66,7 @@ describe('a token', () => {
     expect([late.status, late.body]).toEqual(invalid);
   });
 
-  it('counts no more once the password is changed, or its user has signed out', async () => {
+  it('is revoked by a password change or a sign-out', async () => {
     const dora = await authen.join('dora');
     const change = (body: object) =>
       authen.ask('POST', '/authen/password', { headers: dora.headers, body });
@@ -89,8 +89,8 @@ describe('a token', () => {
   });
 });
 
-describe('the word of a gateway', () => {
-  it('is believed when it is for this service, and no longer than the session lasts', async () => {
+describe('a gateway identity token', () => {
+  it('is accepted only for this audience, before it expires and while the session lasts', async () => {
     const keys = new KeySet([await createSigningKey()]);
     const server = createServer((_request, response) => response.end(JSON.stringify(keys.publicKeys)));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -139,14 +139,14 @@ describe('other services', () => {
     }
   });
 
-  it('may wait in vain', async () => {
+  it('get 202 from the slow test route once its delay ends', async () => {
     const message = 'You are not supposed to see this message!';
     expect(await answerTo({}, '/utilities/sleepy')).toEqual([202, { message }]);
   });
 });
 
 describe('an admin', () => {
-  it('is made with the cluster key, and never without one', async () => {
+  it('can be appointed only with the cluster key', async () => {
     await authen.join('fred');
     const make = (by: Instances, name: string, headers = {}) =>
       by.ask('PUT', `/_holdfast/admins/${name}`, { headers }).then(({ status }) => status);
@@ -163,8 +163,8 @@ describe('an admin', () => {
   });
 });
 
-describe('in a lab', () => {
-  it('every row is open, X-User is believed, and the log says so', async () => {
+describe('with AUTH=lab', () => {
+  it('all routes are open, X-User is trusted and a warning is logged', async () => {
     const lab = await Instances.start(await newSqlite(), { env: { AUTH: 'lab' } });
     try {
       expect(lab.logged.join('\n')).toMatch(/WARN .*AUTH=lab: ANY CLIENT may/);

@@ -11,7 +11,6 @@ import { openKeys } from './signing-keys.ts';
 const keyAnnouncedMs = 3_600_000;
 const keyRotationMs = 7 * 24 * keyAnnouncedMs;
 
-/** Time that goes on when it is told to. */
 const host = nodeHost({ faultsAllowed: false });
 
 class HandClock implements Clock {
@@ -50,7 +49,7 @@ it('all instances sign with the same keys, and no token is refused while they ch
         seen.add(kid);
       }
       expect(first.publicKeys.keys.length).toBeLessThanOrEqual(2);
-      // Small steps until the new key signs, large ones while nothing changes.
+      // Take small steps until the new key signs, and large ones while nothing changes.
       const isChanging = clock.atMs < changedAtMs + 2 * keyAnnouncedMs;
       clock.atMs += keyAnnouncedMs * (isChanging ? 0.5 : 12);
     }
@@ -61,7 +60,7 @@ it('all instances sign with the same keys, and no token is refused while they ch
   }
 });
 
-it('a clock that was ahead once takes no key away, and keeps none from following', async () => {
+it('a temporary forward clock jump neither drops a key nor blocks later rotation', async () => {
   const clock = new HandClock();
   const database = await openDatabase(
     { file: ':memory:' },

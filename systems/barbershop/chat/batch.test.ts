@@ -8,7 +8,7 @@ const message = (seq: number, text = 'Hello') => ({
 });
 const frameOf = (...args: Parameters<typeof message>) => textFrame(messageFrame(message(...args)));
 
-it('gives each member what it lacks, in one piece, and nothing where something before is missing', () => {
+it("returns the frames after a member's sequence as one buffer, or nothing across a gap", () => {
   const [batch, ...others] = [...batchesOf([4, 5, 6].map((seq) => message(seq)))];
   expect(others).toEqual([]);
   const all = Buffer.concat([frameOf(4), frameOf(5), frameOf(6)]);
@@ -18,7 +18,7 @@ it('gives each member what it lacks, in one piece, and nothing where something b
   for (const seq of [2, 6, 7]) expect(batch?.after(seq)).toBeUndefined();
 });
 
-it('makes pieces of many bytes, so that whoever takes too little is not sent all of them', () => {
+it('splits batches at the byte limit, so that a slow member is not sent everything at once', () => {
   const text = 'a'.repeat(limits.batchBytes / 3);
   const batches = [...batchesOf([1, 2, 3, 4, 5, 6, 7].map((seq) => message(seq, text)))];
   expect(batches.map(({ lastSeq }) => lastSeq)).toEqual([3, 6, 7]);

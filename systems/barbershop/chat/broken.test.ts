@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { Talk } from '../load/talk.ts';
 import { ChatInstances } from './testing/chat-instances.ts';
 
-it('a chat that is broken on purpose breaks the promise that drills look after', async () => {
+it("the drill's check detects the duplicates injected by HOLDFAST_BREAK=double-message", async () => {
   const broken = { HOLDFAST_FAULTS: 'on', HOLDFAST_BREAK: 'double-message' };
   const chat = await ChatInstances.start(await newSqlite(), broken);
   try {

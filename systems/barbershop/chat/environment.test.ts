@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { readEnvironment } from './environment.ts';
 
-it('says where authen and the other instances are', () => {
+it('reads the addresses of authen, the chat instances and the user cache', () => {
   const alone = {
     authen: undefined,
     userCache: [],

@@ -23,7 +23,7 @@ const post = (text: string, chatId = 1) => ({
   ...{ chatId, text, userId: 7, author: 'Anna D.', clientId: text },
 });
 
-it('stores the first message at once, gathers the next ones, and leaves none behind', async () => {
+it('stores the first message at once, batches the next ones and flushes on close', async () => {
   const stored: (readonly [number, readonly string[]])[] = [];
   const messages = new Messages(database, clock);
   const inbox = new Inbox(messages, clock, (chatId, all) => {
@@ -33,7 +33,7 @@ it('stores the first message at once, gathers the next ones, and leaves none beh
   const verdicts = [post('two'), post('one'), post('two'), post('three'), post('four', 2)].map((each) =>
     inbox.post(each),
   );
-  // As when the instance stops.
+  // This is what happens when the instance stops.
   await inbox.close();
   expect(stored).toEqual([
     [1, ['1 one']],

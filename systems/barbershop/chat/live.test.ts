@@ -29,11 +29,11 @@ const presence = (...users: (SignedIn | undefined)[]) => ({
 });
 
 describe('a live connection', () => {
-  it('hears who is there, at any instance, whenever that changes', async () => {
+  it('receives every presence change, across instances', async () => {
     await newChat();
     const first = live(0);
     await expect.poll(() => heardOf(first, 'presence')).toEqual([presence(anna)]);
-    // Whoever does not ask is there all the same.
+    // A connection without `live=1` also counts as present.
     const second = chat.connect(1, identifier, ben?.headers);
     await expect.poll(() => heardOf(first, 'presence').at(-1)).toEqual(presence(anna, ben));
     const third = live(1);
@@ -41,13 +41,13 @@ describe('a live connection', () => {
     await second.leave();
     await expect.poll(() => heardOf(first, 'presence').at(-1)).toEqual(presence(anna));
     await expect.poll(() => heardOf(third, 'presence').at(-1)).toEqual(presence(anna));
-    // Anna's second connection was no change.
+    // Anna's second connection did not change the presence.
     await third.leave();
     await first.hears('Anna D. has left');
     expect(heardOf(first, 'presence')).toEqual([presence(anna), presence(anna, ben), presence(anna)]);
   });
 
-  it('hears that others type, now and then, and keeps none of it', async () => {
+  it('receives throttled typing events of other users, which are not stored', async () => {
     await newChat();
     const [writer, own, other] = [live(0), live(1), live(1, ben)];
     await Promise.all([writer, own, other].map((each) => each.hears('has joined')));
@@ -59,7 +59,7 @@ describe('a live connection', () => {
     expect(other.lastSeq).toBe(1);
   });
 
-  it('hears how far somebody has read, and finds it when it comes later', async () => {
+  it('receives read receipts as they happen and when it connects', async () => {
     await newChat();
     const [reader, writer] = [live(0, ben), live(1)];
     await Promise.all([reader, writer].map((each) => each.hears('has joined')));
@@ -85,7 +85,7 @@ describe('a live connection', () => {
   });
 });
 
-it('a connection that does not ask hears and sends nothing but messages, as before', async () => {
+it('a connection without live=1 receives and sends only chat messages', async () => {
   await newChat();
   const [old, other] = [chat.connect(0, identifier, anna?.headers), live(0, ben)];
   await Promise.all([old.hears('Anna D. has joined'), other.hears('has joined')]);

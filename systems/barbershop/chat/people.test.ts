@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { Authen } from '../authen/gen/authen_pb.js';
 import { checkAt } from './people.ts';
 
-it('another instance of authen says who somebody is when the first one hangs', async () => {
+it('a user lookup uses another authen instance when the first one hangs', async () => {
   const ada = { firstName: 'Ada', lastName: 'L.', userType: 'customer', session: 1 };
   let asked = 0;
   const check = () => (++asked === 1 ? new Promise<typeof ada>(() => {}) : Promise.resolve(ada));

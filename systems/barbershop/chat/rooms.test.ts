@@ -6,7 +6,7 @@ import { Rooms } from './rooms.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
-it('what goes unheard while rooms are looked at is found too', async () => {
+it('a catch-up requested during another one checks all rooms again', async () => {
   const looked: unknown[] = [];
   const held = Promise.withResolvers<void>();
   const slow: Pick<Messages, 'isChatThere'> = {

@@ -14,7 +14,7 @@ it('connections end with the session they were opened in', () => {
   expect(ended).toEqual(['old']);
 });
 
-it('a connection ends whose session had ended before anybody here could be told', async () => {
+it('closes a connection whose session had ended before it was registered', async () => {
   const ended = Promise.withResolvers<void>();
   const sessions = new Sessions({ isCurrent: async ({ session }) => session > 0 });
   sessions.add({ id: 1, session: 0 }, ended.resolve);

@@ -11,8 +11,8 @@ import {
   typingFrame,
 } from './wire.ts';
 
-// Clients, and instances of the version before, rely on these.
-it('frames and codes stay as they are', () => {
+// Clients and instances of the previous version rely on these.
+it('frames, close codes and peer messages keep their format', () => {
   const message = { seq: 4, userId: 7, author: 'Anna D.', text: 'Hello', clientId: undefined, atMs: 0 };
   const at = '1970-01-01T00:00:00.000Z';
   expect(String(messageFrame(message))).toBe(
@@ -33,7 +33,7 @@ it('frames and codes stay as they are', () => {
   for (const garbage of ['', '{', 'null']) expect(peerNewsIn(Buffer.from(garbage))).toBeUndefined();
 });
 
-it('frames say how long they are, in as few bytes as the protocol has for it', () => {
+it('encodes the WebSocket frame length in the shortest form', () => {
   const heads = [
     [0, [0x81, 0]],
     [125, [0x81, 125]],

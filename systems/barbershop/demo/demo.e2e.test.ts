@@ -30,7 +30,7 @@ const barbers = async () =>
 it.each<Person>([
   { ...owner, username: 'anna', user_type: 'customer' },
   { ...owner, username: 'ben', user_type: 'employee' },
-])('leaves a barbershop alone where $username is somebody else', async (person) => {
+])('the demo adds nothing when a real user already has the name $username', async (person) => {
   const other = await Guest.signUp(gateway, person);
   const before = await barbers();
   expect(await start()).toEqual([
@@ -42,7 +42,7 @@ it.each<Person>([
   await other.ask('DELETE', `/authen/users/delete/${other.id}`);
 });
 
-/** Everything that somebody finds there, as `username` sees it. */
+/** Returns the chats and messages that `username` sees. */
 async function seenBy(username: string): Promise<unknown[]> {
   const guest = await Guest.signIn(gateway, { username, password } as Person);
   const chats = (await guest?.ask('GET', '/chat/chats/overview')) as { id: number; with: Person }[];
@@ -55,7 +55,7 @@ async function seenBy(username: string): Promise<unknown[]> {
   );
 }
 
-it('is completed by later starts, wherever earlier ones ended and whichever answers were lost', async () => {
+it('later starts complete the demo data after interrupted runs and lost responses', async () => {
   const { fetch } = globalThis;
   const asked = new Set<string>();
   let left = 0;

@@ -7,7 +7,7 @@ const places = new Map([
 ]);
 const all = ['1 a', '2 b'];
 
-it('finds what is lost, doubled, moved, or heard differently', () => {
+it('detects lost, duplicated, moved and inconsistently delivered messages', () => {
   const flawsOf = (anna: readonly string[], ben = anna) =>
     flawsIn(places, [
       { name: 'anna', messages: anna },

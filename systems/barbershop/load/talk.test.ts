@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Guest } from './guests.ts';
 import { type Said, Talk } from './talk.ts';
 
-it('ends though its chat never answers, and tells of what was said in vain', async () => {
+it('finishes when the chat never responds and reports the unacknowledged messages', async () => {
   const said: Said[] = [];
   const talk = new Talk({
     url: `ws://127.0.0.1:${await freePort()}/chat/none`,

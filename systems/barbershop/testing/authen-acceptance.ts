@@ -6,12 +6,12 @@ const unknown = because('User not found.');
 const tooLong = (length: number) => [`Ensure this field has no more than ${length} characters.`];
 const rate = (user: unknown, rating: unknown) => `/users/patch/rating?user_id=${user}&new_rating=${rating}`;
 
-/** What authen does for those who come through the gateway, who they are or say they are. */
+/** Tests authen through the gateway, with tokens or, in lab mode, with X-User. */
 export function authenAtGateway(stage: () => Stage): void {
-  it('signs people up and in, and says what is wrong', () => signsPeopleUp(stage()));
-  it('answers on every row of authen to its users', () => answersUsers(stage()));
-  it('does for nobody what is for users, but in a lab', () => knowsNobody(stage()));
-  it('takes SQL and script for text in every field of a user', () => takesTexts(stage()));
+  it('signs users up and in, with validation errors', () => signsPeopleUp(stage()));
+  it('serves every authen route to a signed-in user', () => answersUsers(stage()));
+  it('refuses anonymous authen requests, except in lab mode', () => knowsNobody(stage()));
+  it('treats SQL and script in user fields as plain text', () => takesTexts(stage()));
 }
 
 async function signsPeopleUp(stage: Stage): Promise<void> {
@@ -44,7 +44,7 @@ async function signsPeopleUp(stage: Stage): Promise<void> {
     ['POST', '/authen/signin', 200, { user_id: expect.any(Number), token: expect.any(String) }, dora],
     ['POST', '/authen/signin', 400, invalid, { ...dora, password: 'guessed' }],
     ['POST', '/authen/signin', 400, invalid, { ...dora, username: 'nobody' }],
-    // A client that forgets the quotes does not see its password again, nor does who reads its log.
+    // Invalid JSON must not echo the password to the client or into its log.
     ['POST', '/authen/signin', 400, because("The body is not JSON: Unexpected token 'k'."), unquoted],
   ]);
 }
@@ -78,7 +78,7 @@ async function answersUsers(stage: Stage): Promise<void> {
     ['POST', '/authen/refresh', 200, { user_id: anna.id, token: expect.any(String) }],
     ['DELETE', '/users/delete/999999', 404, unknown],
   ]);
-  // There everybody may.
+  // In lab mode any user may delete any other.
   if (!isLab) {
     await expectRows(stage, '/authen', anna.headers, [
       ['DELETE', `/users/delete/${emil.id}`, ...notAllowed],
@@ -91,7 +91,7 @@ async function answersUsers(stage: Stage): Promise<void> {
     ['PATCH', rate(emil.id, 5), ...ownRating],
     ['DELETE', `/users/delete/${emil.id}`, 204, undefined],
     ['DELETE', `/users/delete/${emil.id}`, ...(isLab ? ([404, unknown] as const) : badCredentials)],
-    // Where none is needed, a token that counts no more is no obstacle.
+    // A revoked token does not block a public route.
     ['GET', '/list/employee', 200, expect.any(Array)],
   ]);
 }

@@ -10,7 +10,7 @@ export function bookingAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>): v
   const timeout = 60_000;
   visibilityAcceptance(stage);
   it('books, confirms, cancels and completes, with notices in the chat', { timeout }, () => confirms(shop));
-  it('refuses what is wrong or not allowed', { timeout }, () => refuses(shop));
+  it('refuses invalid and unauthorized requests', { timeout }, () => refuses(shop));
   it('frees a slot that is declined or not confirmed in time', { timeout }, () => releases(shop));
   it('gives a slot to one of 200 concurrent requests', { timeout }, () => hasOneWinner(shop));
   it('deletes an account at once, unless it has upcoming appointments', { timeout }, () =>
@@ -178,7 +178,7 @@ async function deletesAtOnce({
   });
   for (const path of ['/chat/chats/list/my', '/booking/appointments'])
     expect((await ask(anna, 'GET', path)).status).toBe(401);
-  // Her token is revoked, and good for nothing but repeating the request that deleted her.
+  // Her token is revoked. It can only repeat the request that deleted her account.
   const repeated = await remove('second');
   expect(repeated.status).toBe(204);
   expect(repeated.headers.get('x-transaction-id')).toBe(headers.get('x-transaction-id'));

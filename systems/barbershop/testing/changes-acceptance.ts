@@ -6,12 +6,12 @@ import { join, type Stage, type User } from './stage.ts';
 
 const chatInstances = ['chat-1', 'chat-2', 'chat-3'];
 
-/** What services know of each other's users, and what becomes of that when they change. */
+/** Tests how services cache users and react when those users change. */
 export function changesAtGateway(stage: () => Stage): void {
-  it('lets all instances of chat know of a user what one has asked', () => sharesUsers(stage()));
-  it('ends the chats of whoever signs out', () => endsSessions(stage()));
+  it('shares a user lookup among all chat instances', () => sharesUsers(stage()));
+  it('closes the chat connections of a user who signs out', () => endsSessions(stage()));
   it(
-    'deletes the chats of whoever is deleted while all of chat is killed',
+    'deletes the chats of a user who is deleted while all chat instances are down',
     () => deletesChats(stage()),
     40_000,
   );
@@ -31,7 +31,7 @@ async function sharesUsers(stage: Stage): Promise<void> {
   expect(times).toBeLessThan(chatInstances.length);
 }
 
-/** Somebody new in a new chat with Ben. */
+/** Signs up a new user and connects them to a new chat with Ben. */
 async function enter(
   stage: Stage,
   username: string,

@@ -7,7 +7,7 @@ import { join, type Stage } from './stage.ts';
 const gone = [404, because('Chat not found.')] as const;
 const someTime = expect.stringMatching(/^\d{4}-\d\d-\d\dT[\d:.]+Z$/);
 
-/** A new chat of Anna and Ben. */
+/** Starts a chat between Anna and Ben. */
 export async function newChat({ shop, anna, ben }: Stage) {
   const start = `/chat/chats/start?employee_id=${ben.id}`;
   const { status, body } = await shop.ask('POST', start, undefined, anna.headers);
@@ -28,7 +28,7 @@ export async function newTicket({ shop, anna }: Stage, chatId: number): Promise<
   return String(body.ticket);
 }
 
-/** What somebody is told who may not come in. */
+/** Returns the frames that a refused WebSocket receives. */
 export async function refusal(url: string, headers = {}): Promise<unknown> {
   const chatter = new Chatter(url, headers);
   expect(await chatter.closed).toBe(1008);
@@ -38,14 +38,13 @@ export async function refusal(url: string, headers = {}): Promise<unknown> {
 const invalid = 'error: Invalid auth. credentials.';
 const unauthorized = 'error: This is an unauthorized access attempt.';
 
-/** What chat does for those who come through the gateway, who they are or say they are. */
+/** Tests chat through the gateway, with tokens or, in lab mode, with X-User. */
 export function chatAtGateway(stage: () => Stage): void {
-  it('answers on every row of chat to its members', () => answersMembers(stage()));
-  it('keeps everybody else out of a chat', () => keepsOthersOut(stage()));
-  it('lets a page in with a ticket: once, to one chat, and no page of somebody else', () =>
-    takesTickets(stage()));
-  it('takes SQL and script for text, wherever a text may stand', () => takesTexts(stage()));
-  it('shows the names of its members as they were given', () => showsNames(stage()));
+  it("serves every chat route to the chat's members", () => answersMembers(stage()));
+  it('keeps non-members out of a chat', () => keepsOthersOut(stage()));
+  it('accepts a ticket once, for one chat and from the same origin only', () => takesTickets(stage()));
+  it('treats SQL and script in chat input as plain text', () => takesTexts(stage()));
+  it('shows member names unchanged', () => showsNames(stage()));
 }
 
 async function answersMembers(stage: Stage): Promise<void> {
@@ -120,7 +119,7 @@ async function keepsOthersOut(stage: Stage): Promise<void> {
   await expectRows(stage, '/chat', anna.headers, [
     ['GET', `/chats/connect?id=${id}`, 200, [{ connect_url: url }]],
   ]);
-  // There everybody is an admin.
+  // In lab mode every client is an admin.
   if (isLab) await expectRows(stage, '/chat', {}, [['DELETE', `/chats/delete/${id}`, 204, undefined]]);
 }
 
@@ -132,7 +131,7 @@ async function takesTickets(stage: Stage): Promise<void> {
   await page.hears('has joined');
   expect(await refusal(`${own.url}?ticket=${tickets[0]}`)).toBe(invalid);
   expect(await refusal(`${other.url}?ticket=${tickets[1]}`)).toBe(unauthorized);
-  // Shown at the wrong door it is used up.
+  // Presenting a ticket to the wrong chat also consumes it.
   expect(await refusal(`${own.url}?ticket=${tickets[1]}`)).toBe(invalid);
   const foreign = { origin: 'http://elsewhere.example' };
   expect(await refusal(`${own.url}?ticket=${tickets[2]}`, foreign)).toBe(unauthorized);

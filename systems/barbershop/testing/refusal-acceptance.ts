@@ -5,19 +5,19 @@ import { because, expectRows } from './rows.ts';
 import { password, type Stage } from './stage.ts';
 
 /**
- * What clients are told when services are slow, full or gone. It ends authen, and then chat: nothing can
- * follow it.
+ * Tests the responses when services are slow, overloaded or down. It stops authen and then chat, so it must
+ * run last.
  */
 export function refusalsAtGateway(stage: () => Stage): void {
-  it('says which instance was too slow, or has too much to do', () => hasTooMuchToDo(stage()));
-  it('keeps open chats going while authen is away, and refuses new ones', () => losesAuthen(stage()));
-  it('says that nobody is there, and logs no secret of those who asked', () => losesChat(stage()));
+  it('names the instance that timed out or is overloaded', () => hasTooMuchToDo(stage()));
+  it('keeps open chats working while authen is down, but refuses new ones', () => losesAuthen(stage()));
+  it('returns 503 while chat is down and logs no secrets', () => losesChat(stage()));
   it('refuses a flood of requests', () => isFlooded(stage()));
 }
 
 async function hasTooMuchToDo({ shop }: Stage): Promise<void> {
   const ask = (path: string) => shop.ask('GET', `/authen/utilities/${path}`);
-  // Ten for each of two instances.
+  // Send ten requests for each of the two instances.
   const sleepers = Promise.all(Array.from({ length: 20 }, () => ask('sleepy')));
   const tooBusy = /^Service at 127\.0\.0\.1:\d+ is too busy to process the request passed\.$/;
   const refusal = async () => {
@@ -67,7 +67,7 @@ async function losesChat(stage: Stage): Promise<void> {
   for (const secret of secrets) expect(shop.log).not.toContain(secret);
 }
 
-/** The gateway hears of it a little later than whoever has ended them. */
+/** Waits until the gateway notices that the service has no instances, which lags behind stopping them. */
 async function untilNobodyIsThere({ shop }: Stage, service: 'authen' | 'chat'): Promise<void> {
   const answer = async () => {
     const { status, body } = await shop.ask('GET', `/${service}/utilities/status`);

@@ -2,11 +2,11 @@ import { expect, it } from 'vitest';
 import { because } from './rows.ts';
 import type { Stage } from './stage.ts';
 
-/** What the gateway and the registry do for a barbershop beside passing requests on. */
+/** Tests the barbershop's gateway and registry features other than proxying. */
 export function serversAcceptance(stage: () => Stage): void {
-  it('shows that gateway and registry are alive', () => showsLife(stage()));
-  it('lists services that register in the classic form', () => takesRegistrations(stage()));
-  it('asks the instances of a service in turn', () => asksInTurn(stage()));
+  it('serves the status routes of the gateway and the registry', () => showsLife(stage()));
+  it('accepts registrations in the classic format', () => takesRegistrations(stage()));
+  it('balances requests round-robin across instances', () => asksInTurn(stage()));
 }
 
 async function showsLife({ shop }: Stage): Promise<void> {
@@ -43,7 +43,7 @@ async function asksInTurn({ shop }: Stage): Promise<void> {
         said.push((await shop.ask('GET', `/${service}/utilities/status`)).text);
       return said.every((text, at) => at === 0 || text !== said[at - 1]);
     };
-    // The one that was listed later gets less at first.
+    // The instance that registered later gets fewer requests at first.
     await expect.poll(isInTurn).toBe(true);
   }
 }

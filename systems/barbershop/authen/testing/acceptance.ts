@@ -8,7 +8,7 @@ const refused = (detail: string) => ({ detail });
 const unknown = refused('User not found.');
 const noCredentials = refused('No auth. credentials provided.');
 
-/** What authen answers, whichever database it has. */
+/** Acceptance tests of authen, for any database engine. */
 export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   let authen: Instances;
 
@@ -24,7 +24,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
   };
 
   describe(`authen on ${name}`, () => {
-    it('signs people up, and in', async () => {
+    it('signs users up and in', async () => {
       const registered = [201, refused('Successfully registered.')];
       expect(await brief('POST', '/authen/signup', { body: anna })).toEqual(registered);
       const barber = { ...anna, username: 'ben', type: 'employee' };
@@ -42,7 +42,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
       ]);
     });
 
-    it('says of each field what is wrong with it', async () => {
+    it('reports a validation error for each invalid field', async () => {
       const signUp = (body: unknown) => brief('POST', '/authen/signup', { body });
       const required = ['This field is required.'];
       const all = { username: required, password: required, first_name: required, last_name: required };
@@ -81,7 +81,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
       expect((await signUp({ ...longest, last_name: 'ü'.repeat(16) }))[0]).toBe(201);
     });
 
-    it('gives a name to one person, however many ask at once', async () => {
+    it('gives a username to exactly one of several concurrent sign-ups', async () => {
       const body = { ...anna, username: 'only one' };
       const all = await Promise.all(
         Array.from({ length: 6 }, () => brief('POST', '/authen/signup', { body })),
@@ -91,7 +91,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
       expect(all.filter(([status]) => status !== 201)).toEqual(Array(5).fill(taken));
     });
 
-    it('lets nobody in with anything but name and password', async () => {
+    it('refuses sign-in without the exact username and password', async () => {
       const { id } = await authen.join('carl');
       const invalid = [400, refused('Invalid credentials.')];
       const bodies = [
@@ -107,7 +107,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
       expect((await authen.signIn('carl')).id).toBe(id);
     });
 
-    it('keeps SQL and script as the text that it is', async () => {
+    it('stores SQL and script input as plain text', async () => {
       const fields = { username: "x'); DROP TABLE users;--", password: "'", user_type: 'employee' };
       const names = { first_name: '<script>a()', last_name: 'O\'Neil "$1" \\' };
       expect((await ask('POST', '/authen/signup', { body: { ...fields, ...names } })).status).toBe(201);
@@ -120,7 +120,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
       expect(body).toMatchObject({ token: expect.any(String) });
     });
 
-    it('shows all users to admins, and no password to anybody', async () => {
+    it('lists all users only to admins, without passwords', async () => {
       const dora = await authen.join('dora');
       const list = '/users/list/all';
       expect(await brief('GET', list)).toEqual([401, noCredentials]);
@@ -168,7 +168,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
       expect(body).toContainEqual({ id: barber.id, ...names, rating: '4.5' });
     });
 
-    it('deletes oneself, and anybody for an admin; their tokens are worth nothing at once', async () => {
+    it('lets a user or an admin delete the account, revoking its tokens at once', async () => {
       const [gina, hans] = [await authen.join('gina'), await authen.join('hans')];
       const remove = (id: unknown, headers = {}) => brief('DELETE', `/users/delete/${id}`, { headers });
       expect(await remove(gina.id)).toEqual([401, noCredentials]);
@@ -188,7 +188,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
       expect(status).toBe(400);
     });
 
-    it('tells users and services who somebody is', async () => {
+    it("returns a user's name and type to authenticated callers", async () => {
       const { id, headers } = await authen.join('ida');
       const check = (query: string, by = headers) =>
         brief('GET', `/utilities/check${query}`, { headers: by });
@@ -202,7 +202,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
       expect(await check(`?user_id=${id}`, {})).toEqual([401, noCredentials]);
     });
 
-    it('tells services which users have changed, at whichever instance they ask', async () => {
+    it('serves the user change feed from every instance', async () => {
       const ask = async (
         port: number | undefined,
         after: unknown,
@@ -219,7 +219,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
       await authen.ask('POST', '/authen/signout', { headers: kim.headers });
       const signedOut = (await ask(first, 0)).changed.at(-1);
       expect(signedOut).toEqual({ id: kim.id, session: 1, ...times });
-      // Both wait already.
+      // Both long polls start before the deletion.
       const heard = Promise.all([ask(first, signedOut?.at), ask(second, signedOut?.at)]);
       await authen.ask('DELETE', `/users/delete/${lea.id}`, { headers: lea.headers });
       const gone = { id: lea.id, session: null, ...times };
@@ -227,7 +227,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
         expect(changed).toEqual([gone]);
         expect(changed[0]?.at).toBeGreaterThan(signedOut?.at ?? Infinity);
       }
-      // Of each user the last change alone.
+      // The feed has only the latest change of each user.
       const kimAgain = await authen.signIn('kim');
       await authen.ask('DELETE', `/users/delete/${kim.id}`, { headers: kimAgain.headers });
       const { changed } = await ask(second, 0);
@@ -236,7 +236,7 @@ export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace
       expect((await ask(first, 0, { 'x-holdfast-key': 'guess' })).status).toBe(401);
     });
 
-    it('says that it is alive, and where', async () => {
+    it('reports its address on the status route', async () => {
       for (const { port } of authen.services) {
         const answer = await fetch(`http://127.0.0.1:${port}/utilities/status`);
         const message = `The instance of authenService running on 127.0.0.1:${port} is alive!`;

@@ -5,7 +5,7 @@ import { ChatInstances } from './chat-instances.ts';
 
 const refused = (detail: string) => ({ detail });
 
-/** What chat does whatever its database is. */
+/** Acceptance tests of chat, for any database engine. */
 export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   let chat: ChatInstances;
   let [anna, ben, carl]: SignedIn[] = [];
@@ -45,7 +45,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
       expect(await start(`?employee_id=${carl?.id}`)).toEqual(noEmployee);
     });
 
-    it('lists and finds the chats of somebody, and all for admins', async () => {
+    it("lists and finds a user's own chats, and lists all chats for admins", async () => {
       const { id, identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn);
       const shown = { id, identifier, customer_id: anna?.id, employee_id: ben?.id };
       for (const member of [anna, ben]) {
@@ -69,7 +69,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
       expect((await ask('GET', '/chats/list/all?after=x', admin))[0]).toBe(400);
     });
 
-    it('deletes a chat for its members and admins, and ends it for whoever is in it', async () => {
+    it('lets members and admins delete a chat, closing its connections', async () => {
       const { id, identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn);
       const inside = chat.connect(0, identifier, ben?.headers);
       await inside.hears('has joined');
@@ -86,7 +86,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
       expect(await ask('DELETE', `/chats/delete/${next.id}`, admin)).toEqual([204, undefined]);
     });
 
-    it('asks on every row who it is, and says that it is alive', async () => {
+    it('requires authentication on every route except the status route', async () => {
       const rows = [
         ['POST', '/chats/start?employee_id=1'],
         ['GET', '/chats/list/my'],
@@ -109,7 +109,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
       expect(await ask('GET', '/utilities/status')).toEqual([202, { message }]);
     });
 
-    it('tells members at different instances the same, in one order', async () => {
+    it('delivers the same messages in the same order across instances', async () => {
       const { identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn);
       const first = chat.connect(0, identifier, anna?.headers);
       await first.hears('Anna D. has joined the conversation.');
@@ -138,7 +138,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
       await first.hears('Anna D. has left the conversation.');
     });
 
-    it('replays what was missed, and takes a message that is sent again for the same', async () => {
+    it('replays missed messages and deduplicates resent ones', async () => {
       const { identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn);
       const before = chat.connect(0, identifier, anna?.headers);
       await before.opened;
@@ -150,7 +150,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
       for (const id of ['2', '5', '5']) again.say('sent again', id);
       again.say('the last', 'last');
       await again.hears('the last');
-      // 2: it may not know that this one was stored. 5: it was just told.
+      // 2 is repeated because the client may not know that it was stored. 5 was just delivered.
       expect(again.messages.map(({ seq }) => seq)).toEqual([4, 5, 2, 6]);
       const later = chat.connect(0, identifier, ben?.headers);
       await later.hears('has joined');
@@ -160,7 +160,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
       expect(all.messages.map(({ seq }) => seq)).toEqual([1, 2, 3, 4, 5, 6]);
     });
 
-    it('lets a ticket in once, soon, and to its chat alone', async () => {
+    it('accepts a ticket once, only for its chat and only from the same origin', async () => {
       const { id, identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn);
       const other = await chat.startChat(carl as SignedIn, ben as SignedIn);
       expect(await ask('POST', `/chats/ticket?id=${id}`, carl)).toEqual([404, refused('Chat not found.')]);

@@ -4,10 +4,10 @@ import { mayMount, SmallDisk } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
 import { ChatInstances } from './chat-instances.ts';
 
-/** What members notice of a database whose disk is full. Mounting one takes root: others skip this. */
+/** Tests chat on a database with a full disk. Mounting the disk needs root, so other users skip this. */
 export function fullDiskAcceptance(name: string, placeIn: (folder: string) => Promise<TestPlace>): void {
   it.runIf(mayMount)(
-    `${name} with a full disk refuses what has no room, keeps the rest, and goes on with room`,
+    `${name} with a full disk refuses new messages, keeps stored ones and recovers`,
     async () => {
       const disk = new SmallDisk(100);
       try {
@@ -28,7 +28,7 @@ async function fill(disk: SmallDisk, place: TestPlace): Promise<void> {
     const writer = chat.connect(0, identifier, anna.headers);
     await writer.hears('has joined');
     disk.leaveFree(2);
-    // As a database may compress it.
+    // The text is random because the database may compress it.
     const text = randomBytes(8_000).toString('hex');
     const refusedIds = () => writer.heard.filter(({ type }) => type === 'error').map(({ id }) => id);
     let count = 0;

@@ -2,10 +2,10 @@ import type { TestPlace } from 'holdfast/database/testing';
 import { afterEach, expect, it } from 'vitest';
 import { ChatInstances } from './chat-instances.ts';
 
-/** Makes a database one that takes no writes. Resolves to what ends that. */
+/** Makes a database refuse writes. Resolves to a function that ends the outage. */
 export type Outage = (place: TestPlace) => Promise<() => Promise<unknown>>;
 
-/** For whoever waits for a database to give up. */
+/** Long enough for a database call to time out. */
 const patienceMs = 15_000;
 
 const ends: (() => Promise<unknown>)[] = [];
@@ -13,9 +13,9 @@ afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
 });
 
-/** What members notice of a database that is away for a while. */
+/** Tests chat during a temporary database outage. */
 export function outageAcceptance(name: string, newPlace: () => Promise<TestPlace>, begin: Outage): void {
-  it(`${name}: senders are told, nothing is half stored, and it goes on by itself`, async () => {
+  it(`${name}: an outage fails messages cleanly, and chat recovers automatically`, async () => {
     const place = await newPlace();
     const chat = await ChatInstances.start(place);
     ends.push(() => chat.stop());
@@ -47,7 +47,7 @@ export function outageAcceptance(name: string, newPlace: () => Promise<TestPlace
     expect(first.heard).toContainEqual(refused('b'));
     await end();
 
-    // Neither had to come back: both are connected still.
+    // Neither client had to reconnect.
     first.say('not in vain', 'b');
     await second.hears('not in vain', patienceMs);
     second.say('after', 'd');

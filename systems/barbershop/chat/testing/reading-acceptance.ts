@@ -6,7 +6,7 @@ import type { SignedIn } from '../../authen/testing/instances.ts';
 import { migrations } from '../schema.ts';
 import { ChatInstances } from './chat-instances.ts';
 
-/** What members can read later, and what counts as read, whatever the database is. */
+/** Acceptance tests of message history and read marks, for any database engine. */
 export function readingAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   let chat: ChatInstances;
   let [anna, ben, carl]: SignedIn[] = [];
@@ -16,7 +16,7 @@ export function readingAcceptance(name: string, newPlace: () => Promise<TestPlac
     return [status, body];
   };
 
-  /** A chat in which these have spoken one after the other: `a1` is Anna's first message. */
+  /** Creates a chat in which each of `speakers` sends one message, in order. */
   async function chatWith(...speakers: SignedIn[]) {
     const started = await chat.startChat(anna as SignedIn, ben as SignedIn);
     const connected = new Map(
@@ -63,7 +63,7 @@ export function readingAcceptance(name: string, newPlace: () => Promise<TestPlac
       ]);
     });
 
-    it('shows them to members alone, and says what is wrong with a number', async () => {
+    it('shows messages only to members and rejects invalid numeric parameters', async () => {
       const { id } = await chatWith(anna as SignedIn);
       const gone = [404, { detail: 'Chat not found.' }];
       for (const row of ['GET /chats/messages?', 'PUT /chats/read?seq=1&'] as const) {
@@ -90,14 +90,14 @@ export function readingAcceptance(name: string, newPlace: () => Promise<TestPlac
       expect((await ask('GET', '/chats/overview'))[0]).toBe(401);
     });
 
-    it('has marks that go neither back nor beyond the last message', async () => {
+    it('never moves a read mark backwards or beyond the last message', async () => {
       const [a, b] = [anna as SignedIn, ben as SignedIn];
       const { id } = await chatWith(a, b, a, a, a);
       const unread = async (by: SignedIn) => {
         const [, chats] = await ask('GET', '/chats/overview', by);
         return (chats as { id: number; unread: number }[]).find((each) => each.id === id)?.unread;
       };
-      // Whoever writes has read what was there.
+      // Sending a message marks all earlier ones as read.
       expect([await unread(a), await unread(b)]).toEqual([0, 3]);
       const read = async (seq: number) => {
         expect(await ask('PUT', `/chats/read?id=${id}&seq=${seq}`, b)).toEqual([204, undefined]);
@@ -113,7 +113,7 @@ export function readingAcceptance(name: string, newPlace: () => Promise<TestPlac
       expect([await unread(a), await unread(b)]).toEqual([0, 1]);
     });
 
-    it('counts as read, in chats from before there were marks, what somebody has answered', async () => {
+    it("migrates older chats by marking them read up to each member's last message", async () => {
       const place = await newPlace();
       const host = nodeHost({ faultsAllowed: false });
       const before = await openDatabase(place.place, {
@@ -146,7 +146,7 @@ export function readingAcceptance(name: string, newPlace: () => Promise<TestPlac
       return (chats as { id: number; identifier: string }[]).find((each) => each.id === id)?.identifier;
     };
 
-    it('gives an overview of the chats of somebody, the newest message first', async () => {
+    it("lists a user's chats in an overview, most recent message first", async () => {
       const [a, b] = [anna as SignedIn, ben as SignedIn];
       const [first, silent, last] = [await chatWith(a), await chatWith(), await chatWith(b, a)];
       const [, all] = (await ask('GET', '/chats/overview', b)) as [number, { id: number }[]];

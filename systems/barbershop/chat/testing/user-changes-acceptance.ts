@@ -9,7 +9,7 @@ import { ChatInstances } from './chat-instances.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
-/** What becomes of chats when their users change, whatever database they are in. */
+/** Tests how user changes affect chats, for any database engine. */
 export function userChangesAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   const ends: (() => Promise<unknown>)[] = [];
 
@@ -28,14 +28,14 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
     await enablePublishing(database, chatEvents, host);
     const countIn = async (table: string) =>
       (await database.selectFrom(table).selectAll().execute()).length;
-    /** Chats, messages and tickets. */
+    /** Counts the remaining chats, messages and tickets. */
     const left = () => Promise.all(['chats', 'messages', 'tickets'].map(countIn));
     return { chat, anna, ben, left, database, ...(await chat.startChat(anna, ben)) };
   }
 
   type Stage = Awaited<ReturnType<typeof stage>>;
 
-  /** A message and a ticket in their chat, which Anna is in at the one instance, and Ben at the other. */
+  /** Connects Anna and Ben to different instances, then creates a message and a ticket in their chat. */
   async function talk({ chat, anna, ben, id, identifier }: Stage) {
     const members = [chat.connect(0, identifier, anna.headers), chat.connect(1, identifier, ben.headers)];
     await Promise.all(members.map((member) => member.hears('has joined')));
@@ -51,7 +51,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
   }
 
   describe(`on ${name} a user who is deleted`, () => {
-    it('takes all chats along, and whoever is in them', async () => {
+    it('has all chats deleted and their connections closed', async () => {
       const all = await stage();
       await all.chat.startChat(await all.chat.authen.join('carl'), all.ben);
       const members = await talk(all);
@@ -61,7 +61,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
       expect(await all.left()).toEqual([1, 0, 0]);
     });
 
-    it('takes them along though no instance of chat was there to hear of it', async () => {
+    it('has all chats deleted even if chat was down at the time', async () => {
       const all = await stage();
       await talk(all);
       await all.chat.withoutServices(async () => {
@@ -71,7 +71,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
       await expect.poll(all.left).toEqual([0, 0, 0]);
     });
 
-    it('begins no chat any more, though authen has just said who it is', async () => {
+    it('cannot start a chat, even right after a successful user lookup', async () => {
       const all = await stage();
       const chats = new Chats(all.database, host.random);
       expect(await chats.start(all.anna.id, all.ben.id)).toBeDefined();
@@ -81,7 +81,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
     });
   });
 
-  it(`on ${name} whoever is in a chat that was deleted unheard is told later`, async () => {
+  it(`on ${name} a missed chat deletion still closes its connections later`, async () => {
     const { chat, anna, id, identifier, database } = await stage();
     const inside = chat.connect(0, identifier, anna.headers);
     await inside.hears('has joined');
@@ -90,7 +90,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
     expect(await inside.closed).toBe(4003);
   });
 
-  it(`on ${name} a user who signs out is soon out of every chat`, async () => {
+  it(`on ${name} a user who signs out is disconnected from chats`, async () => {
     const { chat, anna, ben, identifier } = await stage();
     const [inside, other] = [anna, ben].map(({ headers }) => chat.connect(1, identifier, headers));
     await Promise.all([inside?.hears('has joined'), other?.hears('has joined')]);

@@ -11,17 +11,17 @@ import { openUserCache, type UserCache } from '../user-cache.ts';
 
 type Place = Parameters<typeof openUserCache>[0];
 
-/** Three shards, of which a test can take the last one away. */
+/** Three shards, the last of which a test can disconnect. */
 export interface ShardNodes {
-  /** As each of two instances of chat sees them. */
+  /** The shards as each of two chat instances sees them. */
   readonly places: readonly [Place, Place];
-  /** What the last one holds of a user. */
+  /** Returns the last shard's entry for a user. */
   inLast(id: number): Promise<unknown>;
-  /** Nobody reaches it from here on. */
+  /** Makes the last shard unreachable. */
   takeAway(): Promise<void>;
-  /** It is there again, with all it had. */
+  /** Makes the last shard reachable again, with its old contents. */
   bringBack(): Promise<void>;
-  /** It can be asked, and says nothing. */
+  /** Makes the last shard accept requests without responding. */
   silence(): void;
   stop(): Promise<void>;
 }
@@ -29,17 +29,17 @@ export interface ShardNodes {
 const host = nodeHost({ faultsAllowed: false });
 const ids = Array.from({ length: 30 }, (_, index) => index + 1);
 
-/** What the cache of users does, wherever its shards are. */
+/** Acceptance tests of the user cache, for any kind of shard. */
 export function userCacheAcceptance(name: string, startNodes: () => Promise<ShardNodes>): void {
   let nodes: ShardNodes;
   let database: Database<Tables>;
   let changedUsers: ChangedUsers;
   let caches: UserCache[];
   let logged: string[];
-  /** By id: what authen says. */
+  /** Each user's current session in authen, by user id. */
   let sessions: Map<number, number>;
 
-  /** As an instance has them, with what it had to ask authen for. */
+  /** Returns one instance's user lookup, with the ids that it had to fetch from authen. */
   function peopleAt(view: 0 | 1) {
     const asked: number[] = [];
     const check = async (id: number): Promise<Person | undefined> => {
@@ -49,7 +49,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       return session === undefined ? undefined : { id, ...names, session };
     };
     const people = new People(check, caches[view] as UserCache);
-    /** The sessions of all, as they are found now. */
+    /** Looks up all users and returns their sessions. */
     const findAll = async () => {
       asked.length = 0;
       return Promise.all(ids.map(async (id) => (await people.find(id))?.session));
@@ -57,7 +57,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
     return { people, asked, findAll };
   }
 
-  /** Their sessions end, and chat hears of it. */
+  /** Ends these users' sessions and notifies chat. */
   async function change(changed: readonly number[]): Promise<void> {
     for (const id of changed) sessions.set(id, 1);
     const last = await changedUsers.last();
@@ -88,20 +88,20 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
   });
 
   describe(`the cache of users on ${name}`, () => {
-    it('is shared by all instances, and says what it does', async () => {
+    it('is shared by all instances and logs its hits and writes', async () => {
       const [first, second] = [peopleAt(0), peopleAt(1)];
       await expect
         .poll(() => first.people.ask(7).then(() => logged.join('')))
         .toMatch(/ INFO service=chat "Cached data for user#7"\n$/);
       await first.findAll();
-      // Again where a busy machine took longer than a shard may.
+      // Retry in case a busy machine exceeded the shard timeout.
       await expect.poll(() => second.findAll().then(() => second.asked)).toEqual([]);
       expect(await second.people.find(7)).toEqual(await second.people.ask(7));
       expect(logged.at(-2)).toMatch(/ INFO service=chat "Using cached data for user#7"\n$/);
       expect(await first.people.find(999)).toBeUndefined();
     });
 
-    it('has nothing of what a user was before it changed', async () => {
+    it('invalidates a user who changes or is deleted', async () => {
       const { people, asked, findAll } = peopleAt(0);
       await findAll();
       await change([3]);
@@ -113,7 +113,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       expect(await people.inSession(3, 0)).toBeUndefined();
     });
 
-    it('does not believe what was asked for before a change, and kept after it', async () => {
+    it('ignores an entry that was fetched before a change but stored after it', async () => {
       const { people, asked } = peopleAt(0);
       const before = await people.ask(5);
       await change([5]);
@@ -123,7 +123,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       expect(asked).toEqual([5]);
     });
 
-    it('costs hits where a shard is lost, and does not believe what that has missed', async () => {
+    it('misses while a shard is down and ignores its stale entries when it returns', async () => {
       const { asked, findAll } = peopleAt(0);
       await expect.poll(() => findAll().then(() => asked)).toEqual([]);
       await nodes.takeAway();
@@ -144,11 +144,11 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       };
       await expect.poll(reachable, { timeout: 10_000 }).not.toContain(undefined);
       expect(await findAll()).toEqual(ids.map((id) => (lost.includes(id) ? 1 : 0)));
-      // Then it serves as before.
+      // After that, every lookup is a hit again.
       await expect.poll(() => findAll().then(() => asked), { timeout: 5_000 }).toEqual([]);
     }, 30_000);
 
-    it('serves every user while a shard is silent', async () => {
+    it('serves every user while a shard is unresponsive', async () => {
       const { asked, findAll } = peopleAt(0);
       await expect.poll(() => findAll().then(() => asked)).toEqual([]);
       nodes.silence();
