@@ -10,7 +10,7 @@ import { readDots, writeDots } from './wire.ts';
 const tokenVersion = 1;
 const writer = new ByteWriter();
 
-/** The token of a client that has seen nothing yet is the empty text. */
+/** Encodes a token. A client that has seen nothing gets the empty string. */
 export function encodeToken(group: number, dots: readonly Dot[]): string {
   if (dots.length === 0) return '';
   writer.u8(tokenVersion);
@@ -21,9 +21,8 @@ export function encodeToken(group: number, dots: readonly Dot[]): string {
 }
 
 /**
- * The dots of a token that this group has to cover. `unknown`: the text is no token of ours, or speaks of
- * other groups, of which this one knows nothing.
- * @internal
+ * Returns the dots of a token that this group must cover, or `unknown` if the token is invalid or refers to
+ * other groups. @internal
  */
 export function decodeToken(text: string, group: number): readonly Dot[] | 'unknown' {
   if (text === '') return noDots;

@@ -90,7 +90,7 @@ function readRecord(reader: ByteReader): StoreRecord {
   const { origin, sequence } = readDot(reader);
   const stamp = reader.varint();
   const dependencies = readDots(reader);
-  // Nearly all are of these two kinds: they are made in one go.
+  // Nearly all records are of these two kinds, so they are built in a single step.
   if (kind === kinds.put || kind === kinds.delete) {
     const key = reader.text();
     const value = kind === kinds.put ? reader.text() : undefined;

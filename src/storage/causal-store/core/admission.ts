@@ -128,7 +128,7 @@ export class Admission {
     return this.#incoming === undefined && (greeting?.origin ?? '') > this.#options.ledger.own.origin;
   }
 
-  /** A record about members, of this replica's own, is durable. */
+  /** Handles a local membership record that has become durable. */
   applied({ sequence }: MemberChange): void {
     const admitted = this.#admitted.get(sequence);
     if (admitted === undefined) return;
@@ -183,7 +183,7 @@ export class Admission {
     if (peer !== undefined) peer.hasDropped = true;
   }
 
-  /** The snapshot has become the state. */
+  /** Handles the publication of a received snapshot as the new state. */
   published(keys: number, hasRejoined: boolean): void {
     if (this.#incoming !== undefined)
       this.#report({ type: 'snapshot-taken', from: this.#incoming.from, keys });
@@ -200,7 +200,7 @@ export class Admission {
     return peer?.isTaken === true && peer.epoch === epoch;
   }
 
-  /** Whether this snapshot is the one that comes in. */
+  /** Whether this is the snapshot currently being received. */
   isIncoming({ from, epoch, isWhole }: Incoming): boolean {
     const incoming = this.#incoming;
     return incoming?.from === from && incoming.epoch === epoch && incoming.isWhole === isWhole;

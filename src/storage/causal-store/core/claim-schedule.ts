@@ -40,8 +40,8 @@ export class ClaimSchedule {
   }
 
   /**
-   * Records were applied that came in a snapshot. One without a key is most likely of claims: to claim them
-   * in turn would bring the next one, where logs are short.
+   * Notes that a snapshot was applied. One without keys most likely holds only claims. Claiming those in turn
+   * would trigger another snapshot when logs are short.
    */
   leapt(keys: number): void {
     if (keys > 0) this.#since = 'records';

@@ -10,7 +10,7 @@ import { raise, sequenceOf, type Vector } from './vector.ts';
 interface Step {
   /** The claiming record's own sequence. */
   readonly at: number;
-  /** Up to here the claimer had applied the other origin. */
+  /** The highest sequence of the other origin that the claimer had applied. */
   readonly covers: number;
 }
 
@@ -28,7 +28,7 @@ interface Step {
  */
 export class Claims {
   readonly #steps = new Map<string, Map<string, Step[]>>();
-  /** By incarnation: its latest claim. */
+  /** The latest claim of each incarnation. */
   readonly #latest = new Map<string, number>();
   readonly #stable = new Map<string, number>();
 
@@ -37,7 +37,7 @@ export class Claims {
     return this.#stable;
   }
 
-  /** A claim was applied. */
+  /** Records an applied claim. */
   add({ origin, sequence }: Dot, covers: readonly Dot[]): void {
     raise(this.#latest, origin, sequence);
     let steps = this.#steps.get(origin);
@@ -50,7 +50,7 @@ export class Claims {
       const last = list.at(-1);
       if (last !== undefined && (last.covers >= dot.sequence || last.at >= sequence)) continue;
       list.push({ at: sequence, covers: dot.sequence });
-      // The oldest but one: the first step is what tokens of long ago can be measured by.
+      // Drop the second-oldest step. The first is kept to compact very old tokens.
       if (list.length > limits.claimStepsMax) list.splice(1, 1);
       steps.set(dot.origin, list);
     }
@@ -77,7 +77,7 @@ export class Claims {
     return step !== undefined && step.at <= atMost ? step.at : undefined;
   }
 
-  /** Forgets the steps of those that will never claim anything any more, all but how far each had come. */
+  /** Drops the steps of incarnations that will never claim again, keeping only their latest sequence. */
   forget(isOver: (claimer: string) => boolean): void {
     for (const claimer of this.#steps.keys()) if (isOver(claimer)) this.#steps.delete(claimer);
   }
@@ -86,7 +86,7 @@ export class Claims {
     return sequenceOf(this.#latest, claimer);
   }
 
-  /** Looks again at what is stable, for these members: the incarnations that speak for them. */
+  /** Recomputes the stable vector. `members` are the current incarnations of all members. */
   settle(members: readonly string[]): boolean {
     let hasRisen = false;
     if (members.length === 0) return hasRisen;
@@ -119,7 +119,7 @@ export class Claims {
     return new Set([claimer, ...(this.#steps.get(claimer)?.keys() ?? [])]);
   }
 
-  /** Everything, to be kept and taken back by `restore`. */
+  /** Yields all claims for serialization. `restore` reads them back. */
   *entries(): Generator<{
     readonly claimer: string;
     readonly origin: string;

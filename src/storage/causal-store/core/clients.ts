@@ -32,7 +32,7 @@ interface ViewChanging {
 export class Clients {
   readonly #options: ClientsOptions;
   readonly #waits: WaitingRequests;
-  /** Writes that only wait until the state has leapt: for the disk, that is. */
+  /** Writes that wait only for a received snapshot to become durable and be published. */
   readonly #leaping = new WaitingRequests(limits.durableWaitMs);
   /** Requests whose record is not durable yet, by sequence. */
   readonly #writing = new Map<number, Writing>();
@@ -50,7 +50,7 @@ export class Clients {
     return Math.min(this.#waits.dueMs, this.#leaping.dueMs, this.#confirmations.dueMs, durableMs);
   }
 
-  /** Requests that wait for what their token depends on, or for the state to leap. */
+  /** The number of requests that wait for their token's dependencies or for a snapshot's publication. */
   get waiting(): number {
     return this.#waits.size + this.#leaping.size;
   }
@@ -76,7 +76,7 @@ export class Clients {
     }
   }
 
-  /** More is covered than was. While the disk takes nothing only reads go on. */
+  /** Resumes the requests whose token is now covered. While the disk refuses writes, only reads proceed. */
   covered(nowMs: number, wallMs: number, takesWrites: boolean): void {
     const isReady = (request: Request): boolean =>
       (takesWrites || request.kind === 'get') && this.#isReady(request);
@@ -89,7 +89,7 @@ export class Clients {
     this.#viewChanges.set(sequence, { id, dueMs: nowMs + limits.durableWaitMs });
   }
 
-  /** An own record is durable and has taken effect. */
+  /** Handles a local record that is durable and applied. */
   applied({ origin, sequence, kind }: StoreRecord, { existed }: Applied, nowMs: number): void {
     if (kind === 'member') {
       const changing = this.#viewChanges.get(sequence);
@@ -119,7 +119,7 @@ export class Clients {
     }
   }
 
-  /** A peer has confirmed records, perhaps. */
+  /** Responds to the writes that enough peers have now acknowledged. */
   confirm(): void {
     if (this.#confirmations.size === 0) return;
     const { exchange } = this.#options;
@@ -168,7 +168,7 @@ export class Clients {
     const { ledger, exchange } = this.#options;
     if (request.kind === 'delete') {
       const answer = this.read(request.key, token);
-      // Nothing to delete, as far as this client could know: no record is written.
+      // The key is absent as far as this client can know, so no record is written.
       if (answer?.kind === 'absent') {
         this.#answer(request.id, answer);
         return;

@@ -45,9 +45,9 @@ export type ViewChangeResult =
   | { readonly kind: 'refused'; readonly why: 'full' | 'busy' | 'too-many' };
 
 interface Time {
-  /** Monotonic. */
+  /** The monotonic clock. */
   readonly nowMs: number;
-  /** Since the epoch, as this machine has it. */
+  /** The local wall clock, in milliseconds since the Unix epoch. */
   readonly wallMs: number;
 }
 
@@ -140,7 +140,7 @@ export type Report =
   | { readonly type: 'snapshot-taken'; readonly from: string; readonly keys: number }
   | { readonly type: 'quarantined'; readonly writes: number }
   | { readonly type: 'collected'; readonly tombstones: number }
-  /** Deletes cannot be forgotten while a member is away. */
+  /** Tombstones cannot be collected while a member is absent. */
   | { readonly type: 'collection-held'; readonly by: string; readonly tombstones: number }
   | { readonly type: 'stamp-refused'; readonly peer: string; readonly stamp: number }
   | { readonly type: 'peer-garbage'; readonly peer: string; readonly what: string };

@@ -42,7 +42,9 @@ export interface ExchangeOptions {
 export class Exchange {
   readonly #options: ExchangeOptions;
   readonly #peers = new Map<string, Peer>();
-  /** Own records up to this sequence are sent before they are durable here: other disks are waited for. */
+  /**
+   * Local records up to this sequence are sent before they are durable, because they wait for peers' disks.
+   */
   #aheadTo = 0;
   #scans = 0;
   /** The journal refuses appends, so records from peers are dropped and pulled again later. */

@@ -30,7 +30,7 @@ export class PeerHandshake {
     this.#send(peer, messageKinds.greet, encodeGreeting(greeting));
   }
 
-  /** A peer has greeted. True when it is an incarnation that has not done so before. */
+  /** Handles a greeting. Returns true if it is the first from this incarnation. */
   onGreeting(peer: Peer, greeting: Greeting | undefined): boolean {
     if (greeting === undefined || greeting.address !== peer.address) {
       peer.greeting = undefined;

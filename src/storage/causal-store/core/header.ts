@@ -15,7 +15,7 @@ export interface Header {
   readonly members: readonly Member[];
   /** The highest of all stamps in the snapshot. */
   readonly highestStamp: number;
-  /** Puts members, nodes and claims into a state, beside what it has. */
+  /** Merges the members, nodes and claims into a state. */
   mergeInto(state: State): void;
 }
 

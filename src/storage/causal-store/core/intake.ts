@@ -23,7 +23,7 @@ export class Intake {
   readonly #undurable = new Queue<Encoded>();
   /** The log position after the last durable record. */
   #durableEnd = 0;
-  /** By origin and sequence: records that came before what they depend on. */
+  /** Records that arrived before their dependencies, by origin and sequence. */
   readonly #held = new Map<string, Map<number, Encoded>>();
   #heldBytes = 0;
   #heldRecords = 0;
@@ -77,13 +77,13 @@ export class Intake {
     return 'accepted';
   }
 
-  /** The oldest record that was not durable is: it may be applied. */
+  /** Marks the oldest pending record as durable and returns it to be applied. */
   nextDurable(): Encoded {
     this.#durableEnd++;
     return this.#undurable.shift();
   }
 
-  /** A snapshot was published: the vector has leapt, and the log no longer leads up to it. */
+  /** Handles a published snapshot. The vector has jumped ahead, so the log no longer leads up to it. */
   leap(): void {
     assert(this.#undurable.size === 0, 'a snapshot is published behind all that was accepted');
     for (const [origin, sequence] of this.#state.applied) raise(this.accepted, origin, sequence);
@@ -92,13 +92,13 @@ export class Intake {
     this.#dropKnown();
   }
 
-  /** A record that the state has already, and peers may want to have from here. */
+  /** Adds an already applied record to the log, so that peers can pull it. */
   addApplied(encoded: Encoded): void {
     this.log.append(encoded);
     this.#durableEnd++;
   }
 
-  /** Accepted and not applied yet, oldest first. */
+  /** Yields the records that are accepted but not yet applied, oldest first. */
   *waiting(): Generator<Encoded> {
     for (let number = this.#undurable.start; number < this.#undurable.end; number++) {
       yield this.#undurable.at(number);
@@ -132,7 +132,7 @@ export class Intake {
     return 'held';
   }
 
-  /** Accepts what is held and can be now; one may free another, in any stream. */
+  /** Accepts the held records whose dependencies have arrived. Each may unblock others, in any stream. */
   #release(accepted: (encoded: Encoded) => void): void {
     for (let hasAccepted = this.#heldRecords > 0; hasAccepted; ) {
       hasAccepted = false;

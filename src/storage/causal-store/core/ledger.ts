@@ -107,24 +107,24 @@ export class Ledger {
     return this.#isStaging;
   }
 
-  /** The state is about to leap: nothing else is accepted until it has. */
+  /** Whether a snapshot is about to replace the state. No records are accepted until it has. */
   get isPublishing(): boolean {
     return this.#isPublishing;
   }
 
-  /** Later than everything accepted here, and no earlier than the clock. */
+  /** Returns a stamp later than every accepted stamp and no earlier than the clock. */
   nextStamp(wallMs: number): number {
     return Math.max(Math.floor(wallMs * stampsPerMs), this.#stampMax + 1);
   }
 
-  /** Takes a record of this replica's own. */
+  /** Appends a local record. */
   write(record: StoreRecord): void {
     const encoded = { record, bytes: encodeRecord(record) };
     this.#intake.accept(encoded);
     this.#accepted(encoded);
   }
 
-  /** Takes a record of a peer's. */
+  /** Accepts a record from a peer. */
   take(encoded: Encoded): Taken {
     return this.#intake.take(encoded, this.#accepted);
   }
@@ -143,7 +143,10 @@ export class Ledger {
     this.#note({ note: 'stage-begins' });
   }
 
-  /** True when this was the last chunk. Throws `MalformedBytes`, also for a stamp above `stampMax`. */
+  /**
+   * Stages a chunk and returns true if it was the last. Throws `MalformedBytes` for invalid data, including a
+   * stamp above `stampMax`.
+   */
   stage(chunk: Uint8Array, stampMax: number): boolean {
     stageChunk(this.#staged, chunk, { group: this.group, stampMax });
     const { header } = this.#staged;
@@ -177,7 +180,7 @@ export class Ledger {
     return this.#staged;
   }
 
-  /** The oldest append is durable: it takes effect. */
+  /** Applies the oldest pending append, which has become durable. */
   settle(): Settled {
     const appended = this.#appended.shift();
     if ('note' in appended) return this.#settleNote(appended.note);
@@ -188,7 +191,7 @@ export class Ledger {
     return { kind: 'record', record, applied: this.#state.apply(record) };
   }
 
-  /** A record or note of the journal, at a start. Throws `MalformedBytes`. */
+  /** Replays a journal record or note at startup. Throws `MalformedBytes`. */
   replay(bytes: Uint8Array): void {
     if (!isNote(bytes)) {
       this.#replayRecord(decodeRecord(bytes).record);
@@ -217,7 +220,7 @@ export class Ledger {
     }
   }
 
-  /** A chunk of the snapshot that the journal begins with. Throws `MalformedBytes`. */
+  /** Replays a chunk of the journal's initial snapshot. Throws `MalformedBytes`. */
   replaySnapshot(chunk: Uint8Array): void {
     if (isNote(chunk)) {
       this.replay(chunk);
@@ -306,7 +309,7 @@ export class Ledger {
   }
 }
 
-/** Stamps of one millisecond: 2^53 of them last until the year 2248. */
+/** Stamps per millisecond. At this rate, 2^53 stamps last until the year 2248. */
 export const stampsPerMs = 1024;
 
 /** The highest plausible stamp. An unset local clock does not make all other stamps implausible. */

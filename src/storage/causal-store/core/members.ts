@@ -22,7 +22,7 @@ export interface Presence {
   readonly by: SetBy;
 }
 
-/** Loses to any write. */
+/** The initial presence, which loses to any write. */
 const unheardOf: Presence = { present: false, by: { rank: 0, stamp: 0, origin: '', sequence: 0 } };
 
 export interface Binding {
@@ -80,7 +80,7 @@ export class Members {
     return this.present().length < limits.membersMax;
   }
 
-  /** The list of the very first start: all of them members, each to be bound to the first that comes. */
+  /** Adds the initial member list. Each address is bound to the first node that opens there. */
   found(addresses: readonly string[]): void {
     addresses.forEach((address, index) => {
       this.#set(registers(address, true, undefined, 'list', { stamp: 0, origin: '', sequence: index + 1 }));
@@ -92,14 +92,14 @@ export class Members {
     this.#set(change.rebinds ? { ...member, presence: unheardOf } : member);
   }
 
-  /** A node has started: it is known by the place it speaks from, which may have changed. */
+  /** Binds a starting node to its address, which may have changed. */
   open(opening: Opening): void {
     const { address, leaves, node } = opening;
     this.#set(registers(address, true, node, leaves === undefined ? 'opening' : 'word', opening));
     if (leaves !== undefined) this.#set(registers(leaves, false, undefined, 'word', opening));
   }
 
-  /** Takes over what another replica knows. */
+  /** Merges another replica's entry for a member. */
   merge(member: Member): void {
     this.#set(member);
   }

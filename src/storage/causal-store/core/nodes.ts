@@ -68,7 +68,7 @@ export class Nodes {
     return this.#current.get(node)?.origin;
   }
 
-  /** Whether it will never speak for its node again. */
+  /** Whether the incarnation has ended and will never represent its node again. */
   isOver(origin: string): boolean {
     if (this.#standIns.get(origin)?.some(({ isAbandoned }) => isAbandoned) === true) return true;
     const node = this.nodeOf(origin);

@@ -7,7 +7,7 @@ export interface Outgoing {
   readonly epoch: number;
   /** The peer's vector at the time of its pull. It may have dropped what was sent since. */
   readonly had: Vector;
-  /** Up to here each origin's records were sent, or the peer had them. */
+  /** The records of each origin that were sent or that the peer already had. */
   readonly sent: Map<string, number>;
   /** The next position of the log to look at. */
   cursor: number;

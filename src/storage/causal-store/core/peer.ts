@@ -33,16 +33,16 @@ export class Peer {
   /** The time of the next pull, if the peer is reachable then. */
   pullDueMs = 0;
   isHealing = false;
-  /** Something it sent was dropped: the next question must begin anew. */
+  /** A record from the peer was dropped, so the next pull must start over. */
   hasDropped = false;
   /** The peer waits for an acknowledgement that its records are durable. */
   wantsAck = false;
-  /** Up to here its records were acknowledged to it. */
+  /** The highest sequence of the peer's records that was acknowledged to it. */
   acknowledged = 0;
 
-  /** Sending. */
+  /** The sending side: the transfer in progress to this peer. */
   outgoing: Outgoing | undefined;
-  /** Up to here it has confirmed the present incarnation's records as durable. */
+  /** The highest sequence of this incarnation that the peer has acknowledged as durable. */
   acked = 0;
   /** A snapshot is being sent to the peer. */
   isSentSnapshot = false;
@@ -73,12 +73,12 @@ export class Peer {
     return this.judgement === 'rejoin' || this.judgement === 'restored';
   }
 
-  /** Whether both sides agree that it is a member to be exchanged with. */
+  /** Whether both sides have judged each other as members that may exchange records. */
   get isOpen(): boolean {
     return this.isUp && this.judgement === 'open' && this.verdict?.judgement === 'open';
   }
 
-  /** Whether what it sends under the present epoch is taken. */
+  /** Whether the peer's records are accepted under the current epoch. */
   get isTaken(): boolean {
     return this.takes && this.isOpen;
   }

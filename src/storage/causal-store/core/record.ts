@@ -26,12 +26,12 @@ interface RecordHead extends Dot {
   readonly dependencies: readonly Dot[];
 }
 
-/** @internal A key gets a value, JSON as text; or none: a delete leaves a tombstone. */
+/** @internal Sets a key to a JSON value, or deletes it and leaves a tombstone. */
 export interface Write extends RecordHead {
   readonly kind: 'write';
   readonly key: string;
   readonly value: string | undefined;
-  /** Under which stamp and dot it was written first, when this record hands it in again. */
+  /** The original stamp and dot, if this record resubmits an earlier write. */
   readonly first: VersionId | undefined;
 }
 
@@ -96,7 +96,7 @@ export interface Encoded {
   readonly bytes: Uint8Array;
 }
 
-/** @internal Below 0 when `one` loses against `two`. */
+/** @internal Returns a negative number if `one` loses to `two`. */
 export function compareVersions(one: VersionId, two: VersionId): number {
   if (one.stamp !== two.stamp) return one.stamp - two.stamp;
   if (one.origin !== two.origin) return one.origin < two.origin ? -1 : 1;

@@ -16,7 +16,7 @@ import { coversDot, dotsOf, raise, sequenceOf } from './vector.ts';
 
 export interface Rejoined {
   readonly state: State;
-  /** The new incarnation's first records: its opening, and the writes it hands in again. */
+  /** The new incarnation's first records: its opening and the resubmitted writes. */
   readonly records: readonly StoreRecord[];
   readonly quarantined: readonly Quarantined[];
 }

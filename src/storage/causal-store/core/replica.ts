@@ -97,7 +97,7 @@ export class Replica implements Core<Event, Effect> {
     return this.#clients;
   }
 
-  /** Whether this snapshot is the one that comes in. */
+  /** Whether this is the snapshot currently being received. */
   isTaking(incoming: Incoming): boolean {
     return this.#admission.isIncoming(incoming);
   }
@@ -116,7 +116,7 @@ export class Replica implements Core<Event, Effect> {
     return [...addresses].slice(0, limits.membersMax);
   }
 
-  /** Members that are alive, in this replica's own opinion, in the order in which they joined. */
+  /** The members that this replica considers alive, in join order. */
   view(nowMs: number): string[] {
     const isInGrace = nowMs - this.#startedAtMs < limits.graceMs;
     return this.#ledger.state.members
@@ -186,7 +186,7 @@ export class Replica implements Core<Event, Effect> {
     }
   }
 
-  /** A link has changed, not what came over it. */
+  /** Handles a change in a link's state, as opposed to a message. */
   #onContact(event: ContactEvent): void {
     const { nowMs } = event;
     switch (event.type) {
@@ -232,7 +232,7 @@ export class Replica implements Core<Event, Effect> {
       address,
     };
     const { members, applied } = this.#ledger.state;
-    // Also when a damaged journal has lost it.
+    // The member list is also empty when a damaged journal has lost it.
     const isFirst = members.present().length === 0;
     const named = list.includes(address) ? list : [...list, address];
     this.#ledger.begin(identity, isFirst ? named : undefined);
@@ -284,7 +284,7 @@ export class Replica implements Core<Event, Effect> {
     this.#clients.answerViewChange(this.#ledger.ownSequence, change.id, nowMs);
   }
 
-  /** The incarnation that speaks for an address, as far as is known here. */
+  /** The incarnation at an address, as far as this replica knows. */
   #speakerFor(address: string): string | undefined {
     const { members, nodes } = this.#ledger.state;
     const node = members.get(address)?.binding.node;
@@ -317,7 +317,7 @@ export class Replica implements Core<Event, Effect> {
     this.#clients.covered(nowMs, this.#wallMs, this.#refusing === undefined);
   }
 
-  /** A record about members, or a claim, has taken effect. */
+  /** Handles an applied membership record or claim. */
   #onApplied(record: Exclude<StoreRecord, { kind: 'write' }>): void {
     if (record.kind === 'claim') return;
     this.#exchange.judgeAll();

@@ -30,7 +30,7 @@ export class WaitingRequests {
     return true;
   }
 
-  /** Takes out those that may go on. */
+  /** Removes and returns the requests that are ready. */
   ready(isReady: (request: Request) => boolean): Request[] {
     const ready: Request[] = [];
     if (this.#waiting.length === 0) return ready;
@@ -107,7 +107,7 @@ export class Confirmations {
     return this.#take(({ dueMs }) => dueMs <= nowMs);
   }
 
-  /** Takes out all: no confirmation of these can come any more. */
+  /** Removes and returns all writes, once they can no longer be confirmed. */
   all(): Confirming[] {
     return this.#take(() => true);
   }

@@ -18,7 +18,7 @@ export interface ScanOptions {
 
 const nothing = new Uint8Array(0);
 
-/** Apart from that of records which are kept: they share their memory with what is written next to them. */
+/** Separate from the writer of long-lived records, which would retain the buffer that they share. */
 const scratch = new ByteWriter(4096);
 
 /**

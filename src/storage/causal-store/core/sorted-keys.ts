@@ -31,7 +31,7 @@ export class SortedKeys {
     block.splice(at, 0, key);
     this.#size++;
     if (block.length <= blockKeysMax) return;
-    // Keys often come in rising order: the block that is left behind stays full then.
+    // Keys often arrive in ascending order. In that case, leave the old block full.
     const half = at === block.length - 1 ? blockKeysMax : blockKeysMax / 2;
     this.#blocks.splice(index + 1, 0, block.splice(half));
   }
@@ -82,7 +82,7 @@ export class SortedKeys {
   }
 }
 
-/** The first place whose key is not below. */
+/** The index of the first key that is not less than `key`. */
 function firstFrom(block: readonly string[], key: string): number {
   let low = 0;
   let high = block.length;

@@ -17,19 +17,19 @@ export class Table {
     (tombstone) => this.#writes.get(tombstone.key) === tombstone,
   );
   #tombstoneCount = 0;
-  /** The highest stamp of a tombstone that is gone: below it, a missing key may be a deleted one. */
+  /** The highest stamp of a collected tombstone. Below it, a missing key may have been deleted. */
   horizon = 0;
   /** Called for every collected tombstone, for tests. */
   onCollected: ((tombstone: Write) => void) | undefined;
   /** Called for every key that changes. */
   #observers = new Set<(key: string) => void>();
 
-  /** Keys with a value. */
+  /** The number of keys with a value. */
   get size(): number {
     return this.#live.size;
   }
 
-  /** Keys and tombstones. */
+  /** The number of keys, including tombstones. */
   get entries(): number {
     return this.#writes.size;
   }
@@ -46,7 +46,7 @@ export class Table {
     return this.#writes.values();
   }
 
-  /** Whether the key had a value before, and whether this write now decides. */
+  /** Applies a write. Returns whether the key had a value before and whether the write won. */
   apply(write: Write): { readonly existed: boolean; readonly wins: boolean } {
     const before = this.#writes.get(write.key);
     const existed = before?.value !== undefined;
@@ -87,7 +87,7 @@ export class Table {
     return this.#live.page(prefix, after, most);
   }
 
-  /** Calls `changed` with every key that changes; the result ends it. */
+  /** Calls `changed` with every key that changes. Returns a function that unsubscribes. */
   observe(changed: (key: string) => void): () => void {
     this.#observers.add(changed);
     return () => this.#observers.delete(changed);

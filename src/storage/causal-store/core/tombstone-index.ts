@@ -5,7 +5,7 @@ import { sequenceOf, type Vector } from './vector.ts';
 /** The tombstones of one origin's stream. */
 interface Row {
   tombstones: Write[];
-  /** Streams come in order; a snapshot brings its tombstones in that of their keys. */
+  /** Streams arrive in sequence order, but a snapshot delivers its tombstones in key order. */
   isSorted: boolean;
   /** At this size, the tombstones that a later write has replaced are dropped. */
   sweepAt: number;
@@ -16,7 +16,7 @@ export class TombstoneIndex {
   readonly #rows = new Map<string, Row>();
   readonly #isCurrent: (tombstone: Write) => boolean;
 
-  /** `isCurrent`: whether it still decides about its key. */
+  /** `isCurrent` returns whether a tombstone is still the winning write of its key. */
   constructor(isCurrent: (tombstone: Write) => boolean) {
     this.#isCurrent = isCurrent;
   }
@@ -39,12 +39,12 @@ export class TombstoneIndex {
     if (last !== undefined && last.sequence > tombstone.sequence) row.isSorted = false;
     row.tombstones.push(tombstone);
     if (row.tombstones.length < row.sweepAt) return;
-    // A key that is written and deleted again and again would leave one each time.
+    // Otherwise a key that is repeatedly written and deleted would leave a tombstone each time.
     row.tombstones = row.tombstones.filter(this.#isCurrent);
     row.sweepAt = Math.max(limits.gravesSweptMin, 2 * row.tombstones.length);
   }
 
-  /** Takes out what lies within the vector; those of them that still decide. */
+  /** Removes the tombstones that the vector covers, and returns those that were not superseded. */
   take(within: Vector): Write[] {
     const taken: Write[] = [];
     for (const [origin, row] of this.#rows) {

@@ -11,7 +11,7 @@ export interface ShorteningOptions {
   /** Size of the snapshot that the journal started from, or 0 if there was none. */
   readonly snapshotBytes: number;
   readonly failed: (message: string) => void;
-  /** The store has been read: what was forgotten meanwhile can go. */
+  /** Called when the scan has finished, so that tombstone collection can resume. */
   readonly scanned: () => void;
 }
 

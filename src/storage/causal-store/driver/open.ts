@@ -18,7 +18,7 @@ export interface CausalStoreOptions {
   readonly host: Host;
   /** This replica's address, `host:port`. */
   readonly address: string;
-  /** All replicas, this one included, in any order; none for a store of its own that has no peers. */
+  /** All replicas including this one, in any order. Omit it for a standalone store. */
   readonly members?: readonly string[] | undefined;
   /** The journal's folder. If undefined, nothing outlives the process. */
   readonly folder: string | undefined;
@@ -31,10 +31,10 @@ export interface CausalStoreOptions {
   readonly segmentBytes?: number | undefined;
   /** Buffer and batch sizes; `limits` by default. */
   readonly buffers?: Partial<BufferLimits> | undefined;
-  /** The journal can no longer be trusted to take anything: the process must end. */
+  /** Called when the journal has failed permanently. The process must exit. */
   readonly fatal: (message: string) => void;
   readonly observe?: Observe<StoreEvent | JournalEvent> | undefined;
-  /** Shows in the trace of a write that it was copied here. */
+  /** Adds a span to a write's trace when the write is replicated to this replica. */
   readonly handleTraced?: HandleTraced | undefined;
   /** Hooks for tests. */
   readonly watch?: Watch | undefined;
@@ -142,7 +142,7 @@ function startsOf({ ledger }: Replica): number {
   return ledger.state.applied.size;
 }
 
-/** Hands the journal to the replica. Its bytes are whole; whether they make sense shows here. */
+/** Replays the journal into the replica. The checksums have passed; this step validates the contents. */
 class Replaying implements Replay {
   readonly #replica: Replica;
   /** The problem with the first invalid entry. Everything after it is ignored. */

@@ -59,7 +59,7 @@ export class Peers {
   readonly #options: PeersOptions;
   readonly #links: Links;
   readonly #dialled = new Map<string, Link>();
-  /** By address: a message that did not fit any more. */
+  /** The message that did not fit into each link's queue, by address. */
   readonly #unsent = new Map<string, Uint8Array>();
   readonly #up = new Map<string, Link>();
   readonly #receivers = new Set<ChunkReceiver>();
@@ -101,7 +101,7 @@ export class Peers {
     return this.#links.accept(connection);
   }
 
-  /** Keeps links to these, and dials no other. */
+  /** Maintains links to exactly these addresses. */
   keep(addresses: readonly string[]): void {
     const wanted = new Set(addresses);
     for (const [address, link] of this.#dialled) {
@@ -140,7 +140,7 @@ export class Peers {
     this.#dialled.delete(address);
   }
 
-  /** More has got to the disk: snapshots on their way in may go on. */
+  /** Resumes incoming snapshots after the disk has made progress. */
   resumeSnapshots(): void {
     for (const receiver of this.#receivers) receiver.resume();
   }

@@ -44,15 +44,15 @@ export type StoreResult =
       readonly isReplicated: boolean;
     }
   | { readonly kind: 'uncovered' }
-  /** The disk has not taken it in time; it may still take effect. */
+  /** The write did not become durable in time. It may still take effect. */
   | { readonly kind: 'unsettled' }
   | { readonly kind: 'refused'; readonly why: 'full' | 'busy' };
 
 /** The write that determines a key's value at a replica. */
 export interface KeyVersion {
-  /** JSON as text; null for a delete. */
+  /** The value as JSON text, or null for a delete. */
   readonly value: string | null;
-  /** By the store's clock, which may run ahead, in milliseconds since the Unix epoch. */
+  /** Milliseconds since the Unix epoch on the store's hybrid clock, which may run ahead. */
   readonly writtenMs: number;
   /** The incarnation of the replica that wrote it, and the write's sequence number there. */
   readonly life: string;
@@ -69,7 +69,7 @@ type KeyRequest = {
 type Keeping = {
   /** The number of disks, including this one, that must have the write before it is confirmed. */
   readonly copies?: number | undefined;
-  /** The trace in which those show that get a copy, by W3C Trace Context. */
+  /** The W3C `traceparent` of the trace that records the write's replication. */
   readonly traceparent?: string | undefined;
 };
 
@@ -161,7 +161,7 @@ export class CausalStore {
     });
   }
 
-  /** Begins to live: once, right after it was made. */
+  /** Starts the replica. Call it once, right after construction. */
   start(): void {
     this.#do({ type: 'start' });
     this.#keepLinks();
@@ -224,7 +224,7 @@ export class CausalStore {
     return { value: write.value ?? null, writtenMs: stamp / stampsPerMs, life, sequence };
   }
 
-  /** Members that are alive in this replica's opinion, in the order in which they joined. */
+  /** The members that this replica considers alive, in join order. */
   view(): string[] {
     return this.#replica.view(this.#parts.host.clock.nowMs());
   }
@@ -234,7 +234,7 @@ export class CausalStore {
     return this.#replica.ledger.state.members.present().length;
   }
 
-  /** Names a replica, or takes one out. Throws `invalid_argument` when it is named by no `host:port`. */
+  /** Adds or removes a member. Throws `invalid_argument` if the address is not `host:port`. */
   changeView(address: string, present: boolean, done: (answer: ViewChangeResult) => void): void {
     if (present) parseAddress(address);
     this.#do({ type: 'view-change', change: { id: done, address, present } });

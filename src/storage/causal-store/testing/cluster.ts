@@ -56,7 +56,7 @@ export class Cluster {
     for (const name of this.names) this.boot(name);
   }
 
-  /** One whose replicas are linked and have exchanged what they have. */
+  /** Returns a cluster whose replicas are linked and in sync. */
   static ready(size: number, options: ClusterOptions = {}): Cluster {
     const cluster = new Cluster(size, options);
     cluster.until(() => cluster.names.every((name) => cluster.isUp(name)), 'all are up');
@@ -101,7 +101,7 @@ export class Cluster {
     this.until(() => this.isUp(name), `${name} is up again`);
   }
 
-  /** All stop, and start again at another port. */
+  /** Stops all replicas and restarts them on another port. */
   moveTo(otherPort: number, meanwhile: () => void = () => {}): void {
     for (const name of this.names) {
       this.#ports.set(name, otherPort);
@@ -115,7 +115,7 @@ export class Cluster {
     this.until(() => this.names.every((name) => this.isUp(name)), 'all are up again');
   }
 
-  /** One loses its power, and starts again after a while at another port. */
+  /** Cuts one replica's power and restarts it on another port after `afterMs`. */
   move(name: string, otherPort: number, afterMs: number): void {
     this.host(name).crash('power');
     this.runFor(afterMs);

@@ -23,18 +23,18 @@ interface Message {
  */
 export class CoreNetwork {
   nowMs = 0;
-  /** Sent and not delivered yet, oldest first. */
+  /** Messages in flight, oldest first. */
   readonly messages: Message[] = [];
   readonly reports: (Report & { readonly at: string })[] = [];
   readonly answers = new Map<unknown, RequestResult>();
-  /** By address: appends that are not durable yet. */
+  /** The number of appends that are not durable yet, by address. */
   readonly undurable = new Map<string, number>();
-  /** Peers a replica wanted to be cut off from. */
+  /** The links that replicas asked to close. */
   readonly cutOff: { readonly at: string; readonly peer: string }[] = [];
   readonly #replicas = new Map<string, Replica>();
   readonly #steps = new Map<string, (event: Event) => void>();
 
-  /** `idsFrom`: the first of the ids it draws, in the place of chance. */
+  /** Ids are assigned sequentially from `idsFrom` instead of at random. */
   constructor(addresses: readonly string[], idsFrom = 0) {
     let ids = idsFrom;
     const newId = (): string => (++ids).toString(16).padStart(16, '0');
@@ -61,7 +61,7 @@ export class CoreNetwork {
     this.#steps.get(address)?.({ ...event, nowMs: this.nowMs, wallMs: this.nowMs } as Event);
   }
 
-  /** All that a replica has appended becomes durable. */
+  /** Makes all of a replica's appends durable. */
   sync(address: string): void {
     const appends = this.undurable.get(address) ?? 0;
     this.undurable.set(address, 0);
@@ -85,7 +85,7 @@ export class CoreNetwork {
     this.do(to, { type: 'message', from, kind, payload });
   }
 
-  /** Delivers everything, records included, with disks that are done at once, until nothing moves. */
+  /** Syncs the disks and delivers all messages and records until the network is idle. */
   settle(): void {
     for (let round = 0; round < 100; round++) {
       const moved = [...this.messages.splice(0), ...this.#batches()];

@@ -17,7 +17,7 @@ export function id(letter: string): string {
   return letter.repeat(16);
 }
 
-/** `a1 b2` as dots. */
+/** Parses text such as `a1 b2` into dots. */
 export function dots(text: string): Dot[] {
   return text
     .split(' ')
@@ -29,17 +29,17 @@ export function dot(word: string): Dot {
   return { origin: id(word.slice(0, 1)), sequence: Number(word.slice(1)) };
 }
 
-/** `a1 b2` as a vector. */
+/** Parses text such as `a1 b2` into a vector. */
 export function vector(text: string): Map<string, number> {
   return new Map(dots(text).map(({ origin, sequence }) => [origin, sequence]));
 }
 
 type Rest<R extends StoreRecord> = Partial<Omit<R, 'kind' | 'origin' | 'sequence' | 'dependencies'>> & {
-  /** Its dependencies, as `a1 b2`. */
+  /** The record's dependencies, such as `a1 b2`. */
   readonly after?: string;
 };
 
-/** The write of a dot such as `a1`: of key k, under the stamp of its sequence unless another is given. */
+/** Returns the write at a dot such as `a1`. The key defaults to `k` and the stamp to the sequence. */
 export function write(word: string, { after = '', ...rest }: Rest<Write> = {}): Write {
   return {
     ...head(word, after),
@@ -88,7 +88,7 @@ function head(word: string, after: string) {
   return { group: 0, origin, sequence, stamp: sequence, dependencies: dots(after) };
 }
 
-/** Any record there can be. */
+/** Returns a random valid record. */
 export function randomRecord(prng: Prng): StoreRecord {
   const { origin, sequence } = randomDot(prng);
   const base = {

@@ -35,7 +35,7 @@ export class Story {
     return new StoryClient(this, name);
   }
 
-  /** Lets time pass. */
+  /** Advances the simulated time. */
   wait(seconds: number): void {
     this.cluster.runFor(seconds * 1000);
   }
