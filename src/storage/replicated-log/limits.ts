@@ -58,7 +58,7 @@ export const limits = {
   commandBytesMax: 1024 * 1024,
   requestCharactersMax: 64,
   resultBytesMax: 64 * 1024,
-  /** Commands proposed and not yet applied; one more is refused as `busy`. */
+  /** Maximum commands proposed but not yet applied. Further ones are refused as `busy`. */
   proposalsMax: 8_192,
   proposalBytesMax: 32 * 1024 * 1024,
   readsMax: 8_192,
@@ -66,7 +66,7 @@ export const limits = {
   requestsMax: 65_536,
   requestBytesMax: 16 * 1024 * 1024,
 
-  /** Entries of one message and of one record of the journal, unless a single one is larger. */
+  /** Maximum size of the entries in one message or journal record, unless a single entry is larger. */
   batchBytesMax: 128 * 1024,
   /** Maximum messages with entries in flight to one follower. */
   messagesInFlightMax: 24,
@@ -75,7 +75,7 @@ export const limits = {
    * entries.
    */
   promisesMax: 1_000,
-  /** Entries kept behind what a snapshot covers, for followers that lag. */
+  /** Entries kept in memory for lagging followers, although a snapshot covers them. */
   trailingEntriesMax: 16_384,
   trailingBytesMax: 16 * 1024 * 1024,
 

@@ -10,8 +10,8 @@ export interface StateMachine {
    */
   apply(command: Uint8Array, index: number): Uint8Array;
   /**
-   * The state as it is now, to be read chunk by chunk later on (1 byte to 1 MiB each, undefined at the end),
-   * while further commands are applied: none of them may show.
+   * Captures the current state. The returned function yields it in chunks of 1 byte to 1 MiB, then undefined.
+   * Commands applied in the meantime must not appear in the chunks.
    */
   snapshot(): () => Uint8Array | undefined;
   /** Replaces the state by that of a snapshot; by the empty one, if there are no chunks. */

@@ -27,14 +27,14 @@ export type Message =
   | {
       readonly kind: 'append';
       readonly term: number;
-      /** The entry before the first. */
+      /** The position of the entry that precedes `entries`. */
       readonly previous: Position;
       readonly commit: number;
       readonly entries: readonly Entry[];
     }
   /** All up to `match` is durable, and equal to the leader's log. */
   | { readonly kind: 'appended'; readonly term: number; readonly match: number }
-  /** The entry before the first is not there: `hint` is the last one that may be the same. */
+  /** The follower lacks the preceding entry. `hint` is its last entry that may match. */
   | { readonly kind: 'rejected'; readonly term: number; readonly index: number; readonly hint: Position }
   | {
       readonly kind: 'heartbeat';

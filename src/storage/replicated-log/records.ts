@@ -8,7 +8,7 @@ import { readEntries, readSeats, wireVersion, writeSeats } from './wire.ts';
  * replaces all entries from its first index on.
  */
 export type LogRecord =
-  /** Whose journal it is. */
+  /** The id of the replica that owns the journal. */
   | { readonly kind: 'owner'; readonly id: number }
   | { readonly kind: 'ballot'; readonly ballot: Ballot }
   | { readonly kind: 'entries'; readonly first: number; readonly entries: readonly Entry[] }
@@ -17,12 +17,12 @@ export type LogRecord =
 export interface SnapshotHead {
   readonly id: number;
   readonly ballot: Ballot;
-  /** Promises made durable up to here; see `Marks`. */
+  /** The number of promises made durable so far; see `Marks`. */
   readonly mark: number;
   readonly marks: ReadonlyMap<number, number>;
   /** The last entry that is in the state. */
   readonly base: Position;
-  /** The seats at that place. */
+  /** The membership at `base`. */
   readonly seats: readonly Seat[];
 }
 

@@ -43,7 +43,7 @@ export class SnapshotReader {
     else if (chunk.kind === 'entries') for (const entry of chunk.entries) this.#entries.push(entry);
     else if (chunk.kind === 'state') this.#state.push(chunk.bytes);
     else {
-      // Whether it can be read has to be known before anything is replaced by it.
+      // Validate the chunk now, before it replaces any state.
       new Requests(limits.requestsMax).restore([chunk.bytes]);
       this.#requests.push(chunk.bytes);
     }
@@ -61,7 +61,7 @@ export class SnapshotReader {
     return this.#entries;
   }
 
-  /** Undefined without a head. */
+  /** Returns the snapshot, or undefined if its head was not received. */
   received(term: number): Received | undefined {
     return this.#head === undefined ? undefined : { term, head: this.#head, chunks: this.chunks };
   }

@@ -11,7 +11,7 @@ export const wireVersion = 1;
 
 const kinds = { empty: 1, command: 2, members: 3 } as const;
 
-/** Entries live as long as the log keeps them: they have memory of their own. */
+/** Entries live as long as the log keeps them, so they have a writer and buffers of their own. */
 const writer = new ByteWriter();
 
 export function emptyEntry(term: number): Entry {

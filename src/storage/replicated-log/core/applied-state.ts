@@ -13,7 +13,7 @@ export interface StateChunks {
   readonly requests: readonly Uint8Array[];
 }
 
-/** Made when it is needed: a view kept with each entry would cost more than the entry. */
+/** Creates the view on demand, because storing one with each entry would cost more than the entry. */
 function commandOf({ encoded, commandBytes }: { encoded: Uint8Array; commandBytes: number }): Uint8Array {
   return encoded.subarray(encoded.byteLength - commandBytes);
 }
@@ -42,7 +42,7 @@ export class AppliedState {
     return this.#index;
   }
 
-  /** Lets the log take effect up to `commit`; `applied` gets what came of the entry at each index. */
+  /** Applies the log up to `commit`, and calls `applied` with the result of each entry. */
   advance(log: Log, commit: number, applied: (index: number, effect: Applied) => void): void {
     while (this.#index < commit) {
       const index = this.#index + 1;
@@ -54,7 +54,7 @@ export class AppliedState {
     }
   }
 
-  /** Chunks of the machine, then of the requests, as of now. */
+  /** Captures the current state as chunks of the state machine and of the deduplication table. */
   snapshot(): {
     readonly state: () => Uint8Array | undefined;
     readonly requests: () => Uint8Array | undefined;

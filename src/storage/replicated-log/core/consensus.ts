@@ -28,7 +28,7 @@ export class Consensus {
   #contactMs = Number.NEGATIVE_INFINITY;
   /** The link to the leader has broken off since it was last heard. */
   #isLeaderLost = false;
-  /** Up to here the log is known to be that of the term's leader. */
+  /** The log is known to match the current leader's up to this index. */
   #verified = 0;
   /** A snapshot has replaced the log but is not durable yet, so nothing can be appended. */
   #isSaving = false;
@@ -66,7 +66,7 @@ export class Consensus {
     this.#stand(this.#isLeaderLost ? 'link-lost' : 'timeout');
   }
 
-  /** Does what has become possible. */
+  /** Performs any work that the last event has made possible. */
   settle(): void {
     if (this.#lead?.settle() === false) this.follow(this.#options.state.term, 'it is no longer a voter');
   }

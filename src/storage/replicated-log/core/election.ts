@@ -30,7 +30,7 @@ export class Election {
     return this.#atMs;
   }
 
-  /** A leader was heard, or a vote given: time begins anew. */
+  /** Restarts the election timeout after hearing from a leader or granting a vote. */
   postpone(nowMs: number): void {
     const { candidaciesAtOnce, candidacyDoublingsMax, electionMs, electionStepMs } = limits;
     const doublings = Math.min(Math.max(0, this.#candidacies - candidaciesAtOnce), candidacyDoublingsMax);
@@ -42,7 +42,7 @@ export class Election {
     this.#candidacies = 0;
   }
 
-  /** The leader's process is gone, it seems. */
+  /** Shortens the election timeout because the leader's process appears to be gone. */
   hasten(nowMs: number): void {
     this.#atMs = Math.min(this.#atMs, nowMs + this.#turnMs(limits.lostLeaderStepMs));
   }
@@ -80,7 +80,7 @@ export class Election {
     return comparePositions(last, this.#state.log.last) >= 0;
   }
 
-  /** Whether this replica has its vote of the present term still to give, or gave it to him. */
+  /** Whether this replica has not voted in the current term, or has voted for this candidate. */
   isFreeFor(candidate: number): boolean {
     const { vote } = this.#state.ballot;
     return vote === undefined || vote === candidate;

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 
 /** A replica that takes part in the log. */
 export interface Member {
-  /** Unique, never given to another; among those that keep up the highest is preferred as leader. */
+  /** A unique id that is never reused. The highest up-to-date id is the preferred leader. */
   readonly id: number;
   /** The member's address for links, `host:port`. */
   readonly address: string;

@@ -9,7 +9,7 @@ export type RequestToken = unknown;
 export type Proposal = {
   readonly asker: RequestToken;
   readonly command: Uint8Array;
-  /** The empty text for one that is never proposed again. */
+  /** The idempotency key, or the empty string for a command that is never retried. */
   readonly request: string;
 };
 
@@ -71,7 +71,7 @@ export type ReadResult = 'ready' | 'not-leader' | 'busy';
 export type ChangeResult =
   | { readonly kind: 'changed' }
   | { readonly kind: 'not-leader'; readonly leader: Member | undefined }
-  /** Leadership was lost on the way: look at the members. */
+  /** Leadership was lost during the change. Check the members to learn the outcome. */
   | { readonly kind: 'unknown' }
   /** `why` is a sentence. */
   | { readonly kind: 'refused'; readonly why: string };
@@ -80,16 +80,16 @@ export type Effect =
   | { readonly type: 'append'; readonly record: Uint8Array }
   | { readonly type: 'send'; readonly to: string; readonly kind: number; readonly payload: Uint8Array }
   | { readonly type: 'send-snapshot'; readonly to: string; readonly term: number }
-  /** Puts the state as it is into a snapshot of the journal, then `snapshot-saved`. */
+  /** Writes the current state to a journal snapshot. The driver confirms with `snapshot-saved`. */
   | { readonly type: 'save-snapshot' }
-  /** Writes down that this disk has forgotten promises, then `doubt-noted`. */
+  /** Writes the recovery marker. The driver confirms with `doubt-noted`. */
   | { readonly type: 'note-doubt' }
   /** Recovery is complete, so the recovery marker can be removed. */
   | { readonly type: 'clear-doubt' }
   | { readonly type: 'answer'; readonly asker: RequestToken; readonly answer: ProposalResult }
   | { readonly type: 'read-answer'; readonly asker: RequestToken; readonly answer: ReadResult }
   | { readonly type: 'change-answer'; readonly asker: RequestToken; readonly answer: ChangeResult }
-  /** Role, term, leader or members are others than before. */
+  /** The role, term, leader or membership has changed. */
   | { readonly type: 'status' }
   | { readonly type: 'report'; readonly report: Report };
 
@@ -106,7 +106,7 @@ export type Report =
    * what they know.
    */
   | { readonly type: 'doubt'; readonly why: 'damaged' | 'old-copy' | 'blank' }
-  /** The others keep a log that they began without this replica, which has one of its own: it stays out. */
+  /** The peers started a new log without this replica, which has its own log and therefore stays out. */
   | { readonly type: 'stranger' }
   | { readonly type: 'recollected'; readonly tookMs: number }
   | { readonly type: 'handover'; readonly to: number }

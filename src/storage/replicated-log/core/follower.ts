@@ -23,7 +23,7 @@ export function takeAppend(
   for (const entry of entries) {
     index++;
     if (index < log.base.index || log.termAt(index) === entry.term) continue;
-    // Else the others have begun a log anew without this replica: two histories must not become one.
+    // Otherwise the peers started a new log without this replica, and the two histories must not merge.
     assert(index > log.base.index, 'what a snapshot covers is the same in every log');
     if (index <= log.lastIndex) {
       assert(index > commit, 'nothing that is committed is cut off');

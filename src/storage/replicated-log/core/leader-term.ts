@@ -37,7 +37,7 @@ export class LeaderTerm {
     this.#checkAtMs = outbox.nowMs + limits.electionMs;
   }
 
-  /** The first entry of its term. Once that has taken effect, so has all that was committed before. */
+  /** The index of the term's first entry. Once it is applied, so are all entries of earlier terms. */
   get first(): number {
     return this.#leadership.first;
   }
@@ -46,7 +46,7 @@ export class LeaderTerm {
     return Math.min(this.#heartbeatAtMs, this.#checkAtMs, this.#handover.wakeAtMs);
   }
 
-  /** Up to where a follower has the log. */
+  /** The match index of a follower. */
   matchOf(id: number): number | undefined {
     return this.#leadership.progressOf(id)?.match;
   }

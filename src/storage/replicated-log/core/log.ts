@@ -23,7 +23,7 @@ export class Log {
     this.#base = base;
   }
 
-  /** The last entry that is no longer here. */
+  /** The position of the last compacted entry. */
   get base(): Position {
     return this.#base;
   }
@@ -80,7 +80,7 @@ export class Log {
     return this.#entries.slice(index - this.#base.index + this.#dropped);
   }
 
-  /** Up to which index entries have to go for the rest to be within these bounds. */
+  /** The index up to which entries must be dropped for the rest to fit these limits. */
   beyond(entriesMax: number, bytesMax: number): number {
     let index = Math.max(this.#base.index, this.lastIndex - entriesMax);
     let bytes = this.#bytes - this.#droppedBytes;
@@ -91,7 +91,7 @@ export class Log {
     return index;
   }
 
-  /** Entries up to `index` can go. */
+  /** Drops the entries up to `index`. */
   dropUntil(index: number): void {
     if (index <= this.#base.index) return;
     const term = must(this.termAt(index), 'the term at the new base');

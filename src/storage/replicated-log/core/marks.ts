@@ -11,7 +11,7 @@ export class Marks {
     for (const [id, mark] of marks) this.#marks.set(id, mark);
   }
 
-  /** Whether anything was heard that is not written down. */
+  /** Whether any mark has changed since the marks were last persisted. */
   get isChanged(): boolean {
     return this.#isChanged;
   }

@@ -7,7 +7,7 @@ import type { Member, Seat } from './entry.ts';
  * share a member.
  */
 export class Membership {
-  /** By index, the first no later than the log's base. */
+  /** The configurations in index order. The first is at or before the log's base. */
   #history: { readonly index: number; readonly seats: readonly Seat[] }[];
   /**
    * Addresses of the members configured at start-up, by id. They may have moved since the log was written.
@@ -44,7 +44,7 @@ export class Membership {
     return this.seatOf(id)?.isVoter === true;
   }
 
-  /** Whether those of whom `holds` is true are more than half of the voters. */
+  /** Whether `holds` is true for a majority of the voters. */
   isMajority(holds: (voter: Member) => boolean): boolean {
     const { voters } = this;
     return voters.filter(holds).length * 2 > voters.length;

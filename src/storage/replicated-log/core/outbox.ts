@@ -8,12 +8,12 @@ import type { PersistentState } from './persistent-state.ts';
 /** The result of a step: its effects in order, and the time at which it happens. */
 export class Outbox {
   nowMs = 0;
-  /** Addresses of those that can be reached. */
+  /** The addresses of the connected peers. */
   readonly linked = new Set<string>();
   #effects: Effect[] = [];
   #state: PersistentState | undefined;
 
-  /** Whose mark messages carry, and whose disk promises wait for. */
+  /** Sets the state that supplies the mark for messages and the durability for promises. */
   belongTo(state: PersistentState): void {
     this.#state = state;
   }

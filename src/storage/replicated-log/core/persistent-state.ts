@@ -29,7 +29,7 @@ export class PersistentState {
   #owner: number | undefined;
   /** The last entry passed to the journal. */
   #written = 0;
-  /** Promises that are durable, ever. */
+  /** The total number of promises ever made durable. */
   #mark = 0;
   /** Whether each record that is not durable yet is a promise. */
   #underWay: boolean[] = [];
@@ -55,7 +55,7 @@ export class PersistentState {
     return this.#mark;
   }
 
-  /** Whose journal it is; undefined for one that is new. */
+  /** The id of the replica that owns the journal, or undefined for a new journal. */
   get owner(): number | undefined {
     return this.#owner;
   }
@@ -90,7 +90,7 @@ export class PersistentState {
     this.#append({ kind: 'ballot', ballot });
   }
 
-  /** Others remember more promises than this disk does: from here on it counts from there. */
+  /** Raises the promise count to `mark` when peers remember more promises than this disk does. */
   countFrom(mark: number): void {
     if (mark <= this.#mark) return;
     this.#mark = mark;
@@ -110,7 +110,7 @@ export class PersistentState {
     this.#written = Math.min(this.#written, index - 1);
   }
 
-  /** Hands to the journal what has been put into the log since the last time. */
+  /** Appends to the journal the entries added since the last call. */
   write(): void {
     while (this.hasUnwritten) {
       const first = this.#written + 1;
@@ -124,7 +124,7 @@ export class PersistentState {
     this.#append({ kind: 'marks', marks: this.marks.take() });
   }
 
-  /** Runs once all that was appended so far is durable; at once when it is. */
+  /** Calls `run` once everything appended so far is durable, immediately if it already is. */
   whenDurable(run: () => void): void {
     const records = this.#durable + this.#underWay.length;
     if (records === this.#durable) run();

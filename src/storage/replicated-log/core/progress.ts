@@ -4,7 +4,7 @@
  * `snapshot`: the follower needs entries that have been compacted.
  */
 export class Progress {
-  /** Up to here the follower has made the leader's log durable. */
+  /** The highest index that the follower has replicated durably. */
   match = 0;
   next: number;
   state: 'probing' | 'replicating' | 'snapshot' = 'probing';
@@ -28,7 +28,7 @@ export class Progress {
     return this.state === 'probing' && !this.#isWaiting;
   }
 
-  /** Entries up to `last` are on their way. */
+  /** Records that the entries up to `last` are in flight. */
   sent(last: number): void {
     if (this.state === 'probing') {
       this.#isWaiting = true;

@@ -15,7 +15,7 @@ export type Verdict =
   | 'waiting'
   /** The replica has forgotten promises, which must be recorded before it makes new ones. */
   | 'forgotten'
-  /** The others keep a log that they began without this one: the two must not be mixed. */
+  /** The peers started a new log without this replica. The two logs must not be mixed. */
   | 'stranger'
   /** The replica participates again. */
   | 'done';
@@ -133,7 +133,7 @@ export class Recovery {
 
   #hasForgotten(answers: readonly Recalled[]): boolean {
     if (answers.some(({ mark }) => mark > this.#state.mark)) return true;
-    // Others that hold something: this disk is not the first one here.
+    // If any peer has data, this empty disk has replaced an earlier one.
     return this.#condition === 'blank' && answers.some(({ isBlank }) => !isBlank);
   }
 

@@ -73,13 +73,13 @@ export class Replica implements Core<Event, Effect> {
     return this.#consensus.leader;
   }
 
-  /** A leader whose state machine has everything that was ever committed. */
+  /** Whether this replica is the leader and has applied every committed entry. */
   get isLeading(): boolean {
     const { lead } = this.#consensus;
     return lead !== undefined && this.applied.index >= lead.first;
   }
 
-  /** Entries of the log that a follower does not have yet, as the leader knows. */
+  /** The number of entries that a follower lacks, as far as the leader knows. */
   lagOf(id: number): number | undefined {
     const match = this.#consensus.lead?.matchOf(id);
     return match === undefined ? undefined : this.state.log.lastIndex - match;
@@ -175,7 +175,7 @@ export class Replica implements Core<Event, Effect> {
   #wake(): void {
     if (this.#outbox.nowMs >= this.#marksAtMs) {
       this.#marksAtMs = Number.POSITIVE_INFINITY;
-      // On a full disk they would only pile up.
+      // On a full disk, records of marks would only pile up.
       if (this.state.marks.isChanged && !this.#consensus.isRefused) this.state.writeMarks();
     }
     if (this.#recovery?.isUnderWay === true) this.#recollect();
@@ -203,7 +203,7 @@ export class Replica implements Core<Event, Effect> {
     this.state.whenDurable(() => this.#trustAgain());
   }
 
-  /** The disk has everything again that it may have forgotten. */
+  /** Ends recovery once the disk again has everything that it may have lost. */
   #trustAgain(): void {
     if (this.state.isAllDurable && this.#recovery?.catchUp() === true) {
       this.#outbox.push({ type: 'clear-doubt' });

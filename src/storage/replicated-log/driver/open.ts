@@ -34,7 +34,7 @@ export interface ReplicatedLogOptions {
   /** Authenticates peers. Without it, any process that can connect is trusted. */
   readonly clusterKey?: string | undefined;
   readonly machine: StateMachine;
-  /** The journal can no longer be trusted to take anything: the process must end. */
+  /** Called when the journal has failed permanently. The process must exit. */
   readonly fatal: (message: string) => void;
   /** Called after each change of role, term, leader or members. */
   readonly onStatus?: ((status: LogStatus) => void) | undefined;
@@ -44,7 +44,7 @@ export interface ReplicatedLogOptions {
   readonly buffers?: Partial<LogBuffers> | undefined;
   /** See `recallPatienceMs` in limits.ts. */
   readonly recallPatienceMs?: number | undefined;
-  /** Shows in the trace of a proposal that it was taken here. */
+  /** Adds a span to a proposal's trace when the proposal is replicated to this replica. */
   readonly handleTraced?: HandleTraced | undefined;
   /** Observes applied entries, for tests. */
   readonly watch?: WatchApplied | undefined;
@@ -132,7 +132,7 @@ class Opening {
     }
   }
 
-  /** Not even a beginning is left: the others have all of it. */
+  /** Moves aside a journal whose beginning is unreadable. The peers have all of its data. */
   #setAside(): void {
     const { host, folder } = this.#options;
     const aside = `${this.#journalFolder}.damaged-${Math.floor(host.clock.wallMs())}`;
@@ -198,10 +198,10 @@ class Opening {
   }
 }
 
-/** Hands the journal to the replica. Its bytes are whole; whether they make sense shows here. */
+/** Replays the journal into the replica. The checksums have passed; this step validates the contents. */
 class Replaying implements Replay {
   readonly replica: Replica;
-  /** Let go of once it is read: it may be large. */
+  /** Released once it has been read, because it may be large. */
   #snapshot: SnapshotReader | undefined = new SnapshotReader();
   snapshotBytes = 0;
   /** The first inconsistency found. Everything after it is ignored. */

@@ -61,7 +61,7 @@ export class Peers {
           listener.down(link.address);
         },
         paused: (pausedMs) => listener.paused(pausedMs),
-        // Entries stay in the log for long: they must not hold on to the chunk they came in.
+        // Entries are long-lived, so they must not retain the network chunk that they arrived in.
         message: ({ address: from }, kind, payload, traceparent) =>
           traces.received(from, traceparent, () =>
             listener.message(from, kind, Buffer.copyBytesFrom(payload)),
@@ -76,7 +76,7 @@ export class Peers {
     return this.#links.accept(connection);
   }
 
-  /** Keeps links to these, and dials no other. */
+  /** Maintains links to exactly these addresses. */
   keep(addresses: readonly string[]): void {
     for (const [address, link] of this.#dialled) {
       if (addresses.includes(address)) continue;
@@ -118,7 +118,7 @@ export class Peers {
     this.#links.close(done);
   }
 
-  /** Held in memory until it is whole: half a state is none. Undefined is a refusal. */
+  /** Buffers a snapshot in memory, since a partial state is unusable. Returns undefined to refuse it. */
   #receive(from: string, head: Uint8Array, stream: LinkStream): ChunkReceiver | undefined {
     const { host, listener } = this.#options;
     const term = termIn(head);

@@ -19,7 +19,7 @@ export class RecoveryMarker {
     this.#folder = folder;
   }
 
-  /** `failure` with true: it cannot be known. */
+  /** Reads whether the marker exists. If that cannot be determined, `done` gets true and a `failure`. */
   read(done: (isThere: boolean, failure?: string) => void): void {
     this.#disk.list(this.#folder, (listed) => {
       if (listed.ok) done(listed.value.includes(name));

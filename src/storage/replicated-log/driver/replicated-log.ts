@@ -122,7 +122,7 @@ export class ReplicatedLog {
     });
   }
 
-  /** Begins to live: once, right after it was made. */
+  /** Starts the replica. Call it once, right after construction. */
   start(): void {
     this.#keepLinks();
     this.#do({ type: 'start', condition: this.#parts.condition });
@@ -276,7 +276,7 @@ export class ReplicatedLog {
       this.#timerMs = Number.POSITIVE_INFINITY;
       this.#do({ type: 'wake' });
       if (this.#snapshots !== undefined) this.#snapshots.whenDue();
-      // Where nothing is kept, nothing has to be covered by a snapshot.
+      // Without a journal, entries can be dropped without taking a snapshot.
       else this.#do({ type: 'shortened', index: this.#replica.applied.index });
     });
   }
@@ -307,7 +307,7 @@ export class ReplicatedLog {
     this.#peers.keep(others.map(({ address }) => address));
   }
 
-  /** Tried until it is written: before that the replica promises nothing. */
+  /** Retries until the recovery marker is written. Until then the replica makes no promises. */
   #noteDoubt(): void {
     const { note, host } = this.#parts;
     if (note === undefined) {

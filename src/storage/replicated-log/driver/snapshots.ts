@@ -27,7 +27,7 @@ export class Snapshots {
   readonly #options: SnapshotsOptions;
   #snapshotBytes: number;
   #notBeforeMs = 0;
-  /** A state that is in memory alone. */
+  /** Whether the current state exists only in memory. */
   #isUnsaved = false;
 
   constructor(options: SnapshotsOptions) {

@@ -37,7 +37,7 @@ export class Cluster {
   readonly names: string[];
   readonly events: ClusterEvent[] = [];
   readonly statuses: LogStatus[] = [];
-  /** Where all listen from their next start on. */
+  /** The port on which replicas listen from their next start. */
   port = 8111;
   readonly #options: ClusterOptions;
   readonly #opened = new Map<string, OpenedLog>();
@@ -50,7 +50,7 @@ export class Cluster {
     for (const name of this.names) this.boot(name);
   }
 
-  /** One with a leader: the highest id, as all start together. */
+  /** Returns a cluster with a leader, which is the highest id because all replicas start together. */
   static ready(size: number, options?: ClusterOptions): Cluster {
     const cluster = new Cluster(size, options);
     cluster.until(() => cluster.isLeading(`n${size}`), 'the highest id leads');
@@ -61,7 +61,7 @@ export class Cluster {
     return this.#membersOf(this.names);
   }
 
-  /** Runs now, and after every restart. */
+  /** Opens a replica now and after every restart. */
   boot(name: string, options: Partial<ReplicatedLogOptions> = {}): void {
     if (!this.names.includes(name)) this.names.push(name);
     const names = [...this.names];
@@ -80,7 +80,7 @@ export class Cluster {
     return opened.log;
   }
 
-  /** Why it did not open; undefined when it did. */
+  /** Returns why the replica failed to open, or undefined if it opened. */
   problem(name: string): string | undefined {
     this.until(() => this.#opened.has(name), `${name} is opened or not`);
     const opened = this.#opened.get(name);

@@ -10,21 +10,21 @@ export class CoreDisk {
   records: Uint8Array[] = [];
   /** Number of durable records. */
   durable = 0;
-  /** It is written down that promises were forgotten. */
+  /** Whether the recovery marker is present. */
   isDoubted = false;
 
   get undurable(): number {
     return this.records.length - this.durable;
   }
 
-  /** Everything so far is in a snapshot. */
+  /** Compacts the whole journal into a snapshot. */
   shorten(replica: Replica, buffers: LogBuffers): void {
     this.snapshot = chunksOf(snapshotOf(replica, buffers, true));
     this.records = [];
     this.durable = 0;
   }
 
-  /** It is a new one. */
+  /** Replaces the disk with an empty one. */
   wipe(): void {
     this.snapshot = [];
     this.records = [];
@@ -44,7 +44,7 @@ export class CoreDisk {
     this.isDoubted = true;
   }
 
-  /** As `driver/open.ts` does it. */
+  /** Replays the journal as `driver/open.ts` does. */
   replay(replica: Replica): DiskCondition {
     const { state, applied } = replica;
     const reader = new SnapshotReader();

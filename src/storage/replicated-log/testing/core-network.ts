@@ -47,7 +47,7 @@ interface Incarnation {
 export class CoreNetwork {
   nowMs = 0;
   readonly addresses: string[];
-  /** Sent and not delivered yet, oldest first. */
+  /** Messages in flight, oldest first. */
   parcels: Parcel[] = [];
   readonly reports: (Report & { readonly at: string })[] = [];
   readonly answers = new Map<RequestToken, ProposalResult | ReadResult | ChangeResult>();
@@ -128,7 +128,7 @@ export class CoreNetwork {
       if (other !== address && this.isUp(other)) this.link(address, other);
   }
 
-  /** Its power is cut. */
+  /** Cuts a replica's power. */
   crash(address: string): void {
     for (const other of this.addresses) if (other !== address) this.cut(address, other);
     this.#lives.delete(address);
@@ -179,7 +179,7 @@ export class CoreNetwork {
     }
   }
 
-  /** Its journal is cut short: a snapshot has everything. */
+  /** Compacts a replica's whole journal into a snapshot. */
   shorten(address: string): void {
     const replica = this.replica(address);
     const { index } = replica.applied;
@@ -205,7 +205,7 @@ export class CoreNetwork {
     this.do(from, { type: 'snapshot-sent', to });
   }
 
-  /** Takes what one has sent another off its way. */
+  /** Removes and returns the messages in flight from one replica to another. */
   take(from: string, to: string): Parcel[] {
     const isTheirs = (parcel: Parcel): boolean => parcel.from === from && parcel.to === to;
     const taken = this.parcels.filter(isTheirs);
@@ -213,7 +213,7 @@ export class CoreNetwork {
     return taken;
   }
 
-  /** Delivers everything, with disks that are done at once, until nothing moves. */
+  /** Syncs the disks and delivers all messages until the network is idle. */
   settle(delivered: (parcel: Parcel) => void = () => {}): void {
     for (let round = 0; round < 10_000; round++) {
       for (const address of this.#lives.keys()) this.sync(address);

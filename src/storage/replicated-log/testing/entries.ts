@@ -4,7 +4,7 @@ import type { Entry, Seat } from '../core/entry.ts';
 import type { Log } from '../core/log.ts';
 import { commandEntry, emptyEntry, membersEntry } from '../wire.ts';
 
-/** `1 2x` as entries: an empty one of term 1, and the command x of term 2. */
+/** Parses entries. `1 2x` is an empty entry of term 1 and the command x of term 2. */
 export function entries(text: string): Entry[] {
   return text
     .split(' ')
@@ -18,7 +18,7 @@ export function entry(word: string): Entry {
   return command === '' ? emptyEntry(term) : commandEntry(term, Buffer.from(command), '');
 }
 
-/** The other way round; members are an M, and what a log has dropped is left out. */
+/** Formats an entry as `entries` parses it. A membership entry appears as M. */
 export function wordOf(each: Entry): string {
   if (each.kind === 'command')
     return `${each.term}${Buffer.from(each.encoded).subarray(each.encoded.byteLength - each.commandBytes)}`;
@@ -34,7 +34,7 @@ export function seats(...ids: readonly number[]): Seat[] {
   return ids.map((id) => ({ id, address: `r${id}`, isVoter: true }));
 }
 
-/** Any entry there can be. */
+/** Returns a random valid entry. */
 export function randomEntry(prng: Prng, term = randomNumber(prng)): Entry {
   switch (prng.below(3)) {
     case 0:

@@ -9,7 +9,7 @@ export class ListMachine implements StateMachine {
     return Buffer.from(`${this.texts.length - 1}`);
   }
 
-  /** A text a chunk. */
+  /** Yields one chunk per text. */
   snapshot(): () => Uint8Array | undefined {
     const texts = [...this.texts];
     return () => {

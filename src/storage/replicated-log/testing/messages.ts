@@ -6,7 +6,7 @@ import { randomEntry, randomSeats } from './entries.ts';
 
 const kinds = Object.keys(messageKinds) as Message['kind'][];
 
-/** Any message there can be. */
+/** Returns a random valid message. */
 export function randomMessage(prng: Prng, kind = pick(prng, kinds)): Message {
   const term = randomNumber(prng);
   switch (kind) {

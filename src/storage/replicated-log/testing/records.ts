@@ -5,7 +5,7 @@ import type { LogRecord, SnapshotChunk } from '../records.ts';
 import { randomEntry, randomSeats } from './entries.ts';
 import { randomPosition } from './messages.ts';
 
-/** Any record there can be. */
+/** Returns a random valid record. */
 export function randomRecord(prng: Prng): LogRecord {
   switch (prng.below(4)) {
     case 0:
@@ -21,7 +21,7 @@ export function randomRecord(prng: Prng): LogRecord {
   }
 }
 
-/** Any chunk of a snapshot there can be. */
+/** Returns a random valid snapshot chunk. */
 export function randomChunk(prng: Prng): SnapshotChunk {
   const bytes = Buffer.from(prng.bytes(prng.below(100)));
   switch (prng.below(4)) {

@@ -4,7 +4,7 @@ import type { Message } from '../messages.ts';
 import { type CoreNetwork, messageIn, type Parcel } from './core-network.ts';
 import { wordOf } from './entries.ts';
 
-/** Replicas whose talk is written down, message by message. */
+/** Records the messages that replicas exchange as readable text. */
 export class Story {
   readonly network: CoreNetwork;
   readonly #lines: string[];
@@ -35,7 +35,7 @@ export class Story {
     this.#lines.push(`  ${line}`);
   }
 
-  /** The logs of all that are up, or of these. */
+  /** Prints the logs of the given replicas, or of all running ones. */
   logs(...addresses: readonly string[]): void {
     for (const address of addresses.length > 0 ? addresses : this.network.addresses) {
       if (!this.network.isUp(address)) {
@@ -49,7 +49,7 @@ export class Story {
     }
   }
 
-  /** Role and term of all that are up. */
+  /** Prints the role and term of every running replica. */
   terms(): void {
     for (const address of this.network.addresses.filter((each) => this.network.isUp(each))) {
       const { role, state, leader } = this.network.replica(address);
@@ -58,7 +58,7 @@ export class Story {
     }
   }
 
-  /** The seats that are in force at one. */
+  /** Prints a replica's current membership. */
   seats(address: string): void {
     const { seats } = this.network.replica(address).state.membership;
     const shown = seats.map(({ address: its, isVoter }) => `${its}${isVoter ? '' : ' (learner)'}`);
@@ -181,7 +181,7 @@ function shownEntries(entries: readonly Entry[]): string {
   return entries.length === 0 ? 'nothing' : entries.map(wordOf).join(' ');
 }
 
-/** Term and index. */
+/** Formats a position as its term and index. */
 function place({ term, index }: Position): string {
   return `${term}/${index}`;
 }

@@ -3,7 +3,7 @@ import { CoreNetwork } from '../core-network.ts';
 import { entries } from '../entries.ts';
 import { Story } from '../story.ts';
 
-/** A journal with a log, whose owner has heard of a term. */
+/** Returns a journal with this current term and log. */
 function journal(term: number, log: string): readonly LogRecord[] {
   return [
     { kind: 'ballot', ballot: { term, vote: undefined } },
