@@ -66,7 +66,7 @@ export const order: SystemCommand = {
   },
 };
 
-/** `holdfast load toystore`. What it needs is loaded when it runs. */
+/** `holdfast load toystore`. Its modules are imported only when it runs. */
 export const load: SystemLoad = {
   summary: 'customers look toys up, order, and read back what they ordered; replicas may be killed',
   options,
@@ -81,7 +81,7 @@ function misused(context: CommandContext, usage: string): number {
 /** Returns the front end's response. On an error it prints the reason and returns undefined. */
 async function ask(context: CommandContext, path: string, body?: unknown): Promise<unknown> {
   const address = context.addressOf('toystore');
-  // With the same key it is the same order, however often it is sent.
+  // The idempotency key makes every retry the same order.
   const headers = { 'idempotency-key': randomUUID() };
   const purchase = body === undefined ? {} : { method: 'POST', headers, body: JSON.stringify(body) };
   let isSent = false;

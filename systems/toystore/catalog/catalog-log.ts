@@ -4,7 +4,7 @@ import type { Logger } from 'holdfast/telemetry';
 
 /** Logs the events of the journal and the cache subscribers. */
 export function catalogLog(log: Logger): (event: JournalEvent | SourceEvent) => void {
-  /** A cache that is refused tries again and again. */
+  /** A refused cache keeps retrying, so repeated refusals are logged once. */
   let refused = '';
   return (event) => {
     switch (event.type) {

@@ -16,7 +16,7 @@ export type StockResult =
 export interface CatalogParts {
   readonly host: Pick<Host, 'clock'>;
   readonly ledger: Ledger;
-  /** Undefined where nothing is kept. */
+  /** Undefined if nothing is persisted. */
   readonly journal: Journal | undefined;
   readonly restockMs: number;
   /**
@@ -44,9 +44,9 @@ interface Waiting {
 export class Catalog {
   readonly #parts: CatalogParts;
   readonly #compactor: Compactor | undefined;
-  /** What readers see: the ledger's, without what is not durable yet. */
+  /** The stock that readers see, which excludes entries that are not durable yet. */
   readonly #shown: Stock;
-  /** Durable, to be shown in this turn. */
+  /** Durable entries that become visible at the end of this turn. */
   #durable: Entry[] = [];
   #entered = 0;
   #shownEntries = 0;
@@ -74,7 +74,7 @@ export class Catalog {
     this.#settle(this.#parts.ledger.release(id), done);
   }
 
-  /** What `pick` finds in the stock as it is now. Waits for no disk. */
+  /** Applies `pick` to the visible stock, without waiting for the disk. */
   read<Found>(pick: (stock: Stock) => Found, done: (found: Found) => void): void {
     const found = pick(this.#shown);
     this.#parts.publish([], () => done(found));
@@ -116,7 +116,7 @@ export class Catalog {
     return true;
   }
 
-  /** At the end of this turn: what became durable in one write is published at once. */
+  /** Publishes all entries of one disk write together, at the end of this turn. */
   #showSoon(): void {
     if (this.#isClosed) return;
     this.#showing ??= this.#parts.host.clock.setTimer(0, () => {
@@ -159,7 +159,7 @@ export class Catalog {
   #restockLater(): Timer {
     const { host, ledger, restockMs } = this.#parts;
     return host.clock.setTimer(restockMs, () => {
-      // What a full disk does not take is tried the next time.
+      // Entries that a full disk rejects are retried at the next restock.
       for (const entry of ledger.restock(limits.fewLeft, limits.fullStock)) this.#enter(entry);
       this.#restocking = this.#restockLater();
     });

@@ -11,7 +11,7 @@ const schema = {
 };
 
 export interface CatalogEnvironment {
-  /** Undefined keeps nothing beyond the process. */
+  /** The data folder. If undefined, nothing is persisted. */
   readonly folder: string | undefined;
   /** The initial products. */
   readonly productsFile: string;

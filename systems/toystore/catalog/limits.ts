@@ -1,6 +1,6 @@
 /** Bounds and defaults of the catalog. */
 export const limits = {
-  /** Where it listens. */
+  /** The default port. */
   port: 8101,
   /** At this interval, a toy with this many or fewer left is restocked to `fullStock`. */
   fewLeft: 10,
@@ -9,7 +9,7 @@ export const limits = {
   restockMsMin: 10,
   restockMsMax: 86_400_000,
 
-  /** Of a request's id, when it is a text. */
+  /** Maximum length of a text request id. */
   requestIdCharactersMax: 100,
   /**
    * Verdicts kept for numbered requests, and as many for text ids. This is far more than the order service
@@ -18,10 +18,10 @@ export const limits = {
    */
   verdictsMax: 200_000,
 
-  /** Of the file with the toys. */
+  /** Maximum number of products in the product file. */
   productsMax: 10_000,
   nameCharactersMax: 200,
-  /** Lines that may stand above the header. */
+  /** Maximum number of lines above the header. */
   titleLinesMax: 20,
 
   /** A request whose entry is not durable by then times out. It may still take effect. */
@@ -31,8 +31,8 @@ export const limits = {
   segmentBytes: 4 * 1024 * 1024,
   /** The journal is compacted once it reaches this size and twice that of the last snapshot. */
   journalBytesMin: 4 * 1024 * 1024,
-  /** After a snapshot that failed. */
+  /** Delay before a failed snapshot is retried. */
   snapshotRetryMs: 30_000,
-  /** Of one part of a snapshot. */
+  /** Verdicts in one part of a snapshot. */
   partVerdicts: 1_000,
 } as const;

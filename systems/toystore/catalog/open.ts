@@ -16,14 +16,14 @@ import { decodeEntry, encodeEntry, readPart } from './wire.ts';
 
 export interface CatalogOptions extends Pick<CatalogParts, 'restockMs' | 'publish'> {
   readonly host: Pick<Host, 'clock' | 'disk'>;
-  /** Where its journal is kept; undefined keeps nothing beyond the process. */
+  /** The journal's folder. If undefined, nothing is persisted. */
   readonly folder: string | undefined;
   /** Returns the initial products. It is called only at the very first start. */
   readonly products: () => readonly Product[];
-  /** To go on with what is left of a journal that has lost what was acknowledged. */
+  /** Whether to open a journal that has lost acknowledged records. */
   readonly acceptsLoss?: boolean | undefined;
   readonly segmentBytes?: number | undefined;
-  /** The journal can no longer be trusted to take anything: the process must end. */
+  /** Called when the journal has failed permanently. The process must exit. */
   readonly fatal: (message: string) => void;
   readonly observe?: Observe<JournalEvent> | undefined;
 }
@@ -32,7 +32,7 @@ export type OpenedCatalog =
   | {
       readonly ok: true;
       readonly catalog: Catalog;
-      /** What was left out of the journal, a sentence each. */
+      /** One sentence for each damaged part of the journal that was dropped. */
       readonly damage: readonly string[];
     }
   | { readonly ok: false; readonly message: string };
@@ -56,7 +56,7 @@ export function openCatalog(options: CatalogOptions, done: (opened: OpenedCatalo
   openWith(options, folder, 'stop', (opened) => {
     const where =
       !opened.ok && opened.failure?.kind === 'damaged' ? opened.failure.damage.where : undefined;
-    // Of a snapshot nothing can be left out.
+    // A damaged snapshot cannot be truncated.
     if (opened.ok || where === undefined || where === 'snapshot') {
       done(opened);
     } else if (where === 'tail' || options.acceptsLoss === true) {

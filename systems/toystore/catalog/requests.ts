@@ -28,7 +28,7 @@ export function requestIdOf(value: unknown): RequestId {
   if (typeof value === 'string' && value !== '' && value.length <= limits.requestIdCharactersMax) {
     const number = /^(0|[1-9]\d{0,15})$/.test(value) ? Number(value) : undefined;
     if (isNumber(number)) return number;
-    // Half a character would be another text on the disk.
+    // A lone surrogate would be stored as a different string.
     if (value.isWellFormed()) return value;
   }
   const most = limits.requestIdCharactersMax;

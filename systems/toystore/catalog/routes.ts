@@ -20,7 +20,7 @@ const unwritten = {
   late: 'the write timed out: repeat the request with the same request_id to learn its outcome',
 } as const;
 
-/** A path with one slash at its end is the same path. */
+/** Each route also accepts one trailing slash. */
 const ends = ['', '/'];
 
 /** Registers the public routes for product lookups. */
@@ -51,7 +51,7 @@ export function addLedgerRoutes(
     app.post(`/orders${end}`, guard, async ({ body }, reply) => {
       const order = orderIn(body);
       const answer = await new Promise<StockResult>((resolve) => catalog.take(order, resolve));
-      // As it was written: a number may have come as text.
+      // Echo the id as it was sent, since a number may have arrived as a string.
       const { request_id } = body as { readonly request_id: unknown };
       return answer.kind === 'taken'
         ? { data: { request_id, ...answer.pieces } }
@@ -78,7 +78,7 @@ const productOf = (holding: Holding) => {
   return { name: holding.name, price: holding.price, quantity: leftOf(holding) };
 };
 
-/** Where its pieces have come from and gone. */
+/** Returns a product's stock movements. */
 const accountOf = (holding: Holding) => {
   const { name, quantity: initial, restocked, taken, released } = holding;
   return { name, initial, restocked, taken, released, left: leftOf(holding) };

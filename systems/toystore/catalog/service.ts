@@ -45,7 +45,7 @@ export function catalogService(options: CatalogServiceOptions): ServiceDefinitio
       });
       addProductRoutes(app, catalog);
       addLedgerRoutes(app, catalog, context);
-      // Run last: until then there may be requests that need them.
+      // This hook runs last, because requests in flight may still need these resources.
       app.addHook('onClose', async () => {
         await new Promise<void>((resolve) => catalog.close(resolve));
         await new Promise<void>((resolve) => (source === undefined ? resolve() : source.close(resolve)));

@@ -6,9 +6,9 @@ import { Verdicts } from './core/verdicts.ts';
 import { limits } from './limits.ts';
 
 /**
- * The ledger as the journal has it: entries, and snapshots of the whole. All numbers are variable-length; a
- * price is its text, so that it stays exactly what it was. The version stands behind the first byte of the
- * first entry, and of the first part of a snapshot.
+ * The journal format of the ledger's entries and snapshots. All numbers are variable-length. A price is
+ * stored as text, so that it stays exact. The version follows the first byte of the first entry, and of a
+ * snapshot's first part.
  */
 export const wireVersion = 1;
 
@@ -50,7 +50,7 @@ export function encodeEntry(entry: Entry): Uint8Array {
   return writer.take();
 }
 
-/** Throws `MalformedBytes` for what no version up to this one has written. */
+/** Throws `MalformedBytes` for data that no version up to this one writes. */
 export function decodeEntry(bytes: Uint8Array): Entry {
   const reader = new ByteReader(bytes);
   const entry = readEntry(reader);
@@ -91,7 +91,7 @@ function readEntry(reader: ByteReader): Entry {
   }
 }
 
-/** The parts of a snapshot, one after the other: the ledger as it is now, though it changes meanwhile. */
+/** Captures the ledger now and yields it in parts, unaffected by later changes. */
 export function snapshotOf({ stock, verdicts }: Ledger): () => Uint8Array | undefined {
   writer.u8(parts.stock);
   writer.varint(wireVersion);
@@ -125,7 +125,7 @@ export function snapshotOf({ stock, verdicts }: Ledger): () => Uint8Array | unde
   };
 }
 
-/** The ledger after the next part of its snapshot. Throws `MalformedBytes`. */
+/** Applies the next part of a snapshot and returns the ledger. Throws `MalformedBytes`. */
 export function readPart(ledger: Ledger, bytes: Uint8Array): Ledger {
   const reader = new ByteReader(bytes);
   const kind = reader.u8();

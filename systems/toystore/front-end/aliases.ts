@@ -1,4 +1,4 @@
-/** Nearly every request. */
+/** The fast path, which matches nearly every request. */
 const plainLookup = /^\/products\/\w+$/;
 const storePath = /^\/(products?|orders?|lookup|cache|invalidation)(?=[/?]|$)/;
 

@@ -21,7 +21,7 @@ export class Catalog {
     this.#options = options;
   }
 
-  /** Undefined when there is no such product. */
+  /** Returns a product, or undefined if it does not exist. */
   async product(name: string): Promise<Product | undefined> {
     const answer = await this.#get(`/products/${encodeURIComponent(name)}`);
     return answer.status === 404 ? undefined : dataOf(answer);

@@ -15,9 +15,9 @@ export interface FrontEndEnvironment {
   /** The number of products that the cache keeps; undefined without a cache. */
   readonly cacheEntries: number | undefined;
   readonly leaderCheckMs: number;
-  /** `host:port`; undefined looks it up in the registry. */
+  /** The catalog's `host:port`. If undefined, it is looked up in the registry. */
   readonly catalog: string | undefined;
-  /** Undefined looks them up in the registry. */
+  /** The order replicas. If undefined, they are looked up in the registry. */
   readonly orders: readonly OrderAddress[] | undefined;
 }
 

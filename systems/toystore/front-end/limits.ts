@@ -1,9 +1,9 @@
 /** Bounds and defaults of the front end. */
 export const limits = {
-  /** Of a request: enough for a purchase of whatever there is. */
+  /** Maximum size of a request body, which is enough for any valid purchase. */
   bodyBytesMax: 64 * 1024,
 
-  /** Products kept, fewer than the catalog has: by default, and at most. */
+  /** The default and maximum cache capacity. The default is less than the number of products. */
   cacheEntries: 10,
   cacheEntriesMax: 1_000_000,
 

@@ -47,7 +47,7 @@ export class LiveCatalog {
     if (this.#pages.size > 0) this.#lookIn(limits.pageRestMs);
   }
 
-  /** Ends every stream: a page opens another one where this service is taken over, or here later. */
+  /** Ends every stream. Pages reconnect to another instance, or to this one after its restart. */
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();

@@ -5,7 +5,7 @@ import { HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 import type { LiveCatalog } from './live-catalog.ts';
 
-/** The files of the page, by the path they are at. There are few, so they are kept. */
+/** The page's files by URL path. There are few, so they are kept in memory. */
 const files = {
   '/': ['index.html', 'text/html; charset=utf-8'],
   '/page/page.css': ['page.css', 'text/css; charset=utf-8'],

@@ -13,7 +13,7 @@ export interface Places {
   close(): Promise<void>;
 }
 
-/** As the environment says, else as the registry does. */
+/** Finds instances from the environment, or else through the registry. */
 export function placesOf(
   { catalog, orders }: FrontEndEnvironment,
   { host, env }: Pick<ServiceContext, 'host' | 'env'>,

@@ -11,7 +11,7 @@ export interface ProductsOptions {
   readonly catalog: Catalog;
   /** Cache capacity in products. Undefined disables the cache, so every read goes to the catalog. */
   readonly cacheEntries: number | undefined;
-  /** These products have changed; `all`: any may have. */
+  /** Called with the products that changed. `all` means that any may have. */
   readonly onChanged: (names: readonly string[] | 'all') => void;
   readonly log: Logger;
   readonly meter: Meter;
@@ -19,7 +19,7 @@ export interface ProductsOptions {
 
 /** This process's identity as a subscriber of the catalog, and their shared key. */
 export interface Subscriber {
-  /** `host:port`, where it listens. */
+  /** The `host:port` on which this process listens. */
   readonly address: string;
   readonly session: string;
   readonly clusterKey: string | undefined;
@@ -29,7 +29,7 @@ export interface Held extends Pick<CacheStatistics, 'hits' | 'misses'> {
   readonly held: readonly string[];
 }
 
-/** The whole catalog's key in the cache that has nothing else. */
+/** The key of the full product list, which has a cache of its own. */
 const whole = '';
 
 /**
@@ -54,7 +54,7 @@ export class Products {
     this.#trustUntil(Number.NEGATIVE_INFINITY);
   }
 
-  /** Undefined when there is no such product. */
+  /** Returns a product, or undefined if it does not exist. */
   read(name: string): Promise<Product | undefined> {
     const { catalog } = this.#options;
     return this.#each?.read(name, () => catalog.product(name)) ?? catalog.product(name);

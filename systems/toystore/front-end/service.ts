@@ -32,7 +32,7 @@ export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
     handlers: {
       products: async (_, { state }) => ({ data: await state.products.readAll() }),
       async product({ name }, { state, fail }) {
-        // The empty name is what remains of /products// and of /product alone.
+        // The requests `/products//` and `/product` yield an empty name.
         const data = name === '' ? undefined : await state.products.read(name);
         if (data === undefined) throw fail('not_found', undefined, 'product not found');
         return { data };
@@ -103,13 +103,13 @@ function followCatalog(
   });
 }
 
-/** `host:port`, as a process on loopback calls itself. */
+/** Formats the `host:port` by which a process on loopback identifies itself. */
 function addressOf({ host, port }: Address): string {
   const name = host === 'localhost' ? '127.0.0.1' : host;
   return `${isIPv6(name) ? `[${name}]` : name}:${port}`;
 }
 
-/** These routes go by the address alone; a body may come with them, JSON or not. */
+/** Ignores request bodies, JSON or not, on routes that use only the URL. */
 function ignoreBodies(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, _bytes, done) => done(null));
@@ -118,7 +118,7 @@ function ignoreBodies(app: FastifyInstance): void {
 /** Any path outside the contract is not found, whatever the method. */
 function answerAnythingElse(app: FastifyInstance): void {
   for (const method of METHODS) {
-    // Tunnels end at the port itself.
+    // The server handles CONNECT before routing.
     if (!app.supportedMethods.includes(method) && method !== 'CONNECT') {
       app.addHttpMethod(method, { hasBody: true });
     }

@@ -8,7 +8,7 @@ export interface PartOptions {
   readonly store: StoreClient;
   readonly toys: readonly string[];
   readonly clients: number;
-  /** Of an order after a lookup. */
+  /** The probability that a lookup is followed by an order. */
   readonly chance: number;
   /** Pieces in each order. */
   readonly quantity: number;
@@ -22,7 +22,7 @@ export interface Measured {
   readonly lookups: Samples;
   readonly orders: Samples;
   readonly queries: Samples;
-  /** Lookups that found nothing left to order. */
+  /** The number of lookups that found the toy sold out. */
   soldOut: number;
 }
 

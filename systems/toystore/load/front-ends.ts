@@ -3,7 +3,7 @@ import type { Cache } from './results.ts';
 import type { Settings } from './settings.ts';
 import { startUncached } from './uncached-front-end.ts';
 
-/** Where the customers go. */
+/** A front end that the clients send requests to. */
 export interface FrontEnd {
   readonly cache: Cache;
   readonly address: string;

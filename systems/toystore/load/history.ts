@@ -2,7 +2,7 @@ import type { Append, NumberRead } from 'holdfast/checkers';
 import { limits } from './limits.ts';
 import type { Order, Reply, Toy } from './store-client.ts';
 
-/** How an order stands in the log: `1 Tux`. */
+/** Formats an order as the log checker sees it, such as `1 Tux`. */
 export function contentOf({ name, quantity }: Omit<Order, 'number'>): string {
   return `${quantity} ${name}`;
 }
@@ -88,7 +88,7 @@ export class ClientHistory {
   }
 }
 
-/** The first of them, and how many there are. */
+/** Counts violations and keeps the first few. */
 export class Violations {
   readonly first: Complaint[] = [];
   count = 0;

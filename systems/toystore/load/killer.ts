@@ -22,8 +22,8 @@ export interface KillerOptions {
 const leaderShare = 0.6;
 
 /**
- * Kills a replica now and then, until it is stopped; `holdfast up` starts it again. Never a second one before
- * the first is back: the orders promise to survive the loss of a minority.
+ * Kills a replica periodically until stopped, and `holdfast up` restarts it. It waits for each to return
+ * before killing another, because the order service tolerates only the loss of a minority.
  */
 export async function killNowAndThen(options: KillerOptions, done: (kill: Kill) => void): Promise<void> {
   const { replicas, everyMs, prng, kill, stopped } = options;
@@ -45,7 +45,7 @@ async function areAllThere(replicas: readonly RunningInstance[]): Promise<boolea
   return (await Promise.all(replicas.map(takesPart))).every(Boolean);
 }
 
-/** False when it was stopped meanwhile. */
+/** Waits for `ms`. Resolves to false if it was stopped meanwhile. */
 async function passed(ms: number, stopped: AbortSignal): Promise<boolean> {
   await setTimeout(ms, undefined, { signal: stopped }).catch(() => {});
   return !stopped.aborted;

@@ -4,27 +4,27 @@ export const limits = {
   clientsMax: 1_000,
   requests: 1_000,
   requestsMax: 1_000_000,
-  /** Lookups of all clients and parts together: what they saw is kept until it is checked. */
+  /** Maximum lookups across all clients and parts. Their results stay in memory until they are checked. */
   lookupsMax: 5_000_000,
   rateMax: 100_000,
   secondsMax: 3_600,
-  /** A majority of them goes on when one is killed. */
+  /** Replicas needed for `--kill`, so that a majority survives each kill. */
   replicasToKill: 3,
   killEveryMinS: 1,
   killEveryMaxS: 600,
-  /** Lookups a second while a drill runs; the shop shares its machine with the drill. */
+  /** Lookups per second during a drill, which shares its machine with the shop. */
   drillRate: 60,
   /** The quantity of a drill's order, which distinguishes it from a visitor's smaller one. */
   drillQuantity: 3,
   partsMax: 20,
 
-  /** Lookups before each part that are not measured: connections are opened, code is compiled. */
+  /** Unmeasured lookups before each part, which open connections and warm up the JIT. */
   warmUpLookups: 200,
   /** A purchase may take 10 s before it fails. */
   answerMaxMs: 15_000,
-  /** How long a replica may take to say something about itself. */
+  /** Timeout of a status request to a replica. */
   replicaAnswerMaxMs: 2_000,
-  /** How long the replicas may take to hold the same after the last order. */
+  /** How long the replicas may take to converge after the last order. */
   settleMaxMs: 30_000,
   pollMs: 100,
   progressPeriodMs: 100,

@@ -116,7 +116,7 @@ async function toysIn(
   throw new HoldfastError('unavailable', `The toy store at ${address} ${what}.${hint}`);
 }
 
-/** Resolves when it has stopped. */
+/** Resolves when the killing has stopped. */
 async function startKilling(
   context: LoadContext,
   { killEveryS }: Settings,

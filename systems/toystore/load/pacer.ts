@@ -2,10 +2,10 @@ import { setTimeout } from 'node:timers/promises';
 
 export interface PaceOptions {
   readonly startMs: number;
-  /** All clients together; undefined has no end. */
+  /** Maximum visits of all clients together. Undefined means no limit. */
   readonly visitsMax: number | undefined;
   readonly endMs: number | undefined;
-  /** Visits a second; undefined: each begins as soon as its client is free. */
+  /** Visits per second. If undefined, each starts as soon as its client is free. */
   readonly rate: number | undefined;
   readonly interrupted: AbortSignal;
 }

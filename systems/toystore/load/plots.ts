@@ -15,7 +15,7 @@ const figures = [
   { yLabel: 'p99, ms', of: (summary: Summary) => summary.p99Ms },
 ] as const;
 
-/** Latency against the chance of an order, with the cache and without. */
+/** Plots latency against the order probability, with and without the cache. */
 export function latencyByChance({ parts }: Results): LineChart {
   const caches = [...new Set(parts.map(({ cache }) => cache))];
   const chances = [...new Set(parts.map(({ chance }) => chance))];
@@ -46,7 +46,7 @@ export function latencyByChance({ parts }: Results): LineChart {
   };
 }
 
-/** Latency from the start to the end, and when replicas were killed. */
+/** Plots latency over time and marks when replicas were killed. */
 export function latencyOverTime({ startMs, parts, kills }: Results): Timeline {
   const durationS = Math.max(0.001, ((parts.at(-1)?.endMs ?? startMs) - startMs) / 1_000);
   const sinceStartS = (ms: number): number => (ms - startMs) / 1_000;

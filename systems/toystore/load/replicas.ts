@@ -36,7 +36,7 @@ export async function leaderOf(replicas: readonly RunningInstance[]): Promise<Ru
   return undefined;
 }
 
-/** Whether it is there and has found the others. */
+/** Whether the replica is up and connected to its peers. */
 export async function takesPart(replica: RunningInstance): Promise<boolean> {
   return ask(replica, '/leader').then(
     (answer) => typeof fieldsOf(answer).leader_id === 'number',

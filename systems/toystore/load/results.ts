@@ -4,7 +4,7 @@ import type { Violations } from './history.ts';
 import type { Kill } from './killer.ts';
 import type { Summary } from './samples.ts';
 
-/** One part of a load: the same chance of an order, the same front end. */
+/** One part of a load run, with a fixed order probability and front end. */
 export interface Part extends Measured {
   readonly chance: number;
   readonly cache: Cache;

@@ -20,7 +20,7 @@ export class Samples {
 
   get summary(): Summary {
     const sorted = this.#latenciesMs.slice(0, this.#count).sort();
-    // The smallest that at least such a share does not exceed: the nearest rank.
+    // The nearest-rank percentile.
     const rank = (share: number): number | null => sorted[Math.ceil(share * sorted.length) - 1] ?? null;
     return {
       count: this.#count,
@@ -43,7 +43,7 @@ export interface Sample {
   readonly latencyMs: number;
 }
 
-/** Null where nothing was measured, as JSON has it. */
+/** Latency statistics. They are null if nothing was measured, because JSON has no NaN. */
 export interface Summary {
   readonly count: number;
   readonly averageMs: number | null;

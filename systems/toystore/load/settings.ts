@@ -4,16 +4,16 @@ import { limits } from './limits.ts';
 
 /** The options of `holdfast load toystore`. */
 export interface Settings {
-  /** The chances of an order after a lookup; each is a part of its own. */
+  /** The probabilities of an order after a lookup. Each is measured as a separate part. */
   readonly chances: readonly number[];
   readonly clients: number;
-  /** Lookups of each client in each part; undefined: as many as there is time for. */
+  /** Lookups per client in each part. If undefined, only the duration limits them. */
   readonly requests: number | undefined;
   readonly seconds: number | undefined;
-  /** Lookups a second of all clients together; undefined: each begins when the one before has ended. */
+  /** Lookups per second across all clients. If undefined, each starts when the previous one ends. */
   readonly rate: number | undefined;
   readonly killEveryS: number | undefined;
-  /** Another front end than the one that runs here: `http://host:port`. */
+  /** An external front end to use instead of the local one, as `http://host:port`. */
   readonly frontEnd: string | undefined;
   readonly caches: readonly ('on' | 'off')[];
   readonly isShared: boolean;
@@ -36,7 +36,7 @@ export const options = [
 
 type Given = LoadContext['options'];
 
-/** Throws `invalid_argument` with a sentence for what is wrong. */
+/** Throws `invalid_argument` with a message that names the invalid option. */
 export function readSettings(given: Given): Settings {
   const frontEnd = frontEndIn(given);
   if (given.requests !== undefined && given.seconds !== undefined) {

@@ -4,7 +4,7 @@ import type { Summary } from './samples.ts';
 const columns = ['count', 'avg ms', 'p50 ms', 'p99 ms'] as const;
 const cellWidth = 8;
 
-/** What was measured: three lines for each part, which fit the narrowest terminal. */
+/** Formats the results as three lines per part, which fit an 80-column terminal. */
 export function table(parts: readonly Part[]): readonly string[] {
   const head = line('p', 'cache', '', columns);
   const isCompared = parts.some(({ cache }) => cache === 'off');

@@ -25,15 +25,15 @@ const schema = {
 };
 
 export interface OrderEnvironment {
-  /** Which of the replicas it is, from 1 on. */
+  /** This replica's id, from 1. */
   readonly id: number;
   readonly members: readonly Member[];
-  /** Where it listens when `PORT` and `HOST` do not say. */
+  /** The defaults for `PORT` and `HOST`. */
   readonly port: number;
   readonly listenOn: string | undefined;
-  /** Undefined keeps nothing beyond the process. */
+  /** The data folder. If undefined, nothing is persisted. */
   readonly folder: string | undefined;
-  /** `host:port`; undefined: where the registry says. */
+  /** The catalog's `host:port`. If undefined, it is looked up in the registry. */
   readonly catalog: string | undefined;
 }
 

@@ -19,7 +19,7 @@ export const limits = {
 
   /** Purchases in flight, including those whose stock the catalog still has to release. */
   purchasesMax: 10_000,
-  /** Requests to the catalog at the same time; after a failure one, then one more with each success. */
+  /** Maximum concurrent catalog requests. After a failure it restarts at one and grows with each success. */
   catalogAskedMax: 256,
   /** How many reservations may overtake a release. */
   takesBeforeRelease: 32,
@@ -28,19 +28,19 @@ export const limits = {
   /** The catalog may wait for a front end's cache lease to expire before it responds. */
   catalogTimeoutMs: 5_000,
 
-  /** Characters of a product's name; there is no product with a longer one. */
+  /** Maximum length of a product name. No product has a longer one. */
   nameCharactersMax: 1_000,
 
-  /** Orders of one page of memory, and of one part of a snapshot. */
+  /** Orders in one memory page, and in one part of a snapshot. */
   pageOrders: 4_096,
-  /** So many of the latest orders, and less than a page more, are found again by their Idempotency-Key. */
+  /** The number of latest orders that are deduplicated by Idempotency-Key, plus up to one page. */
   keysKept: 1_000_000,
-  /** Places of the table of keys at first: a power of two. */
+  /** The initial size of the key table, which must be a power of two. */
   keyPlacesMin: 1_024,
-  /** Requests, or names of products, of one part of a snapshot. */
+  /** Requests or product names in one part of a snapshot. */
   partRecords: 100,
 
-  /** Orders of one part of a list that is sent. */
+  /** Orders in one chunk of a streamed list. */
   partOrders: 1_000,
   /** Retry-After for overload, and for a full disk. */
   retryAfterS: 1,

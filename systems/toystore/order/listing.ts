@@ -4,9 +4,7 @@ import { limits } from './limits.ts';
 
 /** Streams order lists as text, in parts, since there may be millions. Later orders are not included. */
 
-/**
- * `number,name,quantity` and a line an order, as RFC 4180 has it with line feeds; the same on every replica.
- */
+/** Yields `number,name,quantity` and one line per order (RFC 4180, with LF), identically on every replica. */
 export function* csvOf(orders: OrderList): Generator<string> {
   const names = orders.names.map(csvField);
   yield 'number,name,quantity\n';
@@ -17,7 +15,7 @@ export function* csvOf(orders: OrderList): Generator<string> {
   }
 }
 
-/** `{"orders":[...]}`: those from `first` on. */
+/** Yields `{"orders":[...]}` with the orders from number `first` on. */
 export function* jsonOf(orders: OrderList, first: number): Generator<string> {
   const names = orders.names.map((name) => JSON.stringify(name));
   yield '{"orders":[';

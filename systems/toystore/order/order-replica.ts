@@ -18,7 +18,7 @@ import { limits } from './limits.ts';
 
 /** The service that holds the stock. Its requests are idempotent. */
 export interface Catalog {
-  /** `traceparent`: the trace that it belongs to. */
+  /** `traceparent` links the request to a trace. */
   take(
     errand: Extract<CatalogRequest, { kind: 'take' }>,
     done: (answer: CatalogResult) => void,
@@ -44,11 +44,11 @@ export interface PurchaseRequest {
   readonly name: string;
   /** A whole number, 1 or more. */
   readonly quantity: number;
-  /** With the same key it is the same order: an `Idempotency-Key`, any text. */
+  /** The `Idempotency-Key`, any string. Requests with the same key are the same order. */
   readonly key: string;
   /** How long its caller waits; 10 s by default. */
   readonly timeoutMs?: number | undefined;
-  /** The trace that everything done for it belongs to, by W3C Trace Context. */
+  /** The W3C `traceparent` of the trace for all work on this order. */
   readonly traceparent?: string | undefined;
 }
 
@@ -70,9 +70,9 @@ export class OrderReplica {
   readonly #options: OrderReplicaOptions;
   readonly #coordinator: PurchaseCoordinator;
   readonly #step: (event: CoordinatorEvent) => void;
-  /** By ticket. */
+  /** The waiting clients, by ticket. */
   readonly #waiting = new Map<number, Customer>();
-  /** The term it leads in; undefined while it does not. */
+  /** The term in which this replica leads, or undefined if it does not. */
   #leadsIn: number | undefined;
   #lastTicket = 0;
   #timer: Timer | undefined;
@@ -109,7 +109,7 @@ export class OrderReplica {
       key: digestOf(key),
       name,
       quantity,
-      // In microseconds: no log has more requests than that.
+      // Use microseconds, since no log takes more than one request per microsecond.
       offset: Math.max(0, Math.floor(this.#clock.wallMs())) * 1_000,
       untilMs: nowMs + timeoutMs - telling,
     };

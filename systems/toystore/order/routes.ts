@@ -22,7 +22,7 @@ interface Numbered {
   readonly Params: { readonly number: string };
 }
 
-/** A path with one slash at its end is the same path. */
+/** Each route also accepts one trailing slash. */
 const ends = ['', '/'];
 
 /** Registers the public routes. They return this replica's view, which may lag behind the leader's. */
@@ -54,7 +54,7 @@ export function addOrderRoutes(
   const { clock, random } = host;
   const guard = { onRequest: requireKey };
   for (const end of ends) {
-    // Handlers return nothing: what they wait for calls back.
+    // Handlers return nothing, because they respond from callbacks.
     app.post(`/orders${end}`, guard, ({ body, headers }, reply) => {
       const purchase = parse(Purchase, body);
       if (purchase.name.length > limits.nameCharactersMax) {
@@ -67,7 +67,7 @@ export function addOrderRoutes(
       const leave = replica.order(wish, (answer) => sendAnswer(reply, answer, log));
       reply.raw.once('close', () => {
         leave();
-        // So that the service counts it as over.
+        // End the response, so that the service counts the request as finished.
         if (!reply.raw.writableEnded) reply.raw.end();
       });
     });
@@ -86,7 +86,7 @@ function parse<T>(schema: ZodType<T>, value: unknown): T {
   return data;
 }
 
-/** Until the caller's deadline, if it has said one. */
+/** Returns the time until the caller's deadline, if it sent one. */
 function timeLeft(clock: Clock): number | undefined {
   const deadlineMs = currentContext()?.deadlineMs;
   return deadlineMs === undefined ? undefined : Math.max(0, deadlineMs - clock.nowMs());

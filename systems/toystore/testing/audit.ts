@@ -3,8 +3,8 @@ import type { Bought, Customers } from './customers.ts';
 import type { Toystore } from './toystore.ts';
 
 /**
- * What is wrong when all customers have left; nothing when all is well. Every order that somebody was given
- * is there, and no other; all replicas say the same; what is missing in stock was ordered.
+ * Returns the violations found after all customers have left. Exactly the acknowledged orders must exist, all
+ * replicas must agree, and the stock taken must equal the orders.
  */
 export async function audit(store: Toystore, { bought, puzzled }: Customers): Promise<string[]> {
   const [csv = ''] = await store.exports();
@@ -28,7 +28,7 @@ async function lostOrders(store: Toystore, bought: readonly Bought[]): Promise<s
   return problems;
 }
 
-/** What was given up may take a moment to come back. */
+/** The stock of abandoned orders may take a moment to be released. */
 async function stockProblems(store: Toystore, bought: readonly Bought[]): Promise<string[]> {
   let problems: string[] = [];
   const addsUp = async (): Promise<boolean> => {

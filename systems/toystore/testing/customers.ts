@@ -7,16 +7,16 @@ export interface Bought {
   readonly quantity: number;
 }
 
-/** People who buy one thing after the other, and keep what they were told. */
+/** Customers that buy sequentially and record their responses. */
 export class Customers {
   readonly bought: Bought[] = [];
-  /** Told that nothing was bought. */
+  /** The purchases that were reported as failed. */
   readonly failed: string[] = [];
-  /** How often nobody could tell in time: the customer asked again, with the same key. */
+  /** The number of unknown outcomes, after which the customer retried with the same key. */
   unsure = 0;
-  /** Told anything else, or nothing: nobody should be. */
+  /** Unexpected or missing responses. There should be none. */
   readonly puzzled: string[] = [];
-  /** The longest that one of them had to wait. */
+  /** The highest latency of any purchase. */
   longestMs = 0;
   readonly #store: Toystore;
   readonly #toys: readonly string[];
@@ -29,7 +29,7 @@ export class Customers {
     this.#work = Promise.all(Array.from({ length: count }, (_, index) => this.#buy(new Prng(index))));
   }
 
-  /** Resolves when each has its last answer. */
+  /** Stops buying, and resolves when every customer has its last response. */
   async leave(): Promise<this> {
     this.#isOver = true;
     await this.#work;

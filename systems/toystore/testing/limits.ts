@@ -1,9 +1,9 @@
-/** Bounds of what tests wait for; only what is broken takes so long. */
+/** Timeouts of the tests. Only a failure takes this long. */
 export const limits = {
-  /** Of a whole test that starts processes. */
+  /** Timeout of a whole test that starts processes. */
   testMs: 120_000,
-  /** Until an order that nobody waits for is given up, and its stock is back. */
+  /** Timeout for an orphaned order to be abandoned and its stock released. */
   givenUpMs: 60_000,
-  /** Until a replica's cut has its consequences, and until they are over. */
+  /** Timeout for a partition of a replica to take effect, and to heal. */
   cutMs: 30_000,
 } as const;

@@ -12,11 +12,11 @@ import { must } from 'holdfast/std';
 import { CatalogProcess } from '../catalog/testing/catalog-process.ts';
 
 export interface ToystoreOptions {
-  /** How many there are of each toy; those that come with the catalog by default. */
+  /** The initial stock of each toy. The default is the catalog's own list. */
   readonly toys?: Readonly<Record<string, number>>;
-  /** For every process of it. */
+  /** Environment variables for every process. */
   readonly env?: Readonly<Record<string, string>>;
-  /** For the order replicas, the catalog and the front end, one each; without them all are on this one. */
+  /** One machine each for the order replicas, the catalog and the front end. By default all are local. */
   readonly machines?: readonly Machine[];
 }
 
@@ -25,7 +25,7 @@ const ids = [1, 2, 3];
 /** A whole toy store, each part a process: the catalog, three order replicas and a front end. */
 export class Toystore {
   readonly catalog: CatalogProcess;
-  /** By id, from 1 on. */
+  /** The replicas in order of id, from 1. */
   readonly replicas: readonly ServiceProcess[];
   readonly frontEnd: ServiceProcess;
   readonly #folder: string;
@@ -42,7 +42,7 @@ export class Toystore {
     this.#folder = folder;
   }
 
-  /** Resolves when it sells. */
+  /** Resolves when the store accepts orders. */
   static async start({ toys, env = {}, machines = [] }: ToystoreOptions = {}): Promise<Toystore> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-'));
     const [shelf, till] = machines.slice(ids.length);
@@ -84,7 +84,7 @@ export class Toystore {
     return must(this.replicas[id - 1], `replica ${id}`);
   }
 
-  /** The one that leads, as most replicas that answer see it. */
+  /** Returns the leader according to most of the replicas that respond. */
   async leader(): Promise<ServiceProcess | undefined> {
     const told = await Promise.all(
       this.replicas.map((each) => each.ask('GET', '/leader').catch(() => undefined)),
@@ -94,7 +94,7 @@ export class Toystore {
     return found === undefined ? undefined : this.replica(found);
   }
 
-  /** The answer of whoever leads: on a busy machine that may change at any moment. */
+  /** Sends a request to the current leader, which on a busy machine may change at any moment. */
   async askLeader(
     method: string,
     target: string,

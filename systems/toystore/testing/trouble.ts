@@ -3,18 +3,18 @@ import type { ServiceProcess } from 'holdfast/service/testing';
 import { must, type Prng } from 'holdfast/std';
 import type { Toystore } from './toystore.ts';
 
-/** The leader's share of what befalls replicas: its loss is what everybody has to wait for. */
+/** The share of faults that hit the leader, whose loss stalls all clients. */
 const leaderShare = 0.7;
 
 export interface TroubleOptions {
   readonly prng: Prng;
   readonly forMs: number;
   readonly everyMs: number;
-  /** Does something to a replica, and resolves when that is back. */
+  /** Injects a fault into a replica, and resolves when the replica has recovered. */
   readonly befall: (replica: ServiceProcess) => Promise<void>;
 }
 
-/** Something befalls a replica now and then, one at a time. Resolves to how often it was the leader. */
+/** Periodically injects a fault into one replica at a time. Resolves to how often it hit the leader. */
 export async function trouble(store: Toystore, options: TroubleOptions): Promise<number> {
   const { prng, forMs, everyMs, befall } = options;
   const endMs = performance.now() + forMs;
@@ -31,14 +31,14 @@ export async function trouble(store: Toystore, options: TroubleOptions): Promise
   return leaders;
 }
 
-/** As `kill -9`, and started again at once. It is back when it counts in majorities again. */
+/** Kills a replica with -9 and restarts it. Resolves when it counts towards the quorum again. */
 export async function killed(replica: ServiceProcess): Promise<void> {
   await replica.kill();
   await replica.start();
   await replica.line(/ recovered /);
 }
 
-/** As SIGSTOP, and SIGCONT after a while. */
+/** Returns a fault that sends SIGSTOP, then SIGCONT after `forMs`. */
 export function paused(forMs: number): (process: ServiceProcess) => Promise<void> {
   return async (process) => {
     process.pause();

@@ -7,13 +7,13 @@ import { Network } from 'holdfast/service/testing/netns';
 import { limits } from './limits.ts';
 import { Toystore, type ToystoreOptions } from './toystore.ts';
 
-/** A toy store each part of which is on a machine of its own, with a cable that can be pulled. */
+/** A toy store with each process in its own network namespace, whose link a test can take down. */
 export class WiredToystore {
   readonly store: Toystore;
   readonly #network: Network;
   readonly #folder: string;
 
-  /** Resolves when it sells. */
+  /** Resolves when the store accepts orders. */
   static async start(options: ToystoreOptions): Promise<WiredToystore> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-netns-'));
     const network = await Network.create({ folder, machines: 5, port: 8100 });
@@ -34,8 +34,8 @@ export class WiredToystore {
   }
 
   /**
-   * Pulls the cable of an order replica for so long, at least until the others have a leader without it.
-   * Resolves when all three follow the same one again.
+   * Disconnects an order replica for `forMs`, and at least until the others have a leader without it.
+   * Resolves when all three agree on the leader again.
    */
   async cutOff(replica: ServiceProcess, forMs: number): Promise<void> {
     const index = this.store.replicas.indexOf(replica);

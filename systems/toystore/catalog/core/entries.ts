@@ -4,7 +4,7 @@ export type RequestId = number | string;
 export interface Product {
   readonly name: string;
   readonly price: number;
-  /** Pieces there were at first. */
+  /** The initial stock. */
   readonly quantity: number;
 }
 
@@ -20,12 +20,12 @@ export type Refusal = 'unknown-product' | 'not-enough-stock';
 export type Verdict =
   | { readonly kind: 'taken'; readonly pieces: Pieces }
   | { readonly kind: 'refused'; readonly why: Refusal }
-  /** It has no stock and gets none. `isBack`: it had some, which was put back. */
+  /** The request holds no stock and can never take any. `isBack` is true if it had returned some. */
   | { readonly kind: 'released'; readonly isBack: boolean };
 
 /** A change to the ledger, in journal order. The same entries always produce the same ledger. */
 export type Entry =
-  /** The first, and the only one of its kind. */
+  /** The first entry, which occurs exactly once. */
   | { readonly kind: 'opened'; readonly products: readonly Product[] }
   | {
       readonly kind: 'taken';
@@ -39,6 +39,6 @@ export type Entry =
       readonly why: Refusal;
       readonly settledBelow: number;
     }
-  /** `pieces`: what it had taken. */
+  /** `pieces` is the stock that the request had taken. */
   | { readonly kind: 'released'; readonly id: RequestId; readonly pieces: Pieces | undefined }
   | { readonly kind: 'restocked'; readonly pieces: Pieces };

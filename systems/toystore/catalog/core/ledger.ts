@@ -13,7 +13,7 @@ export interface Order {
 
 /** The decision on a request. */
 export interface Decision {
-  /** `settled`: it was over long ago, and nothing is known of it any more. */
+  /** `settled` means that the request finished long ago and its verdict was discarded. */
   readonly verdict: Verdict | { readonly kind: 'settled' };
   /** Must be committed before the verdict is returned. Undefined if nothing changes. */
   readonly entry?: Entry;
@@ -59,7 +59,7 @@ export class Ledger {
     return { verdict, entry: { kind: 'released', id, pieces } };
   }
 
-  /** For each product of which `few` or fewer are left: as many as make it `full` again. */
+  /** Returns entries that restock to `full` every product with `few` or fewer left. */
   restock(few: number, full: number): Entry[] {
     return this.stock.holdings.flatMap((holding) => {
       const left = leftOf(holding);

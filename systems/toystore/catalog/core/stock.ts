@@ -5,7 +5,7 @@ import type { Entry, Pieces, Product } from './entries.ts';
 export interface Holding extends Product {
   readonly restocked: number;
   readonly taken: number;
-  /** Of those taken: put back. */
+  /** The number of pieces that were taken and then returned. */
   readonly released: number;
 }
 
@@ -13,7 +13,7 @@ export function leftOf({ quantity, restocked, taken, released }: Holding): numbe
   return quantity + restocked + released - taken;
 }
 
-/** The products in the order in which they were first listed. Invariant: no less than 0 is left of any. */
+/** The products in their original order. Invariant: no product's stock is negative. */
 export class Stock {
   readonly #holdings = new Map<string, Holding>();
 

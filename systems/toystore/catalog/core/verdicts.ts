@@ -7,7 +7,7 @@ import type { RequestId, Verdict } from './entries.ts';
  * the oldest are evicted at the limit.
  */
 export class Verdicts {
-  /** In the order they came: the oldest first. */
+  /** Verdicts in arrival order, oldest first. */
   readonly #byNumber = new Map<number, Verdict>();
   readonly #byText = new Map<string, Verdict>();
   #settledBelow: number;
@@ -36,7 +36,7 @@ export class Verdicts {
   settle(below: number): void {
     if (below <= this.#settledBelow) return;
     this.#settledBelow = below;
-    // They come nearly in order: one that is late goes with those around it, soon enough.
+    // Ids arrive nearly in order. A late one is dropped soon after, together with its neighbours.
     for (const id of this.#byNumber.keys()) {
       if (id >= below) return;
       this.#byNumber.delete(id);

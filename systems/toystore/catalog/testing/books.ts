@@ -1,6 +1,6 @@
 import { must, type Prng } from 'holdfast/std';
 
-/** A purchase that somebody wants, and what the catalog has said about it. */
+/** A requested purchase, with the catalog's response to it. */
 export interface Purchase {
   readonly id: string;
   readonly name: string;
@@ -10,11 +10,11 @@ export interface Purchase {
 export const toys = { Tux: 120, Uno: 60, Clue: 30, Lego: 6 } as const;
 
 /**
- * What all customers together know. Here nothing is put back and nothing stocked up, so less and less is
- * left: whoever looks must find no more than anybody knew of before.
+ * The combined knowledge of all customers. Nothing is released or restocked here, so stock only decreases,
+ * and no read may return more than any client had already observed.
  */
 export class Books {
-  /** The first thing that cannot be. */
+  /** The first violation found. */
   problem: string | undefined;
   readonly #most = new Map<string, number>(Object.entries(toys));
   readonly #sold = new Map<string, number>();
@@ -36,7 +36,7 @@ export class Books {
     this.#open.set(id, { id, name, quantity: 1 + prng.below(3) });
   }
 
-  /** At most so many can be left. */
+  /** Returns the upper bound on a product's stock. */
   mostOf(name: string): number {
     return must(this.#most.get(name), name);
   }
@@ -45,14 +45,14 @@ export class Books {
     return this.#sold.get(name) ?? 0;
   }
 
-  /** A look that began when `most` could be left has ended. */
+  /** Checks the result of a read that began when at most `most` could be left. */
   found(who: string, name: string, left: number, most: number): void {
     if (left > most)
       this.#blame(`${who} found ${left} ${name}, though no more than ${most} were left before`);
     this.#know(name, left);
   }
 
-  /** Asked again, by whomever, a purchase must have the answer it had. */
+  /** Checks that every retry of a purchase, by any client, gets the same response. */
   told({ id, name, quantity }: Purchase, answer: string): void {
     const before = this.#answers.get(id);
     if (before !== undefined) {

@@ -9,7 +9,7 @@ import {
   type ServiceResponse,
 } from 'holdfast/service/testing';
 
-/** What a product's pieces have come to, as GET /ledger says. */
+/** A product's stock movements, as GET /ledger returns them. */
 export interface Account {
   readonly name: string;
   readonly initial: number;
@@ -23,7 +23,7 @@ export interface Account {
 export class CatalogProcess extends ServiceProcess {
   readonly folder: string;
 
-  /** `toys`: how many of each there are at first, such as `{ Tux: 100 }`; else the catalog's own list. */
+  /** `toys` is the initial stock, such as `{ Tux: 100 }`. The default is the catalog's own list. */
   static async start(
     options: {
       readonly toys?: Readonly<Record<string, number>>;

@@ -5,10 +5,10 @@ import { Shoppers } from './shoppers.ts';
 
 const toys = { Tux: 100, Uno: 100, Clue: 40, Lego: 3 };
 
-/** Kills the catalog so often while many buy, then looks whether the books are right. */
+/** Kills the catalog `times` times during concurrent purchases, then audits its ledger. */
 export async function killWhileSelling(times: number, seed: number): Promise<void> {
   const prng = new Prng(seed);
-  // So that there is something to buy.
+  // Restock often, so that the toys do not stay sold out.
   const catalog = await CatalogProcess.start({ toys, env: { RESTOCK_MS: '50' } });
   try {
     const shoppers = new Shoppers(catalog, Object.keys(toys), prng.u32());

@@ -2,7 +2,7 @@ import { must, type Prng } from 'holdfast/std';
 import type { RequestId } from '../core/entries.ts';
 import type { Decision, Order } from '../core/ledger.ts';
 
-/** The books as simply as they can be kept: each request with its first answer, for ever. */
+/** A reference model of the ledger, which remembers every request's first result forever. */
 export class Model {
   readonly left: Map<string, number>;
   readonly #answers = new Map<RequestId, string>();
@@ -46,13 +46,13 @@ export class Model {
   }
 }
 
-/** A decision in the words of the model. */
+/** Formats a decision as the model would. */
 export function told({ verdict }: Decision): string {
   if (verdict.kind === 'taken') return `${verdict.pieces.quantity} ${verdict.pieces.name}`;
   return verdict.kind === 'refused' ? verdict.why : verdict.kind;
 }
 
-/** Ids in a row as the order service gives them out, some asked for again; now and then a text. */
+/** Returns a random order. Ids are sequential like the order service's, with some retries and text ids. */
 export function randomOrder(prng: Prng, step: number, names: readonly string[]): Order {
   const number = Math.max(0, step - prng.below(12));
   return {

@@ -5,17 +5,17 @@ import type { CatalogProcess } from './catalog-process.ts';
 interface Asked {
   readonly name: string;
   readonly quantity: number;
-  /** The first answer; undefined until there was one. */
+  /** The first response, or undefined until there is one. */
   answer?: string;
-  /** It was bought, and given back. */
+  /** Whether the purchase was released afterwards. */
   isReleased?: boolean;
 }
 
 const repeatMs = 10;
 
 /**
- * Many who buy at once, for as long as the catalog lives and beyond: whoever gets no answer asks again, with
- * the same id, as the order service does. They keep what they were told.
+ * Concurrent buyers that outlive catalog restarts and record their responses. Like the order service, they
+ * retry with the same id until they get a response.
  */
 export class Shoppers {
   readonly #catalog: CatalogProcess;
@@ -38,18 +38,18 @@ export class Shoppers {
     return this.#answered;
   }
 
-  /** Resolves in the middle of things: when so many more have been answered. */
+  /** Resolves after `count` more responses, while the load continues. */
   moreAnswers(count: number): Promise<void> {
     return new Promise((resolve) => this.#waiting.push({ answers: this.#answered + count, resolve }));
   }
 
-  /** Resolves when everybody has an answer. */
+  /** Stops buying, and resolves when every purchase has a response. */
   async goHome(): Promise<void> {
     this.#isOver = true;
     await Promise.all(this.#loops);
   }
 
-  /** What they have of each toy. */
+  /** The quantity bought of each toy. */
   get bought(): Readonly<Record<string, number>> {
     const bought = Object.fromEntries(this.#names.map((name) => [name, 0]));
     for (const { name, quantity, answer, isReleased } of this.#asked) {
@@ -59,7 +59,7 @@ export class Shoppers {
     return bought;
   }
 
-  /** Asks for everything once more: the ids whose answer is another one by now. */
+  /** Retries every purchase, and returns the ids whose response has changed. */
   async changedAnswers(): Promise<readonly number[]> {
     const changed: number[] = [];
     for (let from = 0; from < this.#asked.length; from += 100) {
@@ -98,7 +98,7 @@ export class Shoppers {
   }
 }
 
-/** A catalog that is away, or does not know, is asked again. */
+/** Retries while the catalog is down or the outcome is unknown. */
 async function untilAnswered(ask: () => Promise<ServiceResponse>): Promise<ServiceResponse> {
   for (;;) {
     const told = await ask().catch(() => undefined);

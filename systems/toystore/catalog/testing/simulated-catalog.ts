@@ -10,7 +10,7 @@ export const catalogName = 'catalog';
 export const port = 7000;
 const restartMs = 500;
 
-/** A front end's question: how many there are, or whether somebody may have some. */
+/** A front end's request: a stock lookup or a purchase. */
 export interface Question {
   readonly id: number;
   readonly name: string;
@@ -25,9 +25,9 @@ export interface Reply {
 
 /** The catalog on a simulated machine: the service without HTTP. */
 export class SimulatedCatalog {
-  /** Undefined until its present life has read its journal. */
+  /** Undefined until the current incarnation has replayed its journal. */
   catalog: Catalog | undefined;
-  /** Damage that was found and left out. */
+  /** The number of damaged journal parts that were dropped. */
   damaged = 0;
   readonly #simulation: Simulation;
 
@@ -84,7 +84,7 @@ export class SimulatedCatalog {
     );
   }
 
-  /** Its process ends, and is started again. Not from within its own event, of which half would be left. */
+  /** Crashes and restarts the process. This is deferred, since half of the current event would still run. */
   #end(): void {
     const machine = this.#simulation.host(catalogName);
     this.#simulation.after(0, () => machine.crash('process'));

@@ -9,7 +9,7 @@ const lookEveryMs = 20;
 const askEveryMs = 30;
 const loadMsMax = 3_000;
 
-/** One life of a front end: it looks toys up through its cache, and asks for what customers want. */
+/** One incarnation of a front end, which looks up toys through its cache and sends purchases. */
 export class SimulatedFrontEnd {
   readonly cache: Cache<number>;
   readonly feed: InvalidationFeed;
@@ -56,7 +56,7 @@ export class SimulatedFrontEnd {
     });
   }
 
-  /** Any purchase that has no answer yet: others may be asking for it, too. */
+  /** Sends any pending purchase, which other front ends may be sending too. */
   #buy(): void {
     const { open } = this.#books;
     const purchase: Purchase | undefined = open[this.#simulation.prng.below(open.length)];
@@ -68,7 +68,7 @@ export class SimulatedFrontEnd {
     });
   }
 
-  /** `done` gets nothing when no answer comes in time. */
+  /** `done` receives undefined on a timeout. */
   #ask(question: Omit<Question, 'id'>, done: (reply: Reply | undefined) => void): void {
     const id = this.#host.random.u32();
     const end = (reply: Reply | undefined): void => {

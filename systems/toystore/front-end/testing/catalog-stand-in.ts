@@ -5,14 +5,14 @@ import { defineService, type RunningService, startService } from 'holdfast/servi
 import { HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 
-/** A catalog that really listens, and does at once what a test wants. */
+/** A fake catalog on a real port, which a test controls directly. */
 export class CatalogStandIn {
   readonly products = new Map<string, { readonly price: number; quantity: number }>([
     ['Tux', { price: 15.99, quantity: 100 }],
     ['Lego', { price: 49.5, quantity: 3 }],
     ['a/b c%2F+?ü', { price: 1, quantity: 1 }],
   ]);
-  /** Names of the products that were asked for; `*` for all of them. */
+  /** The names of the requested products. `*` stands for the full list. */
   readonly asked: string[] = [];
   readonly #port: number;
   #source: InvalidationSource | undefined;

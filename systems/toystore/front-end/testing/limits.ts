@@ -1,9 +1,9 @@
-/** Bounds of what tests wait for; only what is broken takes so long. */
+/** Timeouts of the tests. Only a failure takes this long. */
 export const limits = {
-  /** Of a whole test that starts processes. */
+  /** Timeout of a whole test that starts processes. */
   testMs: 60_000,
-  /** For what is under way at a stand-in that is stopped; then it is cut off. */
+  /** How long a stopping stand-in drains requests in flight before it aborts them. */
   drainMs: 100,
-  /** What a page shows once something has happened; some of it is noticed after seconds. */
+  /** Timeout for the page to show a change. It notices some only after seconds. */
   pageMs: 15_000,
 } as const;

@@ -19,22 +19,22 @@ interface Asked {
   readonly body: unknown;
 }
 
-/** Three order replicas that really listen; the test says who leads, and what becomes of purchases. */
+/** Three fake order replicas on real ports. The test chooses the leader and the outcome of purchases. */
 export class OrdersStandIn {
   readonly ports: readonly number[];
   readonly orders: Order[] = [];
   /** Every purchase that reached a replica, leader or not. */
   readonly asked: Asked[] = [];
   leader: number | undefined = 3;
-  /** Replicas that take requests and never answer. */
+  /** Replicas that accept requests and never respond. */
   readonly hanging = new Set<number>();
-  /** Takes over from the leader when the next purchase reaches that. */
+  /** The replica that takes over when the next purchase reaches the leader. */
   successor: number | undefined;
-  /** Replicas that do not lead say that a purchase may have been made all the same. */
+  /** Whether followers report that a purchase may have been executed. */
   isUnsure = false;
-  /** Replicas whose disks take no purchase. */
+  /** Replicas that refuse purchases because their disk is full. */
   readonly full = new Set<number>();
-  /** How long they need to find that out. */
+  /** How long those replicas take to report the full disk. */
   fullAfterMs = 0;
   readonly #byKey = new Map<string | undefined, Order>();
   readonly #services = new Map<number, RunningService>();
@@ -49,7 +49,7 @@ export class OrdersStandIn {
     return cluster;
   }
 
-  /** For the front end. */
+  /** The variables that point a front end at these replicas. */
   get environment(): Record<string, string> {
     return Object.fromEntries(this.ports.map((port, index) => [`ORDER_PORT_${index + 1}`, String(port)]));
   }
@@ -102,13 +102,13 @@ export class OrdersStandIn {
     );
   }
 
-  /** Connections break, and new ones are refused. */
+  /** Stops a replica, breaking its connections and refusing new ones. */
   async stopReplica(id: number): Promise<void> {
     await this.#services.get(id)?.drain(limits.drainMs);
     this.#services.delete(id);
   }
 
-  /** Everything is well again: 3 leads, and nothing hangs. */
+  /** Removes all faults and makes replica 3 the leader. */
   async heal(): Promise<void> {
     this.hanging.clear();
     this.full.clear();

@@ -2,7 +2,7 @@ import { freePort, ServiceProcess } from 'holdfast/service/testing';
 import { CatalogStandIn } from './catalog-stand-in.ts';
 import { OrdersStandIn } from './orders-stand-in.ts';
 
-/** The front end as a process, and whoever it talks to in this one. */
+/** A front end process, with in-process stand-ins for the services that it calls. */
 export class Store {
   readonly frontEnd: ServiceProcess;
   readonly catalog: CatalogStandIn;
@@ -24,7 +24,7 @@ export class Store {
     return new Store(frontEnd, catalog, orders);
   }
 
-  /** Resolves when the catalog tells the cache of changes: from then on it is in use. */
+  /** Resolves when the cache has subscribed to invalidations and is therefore in use. */
   async cached(): Promise<void> {
     await this.frontEnd.line(/the cache is in use/);
   }

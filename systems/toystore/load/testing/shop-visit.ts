@@ -21,7 +21,7 @@ export interface VisitOptions {
   readonly running?: boolean;
 }
 
-/** The load as `holdfast load toystore` runs it, on a stand-in for what `holdfast up` runs. */
+/** Runs the load as `holdfast load toystore` does, against a stand-in for the topology. */
 export async function visit(
   store: StandInStore,
   options: LoadContext['options'],
@@ -32,7 +32,7 @@ export async function visit(
   try {
     const code = await loadToystore({
       args: [],
-      // The stand-in has nothing that a front end without a cache could ask.
+      // The stand-in has no catalog that an uncached front end could query.
       options: running ? { cache: 'on', ...options } : options,
       interrupted,
       addressOf: () => store.address,

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import type { RunningInstance } from 'holdfast/topology';
 
-/** What it does with every tenth order, or what else is wrong with it. */
+/** The fault to inject. Most affect every tenth order. */
 export type Fault =
   | 'loses it'
   | 'gives its number twice'
@@ -22,13 +22,13 @@ interface Order {
 }
 
 /**
- * A toy store in one small server, front end and replicas, that can go wrong on purpose: what it does is
- * known, so the load has to find it.
+ * A fake toy store, with front end and replicas in one small server. It injects known faults, which the load
+ * generator must detect.
  */
 export class StandInStore {
-  /** How long every answer takes. */
+  /** The delay of every response. */
   delayMs = 0;
-  /** Requests so far, and those that are delayed now. */
+  /** The number of requests received, and of those currently delayed. */
   asked = 0;
   waiting = 0;
   readonly orders: Order[] = [];
@@ -41,7 +41,7 @@ export class StandInStore {
   ]);
   #purchases = 0;
   #next = 0;
-  /** The id that its replicas tell. */
+  /** The leader id that its replicas report. */
   leader = 3;
 
   private constructor(fault: Fault | undefined) {
@@ -104,7 +104,7 @@ export class StandInStore {
     if (what === 'get_last_order_number') return [200, { order_number: this.orders.at(-1)?.number ?? -1 }];
     const isKept = this.#fault === 'keeps it from a replica' && replica === 'replica-2';
     const orders = isKept ? this.orders.slice(0, -1) : this.orders;
-    // In pieces, as a replica with many would.
+    // Return the orders in pages, as a replica with many orders would.
     return [200, { orders: orders.filter(({ number }) => number > after).slice(0, 50) }];
   }
 

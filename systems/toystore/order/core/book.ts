@@ -19,11 +19,11 @@ export class Book implements StateMachine {
   #keys = new OrderKeys();
   /** By request, oldest first: pending ones, and abandoned ones until they are released. */
   #open = new Map<number, OpenRequest>();
-  /** The pending ones. */
+  /** The pending requests, by key. */
   #pending = new Map<Key, number>();
-  /** A request is named by this and the place of its intent in the log. It never falls. */
+  /** A request's id is this offset plus its intent's log index. The offset never decreases. */
   #offset = 0;
-  /** 0 before the first. */
+  /** The latest request id, or 0 before the first. */
   #lastRequest = 0;
 
   get orders(): OrderList {
@@ -34,13 +34,13 @@ export class Book implements StateMachine {
     return this.#open.values();
   }
 
-  /** Every request below it has its outcome, and nothing is left to do for it at the catalog. */
+  /** Every request below this id has an outcome and needs no further catalog call. */
   get settledBelow(): number {
     for (const request of this.#open.keys()) return request;
     return this.#lastRequest + 1;
   }
 
-  /** The number of the order that was made with this key; of the latest million orders. */
+  /** Returns the number of the order with this key, among the latest million orders. */
   orderWith(key: Key): number | undefined {
     return this.#keys.find(key);
   }

@@ -8,11 +8,11 @@ import { ByteReader, ByteWriter, MalformedBytes } from 'holdfast/std';
 /** 32 hexadecimal digits: a digest of the client's Idempotency-Key. */
 export type Key = string;
 
-/** Why the catalog did not give the stock. */
+/** Why the catalog refused the reservation. */
 export type Refusal = 'unknown-product' | 'not-enough-stock';
 
 export type Command =
-  /** An intent to buy. `offset`: see `Book`; in an early intent it counts in the first of a log only. */
+  /** An intent to buy. See `Book` for `offset`. Of legacy intents, only a log's first sets the offset. */
   | {
       readonly kind: 'intent' | 'early-intent';
       readonly key: Key;
@@ -33,7 +33,7 @@ export type Standing =
   | { readonly kind: 'accepted'; readonly number: number }
   | { readonly kind: 'refused'; readonly why: Refusal }
   | { readonly kind: 'abandoned' }
-  /** It had its outcome long ago. */
+  /** The request reached its outcome earlier and is no longer tracked. */
   | { readonly kind: 'closed' };
 
 const commandKinds = ['early-intent', 'accepted', 'refused', 'abandoned', 'released', 'intent'] as const;

@@ -4,7 +4,7 @@ import type { Command, Key, Refusal, Standing } from './commands.ts';
 export type CoordinatorEvent =
   /** This replica leads, and its book has everything that was ever committed. */
   | { readonly type: 'leading'; readonly nowMs: number }
-  /** It does not lead any more. */
+  /** This replica is no longer the leader. */
   | { readonly type: 'following'; readonly nowMs: number }
   | {
       readonly type: 'asked';
@@ -16,7 +16,7 @@ export type CoordinatorEvent =
       readonly quantity: number;
       /** The current time. See `Book`. */
       readonly offset: number;
-      /** After this the order is to be given up. */
+      /** The deadline after which the order is abandoned. */
       readonly untilMs: number;
     }
   /** The client with this ticket has stopped waiting. */
@@ -33,7 +33,7 @@ export type CoordinatorEvent =
 
 export type Proposal =
   | { readonly kind: 'applied'; readonly standing: Standing }
-  /** Nothing has happened. */
+  /** The proposal was refused and had no effect. */
   | { readonly kind: 'refused'; readonly why: 'busy' | 'full' }
   /** Leadership was lost. The command may or may not take effect. */
   | { readonly kind: 'lost' };
@@ -42,7 +42,7 @@ export type Proposal =
 export type CatalogResult =
   | { readonly kind: 'taken' }
   | { readonly kind: 'refused'; readonly why: Refusal }
-  /** It keeps no stock for the request, and will never give it any. */
+  /** The catalog holds no stock for the request and will never reserve any. */
   | { readonly kind: 'released' }
   /** The outcome is unknown: the catalog may have executed the request. */
   | { readonly kind: 'unanswered' };

@@ -12,9 +12,9 @@ const { pageOrders } = limits;
  */
 export class OrderKeys {
   readonly #keysKept: number;
-  /** By page number; undefined once forgotten. Bytes are only ever added: a snapshot may go on reading. */
+  /** Keys by page number, undefined once evicted. Pages are append-only, so a snapshot can keep reading. */
   readonly #pages: (Uint8Array | undefined)[] = [];
-  /** Order numbers plus one; 0 is a free place. */
+  /** Each slot holds an order number plus one, or 0 if it is empty. */
   #places = new Uint32Array(limits.keyPlacesMin);
   #count = 0;
 
@@ -22,7 +22,7 @@ export class OrderKeys {
     this.#keysKept = keysKept;
   }
 
-  /** `number` is one more than the last. */
+  /** `number` must be one more than the previous one. */
   add(key: Key, number: number): void {
     const at = number % pageOrders;
     if (at === 0) this.#turnPage();
@@ -46,14 +46,14 @@ export class OrderKeys {
     return this.#pages.slice();
   }
 
-  /** Another order, one whose key was forgotten before its snapshot was made. */
+  /** Accounts for an order whose key was evicted before the snapshot was taken. */
   skip(number: number): void {
     if (number % pageOrders === 0) this.#pages.push(undefined);
   }
 
   #turnPage(): void {
     this.#pages.push(new Uint8Array(pageOrders * keyBytes));
-    // The one that fills up, and enough full ones, stay.
+    // Keep the page being filled and enough full ones.
     const oldest = this.#pages.length - 2 - Math.ceil(this.#keysKept / pageOrders);
     if (oldest < 0 || this.#pages[oldest] === undefined) return;
     for (let at = 0; at < pageOrders; at++) this.#remove(oldest * pageOrders + at);
@@ -73,7 +73,7 @@ export class OrderKeys {
     for (const taken of before) if (taken !== 0) this.#put(taken - 1);
   }
 
-  /** Those behind it move up, where that brings them nearer to their home (Knuth's algorithm R). */
+  /** Removes an entry and shifts later ones towards their home slots (Knuth's algorithm R). */
   #remove(number: number): void {
     let free = this.#homeOfOrder(number);
     while (this.#places[free] !== number + 1) free = this.#after(free);

@@ -10,7 +10,7 @@ export interface Order {
 }
 
 interface Page {
-  /** Places in the list of names. */
+  /** Indexes into the list of names. */
   readonly names: Uint32Array;
   readonly quantities: Float64Array;
 }
@@ -32,7 +32,7 @@ export class OrderList {
     return { number, name: this.names[this.nameAt(number)] as string, quantity: this.quantityAt(number) };
   }
 
-  /** The place of an order's name in `names`. */
+  /** The index of an order's name in `names`. */
   nameAt(number: number): number {
     return this.#pageOf(number).names[number % pageOrders] as number;
   }
@@ -57,7 +57,7 @@ export class Orders {
     return this.#length;
   }
 
-  /** The number of the new order. */
+  /** Appends an order and returns its number. */
   add(name: string, quantity: number): number {
     const number = this.#length++;
     const at = number % pageOrders;

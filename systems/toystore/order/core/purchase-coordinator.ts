@@ -25,7 +25,7 @@ type OrderRequested = Extract<CoordinatorEvent, { type: 'asked' }>;
 export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEffect> {
   readonly #book: Book;
   readonly #purchases = new Set<Purchase>();
-  /** Those that have no outcome yet. */
+  /** The purchases that have no outcome yet. */
   readonly #byKey = new Map<Key, Purchase>();
   readonly #byTicket = new Map<number, Purchase>();
   /** Requests in flight, to the log and to the catalog. */
@@ -191,7 +191,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     if (purchase === undefined) return;
     this.#asked.delete(id);
     this.#queue.answered(answer.kind !== 'unanswered', nowMs);
-    // It was abandoned meanwhile.
+    // The purchase was abandoned in the meantime.
     if (purchase.awaited !== id) return;
     const { request } = purchase;
     if (purchase.stage === 'releasing') {
@@ -238,7 +238,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
   #end(purchase: Purchase, answer: OrderResult): void {
     this.#tellAll(purchase, answer);
     this.#purchases.delete(purchase);
-    // An abandoned one has given its key free: another may have it.
+    // An abandoned purchase has freed its key, which another may now hold.
     if (this.#byKey.get(purchase.key) === purchase) this.#byKey.delete(purchase.key);
   }
 

@@ -26,7 +26,7 @@ export class Purchase {
   readonly waiting = new Map<number, number>();
   /** Since when no client has been waiting. */
   aloneSinceMs: number;
-  /** Its acceptance was proposed, and may commit whatever this replica learns. */
+  /** Whether its acceptance was proposed. It may then commit without this replica learning of it. */
   mayBeAccepted = false;
 
   constructor(options: {
@@ -46,7 +46,7 @@ export class Purchase {
     this.aloneSinceMs = nowMs;
   }
 
-  /** Of those who wait for it. */
+  /** The ticket of the earliest waiting client. */
   get firstTicket(): number | undefined {
     return this.waiting.keys().next().value;
   }

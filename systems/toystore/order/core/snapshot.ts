@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import { type Key, keyBytes, readKey } from './commands.ts';
 import type { OrderList } from './orders.ts';
 
-/** A request that still has to get its outcome; or was abandoned, and its stock has still to be released. */
+/** A request that has no outcome yet, or that was abandoned and whose stock is not yet released. */
 export interface OpenRequest {
   readonly request: number;
   readonly key: Key;
@@ -20,7 +20,7 @@ export interface Contents {
   readonly open: readonly OpenRequest[];
   readonly orders: OrderList;
   readonly names: readonly string[];
-  /** Of each page of orders; undefined where they are forgotten. */
+  /** The keys of each page of orders, or undefined where they were evicted. */
   readonly keys: readonly (Uint8Array | undefined)[];
 }
 

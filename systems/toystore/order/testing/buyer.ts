@@ -4,20 +4,17 @@ import type { Schedule } from './schedule.ts';
 const patienceMsMax = 10_000;
 const attemptMs = 3_000;
 
-/**
- * One order as a front end carries it: asked for again, with the same key, until there is an answer or no
- * time.
- */
+/** One order as a front end sends it: retried with the same key until a final response or its deadline. */
 export class Buyer {
   readonly key: string;
-  /** The first with this key. */
+  /** Whether this is the first buyer with its key. */
   readonly isFirst: boolean;
   readonly name: string;
   readonly quantity: number;
-  /** What it was told in the end; undefined when nobody said anything final in time. */
+  /** The final response, or undefined if none arrived in time. */
   told: Exclude<OrderResult, { kind: 'elsewhere' }> | undefined;
   isWaiting = true;
-  /** Somebody asked with its key later, or at the same time: the order that the key has may be theirs. */
+  /** Whether another buyer used this key later or concurrently, so that the key's order may be theirs. */
   isFollowed = false;
   readonly #schedule: Schedule;
   readonly #untilMs: number;
@@ -54,21 +51,21 @@ export class Buyer {
     let isClosed = false;
     this.#leave = () => {
       isClosed = true;
-      // The replica notices a little later.
+      // The replica notices the disconnect a little later.
       simulation.after(this.#schedule.delayMs(4_000), () => left?.());
     };
-    // Sometimes it lies in the buffer of a process that stands still, and its end with it.
+    // Sometimes the request and its disconnect wait together in a paused process's buffer.
     simulation.after(this.#schedule.delayMs(20_000), () => {
       const wish = { key: this.key, name: this.name, quantity: this.quantity, timeoutMs };
       left = node.order(wish, (answer) => this.#onAnswer(attempt, answer, again), again);
       if (isClosed) simulation.after(0, left);
     });
-    // A connection may break; and what is silent for long is given up.
+    // A connection may break, and an attempt without a response times out.
     simulation.after(this.#schedule.fails(0.1) ? this.#schedule.delayMs(2_000) : attemptMs, again);
   }
 
   #onAnswer(attempt: number, answer: OrderResult, again: () => void): void {
-    // The connection it would come over is gone.
+    // The connection for this response is gone.
     if (attempt !== this.#attempt) return;
     if (answer.kind === 'elsewhere') again();
     else this.#end(answer);

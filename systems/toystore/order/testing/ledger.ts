@@ -2,7 +2,7 @@ import type { CatalogRequest, CatalogResult } from '../core/events.ts';
 
 type Take = Extract<CatalogRequest, { kind: 'take' }>;
 
-/** The catalog as the order replicas know it: stock, and a verdict for each request. */
+/** A model of the catalog: its stock, and a verdict for each request. */
 export class Ledger {
   readonly stock: Map<string, number>;
   readonly #verdicts = new Map<number, CatalogResult & { readonly take?: Take }>();

@@ -14,21 +14,21 @@ interface Committed {
 }
 
 /**
- * One replicated log in memory. Who leads, what is committed when, and when a replica hears of it is up to
- * the test, within what Raft allows.
+ * An in-memory replicated log. Within what Raft allows, the test decides which replica leads, when entries
+ * commit and when replicas learn of it.
  */
 export class LogCluster {
   readonly committed: Committed[] = [];
-  /** The one whose proposals can be committed. Others may still believe that they lead. */
+  /** The replica whose proposals can commit. Others may still believe that they lead. */
   leader: MemoryLog | undefined;
   term = 0;
   #lastIndex = 0;
 
-  /** A new leader. Of what its predecessor has not committed it has the first `kept` proposals. */
+  /** Elects a leader, which keeps the first `kept` of its predecessor's uncommitted proposals. */
   elect(next: MemoryLog, kept: number): void {
     const inherited = this.leader?.proposals.slice(0, kept) ?? [];
     this.term += 1;
-    // The entry with which a term begins.
+    // A term begins with an empty entry.
     this.#lastIndex += 1;
     for (const { command } of inherited) this.#commit(command, undefined);
     this.leader = next;
@@ -36,7 +36,7 @@ export class LogCluster {
     next.lead(this.term, this.committed.length);
   }
 
-  /** The leader's oldest proposals are on most disks now. */
+  /** Commits the leader's oldest `count` proposals. */
   commit(count: number): void {
     if (this.leader?.isAlive !== true) return;
     for (const proposal of this.leader.proposals.splice(0, count)) {
@@ -49,12 +49,12 @@ export class LogCluster {
   }
 }
 
-/** A replica's end of it. */
+/** One replica's view of the log. */
 export class MemoryLog implements OrderLog {
   readonly id: number;
-  /** Not committed yet. */
+  /** The uncommitted proposals. */
   readonly proposals: Proposal[] = [];
-  /** Whose end nobody has been told. */
+  /** The proposals whose outcome has not been reported yet. */
   readonly #open = new Set<Proposal>();
   readonly #cluster: LogCluster;
   readonly #machine: StateMachine;
@@ -63,7 +63,7 @@ export class MemoryLog implements OrderLog {
   #isAlive = true;
   #applied = 0;
   #term = 0;
-  /** How much it has to apply before it may begin; undefined while it does not lead. */
+  /** The entries that it must apply before serving as leader, or undefined while it does not lead. */
   #leadsFrom: number | undefined;
 
   constructor(options: {
@@ -117,7 +117,7 @@ export class MemoryLog implements OrderLog {
     else this.#reads.push({ upTo: this.#cluster.committed.length, done });
   }
 
-  /** Its process was killed. */
+  /** Simulates a kill of its process. */
   end(): void {
     this.#isAlive = false;
     this.#open.clear();
@@ -130,7 +130,7 @@ export class MemoryLog implements OrderLog {
     this.#onStatus(this.status());
   }
 
-  /** It hears that it does not lead any more. */
+  /** Notifies the replica that it is no longer the leader. */
   stepDown(): void {
     if (this.#leadsFrom === undefined) return;
     this.#leadsFrom = undefined;
@@ -142,7 +142,7 @@ export class MemoryLog implements OrderLog {
     for (const { done } of this.#reads.splice(0)) done('not-leader');
   }
 
-  /** Takes the next committed command into effect. */
+  /** Applies the next committed command. */
   apply(): void {
     if (!this.#isAlive) return;
     const isLeader = this.#cluster.leader === this;
@@ -159,7 +159,7 @@ export class MemoryLog implements OrderLog {
     if (isLeader) this.#answerReads();
   }
 
-  /** As from a snapshot of another replica. */
+  /** Restores the state from another replica's snapshot. */
   restore(parts: readonly Uint8Array[], applied: number): void {
     assert(this.#leadsFrom === undefined, 'a leader has everything');
     this.#machine.restore(parts);

@@ -6,14 +6,14 @@ import { MemoryLog } from './log-cluster.ts';
 import { ReplicaWatch } from './replica-watch.ts';
 import type { Schedule } from './schedule.ts';
 
-/** One life of an order replica in a schedule. */
+/** One incarnation of an order replica in a schedule. */
 export class Node {
   readonly id: number;
   readonly book = new Book();
   readonly log: MemoryLog;
   readonly replica: OrderReplica;
   readonly #watch: ReplicaWatch;
-  /** Who waits for an answer, and hears when this life ends before there is one. */
+  /** Callbacks of the waiting clients, called if this incarnation ends before it responds. */
   readonly #waiting = new Set<() => void>();
   #isAlive = true;
 
@@ -25,7 +25,7 @@ export class Node {
       id,
       cluster,
       machine: book,
-      // The replica is made with the log, and asks for its status itself.
+      // The replica is created after the log, and reads the initial status itself.
       onStatus: (status) => this.replica.onStatus(status),
     });
     const onBroken = (problem: string): void => {
@@ -43,7 +43,7 @@ export class Node {
     });
   }
 
-  /** `onBroken` is called when this life ends before there is an answer. The function returned leaves. */
+  /** `onBroken` is called if this incarnation ends before responding. The returned function disconnects. */
   order(wish: PurchaseRequest, done: (answer: OrderResult) => void, onBroken: () => void): () => void {
     if (!this.#isAlive) {
       onBroken();

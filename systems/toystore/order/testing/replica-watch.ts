@@ -5,7 +5,7 @@ import type { OrderResult } from '../core/events.ts';
 import { digestOf } from '../digest.ts';
 import type { OrderLog, PurchaseRequest } from '../order-replica.ts';
 
-/** Somebody who waits at a replica, as far as that replica can know. */
+/** A client that is waiting at a replica, as far as that replica can know. */
 interface Waiting {
   readonly key: Key;
   readonly untilMs: number;
@@ -18,9 +18,9 @@ export interface ReplicaWatchOptions {
   readonly onBroken: (problem: string) => void;
 }
 
-/** Keeps an eye on one life of an order replica: on what its desk proposes, and what it tells. */
+/** Checks the proposals and responses of one incarnation of an order replica. */
 export class ReplicaWatch {
-  /** The log, for the replica to use. */
+  /** The wrapped log that the replica must use. */
   readonly log: OrderLog;
   readonly #options: ReplicaWatchOptions;
   readonly #waiting = new Set<Waiting>();
@@ -38,7 +38,7 @@ export class ReplicaWatch {
     };
   }
 
-  /** Somebody asks: to be called before the replica hears of it. */
+  /** Records a request. Call it before the replica receives the request. */
   asks({ key, timeoutMs = 0 }: PurchaseRequest): { told(answer: OrderResult): void; left(): void } {
     const waiting = { key: digestOf(key), untilMs: this.#options.clock.nowMs() + timeoutMs };
     this.#waiting.add(waiting);
@@ -54,7 +54,7 @@ export class ReplicaWatch {
     };
   }
 
-  /** Whoever is told that there is no order needs no leader to keep that promise. */
+  /** Checks that a reported failure holds regardless of which replica leads later. */
   #checkAnswer(key: Key, answer: OrderResult): void {
     if (answer.kind === 'accepted' || answer.kind === 'elsewhere') return;
     const { book, onBroken } = this.#options;
@@ -66,7 +66,7 @@ export class ReplicaWatch {
     if (command.kind !== 'accepted') return;
     const { book, clock, onBroken } = this.#options;
     const request = [...book.open].find(({ request }) => request === command.request);
-    // Of one that has its outcome another means nothing.
+    // A further outcome for a request that already has one has no effect.
     if (request === undefined) return;
     const nowMs = clock.nowMs();
     const isWanted = [...this.#waiting].some(({ key, untilMs }) => key === request.key && nowMs < untilMs);

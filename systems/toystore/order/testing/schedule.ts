@@ -12,8 +12,9 @@ const troubleMs = 30_000;
 const settledWithinMs = 60_000;
 
 /**
- * Three order replicas, a catalog and many who buy, on virtual time, each step of the log at a random moment:
- * leaders come and go and hear of it late, replicas are killed, the catalog answers late, twice or never.
+ * Simulates three order replicas, a catalog and many buyers on virtual time, with each log step at a random
+ * moment. Leaders change and learn of it late, replicas are killed, and the catalog responds late, twice or
+ * never.
  */
 export class Schedule {
   readonly simulation: Simulation;
@@ -22,7 +23,7 @@ export class Schedule {
   readonly ledger = new Ledger(initialStock);
   readonly nodes: Node[];
   readonly buyers: Buyer[] = [];
-  /** What should never have happened. */
+  /** The invariant violations found. */
   readonly broken: string[] = [];
   #isCalm = false;
 
@@ -32,14 +33,14 @@ export class Schedule {
     this.nodes = [1, 2, 3].map((id) => this.#boot(id));
   }
 
-  /** Runs the whole story: first trouble, then all is well, and everything has to come to an end. */
+  /** Runs a phase with faults, then one without, in which all purchases must finish. */
   run(): void {
     this.#elect();
     this.#often(1, 8, () => this.#commit());
     this.#often(20, 300, () => this.#buy());
     this.#often(500, 6_000, () => this.#elect());
     this.#often(2_000, 15_000, () => this.#kill(this.pick(this.nodes)));
-    // Some hear of everything much later than others.
+    // Some replicas lag much more than others.
     for (const [at, maxMs] of [5, 10, 100].entries())
       this.#often(1, maxMs, () => this.nodes[at]?.log.apply());
     this.simulation.runFor(troubleMs);
@@ -56,22 +57,22 @@ export class Schedule {
     return items[this.prng.below(items.length)] as T;
   }
 
-  /** Whether something goes wrong now. */
+  /** Whether to inject a fault now. */
   fails(probability: number): boolean {
     return !this.#isCalm && this.prng.chance(probability);
   }
 
-  /** Short as a rule, sometimes long. */
+  /** Returns a delay that is usually short and occasionally long. */
   delayMs(longMs: number): number {
     return this.prng.fraction() * (this.fails(0.05) ? longMs : 3);
   }
 
-  /** One request to the catalog: lost, late, twice there, or its answer lost. */
+  /** Sends one catalog request, which may be lost, delayed or duplicated, or lose its response. */
   askCatalog(ask: () => CatalogResult, done: (answer: CatalogResult) => void): void {
     const { simulation } = this;
     const isLost = this.fails(this.#isCatalogAway ? 1 : 0.1);
     if (isLost) simulation.after(this.delayMs(5_000), () => done({ kind: 'unanswered' }));
-    // What is given up on may arrive all the same, and late.
+    // A request that timed out may still arrive late.
     if (isLost && this.prng.chance(0.5)) return;
     simulation.after(this.delayMs(isLost ? 20_000 : 4_000), () => {
       const answer = ask();
@@ -106,7 +107,9 @@ export class Schedule {
     this.simulation.after(this.prng.below(3_000), () => host.restart());
   }
 
-  /** It has nothing: all commands again, or the snapshot of another, which goes on meanwhile. */
+  /**
+   * Restarts a replica empty. It replays all commands, or loads a snapshot of a replica that keeps running.
+   */
   #restart(node: Node): void {
     this.nodes[node.id - 1] = node;
     const { log, book } = this.pick(this.nodes);
@@ -120,7 +123,7 @@ export class Schedule {
     });
   }
 
-  /** For a while in most runs, in some beyond everybody's patience. */
+  /** The catalog is down for a while in most runs, and in some for longer than any timeout. */
   get #isCatalogAway(): boolean {
     const { seed, nowMs } = this.simulation;
     const fromMs = (seed % 3) * 8_000;
@@ -128,7 +131,7 @@ export class Schedule {
   }
 
   #commit(): void {
-    // Now and then there is no majority for a while.
+    // The cluster periodically loses its quorum.
     const isCut = Math.floor(this.simulation.nowMs / 4_000) % 5 === this.simulation.seed % 5;
     if (this.#isCalm || !isCut) this.cluster.commit(1 + this.prng.below(4));
   }
@@ -143,7 +146,7 @@ export class Schedule {
   #buy(): void {
     if (this.#isCalm) return;
     const told = this.buyers.filter((buyer) => buyer.told !== undefined);
-    // Whoever asks once more with its key gets the order it has, or a new chance.
+    // A retry with an earlier key gets that key's order, or else starts a new attempt.
     const earlier = told.length > 0 && this.prng.chance(0.1) ? this.pick(told) : undefined;
     const key = earlier?.key ?? `buyer ${this.buyers.length}`;
     const others = this.buyers.filter((buyer) => buyer.key === key);

@@ -4,7 +4,7 @@ import { digestOf } from '../digest.ts';
 import type { Buyer } from './buyer.ts';
 import { initialStock, type Schedule } from './schedule.ts';
 
-/** What is wrong when a schedule has come to its end; nothing when all is well. */
+/** Returns the violations found at the end of a schedule. */
 export function problemsOf(schedule: Schedule): string[] {
   const book = must(schedule.nodes[0], 'a replica').book;
   return [
@@ -15,7 +15,7 @@ export function problemsOf(schedule: Schedule): string[] {
   ];
 }
 
-/** Stock that was taken is stock that was ordered. */
+/** Checks that the stock taken equals the stock ordered. */
 function stockProblems({ ledger }: Schedule, { orders }: Book): string[] {
   const left = new Map(Object.entries(initialStock));
   for (let number = 0; number < orders.length; number++) {
@@ -41,7 +41,7 @@ function buyerProblems({ key, name, quantity, told, isFirst, isFollowed }: Buyer
   return isSame ? [] : [`${key} ordered ${quantity} ${name}: ${JSON.stringify(order)}`];
 }
 
-/** One order a key, and the same book everywhere. */
+/** Checks that each key has at most one order and that all replicas have the same book. */
 function bookProblems({ nodes, buyers }: Schedule): string[] {
   const [first, ...others] = nodes.map(({ book }) => book);
   const orders = must(first, 'a replica').orders.length;

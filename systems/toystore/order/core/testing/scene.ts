@@ -6,7 +6,7 @@ import { PurchaseCoordinator } from '../purchase-coordinator.ts';
 
 type WithoutTime<Event> = Event extends CoordinatorEvent ? Omit<Event, 'nowMs'> : never;
 
-/** A leader's desk. The test is its log, its catalog and its clock. */
+/** A leader's purchase coordinator, for which the test plays the log, the catalog and the clock. */
 export class Scene {
   readonly book = new Book();
   coordinator = new PurchaseCoordinator(this.book);
@@ -38,7 +38,7 @@ export class Scene {
     this.step({ type: 'tick' });
   }
 
-  /** All that is proposed takes effect. */
+  /** Commits and applies all pending proposals. */
   commit(): void {
     for (const { id, command } of this.#proposed.splice(0)) {
       const standing = decodeStanding(this.book.apply(encodeCommand(command), ++this.#index));
@@ -52,7 +52,7 @@ export class Scene {
     }
   }
 
-  /** The catalog says the same to all it is asked for at the moment; to how many. */
+  /** Responds to all pending catalog requests with `kind`, and returns how many there were. */
   answer(kind: CatalogResult['kind']): number {
     const asked = this.#asked.splice(0);
     const answer: CatalogResult = kind === 'refused' ? { kind, why: 'not-enough-stock' } : { kind };
@@ -60,7 +60,7 @@ export class Scene {
     return asked.length;
   }
 
-  /** What the desk has done since the last time, in words. */
+  /** Returns the coordinator's effects since the last call, as text. */
   news(): string {
     return this.#news.splice(0).join(', ');
   }
