@@ -1,4 +1,4 @@
-/** For a container's health check, so as light as can be: exits with 0 when the instance takes requests. */
+/** A minimal container health check. It exits with 0 when the instance is ready. */
 const { HOST, PORT, SOCKET_ADDRESS } = process.env;
 const port = PORT?.trim() || SOCKET_ADDRESS?.trim().split(':').at(-1) || '8090';
 const host = HOST?.trim().replace(/^\[|\]$/g, '') ?? '';

@@ -4,9 +4,9 @@ import { HoldfastError } from 'holdfast/std';
 /** The parsed arguments of a command. */
 export interface Arguments {
   readonly words: readonly string[];
-  /** Which replica, by its number from 1 on or its address; undefined leaves the choice. */
+  /** The replica to use, by number (from 1) or address. If undefined, any replica will do. */
   readonly replica: string | undefined;
-  /** Ignore the token of the commands before. */
+  /** Whether to ignore the token of the previous commands. */
   readonly fresh: boolean;
   readonly copies: string | undefined;
 }
@@ -52,7 +52,10 @@ export function readArguments(
   throw new HoldfastError('invalid_argument', `${mistake}Usage: npx holdfast kvs ${usage}${hint}`);
 }
 
-/** `Unknown option '--copys'. To specify ...` and `Option '--copies <value>' argument missing`. */
+/**
+ * Shortens Node's messages, such as `Unknown option '--copys'. To specify ...` and `Option '--copies <value>'
+ * argument missing`.
+ */
 function mistakeIn({ message }: TypeError): string {
   const [sentence = ''] = message.split(/\. |\n/, 1);
   return `${sentence}. `;

@@ -44,7 +44,7 @@ export const get: SystemCommand = {
     const told = readArguments(context.args, usages.get, reading, { min: 1, max: 1 });
     const answer = await asked(context, told, { method: 'GET', path: pathOf(told.words[0] ?? '') });
     if (answer.status !== 200) return refused(context, answer);
-    // As it was written: no digit of a number is lost on the way.
+    // Print the value as it was written, so that numbers keep all their digits.
     context.print(memberText(answer.text, 'value') ?? answer.text);
     return 0;
   },

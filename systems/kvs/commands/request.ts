@@ -10,7 +10,7 @@ export interface ReplicaRequest {
   readonly path: string;
   readonly body?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** It needs the cluster key. */
+  /** Whether the request needs the cluster key. */
   readonly isInternal?: boolean;
 }
 
@@ -18,7 +18,7 @@ export interface ReplicaResponse {
   readonly status: number;
   readonly text: string;
   readonly fields: Readonly<Record<string, unknown>>;
-  /** `127.0.0.1:8090` */
+  /** The address of the replica that responded, such as `127.0.0.1:8090`. */
   readonly replica: string;
 }
 
@@ -81,7 +81,7 @@ function askOne(
     const fail = (error: unknown): void => reject(failureOf(asking, host, isConnected, error));
     const asked = request(
       {
-        // Not `fetch`, which would take the keys `.` and `..` for steps on the path.
+        // Avoid `fetch`, which would resolve the keys `.` and `..` as path segments.
         ...{ hostname: hostname.replace(/^\[|\]$/g, ''), port, path, method },
         // A dedicated connection, so that nothing has been sent before it is established.
         agent: false,

@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { chmodSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** Where the commands keep the metadata they got last, so that each sees what those before it did. */
+/** The file with the latest causal metadata, through which each command sees the effects of earlier ones. */
 function fileIn(dataFolder: string): string {
   return path.join(dataFolder, 'kvs-token');
 }
 
-/** The empty text when there is none. */
+/** Returns the stored token, or the empty string if there is none. */
 export function readToken(dataFolder: string): string {
   try {
     return readFileSync(fileIn(dataFolder), 'utf8').trim();
@@ -27,7 +27,7 @@ export function keepToken(dataFolder: string, token: string): void {
   const mode = statSync(file, { throwIfNoEntry: false })?.mode;
   try {
     writeFileSync(draft, `${token}\n`, { mode });
-    // The mask has no say in what it was made before.
+    // Preserve the previous file's mode regardless of the umask.
     if (mode !== undefined) chmodSync(draft, mode);
     renameSync(draft, file);
   } catch (error) {

@@ -4,7 +4,7 @@ import { ask, refusalIn } from './request.ts';
 
 const usage = 'view [add|remove <host:port>] [--replica N|host:port]';
 
-/** `holdfast kvs view`: the replicas that one of them knows and hears. */
+/** `holdfast kvs view`: the members that a replica considers alive. */
 export const view: SystemCommand = {
   name: 'view',
   summary: 'show the known, reachable replicas; add or remove one',

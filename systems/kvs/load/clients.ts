@@ -10,23 +10,23 @@ export interface ClientsOptions {
   /** `host:port` of each replica. */
   readonly addresses: readonly string[];
   readonly sessions: number;
-  /** What all their keys and values begin with: they leave everything else in the store alone. */
+  /** The prefix of all their keys and values. They do not touch other keys. */
   readonly prefix?: string | undefined;
   readonly restMs?: number | undefined;
   readonly requestMs?: number | undefined;
-  /** Until all replicas have done what they must in the end; `limits.settleMaxMs` by default. */
+  /** The time that replicas get to converge. The default is `limits.settleMaxMs`. */
   readonly settleMaxMs?: number | undefined;
   readonly record?: ((operation: ClientOperation) => void) | undefined;
 }
 
-/** Clients that read and write, and what must be true of it afterwards. */
+/** Clients that read and write, with checks of the store's guarantees afterwards. */
 export class StoreClients {
   readonly sessions: readonly Session[];
   readonly #addresses: readonly string[];
   readonly #contested: readonly string[];
   readonly #history = new CausalHistory();
   readonly #settleMaxMs: number;
-  /** Keys that are written once: those that may be there, and those that must. */
+  /** The write-once keys that were attempted and may exist, and those that were acknowledged and must. */
   readonly #tried = new Set<string>();
   readonly #kept = new Set<string>();
   #running: Promise<unknown> = Promise.resolve();
@@ -61,8 +61,8 @@ export class StoreClients {
   }
 
   /**
-   * Every replica comes to cover what every session has seen, has every acknowledged write, and is the same
-   * as the others; and what the sessions saw on the way was causally consistent.
+   * Checks that every replica eventually covers each session's token, has every acknowledged write and equals
+   * the others, and that the sessions' history was causally consistent.
    */
   async check(): Promise<readonly Check[]> {
     const behind = await this.#behind(this.#settledByMs());
@@ -81,8 +81,8 @@ export class StoreClients {
   }
 
   /**
-   * Removes all that they have written, at every replica: one may hold what the others have not heard of yet.
-   * Throws `unavailable` when a replica does not do it.
+   * Deletes the clients' keys at every replica, since one may have writes that are not replicated yet. Throws
+   * `unavailable` if a replica fails to delete them.
    */
   async clean(): Promise<void> {
     const lastMs = this.#settledByMs();
@@ -95,7 +95,7 @@ export class StoreClients {
         if (await holdsBy(lastMs, isGone)) return;
         throw new HoldfastError('unavailable', `${address} does not delete ${key}, and maybe others.`);
       });
-    // Each does what it can, whatever the others do.
+    // Clean each replica even if another one fails.
     const results = await Promise.allSettled(this.#addresses.map(cleanAt));
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }

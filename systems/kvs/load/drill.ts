@@ -2,7 +2,7 @@ import type { Clients, DrillContext } from 'holdfast/topology';
 import { StoreClients } from './clients.ts';
 import { limits } from './limits.ts';
 
-/** Clients that go from replica to replica, and see only what is causally consistent. */
+/** Starts clients that move between replicas and check causal consistency. */
 export async function startClients(context: DrillContext): Promise<Clients> {
   const clients = new StoreClients({
     addresses: context.instancesOf('kvs').map(({ address }) => new URL(address).host),

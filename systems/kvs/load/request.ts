@@ -12,7 +12,7 @@ export interface ReplicaRequest {
   readonly method: 'GET' | 'PUT' | 'DELETE';
   readonly key: string;
   readonly value?: string | undefined;
-  /** What the client has seen. */
+  /** The client's causal metadata. */
   readonly metadata?: unknown;
   readonly withinMs: number;
   readonly dispatcher?: Dispatcher | undefined;

@@ -7,13 +7,13 @@ import { ask, type ReplicaResponse } from './request.ts';
 
 export interface SessionOptions {
   readonly name: string;
-  /** `host:port` of each replica, the one to begin with first. */
+  /** `host:port` of each replica. The session starts with the first. */
   readonly addresses: readonly string[];
-  /** What it does and sees goes here. */
+  /** Records the session's operations and their results. */
   readonly history: CausalSession;
   /** Keys that all sessions write to. */
   readonly contested: readonly string[];
-  /** How long it rests between two requests; not at all by default. */
+  /** Pause between requests. The default is none. */
   readonly restMs?: number | undefined;
   readonly requestMs?: number | undefined;
   /** Called before each write to a key that is written once: it may take effect without a response. */
@@ -36,9 +36,9 @@ export class Session {
   #at = 0;
   #count = 0;
   #isOver = false;
-  /** Since when it waits for a replica that serves it. */
+  /** When the session began waiting for a replica to serve it. */
   #sinceMs: number | undefined;
-  /** Responses with 2xx or 404. */
+  /** The number of responses with status 2xx or 404. */
   answered = 0;
 
   constructor(options: SessionOptions) {
@@ -49,7 +49,7 @@ export class Session {
     return this.#options.name;
   }
 
-  /** What it has seen. */
+  /** The session's causal metadata. */
   get metadata(): unknown {
     return this.#metadata;
   }
@@ -135,7 +135,7 @@ export class Session {
       }
       await setTimeout(limits.moveOnMs);
     }
-    // What is not known to be written may be.
+    // After a 504 the write may or may not have taken effect.
     return told?.status === 504 ? undefined : told;
   }
 

@@ -10,8 +10,8 @@ export const addressForm =
 const plain = /^(?:[\w.-]+|\[[\da-f:.]+\]):[1-9]\d*$/i;
 
 /**
- * A socket address, from the environment or a request; undefined for anything else. It is a member's name on
- * all replicas and in their logs: no character is taken that could be overlooked there.
+ * Parses a socket address from the environment or a request, or returns undefined. The address names a member
+ * on all replicas and in their logs, so invisible or confusable characters are rejected.
  */
 export function parseAddress(text: string): Address | undefined {
   const address = plain.test(text) ? readAddress(text) : undefined;

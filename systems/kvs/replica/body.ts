@@ -6,7 +6,7 @@ import { memberText } from './member-text.ts';
 
 type Done = (error: Error | null, body?: unknown) => void;
 
-/** A body of the store's routes: a JSON object, and the text it was. */
+/** A request body of the store's routes: a JSON object and its original text. */
 export interface StoreBody {
   readonly fields: Readonly<Record<string, unknown>>;
   readonly text: string;
@@ -35,7 +35,7 @@ export function parseBody(bytes: Buffer): StoreBody | HoldfastError | undefined 
 
 const notUtf8 = 'The body is not JSON: it is not valid UTF-8.';
 
-/** What is wrong with it as a sentence, when something is. */
+/** Returns the parsed object, or an error message. */
 function parseObject(text: string): StoreBody | string {
   let value: unknown;
   try {
@@ -49,7 +49,7 @@ function parseObject(text: string): StoreBody | string {
   return { fields: value as Record<string, unknown>, text };
 }
 
-/** What a member of the body is; undefined where there is none, or no body. */
+/** Returns a member of the body, or undefined if the member or the body is missing. */
 export function fieldOf(body: StoreBody | undefined, name: string): unknown {
   return body !== undefined && Object.hasOwn(body.fields, name) ? body.fields[name] : undefined;
 }
@@ -60,6 +60,6 @@ export function valueIn(body: StoreBody | undefined): string {
   if (text === undefined) {
     throw new HoldfastError('invalid_argument', 'PUT request does not specify a value');
   }
-  // A text of its own: a slice would keep the whole body in memory for as long as the value is there.
+  // Copy the text. A slice would retain the whole body for as long as the value is stored.
   return Buffer.from(text).toString();
 }

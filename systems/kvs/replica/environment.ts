@@ -26,13 +26,13 @@ const schema = {
     .optional(),
 };
 
-/** What an instance is, by its environment. */
+/** The mode of an instance, as its environment selects it. */
 export type Mode =
-  /** Keeps nothing: passes every request on to `to`, `host:port`. */
+  /** Stores nothing and forwards every request to `to`, a `host:port`. */
   | { readonly kind: 'proxy'; readonly to: string }
-  /** One store by itself. */
+  /** A standalone store. */
   | { readonly kind: 'alone'; readonly address: string }
-  /** One of several; `isAdded`: its own address was missing in `VIEW`. */
+  /** One of several replicas. `isAdded` is true if its own address was missing from `VIEW`. */
   | {
       readonly kind: 'replica';
       readonly address: string;
@@ -42,10 +42,10 @@ export type Mode =
 
 export interface KvsEnvironment {
   readonly mode: Mode;
-  /** Where it listens when `PORT` and `HOST` do not say: what others use to reach it, else loopback. */
+  /** The defaults for `PORT` and `HOST`, from the address at which peers reach it, or else loopback. */
   readonly port: number;
   readonly listenOn: string | undefined;
-  /** Undefined keeps nothing beyond the process. */
+  /** The data folder. If undefined, nothing is persisted. */
   readonly folder: string | undefined;
   readonly causalWaitMs: number | undefined;
   readonly antiEntropyMs: number | undefined;
@@ -99,13 +99,13 @@ function modeOf(env: VariablesOf<typeof schema>, listensOn: Address): Mode {
 /** Names of the local machine. A listener on one of them is reachable through the others. */
 const loopback = ['127.0.0.1', 'localhost', '::1', '0.0.0.0', '::'];
 
-/** Whether what is sent to an address comes to the one that listens there. */
+/** Whether requests sent to `to` would reach a server that listens on this host and port. */
 function isListener(to: Address, { host, port }: Address): boolean {
   const isSame = to.host === host || (loopback.includes(to.host) && loopback.includes(host));
   return isSame && to.port === port;
 }
 
-/** Each instance has a folder of its own, also where several run in one place. */
+/** Returns the instance's own data folder, which is distinct even if instances share a directory. */
 function folderOf(
   { dataFolder, instance, port }: ServiceEnvironment,
   own: string | undefined,

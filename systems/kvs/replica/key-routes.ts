@@ -36,7 +36,7 @@ export function addKeyRoutes(
   store: CausalStore,
   responses: Responses,
 ): DirectRoute[] {
-  // Where there is one store only, metadata means nothing.
+  // A standalone store ignores causal metadata.
   const tokenOf = responses.isReplicated ? tokenIn : () => '';
   // A write that waits for copies shows its replication in its trace.
   const traceOf = (copies = 1): string | undefined => (copies < 2 ? undefined : currentTraceparent());

@@ -1,19 +1,19 @@
 /** Bounds and defaults of the key-value store as a service. */
 export const limits = {
-  /** Of a key, in code points, after percent-decoding. */
+  /** Maximum length of a key, in code points after percent-decoding. */
   keyCharactersMax: 50,
-  /** Keys of one page of a listing: by default, and at most. */
+  /** The default and maximum number of keys in a page of a listing. */
   pageKeys: 100,
   pageKeysMax: 1_000,
-  /** What Retry-After says when dependencies are missing, and when the disk has no room. */
+  /** Retry-After for missing dependencies, and for a full disk. */
   retryAfterS: 1,
   fullRetryAfterS: 5,
-  /** A proxy waits so long for the main instance. */
+  /** How long a proxy waits for the main instance. */
   forwardTimeoutMs: 3_000,
-  /** What `CAUSAL_WAIT_MS` and `ANTI_ENTROPY_MS` may be. */
+  /** The allowed ranges of `CAUSAL_WAIT_MS` and `ANTI_ENTROPY_MS`. */
   causalWaitMsMax: 60_000,
   antiEntropyMsMin: 100,
   antiEntropyMsMax: 600_000,
-  /** Addresses in `VIEW`, with the own one. */
+  /** Maximum number of addresses in `VIEW`, including the local one. */
   viewMax: 256,
 } as const;

@@ -39,7 +39,7 @@ function skipSpace(text: string, from: number): number {
   return at;
 }
 
-/** Behind the closing quote of the string that begins at `from`. */
+/** Returns the index after the closing quote of the string that begins at `from`. */
 function endOfString(text: string, from: number): number {
   for (let at = text.indexOf('"', from + 1); ; at = text.indexOf('"', at + 1)) {
     let backslashes = 0;
@@ -62,7 +62,7 @@ function endOfValue(text: string, from: number): number {
         break;
       case closeBracket:
       case closeBrace:
-        // Of the object around a value that is a number or a word, or the value's own.
+        // This bracket closes either the object around a number or literal, or the value itself.
         if (depth === 0) return at;
         if (--depth === 0) return at + 1;
         break;

@@ -6,13 +6,13 @@ import { mainInstance } from './address.ts';
 import { limits } from './limits.ts';
 import { sendJson } from './responses.ts';
 
-/** Everything goes to the main instance, whatever its method; health and drills stay this process's own. */
+/** Forwards requests of every method to the main instance. Health and fault routes stay local. */
 export function addProxyRoutes(app: FastifyInstance, calls: Calls): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes, done) => done(null, bytes));
   for (const method of METHODS) {
     const isKnown = app.supportedMethods.includes(method);
-    // Tunnels end at the port itself.
+    // The server handles CONNECT before routing.
     if (!isKnown && method !== 'CONNECT') app.addHttpMethod(method, { hasBody: true });
   }
   app.all('/*', (request, reply) => pass(calls, request, reply));
@@ -43,13 +43,13 @@ async function pass(calls: Calls, request: FastifyRequest, reply: FastifyReply):
   }
 }
 
-/** Written anew for the next connection. */
+/** Headers that are set anew for the next hop. */
 const ownOfNext = new Set([
   'content-length',
   'date',
   'expect',
   'host',
-  // The call has its own of these, from the request it belongs to.
+  // The outgoing call derives these headers from the request's context.
   'traceparent',
   'tracestate',
   'x-holdfast-attempt',

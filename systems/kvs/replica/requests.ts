@@ -3,9 +3,9 @@ import { HoldfastError } from 'holdfast/std';
 import { fieldOf, type StoreBody } from './body.ts';
 import { limits } from './limits.ts';
 
-/** What requests say of keys, metadata and copies; what cannot be right throws `invalid_argument`. */
+/** Parses the key, metadata and copies of a request. Invalid input throws `invalid_argument`. */
 
-/** The key of a path, decoded already. */
+/** Validates a key that is already percent-decoded. */
 export function checkKey(key: string): string {
   if (key === '') throw new HoldfastError('invalid_argument', 'Key is empty');
   if (isTooLong(key)) throw new HoldfastError('invalid_argument', 'Key is too long');
@@ -19,16 +19,16 @@ function isTooLong(key: string): boolean {
   return key.length > 2 * most || [...key].length > most;
 }
 
-/** No token of a store has such a character: it is covered by none. */
+/** No valid token contains this character, so no replica ever covers it. */
 const notOurs = '?';
 
-/** The metadata the client got last; the empty text for none. The body's counts more than the header's. */
+/** Returns the client's causal metadata, or the empty string. The body takes precedence over the header. */
 export function tokenIn(body: StoreBody | undefined, headers: IncomingHttpHeaders): string {
   const given = fieldOf(body, 'causal-metadata') ?? headers['causal-metadata'] ?? '';
   return typeof given === 'string' ? given : notOurs;
 }
 
-/** On how many disks a write must be before it is confirmed. */
+/** Returns the number of disks that must have a write before it is confirmed. */
 export function copiesOf(
   body: StoreBody | undefined,
   headers: IncomingHttpHeaders,

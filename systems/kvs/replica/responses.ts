@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
 
 const jsonType = 'application/json; charset=utf-8';
 
-/** JSON that is text already. */
+/** Sends JSON that is already serialized. */
 export function sendJson(reply: DirectReply, status: number, json: string): void {
   reply.code(status).header('content-type', jsonType).send(json);
 }
@@ -53,7 +53,7 @@ export class Responses {
     }
   }
 
-  /** `next`: where the next page begins, behind it. */
+  /** `next` is the key after which the next page begins. */
   sendPage(reply: DirectReply, keys: readonly string[], next: string | null, token: string): void {
     this.#carry(reply, 200, `"keys":${JSON.stringify(keys)},"next":${JSON.stringify(next)}`, token);
   }
@@ -65,7 +65,7 @@ export class Responses {
     else this.#carry(reply, 202, `${result},"replication":"unconfirmed"`, token);
   }
 
-  /** A token is of letters, digits, - and _: it needs no escaping. */
+  /** A token is base64url, so it needs no escaping. */
   #carry(reply: DirectReply, status: number, members: string, token: string): void {
     sendJson(
       reply,
@@ -75,7 +75,7 @@ export class Responses {
   }
 }
 
-/** Nothing was changed. */
+/** Responds to a write that was refused and changed nothing. */
 export function sendRefusal(reply: DirectReply, why: 'full' | 'busy'): void {
   if (why === 'full') sendLater(reply, 507, limits.fullRetryAfterS, texts.full);
   else sendLater(reply, 503, limits.retryAfterS, texts.busy);

@@ -23,7 +23,7 @@ export function kvs({ environment, end }: KvsOptions): ServiceDefinition {
   if (mode.kind === 'proxy') {
     return defineService({
       ...definition,
-      // One instance is all there is: nothing is gained by leaving it alone for a while.
+      // There is only one main instance, so ejecting it gains nothing.
       upstreams: { [mainInstance]: { eject: false } },
       addresses: () => ({ [mainInstance]: `http://${mode.to}` }),
       async http(app, { calls, log }) {

@@ -34,7 +34,7 @@ export function addViewRoutes(
     change(address, true, reply);
   });
   app.delete<ViewRoute>('/view', { onRequest: requireKey }, ({ body }, reply) => {
-    // Whatever is a member can be taken out, also what could not be added.
+    // Any member can be removed, even one whose address PUT would reject.
     change(textIn(body), false, reply);
   });
 }

@@ -7,14 +7,14 @@ import { type Environment, Instance } from './instance.ts';
 /** Metadata that a client carries from response to request. */
 export type Metadata = unknown;
 
-/** Replicas as processes, each with a disk of its own, and what can be done to them. */
+/** Replica processes, each with its own data folder, and the faults that tests inject into them. */
 export class Cluster {
   readonly replicas: readonly Instance[];
   readonly #folder: string;
   readonly #environment: Environment;
   readonly #joiners: Instance[] = [];
 
-  /** Resolves when every replica hears every other. */
+  /** Resolves when every replica is connected to every other. */
   static async start(size = 3, environment: Environment = {}): Promise<Cluster> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
     const ports: number[] = [];
@@ -47,7 +47,7 @@ export class Cluster {
     return found;
   }
 
-  /** One more, that knows the others and is known to none yet; not started. */
+  /** Creates, without starting it, a new replica that knows the others but is unknown to them. */
   async joiner(): Promise<Instance> {
     const port = await freePort();
     const view = [...this.addresses, `127.0.0.1:${port}`].join(',');
@@ -56,7 +56,7 @@ export class Cluster {
     return instance;
   }
 
-  /** Its disk is new when it starts the next time. */
+  /** Deletes a replica's data, so that it next starts with an empty disk. */
   async wipe(replica: Instance): Promise<void> {
     await rm(this.folderOf(replica), { recursive: true });
   }
@@ -65,7 +65,7 @@ export class Cluster {
     return path.join(this.#folder, String(replica.port));
   }
 
-  /** No byte passes between these two any more. */
+  /** Drops all traffic between two replicas. */
   async cut(one: Instance, other: Instance): Promise<void> {
     await Promise.all([
       one.inject({ kind: 'network', peer: other.address, drop: true }),
@@ -79,7 +79,9 @@ export class Cluster {
     await Promise.all(others.map((other) => this.cut(replica, other)));
   }
 
-  /** The same, until both sides count the links as cut: nothing is taken over them until they have healed. */
+  /**
+   * Isolates a replica and waits until both sides detect the partition, so that the healing delay applies.
+   */
   async isolateForLong(replica: Instance): Promise<void> {
     const others = this.replicas.filter((each) => each !== replica);
     const from = this.replicas.map(({ lines }) => lines.length);
@@ -89,12 +91,12 @@ export class Cluster {
     await Promise.all(others.flatMap((other) => [cutFrom(other, replica), cutFrom(replica, other)]));
   }
 
-  /** Contact is back everywhere. */
+  /** Removes all partitions. */
   async heal(): Promise<void> {
     await Promise.all(this.replicas.map((replica) => replica.heal()));
   }
 
-  /** Resolves when every replica has every other in its view; to how long that took, in milliseconds. */
+  /** Waits until every replica has every other in its view, and resolves to the milliseconds that took. */
   whole(withinMs?: number): Promise<number> {
     const isWhole = async (): Promise<boolean> => {
       const views = await Promise.all(this.replicas.map(viewOf));

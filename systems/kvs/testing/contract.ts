@@ -10,14 +10,14 @@ const contract = JSON.parse(readFileSync(file, 'utf8')) as Json;
 
 const methods = ['get', 'put', 'post', 'delete', 'patch'];
 
-/** Every `PUT /kvs/{key} 201` of the document. */
+/** Lists the documented responses, such as `PUT /kvs/{key} 201`. */
 export function documented(): string[] {
   return operations().flatMap(({ name, operation }) =>
     Object.keys(operation.responses as Json).map((status) => `${name} ${status}`),
   );
 }
 
-/** Every `PUT /kvs/{key}` of the document. */
+/** Lists the documented routes, such as `PUT /kvs/{key}`. */
 export function routes(): string[] {
   return operations().map(({ name }) => name);
 }

@@ -1,6 +1,6 @@
-/** Bounds of what tests wait for; only what is broken takes so long. */
+/** Timeouts of the tests. Only a failure takes this long. */
 export const limits = {
-  /** On a busy machine; of a whole test that starts processes. */
+  /** Timeouts for starting a process and for a whole test, with slack for a busy machine. */
   startMs: 60_000,
   testMs: 120_000,
   waitMs: 20_000,

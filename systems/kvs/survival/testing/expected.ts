@@ -4,7 +4,7 @@ import { type Cluster, del, get, metadataOf, put } from '../../testing/cluster.t
 import type { Instance } from '../../testing/instance.ts';
 import { limits } from './limits.ts';
 
-/** One client that goes round the replicas, and what every key must be, by what was acknowledged to it. */
+/** One client that rotates through the replicas and tracks each key's expected, acknowledged value. */
 export class Expected {
   readonly #cluster: Cluster;
   readonly #values = new Map<string, unknown>();
@@ -14,7 +14,7 @@ export class Expected {
     this.#cluster = cluster;
   }
 
-  /** Keys `<prefix>0` and so on get new values. */
+  /** Writes new values to the keys `<prefix>0`, `<prefix>1` and so on. */
   async write(prefix: string, count: number, at: readonly Instance[]): Promise<void> {
     for (let number = 0; number < count; number++) {
       const key = `${prefix}${number}`;
@@ -32,7 +32,7 @@ export class Expected {
     }
   }
 
-  /** Every replica covers it all in the end, and has each key as it must be. */
+  /** Checks that every replica eventually covers the client's token and has the expected values. */
   async check(at: readonly Instance[] = this.#cluster.replicas): Promise<void> {
     for (const replica of at) {
       const covers = async () => (await get(replica, 'none', this.#metadata)).status === 404;

@@ -5,13 +5,13 @@ import { id, join, record, recordKinds, records, text, u8, varint, vector } from
 
 const liesOfARound = 20;
 
-/** The one stream that replicas open. */
+/** The only kind of stream that replicas open. */
 const snapshotStream = 1;
 
-/** What a chunk begins with, and what its last writes are followed by. */
+/** The markers that begin a chunk and that follow the last writes. */
 const chunkKinds = { entries: 1, end: 2, endPiece: 3 } as const;
 
-/** Goes in as a replica does and sends what was said before, changed, until the link is broken off. */
+/** Joins as a replica and sends mutations of earlier messages until the link is closed. */
 export async function tellLies(rogue: RoguePeer, prng: Prng): Promise<void> {
   const { ups } = rogue;
   const epoch = await rogue.enter();
@@ -28,15 +28,15 @@ export async function tellLies(rogue: RoguePeer, prng: Prng): Promise<void> {
 }
 
 export interface SnapshotHead {
-  /** That under which the replica takes something now, by default. */
+  /** Defaults to the epoch under which the replica currently accepts records. */
   readonly epoch?: number;
   /** Whether the snapshot is complete, as for a joining replica. */
   readonly isWhole?: boolean;
 }
 
 /**
- * Sends these bytes as a snapshot, as fast as they are taken, and ends the stream, unless it is to stay open.
- * Resolves when the stream is over, to what the other side said about it.
+ * Sends these bytes as a snapshot, with backpressure, and ends the stream unless it should stay open.
+ * Resolves to the peer's reason for closing the stream.
  */
 export function sendSnapshot(
   rogue: RoguePeer,
@@ -64,24 +64,24 @@ export function sendSnapshot(
   });
 }
 
-/** A chunk as it stands in the stream: behind its length, or behind another. */
+/** Prefixes a chunk with its length, or with a false `length`. */
 export function framed(chunk: Uint8Array, length = chunk.byteLength): Buffer {
   const head = Buffer.alloc(4);
   head.writeUInt32LE(length);
   return join(head, chunk);
 }
 
-/** A chunk of writes with more to come. */
+/** Encodes a chunk of writes that is not the last. */
 export function entries(writes: readonly Uint8Array[]): Buffer {
   return join(u8(chunkKinds.entries), ...writes.flatMap((each) => [varint(each.byteLength), each]));
 }
 
-/** A chunk that ends a snapshot, or, not being the last, begins to. */
+/** Encodes the final chunk of a snapshot or, unless `isLast`, a piece of its trailer. */
 export function ending(end: Uint8Array, isLast = true): Buffer {
   return join(entries([]), varint(0), u8(isLast ? chunkKinds.end : chunkKinds.endPiece), end);
 }
 
-/** A snapshot in one chunk. */
+/** Encodes a whole snapshot as one chunk. */
 export function whole(writes: readonly Uint8Array[], parts: HeaderParts = {}): Buffer {
   return join(entries(writes), varint(0), u8(chunkKinds.end), varint(0), header(parts));
 }
@@ -101,7 +101,7 @@ export interface HeaderParts {
   readonly steps?: readonly Uint8Array[];
 }
 
-/** All that a snapshot says beside its writes. */
+/** Encodes the parts of a snapshot other than its writes. */
 export function header(parts: HeaderParts = {}): Buffer {
   const { applied = [], stable = [], claims = [], horizon = 0, stampMax = 0 } = parts;
   const lists = [parts.members, parts.lives, parts.abandoned, parts.vouched, parts.steps];
@@ -113,7 +113,7 @@ export function header(parts: HeaderParts = {}): Buffer {
   );
 }
 
-/** What a member's register was last set by. */
+/** The write that last set a member's register. */
 export interface SetBy {
   readonly rank?: number;
   readonly stamp: number;
@@ -131,7 +131,7 @@ export function lifeEntry(origin: string, node: string, start: number, stamp: nu
   return join(id(origin), id(node), varint(start), varint(stamp));
 }
 
-/** That what the first has claimed at a sequence covers so much of the second. */
+/** Encodes a claim: at sequence `at`, `claimer` had applied `origin` up to `covers`. */
 export function claimEntry(claimer: string, origin: string, at: number, covers: number): Buffer {
   return join(id(claimer), id(origin), varint(1), varint(at), varint(covers));
 }

@@ -1,10 +1,10 @@
-/** Bounds of what these tests wait for, on a machine that does other things as well. */
+/** Timeouts of these tests, with slack for a busy machine. */
 export const limits = {
-  /** A process that is started, a namespace that is made. */
+  /** Timeout for starting a process or creating a network namespace. */
   startMs: 60_000,
   /** The timeout of one request. Any response arrives sooner. */
   requestMs: 15_000,
-  /** What must come about in the end. */
+  /** Timeout for conditions that must eventually hold. */
   waitMs: 60_000,
   pollMs: 25,
 } as const;

@@ -4,7 +4,7 @@ import { StoreClients } from '../../load/clients.ts';
 import type { Instance } from '../../testing/instance.ts';
 import { limits } from './limits.ts';
 
-/** The clients of drills without a pause between requests, and what tests wait for. */
+/** The drill's clients without pauses between requests, plus methods that tests wait on. */
 export class Load extends StoreClients {
   constructor(replicas: readonly Instance[], sessions: number) {
     super({ addresses: replicas.map(({ address }) => address), sessions });
@@ -29,7 +29,7 @@ export class Load extends StoreClients {
     await until(isThere, 'every session goes on', limits.waitMs);
   }
 
-  /** Every promise of the store was kept. */
+  /** Asserts that all of the store's guarantees held. */
   async verify(): Promise<void> {
     const checks = await this.check();
     expect(checks.flatMap(({ counterExample }) => counterExample)).toEqual([]);

@@ -15,7 +15,7 @@ function isProcessOf(pid: string, address: string): boolean {
   try {
     return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(`SOCKET_ADDRESS=${address}`);
   } catch {
-    // It has ended meanwhile, or belongs to another user.
+    // The process has exited or belongs to another user.
     return false;
   }
 }

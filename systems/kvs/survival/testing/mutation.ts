@@ -1,6 +1,6 @@
 import type { Prng } from 'holdfast/std';
 
-/** The bytes with something wrong in them: other bytes, fewer, more, or parts of them twice. */
+/** Returns the bytes with random changes, deletions, insertions or repetitions. */
 export function mutated(bytes: Uint8Array, prng: Prng): Uint8Array {
   const copy = Buffer.from(bytes);
   switch (prng.below(5)) {

@@ -40,7 +40,7 @@ export class Replica {
     const env = {
       PATH: process.env.PATH ?? '',
       HOLDFAST_REGISTRY: 'none',
-      // As `holdfast up` does it: three starts cost little more than one.
+      // Share a compile cache as `holdfast up` does, so that three starts cost little more than one.
       NODE_COMPILE_CACHE: path.join(root, 'node_modules/.cache/holdfast/compiled'),
       SOCKET_ADDRESS: this.address,
       ...this.#environment,
@@ -60,7 +60,7 @@ export class Replica {
     await this.line(/ listening /);
   }
 
-  /** The first line of its log since its start, past or future, that matches. */
+  /** Resolves to the first matching log line since the replica started, waiting for one if necessary. */
   async line(pattern: RegExp, timeoutMs: number = limits.startMs): Promise<string> {
     const signal = AbortSignal.timeout(timeoutMs);
     for (;;) {

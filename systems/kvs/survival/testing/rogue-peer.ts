@@ -10,16 +10,16 @@ export interface RogueOptions {
   /** The replica it attacks. */
   readonly target: string;
   readonly clusterKey?: string | undefined;
-  /** As whom it comes; an address of its own otherwise. */
+  /** The address that it claims. The default is a new one. */
   readonly address?: string;
 }
 
-/** A peer that speaks the link's protocol as it should, and over it says whatever a test wants. */
+/** A peer that follows the link protocol but sends whatever messages a test chooses. */
 export class RoguePeer {
   readonly address: string;
   readonly node = newId();
   readonly origin = newId();
-  /** Of its own origin: the next record. */
+  /** The sequence of its next record. */
   sequence = 1;
   ups = 0;
   downs = 0;
@@ -30,7 +30,7 @@ export class RoguePeer {
   readonly #links: Links;
   readonly #link: Link;
 
-  /** Resolves once the link stands. */
+  /** Resolves once the link is up. */
   static async connect(options: RogueOptions): Promise<RoguePeer> {
     const peer = new RoguePeer(options, options.address ?? `127.0.0.1:${await freePort()}`);
     await until(async () => peer.ups > 0, `the rogue has a link to ${options.target}`);
@@ -94,7 +94,7 @@ export class RoguePeer {
     this.say(messages.verdict, join(u8(judgements.indexOf(judgement)), u8(1), u8(0), u8(0), u8(0)));
   }
 
-  /** Is let in as a replica is that joins; resolves to the epoch under which its records are taken. */
+  /** Joins as a replica would. Resolves to the epoch under which its records are accepted. */
   async enter(): Promise<number> {
     this.greet();
     this.judge('open');
@@ -107,14 +107,14 @@ export class RoguePeer {
     return this.epoch;
   }
 
-  /** Breaks the link off, if it is not broken already, and comes back. */
+  /** Closes the link if it is still open, and reconnects. */
   async again(): Promise<void> {
     const { ups } = this;
     this.say(999, Buffer.alloc(1));
     await until(async () => this.ups > ups, 'the rogue comes back', limits.waitMs);
   }
 
-  /** Under which the target takes records now. */
+  /** The epoch under which the target currently accepts records. */
   get epoch(): number {
     const [first = 0] = must(this.heard.get(messages.pull), 'a pull');
     return first;

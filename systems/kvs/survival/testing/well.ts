@@ -4,7 +4,7 @@ import { type Cluster, get, metadataOf, put } from '../../testing/cluster.ts';
 import { limits } from './limits.ts';
 import { newId } from './rogue-peer.ts';
 
-/** Two replicas take writes and pass them on, and have not ended since they were started. */
+/** Asserts that both replicas accept and replicate writes, and that neither has crashed. */
 export async function expectWell(cluster: Cluster): Promise<void> {
   const [one, other] = [cluster.at(0), cluster.at(1)];
   for (const [from, to] of [

@@ -3,7 +3,7 @@
  * most of what is sent here. Numbers are LEB128, texts UTF-8 with their length, identities 8 bytes.
  */
 
-/** What replicas say to each other, by the numbers on the wire. */
+/** The numeric kinds of the messages between replicas. */
 export const messages = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
 
 export const recordKinds = {
@@ -19,7 +19,7 @@ export const recordKinds = {
 
 export const judgements = ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const;
 
-/** The end of what the numbers of the wire can say. */
+/** The largest number that the wire format can express. */
 export const hugeNumber = Number.MAX_SAFE_INTEGER;
 
 export function join(...parts: readonly Uint8Array[]): Buffer {
@@ -42,7 +42,7 @@ export function text(value: string): Buffer {
   return join(varint(bytes.byteLength), bytes);
 }
 
-/** 16 hexadecimal digits. */
+/** Encodes an id of 16 hexadecimal digits. */
 export function id(hex: string): Buffer {
   return Buffer.from(hex, 'hex');
 }

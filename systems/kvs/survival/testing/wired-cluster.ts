@@ -7,7 +7,7 @@ import { Replica } from './replica.ts';
 
 const port = 8090;
 
-/** Replicas on machines of their own with cables that can be pulled. */
+/** Replicas in separate network namespaces, whose links a test can take down. */
 export class WiredCluster {
   readonly network: Network;
   readonly replicas: readonly Replica[];
@@ -46,7 +46,7 @@ export class WiredCluster {
     return this.replicas.filter((each) => each !== replica);
   }
 
-  /** Resolves when every replica covers this. */
+  /** Resolves when every replica covers this metadata. */
   async everywhere(key: string, metadata: unknown): Promise<void> {
     for (const replica of this.replicas) {
       const covers = async () => (await replica.get(key, metadata)).status === 200;

@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
 
 const againMs = 20;
 const pageKeys = 1_000;
-/** Of the keys that must be there, every so many is read as well. */
+/** One in this many of the acknowledged keys is also read back. */
 const readEvery = 25;
 
 /**
@@ -30,7 +30,7 @@ export class Writers {
     return this.#acknowledged.length;
   }
 
-  /** Resolves when so many more writes are acknowledged; to how many a second that were. */
+  /** Waits for this many more acknowledged writes, and resolves to their rate per second. */
   async more(writes: number): Promise<number> {
     const [before, beforeMs] = [this.acknowledged, performance.now()];
     const isThere = async (): Promise<boolean> => this.acknowledged >= before + writes;
@@ -44,7 +44,7 @@ export class Writers {
     await Promise.all(this.#writers);
   }
 
-  /** What was acknowledged and is not at a replica. */
+  /** Returns the acknowledged keys that a replica lacks. */
   async missingAt(replica: Instance): Promise<readonly string[]> {
     const there = await keysOf(replica);
     const missing = this.#acknowledged.filter((key) => !there.has(key));
@@ -64,7 +64,7 @@ export class Writers {
     }
   }
 
-  /** Over one connection, until it breaks. */
+  /** Writes over one connection until it breaks. */
   #write(port: number, name: string): Promise<void> {
     return new Promise((done) => {
       const socket = net.connect({ port, host: '127.0.0.1', noDelay: true });
