@@ -1,6 +1,6 @@
 import { HoldfastError } from 'holdfast/std';
 
-/** How long every echo waits, to see what a slow service does to its callers. Seconds, 0 to 5. */
+/** Maximum delay of an echo, in seconds. The delay shows how a slow service affects its callers. */
 export const delaySecondsMax = 5;
 
 /** Clamps the requested delay to its limits. Throws `invalid_argument` if it is not a number. */

@@ -10,7 +10,7 @@ export class Cluster {
   readonly #instances: ServiceProcess[] = [];
   b: ServiceProcess;
 
-  /** `env`: for all processes but the registry. */
+  /** `env` applies to all processes except the registry. */
   static async start(via: 'http' | 'grpc', env: Readonly<Record<string, string>> = {}): Promise<Cluster> {
     const main = 'src/servers/registry/main.ts';
     const registry = await new ServiceProcess(main, { env: { CLUSTER_KEY: key } }).start();
@@ -46,7 +46,7 @@ export class Cluster {
     return this.#instances;
   }
 
-  /** Again at the port it had. */
+  /** Restarts the registry on its previous port. */
   async restartRegistry(): Promise<void> {
     await this.registry.start();
   }
@@ -55,7 +55,7 @@ export class Cluster {
     await Promise.all([this.registry, this.b, ...this.#instances].map((each) => each.kill()));
   }
 
-  /** For one more process that belongs to them. */
+  /** The environment that an additional process needs to join this cluster. */
   get env(): Record<string, string> {
     return { ...this.#further, HOLDFAST_REGISTRY: this.registry.url, CLUSTER_KEY: key };
   }

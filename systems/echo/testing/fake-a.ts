@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 
-/** Something on a port that is not quite service A. */
+/** A server that stands in for service A and misbehaves. */
 export interface FakeA {
   readonly address: string;
   close(): void;
@@ -25,12 +25,12 @@ async function listening(server: Server): Promise<FakeA> {
   };
 }
 
-/** Answers every first request bytes with these bytes and the end of the connection. */
+/** Starts a server that responds to the first bytes of a request with `bytes` and closes the connection. */
 export function answering(bytes: string): Promise<FakeA> {
   return listening(createServer((socket) => socket.once('data', () => socket.end(bytes))));
 }
 
-/** Answers every HTTP/2 request as told. */
+/** Starts an HTTP/2 server that passes every request to the given handler. */
 export function answeringHttp2(answer: (stream: http2.ServerHttp2Stream) => void): Promise<FakeA> {
   const server = http2.createServer();
   server.on('stream', (stream: http2.ServerHttp2Stream) => {

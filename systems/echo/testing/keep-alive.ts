@@ -3,8 +3,8 @@ import { ask } from '../load/ask.ts';
 import { type LoadResult, Tally } from './tally.ts';
 
 /**
- * Clients as anybody writes them: each has one connection that it keeps, and asks again as soon as it is
- * answered, until `stop` resolves and each has asked `atLeast` times.
+ * Runs simple closed-loop clients, each with one keep-alive connection, until `stop` resolves and each has
+ * sent `atLeast` requests.
  */
 export async function askUntil(
   url: string,

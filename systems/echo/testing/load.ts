@@ -5,7 +5,7 @@ import { Agent, type Dispatcher, request } from 'undici';
 import { ServiceA } from '../gen/service_a_pb.js';
 import { type LoadResult, Tally } from './tally.ts';
 
-/** Echoes through B at a fixed rate, whatever the answers do, until `stop` settles. */
+/** Sends echo requests through B at a fixed rate, regardless of the responses, until `stop` settles. */
 export function loadUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
   return sendUntil(perS, stop, async (number, dispatcher) => {
     const answer = await request(`${url}?msg=n${number}`, { dispatcher });
@@ -16,8 +16,8 @@ export function loadUntil(url: string, perS: number, stop: Promise<unknown>): Pr
 }
 
 /**
- * The same with requests that nobody may repeat once they were sent. The service has no POST there: its own
- * 405 is the answer that proves that it was reached.
+ * Like `loadUntil`, but with POST requests, which must not be retried once sent. The service has no such
+ * route, so its 405 proves that the request reached it.
  */
 export function postUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
   return sendUntil(perS, stop, async (_, dispatcher) => {
@@ -27,7 +27,7 @@ export function postUntil(url: string, perS: number, stop: Promise<unknown>): Pr
   });
 }
 
-/** Echoes of A over gRPC, by a client that sends each call once, whatever becomes of it. */
+/** Calls A's Echo over gRPC with a client that never retries. */
 export async function grpcUntil(
   address: string,
   perS: number,
@@ -47,7 +47,7 @@ export async function grpcUntil(
   return result;
 }
 
-/** `ask` says what went wrong; nothing when all is well. */
+/** `ask` resolves to a description of the failure, or to undefined on success. */
 async function sendUntil(
   perS: number,
   stop: Promise<unknown>,

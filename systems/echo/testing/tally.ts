@@ -1,12 +1,12 @@
-/** What came of a load. */
+/** The result of a load run. */
 export interface LoadResult {
   readonly sent: number;
-  /** What did not come back as expected, one line each. */
+  /** One line for each request that did not get the expected response. */
   readonly failures: readonly string[];
   readonly slowestMs: number;
 }
 
-/** Counts what is sent, for as long as `stop` has not settled. */
+/** Counts requests and failures until `stop` settles. */
 export class Tally implements LoadResult {
   sent = 0;
   readonly failures: string[] = [];
@@ -17,11 +17,11 @@ export class Tally implements LoadResult {
     const end = (): void => {
       this.isRunning = false;
     };
-    // Whoever stops it hears of a failure there.
+    // The caller awaits `stop` itself and sees its rejection there.
     stop.then(end, end);
   }
 
-  /** `ask` sends the request of that number and says what went wrong; nothing when all is well. */
+  /** `ask` sends the request with that number, and resolves to a description of its failure, if any. */
   async send(ask: (number: number) => Promise<string | undefined>): Promise<void> {
     const number = this.sent++;
     const startedAtMs = performance.now();

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 const root = path.resolve(import.meta.dirname, '../../..');
 const bin = path.join(root, 'src/cli/bin.mjs');
 
-/** Bound of every wait; only a broken topology takes that long. */
+/** Timeout of every wait. Only a broken topology takes this long. */
 const waitMs = 30_000;
 
 interface Row {
@@ -24,7 +24,7 @@ export class RunningTopology {
   readonly #folder: string;
   readonly #up: ChildProcess;
   #rows: readonly Row[] = [];
-  /** What it said: warnings and errors of all processes. */
+  /** The output of `holdfast up`: the warnings and errors of all processes. */
   output = '';
 
   static async start(via: 'http' | 'grpc'): Promise<RunningTopology> {
@@ -56,7 +56,7 @@ export class RunningTopology {
       .map(({ port }) => `http://127.0.0.1:${port}`);
   }
 
-  /** Resolves when every instance is a new process, ready, and known to those who call it. */
+  /** Restarts a service. Resolves when every instance is a new process, ready and known to its callers. */
   async restart(service: string): Promise<void> {
     await this.run('restart', service);
     const before = this.#rows;
@@ -89,7 +89,7 @@ export class RunningTopology {
     return JSON.parse(await this.run('ps', '--json')) as Row[];
   }
 
-  /** Runs a command to its end: what it prints. Rejects when its exit code is not 0. */
+  /** Runs a command and resolves to its output. Rejects if its exit code is not 0. */
   async run(...args: string[]): Promise<string> {
     const options = { cwd: this.#folder, env: cleanEnvironment() };
     return (await promisify(execFile)(process.execPath, [bin, ...args], options)).stdout;
@@ -102,7 +102,7 @@ function configText(via: 'http' | 'grpc'): string {
     import { defineConfig } from ${url('src/operations/topology/index.ts')};
     import echo from ${url('systems/echo/system.ts')};
     export default defineConfig({
-      // All clients have one address, and together ask for more than the gateway allows one.
+      // All clients share one address, and together they exceed the gateway's per-client rate limit.
       systems: [{ ...echo, routes: echo.routes.map((route) => ({ ...route, rateLimit: false })) }],
       services: {
         'echo-a': { instances: 2, port: 0 },
@@ -116,7 +116,7 @@ function configText(via: 'http' | 'grpc'): string {
   `;
 }
 
-/** Without what would reach the services from outside. */
+/** Returns the environment without the variables that would affect the services. */
 function cleanEnvironment(): NodeJS.ProcessEnv {
   const ours = /^(PORT|HOST|CLUSTER_KEY|HOLDFAST_|LOG_|CALL_VIA|SERVICE_|npm_)/;
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !ours.test(name)));
