@@ -173,7 +173,7 @@ export class LeaderClient {
   #failed(waiting: Waiting, replica: string, error: HoldfastError): void {
     waiting.isOpen ||= error.mayHaveExecuted;
     if (error.code === 'deadline_exceeded') this.#late(waiting);
-    // No other replica would take it either.
+    // No other replica would accept the request either.
     else if (!error.retryable) this.#settle(waiting, () => waiting.reject(error));
     else this.#step({ type: 'turned-away', request: waiting, replica });
   }

@@ -6,7 +6,7 @@ export const limits = {
   requestTimeoutMs: 10_000,
   /** How long a request waits for another leader when the leader's disk is full. */
   diskFullWaitMs: 4_000,
-  /** With less of that left, a refused request is not sent again. */
+  /** A refused request is not retried when less than this remains of that wait. */
   diskFullRetryMsMin: 400,
   /** Interval of leader checks while a leader is known, and while none is. */
   leaderCheckMs: 250,

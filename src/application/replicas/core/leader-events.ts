@@ -2,13 +2,13 @@
 
 /** @internal */
 export type LeaderEvent<Token> =
-  /** The replicas there are by now, by name, those preferred first. */
+  /** The names of the current replicas, in order of preference. */
   | { readonly type: 'replicas'; readonly replicas: readonly string[] }
   /** A request that only the leader can serve. */
   | { readonly type: 'request'; readonly request: Token }
   /** The request got a response, or its caller stopped waiting. */
   | { readonly type: 'settled'; readonly request: Token }
-  /** The replica it was sent to did not serve it; `hint`: who leads, says that replica. */
+  /** The replica rejected the request. `hint` is the leader according to that replica. */
   | {
       readonly type: 'turned-away';
       readonly request: Token;

@@ -26,9 +26,9 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   readonly #checkMs: number;
   #replicas: readonly string[] = [];
   #leader: string | undefined;
-  /** Where each request is; undefined while it waits. In the order in which they came. */
+  /** The replica that each request is at, or undefined while it waits, in arrival order. */
   readonly #requests = new Map<Token, string | undefined>();
-  /** How many of them are at the leader. */
+  /** The number of requests in flight at the leader. */
   #atLeader = 0;
   /** Replicas with a check in flight. */
   readonly #asked = new Set<string>();
@@ -77,7 +77,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   }
 
   #turnedAway(request: Token, replica: string, hint: string | undefined): Effects<Token> {
-    // Given up meanwhile, or sent elsewhere.
+    // The request was abandoned or sent to another replica in the meantime.
     if (this.#requests.get(request) !== replica) return [];
     this.#requests.set(request, undefined);
     if (replica !== this.#leader) return this.#place(request);
@@ -120,7 +120,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     return this.#placeAll();
   }
 
-  /** Those that came first go first. */
+  /** Sends the waiting requests in arrival order. */
   #placeAll(): Effects<Token> {
     const effects: LeaderEffect<Token>[] = [];
     for (const request of this.#requests.keys()) {
