@@ -1,14 +1,14 @@
 import type { Key } from './commands.ts';
 
 /**
- * Where a purchase stands:
- * noting: its intent is on its way into the log.
+ * The stage of a purchase:
+ * noting: its intent is proposed but not committed.
  * wanted: the stock is to be requested from the catalog, once a client waits for it.
  * asking: the request to the catalog is in flight.
- * taken: the stock is there, but no client waits any more.
- * deciding: its outcome is on its way into the log.
+ * taken: the stock is reserved, but no client waits any more.
+ * deciding: its outcome is proposed but not committed.
  * releasing: it was abandoned; the release of the stock is retried until the catalog confirms it.
- * closing: that the stock is back is on its way into the log.
+ * closing: the record of the release is proposed but not committed.
  */
 export type Stage = 'noting' | 'wanted' | 'asking' | 'taken' | 'deciding' | 'releasing' | 'closing';
 
