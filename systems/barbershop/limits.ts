@@ -1,4 +1,4 @@
-/** Bounds that the services have in common. */
+/** Limits that the services share. */
 export const limits = {
   /** Ids are 32-bit whole numbers from 1 on. */
   idMax: 2_147_483_647,

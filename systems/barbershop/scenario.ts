@@ -18,7 +18,7 @@ interface Response {
   readonly body: any;
 }
 
-/** The barbershop as its page uses it. A request that fails for a passing reason is sent again. */
+/** A client that uses the barbershop as the page does, retrying transient failures. */
 export class Shop {
   readonly #gateway: string;
 
@@ -77,7 +77,7 @@ export class Shop {
     }
   }
 
-  /** Says `count` messages, and resolves to all that it heard once there are `messageCount`. */
+  /** Sends `count` messages, and resolves to all received messages once there are `messageCount`. */
   async talk(user: User, identifier: string, count: number): Promise<string[]> {
     const heard: { readonly seq?: number; readonly id?: string }[] = [];
     const said = (): string[] => heard.flatMap(({ id }) => id ?? []);

@@ -26,7 +26,7 @@ export default defineSystem({
       main: new URL('./chat/main.ts', import.meta.url),
       api: ChatApi,
       port: 8210,
-      // Each has a part of the cache of users in its memory.
+      // Each instance holds a shard of the user cache in memory.
       instances: 3,
       env: {
         DATABASE_URL: '{postgres}',

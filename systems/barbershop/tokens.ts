@@ -25,7 +25,7 @@ export interface Directory<Who> {
   claimed?(id: number): Promise<Who | undefined>;
   /** Finds a token's user. A gateway knows which sessions have ended, but a token may also come directly. */
   holder(token: Caller, isDirect: boolean): Promise<Who | undefined>;
-  /** The keys of tokens. By default authen is asked. */
+  /** Returns the public keys that verify tokens. By default they are fetched from authen. */
   keys?(): Promise<PublicKeys>;
 }
 

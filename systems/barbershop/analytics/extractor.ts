@@ -25,7 +25,7 @@ export class Extractor {
   readonly source: Source;
   /** Rows loaded since the process started. */
   rows = 0;
-  /** How far the current run is, from 0 to 1. */
+  /** The progress of the current run, from 0 to 1. */
   share = 0;
   readonly #warehouse: Warehouse;
   readonly #context: ExtractorContext;

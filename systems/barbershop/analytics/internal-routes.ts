@@ -22,7 +22,7 @@ const History = z.object({
 });
 const Export = z.object({ table: z.enum(exportedTables), format: z.enum(exportFormats) });
 
-/** What `holdfast barbershop etl`, `export` and the demo use. All of it needs the cluster key. */
+/** Adds the routes that `holdfast barbershop etl`, `export` and the demo use. All need the cluster key. */
 export function internalRoutes(
   app: FastifyInstance,
   { warehouse, etl }: { readonly warehouse: Warehouse; readonly etl: Etl },

@@ -6,7 +6,7 @@ import type { Batch, Table } from './wire.ts';
 /** A service that the warehouse extracts from. */
 export interface Source<Types extends readonly EventType[] = readonly EventType[]> {
   readonly service: string;
-  /** What it exports, in the order of the backfill. */
+  /** The tables that it exports, in backfill order. */
   readonly tables: readonly Table[];
   /** The tables of the warehouse that are filled from it. */
   readonly targets: readonly string[];

@@ -31,13 +31,13 @@ export const sizeOf = (batch: Batch): number =>
 export type After = readonly [id: number, seq: number];
 
 export interface ExportPage<Name extends Table = Table> {
-  /** In the order of their keys. An empty list is the end. */
+  /** The rows in key order. An empty list marks the end. */
   readonly rows: readonly Rows[Name][];
   /** The highest id in the table, for showing progress. */
   readonly lastId: number;
 }
 
-/** Below it a source serves its tables, and analytics those of the warehouse. It needs the cluster key. */
+/** The path prefix of the sources' and the warehouse's table exports, which need the cluster key. */
 export const exportPath = '/_holdfast/export';
 export const etlPath = '/_holdfast/etl';
 

@@ -31,34 +31,34 @@ export class Accounts {
     this.#parts = parts;
   }
 
-  /** Undefined when the name is taken. */
+  /** Creates an account. Returns undefined if the username is taken. */
   async signUp(registration: Registration): Promise<User | undefined> {
     const { users, passwords } = this.#parts;
     if ((await users.withPassword(registration.username)) !== undefined) return undefined;
     return users.add(registration, await passwords.hash(registration.password));
   }
 
-  /** Undefined for a wrong name or password: the same work, and so the same time, for both. */
+  /** Returns undefined for a wrong username or password. Both take the same time, to hide which it was. */
   async signIn(username: string, password: string, address: string): Promise<Session | undefined> {
     const { users, passwords } = this.#parts;
     const account = await this.#prove(normalized(username), password, address);
     if (account === undefined) return undefined;
-    // Only now is the password known, to be hashed at today's cost.
+    // The plain password is available only now, so this is when it can be rehashed at the current cost.
     if (passwords.isOutdated(account.password)) {
       await users.rehash(account, await passwords.hash(normalized(password)));
     }
-    // Of the user as it was with this password: a change meanwhile has ended the session already.
+    // Use the session that was read with this password, so that a concurrent change revokes the token.
     return { user: account.user, token: await this.#tokenOf(account.user, this.#nowS) };
   }
 
-  /** A new token for one that is still good, until the session is as old as one may be. */
+  /** Exchanges a valid token for a new one, until the session reaches its maximum age. */
   async refresh({ claims, ...user }: SignedIn): Promise<string> {
     const beganS = typeof claims.auth_time === 'number' ? claims.auth_time : this.#nowS;
     if ((this.#nowS - beganS) * 1_000 > limits.sessionMsMax) throw badCredentials();
     return this.#tokenOf(user, beganS);
   }
 
-  /** Ends all sessions. False when the present password is wrong. */
+  /** Changes the password and ends all sessions. Returns false if the current password is wrong. */
   async changePassword(
     { id, username }: SignedIn,
     change: { readonly from: string; readonly to: string; readonly address: string },
@@ -71,13 +71,13 @@ export class Accounts {
     return isChanged;
   }
 
-  /** Wherever the user has signed in. */
+  /** Ends the user's sessions on all devices. */
   async signOut(id: number): Promise<void> {
     await this.#parts.users.endSessions(id);
     await this.#parts.revocations.told();
   }
 
-  /** False when there is no such user. */
+  /** Deletes a user. Returns false if there is no such user. */
   async remove(id: number): Promise<boolean> {
     const wasThere = await this.#parts.users.remove(id);
     if (wasThere) await this.#parts.revocations.told();

@@ -26,10 +26,10 @@ export class Attempts {
     this.#clock = clock;
   }
 
-  /** Rejects with `resource_exhausted` when there were too many. */
+  /** Counts an attempt. Rejects with `resource_exhausted` if there were too many. */
   async begin(username: string, address: string): Promise<void> {
     const subjects = subjectsOf(username, address);
-    // Looked at first: what is refused leaves no further rows.
+    // Check the limits first, so that a refused attempt adds no rows.
     const keys = subjects.map(({ key }) => key);
     const rows = await this.#database
       .selectFrom('sign_in_attempts')
@@ -41,7 +41,7 @@ export class Attempts {
     try {
       this.#refuseOver(counted, subjects, 1);
     } catch (error) {
-      // Its password is not tried, so it cannot be a wrong one.
+      // The password is never checked, so the attempt does not count as a failure.
       await this.#count(subjects, -1);
       throw error;
     }

@@ -40,7 +40,7 @@ export class Changes {
     this.#noted = new AbortController();
   }
 
-  /** When the last one was. */
+  /** Returns the time of the latest change. */
   async last(from: Pick<Database<Tables>, 'selectFrom'> = this.#database): Promise<number> {
     const row = await from
       .selectFrom('changes')
@@ -50,8 +50,8 @@ export class Changes {
   }
 
   /**
-   * Those after the given time, in their order, at most `changesReadMax`. While there is none it waits, for
-   * `changesWaitMs` at most, or until the signal is aborted.
+   * Returns up to `changesReadMax` changes after the given time, in order. If there are none, it waits up to
+   * `changesWaitMs`, or until the signal is aborted.
    */
   async next(after: number, signal: AbortSignal): Promise<readonly ChangedUser[]> {
     const endMs = this.#clock.nowMs() + limits.changesWaitMs;

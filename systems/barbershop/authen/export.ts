@@ -4,7 +4,7 @@ import type { ServiceContext } from 'holdfast/service';
 import { exportRoute } from '../analytics/export-route.ts';
 import type { Tables } from './schema.ts';
 
-/** What the warehouse's backfill reads: barbers, and no other users. */
+/** Exports the barbers, and no other users, for the warehouse's backfill. */
 export function exportRoutes(app: FastifyInstance, context: ServiceContext<Tables>): void {
   exportRoute(app, context, {
     name: 'barbers',

@@ -4,7 +4,7 @@ export const limits = {
   /** The body limit, which fits the longest sign-up with a margin. */
   bodyBytesMax: 16 * 1024,
 
-  /** Characters, as people count them. */
+  /** Maximum lengths in characters, not UTF-16 code units. */
   usernameLengthMax: 32,
   passwordLengthMax: 128,
   nameLengthMax: 16,
@@ -16,7 +16,7 @@ export const limits = {
   /** The cost of a password hash. Changing it is safe: a password is rehashed at the next sign-in. */
   argon2: { memoryKib: 19_456, passes: 2, parallelism: 1 },
 
-  /** Failed sign-ins within `attemptsWindowMs`: further ones are refused until it is over. */
+  /** The window in which failed sign-ins are counted. Beyond a limit, sign-ins are refused until it ends. */
   attemptsWindowMs: 10 * 60_000,
   /** Attempts per address and account, so that another client cannot use them to lock the owner out. */
   attemptsAtAccountMax: 20,

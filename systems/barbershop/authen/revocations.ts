@@ -29,7 +29,7 @@ export class Revocations {
     });
   }
 
-  /** Resolves when all gateways that can be reached know of every change until now. */
+  /** Resolves when every reachable gateway has received all changes so far. */
   async told(): Promise<void> {
     if (this.#followers.size === 0) return;
     const last = await this.#changes.last();
@@ -55,7 +55,7 @@ function followingOf(gateway: string, { changes, gateways, clock }: Parts): Foll
     after: 0,
     async next(after, signal) {
       life = await gateways.incarnationOf(gateway).catch(() => toldLife);
-      // One that has started since knows of nothing.
+      // A gateway that has restarted has lost all revocations, so start from the beginning.
       return changes.next(life === toldLife ? after : 0, signal);
     },
     async take(changed) {

@@ -19,7 +19,7 @@ export interface Tables {
   deactivations: { user_id: number; transaction_id: string; erases_at_ms: number };
 }
 
-/** Each entry takes the tables one version further. Released ones stay as they are. */
+/** Each entry advances the schema by one version. Released entries must not change. */
 export const migrations: Migrations<Tables> = [
   [
     // Tokens that name another `session` are invalid.
@@ -43,10 +43,10 @@ export const migrations: Migrations<Tables> = [
     'CREATE INDEX sign_in_attempts_by_end ON sign_in_attempts (ends_at_ms)',
     'CREATE TABLE signing_keys (id TEXT PRIMARY KEY, secret TEXT NOT NULL, created_at_ms BIGINT NOT NULL)',
   ],
-  // The last change of each user, deletions too. Each time is another one, in the order of the changes.
+  // The latest change of each user, including deletions. Times are unique and increase with each change.
   ['CREATE TABLE changes (user_id INTEGER PRIMARY KEY, at_ms BIGINT NOT NULL UNIQUE)'],
   [
-    // The time without regard to the order: `at_ms` goes on from a clock that was ahead once.
+    // The actual wall-clock time. `at_ms` only increases, so it stays ahead after a forward clock jump.
     'ALTER TABLE changes ADD COLUMN until_ms BIGINT NOT NULL DEFAULT 0',
     'UPDATE changes SET until_ms = at_ms',
   ],

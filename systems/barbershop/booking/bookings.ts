@@ -30,7 +30,7 @@ export interface BookingParts extends DeletionParts {
   readonly confirmMs: number;
 }
 
-/** What barbers and customers do with working hours and appointments. */
+/** The operations of barbers and customers on working hours and appointments. */
 export class Bookings {
   readonly #parts: BookingParts;
 

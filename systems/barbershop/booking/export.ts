@@ -4,7 +4,7 @@ import type { ServiceContext } from 'holdfast/service';
 import { exportRoute } from '../analytics/export-route.ts';
 import type { Tables } from './schema.ts';
 
-/** What the warehouse's backfill reads. */
+/** Exports the appointments for the warehouse's backfill. */
 export function exportRoutes(app: FastifyInstance, context: ServiceContext<Tables>): void {
   exportRoute(app, context, {
     name: 'appointments',

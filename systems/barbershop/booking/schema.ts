@@ -18,7 +18,7 @@ export interface Tables {
   erased_users: { user_id: number };
 }
 
-/** Each entry takes the tables one version further. Released ones stay as they are. */
+/** Each entry advances the schema by one version. Released entries must not change. */
 export const migrations: Migrations<Tables> = [
   [
     'CREATE TABLE working_hours (employee_id INTEGER PRIMARY KEY, hours TEXT NOT NULL)',

@@ -110,7 +110,7 @@ export const booking = implement(BookingApi, {
     },
   },
   consumers: {
-    // For `DELETE /authen/users/delete/<id>`, which is no transaction across services.
+    // Handles `DELETE /authen/users/delete/<id>`, which is not a cross-service transaction.
     'erase-user': {
       on: UserDeleted,
       handle: ({ payload }, { tx, sagas, state }) => eraseUser(tx, payload.userId, { ...state, sagas }),

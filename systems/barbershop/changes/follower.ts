@@ -6,11 +6,11 @@ import { pause } from './pause.ts';
 export interface Following {
   /** The name of the consumer, for the log. */
   readonly follower: string;
-  /** The last change that is known there. */
+  /** The last change that the consumer already has. */
   readonly after: number;
-  /** The next ones, in their order and soon after they have happened; nothing when none does for a while. */
+  /** Long-polls for the next changes, in order. Resolves to an empty list if none occurs for a while. */
   readonly next: (after: number, signal: AbortSignal) => Promise<readonly ChangedUser[]>;
-  /** Where this fails it is called again, with the same changes or what has become of them. */
+  /** Delivers changes. After a failure it is called again, with the same changes or newer ones. */
   readonly take: (changed: readonly ChangedUser[]) => Promise<void>;
 }
 
@@ -24,7 +24,7 @@ export class Follower {
   readonly #closing = new AbortController();
   readonly #over: Promise<void>;
   #after: number;
-  /** In a row. */
+  /** The number of consecutive failures. */
   #failures = 0;
   #turn = Promise.withResolvers<void>();
 
@@ -57,7 +57,7 @@ export class Follower {
     }
   }
 
-  /** What has failed, if anything has. */
+  /** Fetches and delivers one batch. Resolves to the error, if any. */
   async #step(signal: AbortSignal): Promise<unknown> {
     try {
       const changed = await this.#following.next(this.#after, signal);

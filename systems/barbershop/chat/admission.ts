@@ -46,7 +46,7 @@ export class Admission {
     return { chat, person, seq, isLive: query.get('live') === '1' };
   }
 
-  /** A ticket that was shown is used up, whatever comes of it. */
+  /** Presenting a ticket consumes it, whatever the outcome. */
   async #holderOf(ticket: string, chat: Chat | undefined, headers: IncomingHttpHeaders): Promise<Person> {
     const holder = await this.#parts.tickets.redeem(ticket);
     if (holder === undefined) throw badCredentials();

@@ -15,7 +15,7 @@ export class Batch {
     this.#frames = frames;
   }
 
-  /** All after `seq`, for one write. Undefined when there is nothing, or something between is missing. */
+  /** Returns the frames after `seq` as one buffer, or undefined if there are none or there is a gap. */
   after(seq: number): Buffer | undefined {
     const skipped = this.#frames.length - (this.lastSeq - seq);
     if (skipped < 0 || seq >= this.lastSeq) return undefined;

@@ -24,7 +24,7 @@ export class ChangedUsers {
     return row?.at ?? 0;
   }
 
-  /** False when the user is known to have changed since this was said of it. */
+  /** Returns false if the user is known to have changed since this session began. */
   async isCurrent({ id, session }: Pick<Person, 'id' | 'session'>): Promise<boolean> {
     const heard = await this.#database
       .selectFrom('changed_users')
@@ -34,7 +34,7 @@ export class ChangedUsers {
     return heard === undefined || (heard.session !== null && session >= heard.session);
   }
 
-  /** Remembers them, and removes the chats of those who are gone. Returns the ids of these chats. */
+  /** Stores the changes and removes the chats of deleted users. Returns the ids of those chats. */
   async take(changed: readonly ChangedUser[]): Promise<readonly number[]> {
     // All instances receive the same changes, and only one has to store them.
     if ((await this.last()) >= (changed.at(-1)?.at ?? 0)) return [];

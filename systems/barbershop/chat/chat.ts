@@ -34,7 +34,7 @@ export type ChatParts = Awaited<ReturnType<typeof openChat>>;
 
 export async function openChat(context: Starting, environment: ChatEnvironment) {
   const { host, database, guard } = context;
-  // First, as it throws for a wrong AUTH.
+  // This comes first because it throws if AUTH is invalid.
   const identities = openIdentities(context, {
     claimed: (id): Promise<Person | undefined> => people.find(id),
     holder: ({ id, session }, isDirect) =>

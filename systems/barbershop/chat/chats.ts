@@ -10,13 +10,13 @@ import type { Tables } from './schema.ts';
 
 export interface Chat {
   readonly id: number;
-  /** What its address ends with: 8 hexadecimal digits. */
+  /** The last segment of the chat's URL: 8 hexadecimal digits. */
   readonly identifier: string;
   readonly customerId: number;
   readonly employeeId: number;
-  /** That of the newest message; 0 without any. */
+  /** The sequence number of the newest message, or 0 if there is none. */
   readonly lastSeq: number;
-  /** Those of the last messages that they have read. */
+  /** The sequence number of the last message that each member has read. */
   readonly customerRead: number;
   readonly employeeRead: number;
 }

@@ -28,7 +28,7 @@ export interface ConversationParts {
 /** A member's connection and its user. */
 interface Speaker extends Pick<Admitted, 'chat'> {
   readonly member: Member;
-  /** `John D.` */
+  /** The display name, such as `John D.` */
   readonly author: string;
   typedAtMs: number;
 }
@@ -90,7 +90,7 @@ export class Conversations {
       // A client that is being disconnected has to resend the message to another instance.
       if (!member.isOpen) return;
       const verdict = allowance.take(clock.nowMs());
-      // One buffer, as `binaryType` has it by default.
+      // With the default `binaryType`, the data is a single buffer.
       const frame = readClientFrame(data as Buffer, { isBinary, isLive: member.isLive });
       const id = 'id' in frame ? frame.id : undefined;
       if (verdict === 'spent') member.close(closeCode.flood, 'Too many messages.');

@@ -13,13 +13,13 @@ const schema = {
 };
 
 export interface ChatEnvironment {
-  /** `host:port` of authen; undefined: where the registry says. */
+  /** Authen's `host:port`. If undefined, it is looked up in the registry. */
   readonly authen: string | undefined;
-  /** Redis nodes that keep what is known of users; without any the instances do. */
+  /** The Redis nodes of the user cache. Without any, the chat instances hold the cache. */
   readonly userCache: readonly string[];
-  /** Where the other instances reach this one; undefined for one that is alone. */
+  /** The address at which other instances reach this one. It is undefined for a single instance. */
   readonly address: string | undefined;
-  /** Of all instances, this one too. If it is empty, the registry lists them. */
+  /** The addresses of all instances, including this one. If empty, the registry lists them. */
   readonly addresses: readonly string[];
 }
 

@@ -4,7 +4,7 @@ import type { ServiceContext } from 'holdfast/service';
 import { exportRoute } from '../analytics/export-route.ts';
 import type { Tables } from './schema.ts';
 
-/** What the warehouse's backfill reads: chats, and who wrote when. Notices, from user 0, are left out. */
+/** Exports chats and message metadata for the warehouse's backfill. Notices, from user 0, are omitted. */
 export function exportRoutes(app: FastifyInstance, context: ServiceContext<Tables>): void {
   exportRoute(app, context, {
     name: 'chats',

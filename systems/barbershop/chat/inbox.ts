@@ -24,7 +24,7 @@ export class Inbox {
   readonly #onStored: OnStored;
   readonly #clock: Clock;
   readonly #waiting: Waiting[] = [];
-  /** While something waits. */
+  /** The write loop, which runs while messages are waiting. */
   #storing: Promise<void> | undefined;
   #gathersUntilMs = -Infinity;
   /** By chat, the messages that wait for the outcome of a deletion. Other chats go on meanwhile. */
@@ -36,7 +36,7 @@ export class Inbox {
     this.#onStored = onStored;
   }
 
-  /** Resolves when it is durable, in the order in which they came. */
+  /** Stores a message and resolves when it is durable. Posts resolve in arrival order. */
   post(post: Post): Promise<Verdict> {
     if (this.#waiting.length >= limits.messagesWaitingMax) {
       const text = 'Too many messages wait to be stored: try again in a moment.';
@@ -48,7 +48,7 @@ export class Inbox {
     });
   }
 
-  /** Resolves when nothing waits any more. */
+  /** Resolves when all waiting messages have been handled. */
   async close(): Promise<void> {
     await this.#storing;
   }

@@ -18,9 +18,9 @@ export const limits = {
 
   /** Timeout for looking up a user at authen. */
   checkTimeoutMs: 1_500,
-  /** How long that is cached, unless the user changes. */
+  /** How long a user is cached, unless the user changes. */
   userKeptMs: 3_600_000,
-  /** Redis URLs in USER_CACHE. */
+  /** Maximum number of Redis URLs in USER_CACHE. */
   redisShardsMax: 64,
   /** A long poll at authen sends data more often than this. */
   authenSilenceMs: 4_000,
@@ -28,28 +28,28 @@ export const limits = {
   ticketBytes: 32,
   ticketLifetimeMs: 30_000,
 
-  /** WebSockets at one instance. */
+  /** Maximum number of WebSockets per instance. */
   socketsMax: 20_000,
-  /** A frame of a client. A longer one gets an error; over `frameReadMax` it closes the connection. */
+  /** Maximum size of a client frame. A larger one gets an error, or above `frameReadMax` is disconnected. */
   frameBytesMax: 16 * 1024,
   frameReadMax: 256 * 1024,
   /** Fragments or reads per frame. Each takes some 200 bytes, whatever its size. */
   framePiecesMax: 1_024,
-  /** Of an id that a client chooses, in UTF-16 units. */
+  /** Maximum length of a client-chosen message id, in UTF-16 code units. */
   clientIdLengthMax: 64,
   /** The rate limit of one connection: the burst, and the sustained frames per second. */
   framesBurst: 200,
   framesPerS: 50,
   /** Minimum interval between typing notifications. */
   typingMs: 1_000,
-  /** Messages that wait for the database, and those of one transaction. */
+  /** Maximum messages waiting for the database, and maximum messages in one transaction. */
   messagesWaitingMax: 10_000,
   messagesStoredMax: 500,
   /** The batching delay after a transaction. Messages in it share the next one, and the writes to members. */
   gatherMs: 20,
   /** Messages read from the database at once. */
   messagesReadMax: 100,
-  /** Of one write, unless a single message has more. */
+  /** Maximum size of one socket write, unless a single message is larger. */
   batchBytes: 64 * 1024,
   /**
    * Delivery to a member pauses at this backlog until half is read. A member that stays there is
@@ -59,7 +59,7 @@ export const limits = {
   stalledMs: 10_000,
   /** A connection that sends no pong before the next ping is considered dead. */
   pingMs: 30_000,
-  /** For a client to take its last frame and close. */
+  /** How long a client has to read its last frame and close. */
   closeTimeoutMs: 1_500,
 
   peersMax: 64,
@@ -67,7 +67,7 @@ export const limits = {
   membersMax: 2,
   /** How often the database is polled for new messages while another instance is unreachable. */
   catchUpMs: 5_000,
-  /** After the database could not be read. */
+  /** Retry delay after a failed database read. */
   retryMs: 500,
   /** Messages in one `chat.erased` event, which keeps it below the size limit of events. */
   erasedMessagesMax: 5_000,

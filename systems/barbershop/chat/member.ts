@@ -28,7 +28,7 @@ export interface MemberOptions extends Connection {
  * Under backpressure it receives none, and none is buffered for it, since they are in the database.
  */
 export class Member {
-  /** The message that it began after. */
+  /** The sequence number after which its delivery started. */
   readonly firstSeq: number;
   readonly userId: number;
   readonly isLive: boolean;
@@ -45,7 +45,7 @@ export class Member {
     this.#seq = options.seq;
   }
 
-  /** The last message it was sent. */
+  /** The sequence number of the last message sent to it. */
   get seq(): number {
     return this.#seq;
   }
@@ -91,7 +91,7 @@ export class Member {
     this.#options.socket.close(code, reason);
   }
 
-  /** The connection is closed. */
+  /** Called when the connection has closed. */
   ended(): void {
     this.#stalled?.cancel();
   }

@@ -24,7 +24,7 @@ export interface Message extends Omit<Post, 'chatId'> {
 
 export type Verdict =
   | { readonly kind: 'stored'; readonly message: Message }
-  /** It was sent before with the same id, and this is what was stored then. */
+  /** The id was sent before. `message` is what was stored then. */
   | { readonly kind: 'known'; readonly message: Message }
   /** It was not stored, because a deletion of a member is prepared. `unlocked` waits for its outcome. */
   | { readonly kind: 'locked'; readonly unlocked: () => Promise<void> }

@@ -12,7 +12,7 @@ const holdLock = `
   process.stdin.resume();`;
 
 outageAcceptance('a SQLite file that another process has locked', newSqlite, async ({ env }) => {
-  // It ends with this process: then its input does.
+  // The child exits with this process, because its standard input then closes.
   const holder = spawn(process.execPath, ['-e', holdLock, String(env.DATABASE_FILE)]);
   await once(holder.stdout, 'data');
   return async () => {

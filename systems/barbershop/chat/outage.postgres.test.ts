@@ -9,7 +9,7 @@ async function connected(url: string): Promise<pg.Client> {
   return client;
 }
 
-/** The chat gets its next number, and then the message cannot be written. */
+/** The chat's sequence number advances, and then the message insert blocks. */
 const lockMessages: Outage = async ({ env }) => {
   const client = await connected(String(env.DATABASE_URL));
   await client.query('BEGIN');
@@ -17,7 +17,7 @@ const lockMessages: Outage = async ({ env }) => {
   return () => client.end();
 };
 
-/** What a server that stops does to its clients, but for this database alone. */
+/** Treats this database's clients as a stopping server would, without affecting other databases. */
 const stopServer: Outage = async ({ env }) => {
   const url = new URL(String(env.DATABASE_URL));
   const name = url.pathname.slice(1);

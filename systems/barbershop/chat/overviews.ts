@@ -14,7 +14,7 @@ export interface Overview {
   readonly other: Person | undefined;
   /** The newest message, its text cut to `previewLengthMax` characters. */
   readonly last: { readonly userId: number; readonly text: string; readonly atMs: number } | undefined;
-  /** Messages of the other one that were not read. */
+  /** The number of unread messages from the other member. */
   readonly unread: number;
 }
 
@@ -30,7 +30,7 @@ export class Overviews {
     this.#people = people;
   }
 
-  /** The chats of a user, that with the newest message first, from the given place on. */
+  /** Lists a user's chats from `offset` on, most recent message first. */
   async list(userId: number, offset: number): Promise<readonly Overview[]> {
     const { overviewsMax, previewLengthMax } = limits;
     // Only the chats that are shown are joined with their messages.

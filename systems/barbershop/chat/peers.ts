@@ -32,7 +32,7 @@ type Context = Pick<
  * the database. Whenever a notification may have been lost, all chats are checked.
  */
 export class Peers {
-  /** The parts of the cache of users that instances have, by their addresses. */
+  /** Each instance's shard of the user cache, by address. */
   readonly shards: ReadonlyMap<string, Shard>;
   readonly #rooms: Rooms;
   readonly #presence: Presence;

@@ -4,23 +4,23 @@ import type { Tables } from './schema.ts';
 
 export interface ReadMark {
   readonly chat: Pick<Chat, 'id' | 'customerId'>;
-  /** A member. */
+  /** The member's user id. */
   readonly userId: number;
-  /** It has read up to this message. */
+  /** The last message that the member has read. */
   readonly seq: number;
 }
 
 /**
- * How far each member has read. A mark never goes back, nor beyond the last message. Those that come while
- * the database writes share the next transaction, one for each member.
+ * Stores how far each member has read. A mark never decreases or passes the last message. Marks that arrive
+ * during a database write share the next transaction, keeping one per member.
  */
 export class ReadMarks {
   readonly #database: Database<Tables>;
   readonly #onMoved: (mark: ReadMark) => void;
-  /** By chat and user. */
+  /** The pending marks, by chat and user. */
   #waiting = new Map<string, ReadMark>();
   #present: Promise<void> = Promise.resolve();
-  /** Of those that wait. */
+  /** The write that will store the pending marks. */
   #next: Promise<void> | undefined;
 
   constructor(database: Database<Tables>, onMoved: (mark: ReadMark) => void) {
@@ -28,7 +28,7 @@ export class ReadMarks {
     this.#onMoved = onMoved;
   }
 
-  /** Resolves when it is durable. */
+  /** Stores a mark and resolves when it is durable. */
   set(mark: ReadMark): Promise<void> {
     const whose = `${mark.chat.id} ${mark.userId}`;
     const known = this.#waiting.get(whose);

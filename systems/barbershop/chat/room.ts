@@ -19,7 +19,7 @@ export class Room {
     this.#messages = messages;
   }
 
-  /** These were stored just now, and need not be read. False when it is up to `deliver` to bring them. */
+  /** Delivers newly stored messages without reading them back. Returns false if `deliver` must catch up. */
   take(stored: readonly Message[]): boolean {
     return stored.length > 0 && !this.#isReading && this.#give(stored);
   }
@@ -43,7 +43,7 @@ export class Room {
     for (const member of this.members) member.say(frame);
   }
 
-  /** Whether there may be more. */
+  /** Delivers one page of messages, and returns whether there may be more. */
   async #deliverSome(): Promise<boolean> {
     const ready = [...this.members].filter(({ isReady }) => isReady);
     if (ready.length === 0) return false;

@@ -32,12 +32,12 @@ export class Rooms {
     if (room?.members.size === 0) this.#rooms.delete(chatId);
   }
 
-  /** These were stored here just now. */
+  /** Delivers messages that this instance has just stored. */
   take(chatId: number, stored: readonly Message[]): void {
     if (this.#rooms.get(chatId)?.take(stored) === false) void this.deliver(chatId);
   }
 
-  /** The chat has, or may have, messages that were not there before. */
+  /** Reads and delivers any new messages of a chat. */
   deliver(chatId: number): Promise<void> {
     return this.#deliver(chatId);
   }
@@ -66,7 +66,7 @@ export class Rooms {
     return this.#rooms.keys();
   }
 
-  /** The chat was deleted. */
+  /** Closes the connections of a deleted chat. */
   end(chatId: number): void {
     this.tell(chatId, errorFrame('This chat was deleted.'));
     for (const member of this.#rooms.get(chatId)?.members ?? []) {
@@ -87,7 +87,7 @@ export class Rooms {
     this.#isCatchingUp = false;
   }
 
-  /** Nothing is read any more. */
+  /** Stops all database reads. */
   close(): void {
     this.#isClosed = true;
   }

@@ -25,7 +25,7 @@ export interface Tables {
   hidden_users: { user_id: number; transaction_id: string };
 }
 
-/** Each entry takes the tables one version further. Released ones stay as they are. */
+/** Each entry advances the schema by one version. Released entries must not change. */
 export const migrations: Migrations<Tables> = [
   [
     `CREATE TABLE chats (
@@ -63,7 +63,7 @@ export const migrations: Migrations<Tables> = [
     // The last message that each member has read. Writing implies reading, so all later ones are the other's.
     'ALTER TABLE chats ADD COLUMN customer_read INTEGER NOT NULL DEFAULT 0',
     'ALTER TABLE chats ADD COLUMN employee_read INTEGER NOT NULL DEFAULT 0',
-    // That of the newest message: chats are listed by it.
+    // The time of the newest message, by which chats are sorted.
     'ALTER TABLE chats ADD COLUMN last_at_ms BIGINT NOT NULL DEFAULT 0',
     `UPDATE chats SET
       customer_read = (SELECT COALESCE(MAX(seq), 0) FROM messages

@@ -15,7 +15,7 @@ export class Sessions {
     this.#changedUsers = changedUsers;
   }
 
-  /** `end` is called when the session has ended. Returns what forgets the connection. */
+  /** Calls `end` when the session ends. Returns a function that unregisters the connection. */
   add(person: Pick<Person, 'id' | 'session'>, end: () => void): () => void {
     const { id, session } = person;
     const connected = { session, end };
@@ -28,12 +28,12 @@ export class Sessions {
     };
   }
 
-  /** Those that are older than this session of the user have ended. */
+  /** Ends the user's connections whose session is older than `current`. */
   changed(userId: number, current: number): void {
     for (const { session, end } of [...(this.#connected.get(userId) ?? [])]) if (session < current) end();
   }
 
-  /** It may have ended after it was found to be good, and before `changed` could find it here. */
+  /** Rechecks the session, which may have ended after authentication but before `add` registered it. */
   async #lookAgain(person: Pick<Person, 'id' | 'session'>, end: () => void): Promise<void> {
     // While the database is unavailable, all connections stay open.
     if (!(await this.#changedUsers.isCurrent(person).catch(() => true))) end();

@@ -7,11 +7,11 @@ import type { Tables } from './schema.ts';
 export interface TicketHolder {
   readonly chatId: number;
   readonly userId: number;
-  /** The ticket ends with it. */
+  /** The ticket is valid only while this session lasts. */
   readonly session: number;
 }
 
-/** For browsers, which cannot send headers with a WebSocket: each opens one connection, soon. */
+/** Short-lived, single-use credentials for browsers, which cannot send headers with a WebSocket. */
 export class Tickets {
   readonly #database: Database<Tables>;
   readonly #host: Pick<Host, 'clock' | 'random'>;

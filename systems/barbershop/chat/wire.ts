@@ -37,10 +37,10 @@ export const typingFrame = (userId: number): Buffer => frame({ type: 'typing', u
 export const readFrame = (userId: number, seq: number): Buffer =>
   frame({ type: 'read', user_id: userId, seq });
 
-/** `id`: of the message that is refused. */
+/** `id` identifies the refused message. */
 export const errorFrame = (detail: string, id?: string): Buffer => frame({ type: 'error', detail, id });
 
-/** A text as it goes to a client: one frame, not masked (RFC 6455, 5.2). */
+/** Encodes text as one unmasked WebSocket frame for a client (RFC 6455, 5.2). */
 export function textFrame(text: Buffer): Buffer {
   const { length } = text;
   const start = length < 126 ? 2 : length <= 0xffff ? 4 : 10;
@@ -53,17 +53,17 @@ export function textFrame(text: Buffer): Buffer {
   return bytes;
 }
 
-/** Between instances, over a link: `kind`, and a JSON object with the chat. */
+/** The kinds of message between instances. Each payload is a JSON object that names the chat. */
 export const peerKind = {
-  /** The chat has messages that were not there before. */
+  /** The chat has new messages. */
   news: 1,
   notice: 2,
   deleted: 3,
   /** A notification was dropped: check all chats. */
   missed: 4,
-  /** `text`: a frame for live members; not for `user`, who has caused it. */
+  /** `text` is a frame for all live members except `user`, who caused it. */
   live: 5,
-  /** `users`: those who are in the chat at that instance. */
+  /** `users` are the members connected to the sending instance. */
   present: 6,
 } as const;
 
@@ -72,7 +72,7 @@ export interface PeerNews {
   readonly text?: string | undefined;
   readonly user?: number | undefined;
   readonly users?: readonly number[] | undefined;
-  /** Of what brought the news, as a `traceparent`. */
+  /** The `traceparent` of the request that caused the notification. */
   readonly trace?: string | undefined;
 }
 

@@ -5,7 +5,7 @@ import { Guest, type Person } from './guest.ts';
 import { addHistory } from './history.ts';
 import { persist } from './persist.ts';
 
-/** All of them have the same, and can be reached from this machine alone. */
+/** The password of all demo users, who are reachable only from this machine. */
 const password = 'barbershop';
 
 const person = (username: string, name: string, user_type: Person['user_type']): Person => {

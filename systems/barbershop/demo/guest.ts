@@ -76,7 +76,7 @@ export class Guest {
     });
   }
 
-  /** Resolves with where the two talk: in the first chat that they have, or a new one. */
+  /** Resolves to the URL of the two users' first chat, starting one if necessary. */
   talkTo(barber: Guest): Promise<string> {
     // A retry looks the chat up first, because it may have been created despite an error.
     return persist(async () => {

@@ -15,9 +15,9 @@ export interface Heard {
 export class Chatter {
   readonly heard: Heard[] = [];
   readonly socket: WebSocket;
-  /** From here on it may speak, known or not. */
+  /** Resolves once it can send, whether or not it is authenticated. */
   readonly opened: Promise<void>;
-  /** The code it was closed with. */
+  /** Resolves to the close code. */
   readonly closed: Promise<number>;
   readonly #wake = new Set<() => void>();
 
@@ -37,7 +37,7 @@ export class Chatter {
     this.socket.on('error', () => {});
   }
 
-  /** Of the messages, those with a place. */
+  /** The received messages that have a sequence number. */
   get messages(): readonly Heard[] {
     return this.heard.filter(({ type, seq }) => type === 'chat_message' && seq !== undefined);
   }

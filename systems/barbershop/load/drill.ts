@@ -9,7 +9,7 @@ const restMs = 60;
 const receiptMs = 1_500;
 /** A longer wait counts as an error. */
 const patienceMs = 10_000;
-/** All were ready before: a chat that needs longer has not come back. */
+/** The drill waits until all instances are ready, so a chat that needs longer has failed to recover. */
 const finishMaxMs = 20_000;
 const flawsShownMax = 5;
 

@@ -8,11 +8,11 @@ export interface Flaws {
 
 export interface Heard {
   readonly name: string;
-  /** `17 anna.4`: the place of a message and its id, in the order in which they came. */
+  /** The received messages in arrival order, each as its position and id, such as `17 anna.4`. */
   readonly messages: readonly string[];
 }
 
-/** `places`: what was acknowledged, by id. `heard`: what each member of the chat was sent in the end. */
+/** Compares `places`, the acknowledged positions by id, with `heard`, what each member received. */
 export function flawsIn(places: ReadonlyMap<string, number>, heard: readonly Heard[]): Flaws {
   const [first = { name: 'nobody', messages: [] }, ...others] = heard;
   return {

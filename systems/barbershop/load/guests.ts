@@ -37,7 +37,7 @@ export class Guests {
     return { id: Number(id), name: username, headers: { authorization: `Bearer ${token}` } };
   }
 
-  /** Resolves to where the chat of the two is: `ws://...` */
+  /** Starts a chat between the two users and resolves to its WebSocket URL. */
   async startChat(customer: Guest, employee: Guest): Promise<string> {
     const path = `/chats/start?employee_id=${employee.id}`;
     return String((await this.#ask('POST', 'chat', path, customer.headers)).connect_url);
@@ -53,12 +53,12 @@ export class Guests {
     return Number((listed as unknown as readonly Fields[]).find((each) => each.id === id)?.rating);
   }
 
-  /** Chat looks the members up in its cache of users for this. */
+  /** Lists a user's chats, which makes chat use its user cache. */
   async viewChats({ headers }: Guest): Promise<void> {
     await this.#ask('GET', 'chat', '/chats/overview', headers);
   }
 
-  /** Their chats are deleted with them. */
+  /** Deletes a user, and with it the user's chats. */
   async leave({ id, headers }: Guest): Promise<void> {
     const chats = (await this.#ask(
       'GET',

@@ -52,7 +52,7 @@ export class Persistent {
     }
   }
 
-  /** Leaves for good: whatever waits for the chat rejects with `why`. */
+  /** Disconnects permanently. All pending waits reject with `why`. */
   giveUp(why: Error): void {
     this.#givenUp = why;
     this.heard.at(-1)?.socket.terminate();

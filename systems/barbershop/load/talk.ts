@@ -7,23 +7,23 @@ import { Persistent } from './persistent.ts';
 const finishMaxMs = 120_000;
 
 export interface TalkOptions {
-  /** Where the chat is: `ws://...` */
+  /** The chat's WebSocket URL. */
   readonly url: string;
-  /** Each of them speaks over every connection it has. */
+  /** The users, each of whom sends on all of their connections. */
   readonly guests: readonly Guest[];
   readonly connectionsEach: number;
-  /** Between a receipt and the next message. */
+  /** Pause between an acknowledgement and the next message. */
   readonly restMs: number;
   /** Without a receipt by then, the message is resent on a new connection. */
   readonly receiptMs: number;
   readonly onSaid: (said: Said) => void;
 }
 
-/** A message that was acknowledged, or given up in the end. */
+/** A message that was acknowledged or finally abandoned. */
 export interface Said {
   readonly by: string;
   readonly id: string;
-  /** When it was said for the first time, by `performance.now()`. */
+  /** When it was first sent, by `performance.now()`. */
   readonly startMs: number;
   readonly isAcknowledged: boolean;
 }
@@ -77,7 +77,7 @@ export class Talk {
     this.#isOver = true;
     await this.#running;
     const members = this.#speakers.map(({ persistent }) => persistent);
-    // Whatever was said has a place before this.
+    // Every earlier message has a position before this one.
     const last = (await members[0]?.sayOnce('good-bye', this.#options.receiptMs)) ?? 0;
     await Promise.all(members.map((member) => member.hearsUpTo(last)));
     await Promise.all(members.map(({ heard }) => heard.at(-1)?.leave()));

@@ -9,17 +9,17 @@ export const limits = {
   /** How often the chat list is reloaded while the page is visible. */
   chatsRefreshMs: 10_000,
   appointmentsRefreshMs: 10_000,
-  /** Until a deletion that is not immediate erases the account. */
+  /** The grace period before a deferred deletion erases the account. */
   graceDays: 30,
   /** How often the page checks whether a deletion, or its cancellation, has taken effect. */
   deletionPollMs: 500,
   /** Messages per history request. */
   historyCount: 50,
-  /** Characters; with every one of them escaped it still fits into a frame. */
+  /** Maximum characters in a message. It fits into a frame even if all of them are escaped. */
   messageLengthMax: 2_500,
   /** A message that is not delivered or acknowledged by then is fetched or resent on a new connection. */
   receiptMs: 8_000,
-  /** Between two attempts to connect. */
+  /** Delay between connection attempts. */
   reconnectMs: 500,
   reconnectMsMax: 8_000,
   /** A disconnect is shown after this time. */
@@ -28,11 +28,11 @@ export const limits = {
   /** How often a typing notification is sent, and how long it is shown. */
   typingEveryMs: 2_500,
   typingMs: 5_000,
-  /** So far from the end, or the beginning, of the messages counts as being there. */
+  /** A scroll position within this distance of the top or the bottom counts as being there. */
   nearPx: 120,
   /** The dashboard's first date range, and how often it is refreshed. */
   dashboardDays: 28,
   dashboardRefreshMs: 10_000,
-  /** As many as there are line styles. */
+  /** Maximum barbers in a chart, which is the number of line styles. */
   chartedBarbersMax: 5,
 } as const;

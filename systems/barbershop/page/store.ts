@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from 'react';
 
-/** A value that components show and others change. */
+/** An observable value that components subscribe to. */
 export class Store<Value> {
   #value: Value;
   readonly #listeners = new Set<() => void>();

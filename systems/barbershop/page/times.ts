@@ -9,7 +9,7 @@ export const timeOf = (at: Date): string => time.format(at);
 
 export const isSameDay = (one: Date, other: Date): boolean => one.toDateString() === other.toDateString();
 
-/** `today`, `yesterday`, `Monday, 3 March`. */
+/** Formats a day as `today`, `yesterday` or `Monday, 3 March`. */
 export function dayOf(at: Date, now: Date): string {
   const yesterday = new Date(now);
   yesterday.setDate(now.getDate() - 1);
@@ -18,6 +18,6 @@ export function dayOf(at: Date, now: Date): string {
   return day.format(at);
 }
 
-/** As short as it can be: the time of today, or the day. */
+/** Formats a time from today as the time of day, and any other as its day. */
 export const briefly = (at: Date, now: Date): string =>
   isSameDay(at, now) ? time.format(at) : shortDay.format(at);

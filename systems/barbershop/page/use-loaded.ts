@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
 
 export interface Loaded<Value> {
-  /** Undefined until it is there. */
+  /** Undefined until it has loaded. */
   readonly value: Value | undefined;
   readonly hasFailed: boolean;
   readonly reload: () => void;

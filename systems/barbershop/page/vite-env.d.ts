@@ -1,4 +1,4 @@
-/** What Vite puts in when it builds the page. */
+/** The values that Vite injects at build time. */
 interface ImportMeta {
   readonly env: { readonly BASE_URL: string };
 }

@@ -8,7 +8,7 @@ import { must } from 'holdfast/std';
 const cli = 'src/cli/bin.mjs';
 const startMs = 60_000;
 
-/** The barbershop as `holdfast up` runs it, on free ports, asked through its gateway. */
+/** The barbershop as `holdfast up` runs it, on free ports, accessed through its gateway. */
 export class Barbershop {
   readonly #folder: string;
   readonly #gatewayPort: number;
@@ -38,7 +38,7 @@ export class Barbershop {
     this.#up = new ServiceProcess(cli, { args: ['up', '--no-demo', '--config', this.#config] });
   }
 
-  /** What all of its processes have logged. */
+  /** The combined log of all its processes. */
   get log(): string {
     return this.#up.lines.join('\n');
   }
@@ -48,25 +48,25 @@ export class Barbershop {
     return gateway.ask(method, target, body, headers);
   }
 
-  /** `holdfast barbershop ...`: its exit code, and what it says. */
+  /** Runs `holdfast barbershop ...` and returns its exit code and output. */
   async run(...args: string[]): Promise<{ readonly code: number | null; readonly text: string }> {
     const command = new ServiceProcess(cli, { args: ['--config', this.#config, 'barbershop', ...args] });
     const code = await command.spawn().ended();
     return { code, text: command.lines.join('\n') };
   }
 
-  /** `127.0.0.1:8000` */
+  /** The gateway's address, such as `127.0.0.1:8000`. */
   get gateway(): string {
     return `127.0.0.1:${this.#gatewayPort}`;
   }
 
-  /** Where `chat-1` listens, as its present process has said. */
+  /** Returns the address that an instance, such as `chat-1`, reported at its latest start. */
   addressOf(instance: string): string {
     const said = this.log.matchAll(new RegExp(`address=http://(\\S+) instance=${instance}\\b`, 'g'));
     return must([...said].at(-1), `${instance} listens`)[1] as string;
   }
 
-  /** Where a service keeps its data. */
+  /** Returns the location of a service's database. */
   databaseOf(service: 'authen' | 'chat' | 'booking'): DatabasePlace {
     return { file: path.join(this.#folder, '.holdfast/data', service, `${service}.sqlite`) };
   }
@@ -76,17 +76,17 @@ export class Barbershop {
     return path.join(this.#folder, '.holdfast');
   }
 
-  /** What its services know each other by. */
+  /** Returns the cluster key that its services share. */
   async clusterKey(): Promise<string> {
     return (await readFile(path.join(this.#folder, '.holdfast/cluster.key'), 'utf8')).trim();
   }
 
-  /** With -9; it is started again at once. */
+  /** Kills an instance with -9. It is restarted at once. */
   kill(instance: string): Promise<void> {
     return this.#tell('kill', instance);
   }
 
-  /** Ends all instances of a service, and starts none. */
+  /** Stops all instances of a service without restarting them. */
   halt(service: string): Promise<void> {
     return this.#tell('stop', service);
   }

@@ -16,7 +16,7 @@ type Body = any;
 
 let count = 0;
 
-/** Short ways to use appointments and deletions through the gateway. */
+/** Returns shortcuts for booking and deletion requests through the gateway. */
 export function bookingOn(stage: () => Pick<Stage, 'shop' | 'isLab'>) {
   async function ask(by: User | undefined, method: string, path: string, body?: object, headers = {}) {
     const response = await fetch(`http://${stage().shop.gateway}${path}`, {

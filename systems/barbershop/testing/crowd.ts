@@ -3,18 +3,18 @@ import { Talk } from '../load/talk.ts';
 import type { Barbershop } from './barbershop.ts';
 
 export interface CrowdSize {
-  /** A customer and an employee each, with so many chats. */
+  /** The number of customer and employee pairs, and the chats per pair. */
   readonly pairs: number;
   readonly chatsEach: number;
-  /** Of each member in each of its chats. */
+  /** Connections per member and chat. */
   readonly connectionsEach: number;
-  /** Of each connection, between a receipt and the next message. */
+  /** Each connection's pause between an acknowledgement and its next message. */
   readonly restMs: number;
 }
 
 const receiptMs = 10_000;
 
-/** Many who talk at once, each over many connections. */
+/** Many users who chat concurrently, each over several connections. */
 export class Crowd {
   readonly #talks: Talk[] = [];
   #acknowledged = 0;
@@ -25,7 +25,7 @@ export class Crowd {
     const guests = new Guests(behind(`http://${gateway}`));
     const crowd = new Crowd();
     const onSaid = (): void => crowd.#said();
-    // One after the other: passwords are made to take their time.
+    // Sign up sequentially, because password hashing is deliberately slow.
     for (let pair = 0; pair < pairs; pair++) {
       const customer = await guests.join(`crowd-c${pair}`, 'customer');
       const employee = await guests.join(`crowd-e${pair}`, 'employee');
@@ -43,14 +43,14 @@ export class Crowd {
     return this.#acknowledged;
   }
 
-  /** Resolves when so many more messages are acknowledged. */
+  /** Resolves when `more` further messages are acknowledged. */
   says(more: number): Promise<void> {
     return new Promise((resolve) => {
       this.#awaited = { count: this.#acknowledged + more, resolve };
     });
   }
 
-  /** Resolves when all have heard everything, to what was wrong with it. */
+  /** Waits until every client has received every message, and resolves to the violations found. */
   async leave(): Promise<readonly string[]> {
     const flaws = await Promise.all(this.#talks.map((talk) => talk.finish()));
     return flaws.flatMap(({ lostOrDoubled, unequal }) => [...lostOrDoubled, ...unequal]);

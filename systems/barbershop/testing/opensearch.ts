@@ -29,7 +29,7 @@ export class OpenSearch {
     this.url = `http://127.0.0.1:${port}`;
     this.#prefix = prefix;
     const [installed, home] = [join(prefix, 'libexec/opensearch'), this.#folder];
-    // A home of its own, because it writes there and the installation may be read-only.
+    // OpenSearch gets its own home folder, because it writes there and the installation may be read-only.
     for (const name of ['lib', 'modules', 'bin', 'agent'])
       symlinkSync(join(installed, name), join(home, name));
     for (const name of ['config', 'plugins']) mkdirSync(join(home, name));
@@ -68,7 +68,7 @@ export class OpenSearch {
         join(this.#prefix, 'libexec/opensearch/lib/*'),
         'org.opensearch.bootstrap.OpenSearch',
       ],
-      // It refuses to run as root.
+      // OpenSearch refuses to run as root.
       {
         cwd: home,
         stdio: ['ignore', 'ignore', 'inherit'],

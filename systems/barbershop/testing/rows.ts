@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { Stage, UserHeaders } from './stage.ts';
 
-/** A request, and what is answered to it: its body as JSON, undefined for none. */
+/** A request and its expected response. The body is JSON, or undefined if it is empty. */
 export type Row = readonly [
   method: string,
   path: string,
@@ -16,7 +16,7 @@ export const notAllowed = [403, because('You are not allowed to do that.')] as c
 export const noCredentials = [401, because('No auth. credentials provided.')] as const;
 export const badCredentials = [401, because('Invalid auth. credentials.')] as const;
 
-/** Asks the gateway for all of these in turn, below the prefix of a service. */
+/** Sends each request to the gateway under a service's prefix, and checks its response. */
 export async function expectRows(
   { shop }: Pick<Stage, 'shop'>,
   prefix: '/authen' | '/chat',
@@ -30,7 +30,7 @@ export async function expectRows(
   }
 }
 
-/** Those who are nobody: without headers, and, outside a lab, with forged ones that say otherwise. */
+/** Returns the headers of anonymous callers: none and, outside lab mode, a forged identity. */
 export function nobodies({ anna, isLab }: Stage): readonly UserHeaders[] {
   return isLab ? [{}] : [{}, { 'x-user': String(anna.id), 'x-holdfast-identity': anna.token }];
 }

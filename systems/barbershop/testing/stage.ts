@@ -4,7 +4,7 @@ import { Barbershop } from './barbershop.ts';
 
 const startMs = 60_000;
 
-/** Everybody's; it is looked for where it must not be. */
+/** The password of every test user. Tests search for it in places where it must not appear. */
 export const password = 'known to me alone';
 export const names = { first_name: 'Anna', last_name: 'Dunn' };
 
@@ -13,26 +13,26 @@ export type UserHeaders = Readonly<Record<string, string>>;
 export interface User {
   readonly id: number;
   readonly token: string;
-  /** Which say who it is: with the token, or in a lab by just saying so. */
+  /** The headers that identify the user: a token or, in lab mode, X-User. */
   readonly headers: UserHeaders;
 }
 
 export interface Stage {
   readonly shop: Barbershop;
-  /** Two customers, and between them an employee. */
+  /** Anna and Carl are customers, and Ben is an employee. */
   readonly anna: User;
   readonly ben: User;
   readonly carl: User;
-  /** Whoever is nobody has another status there, and everybody may do what admins may. */
+  /** In lab mode, anonymous callers get a different status and every user has admin rights. */
   readonly isLab: boolean;
 }
 
-/** The processes of a barbershop, started once for all tests of the suite that this stands in. */
+/** Starts a barbershop once for all tests of the enclosing suite. */
 export function openStage({ isLab }: Pick<Stage, 'isLab'>): () => Stage {
   let shop: Barbershop | undefined;
   let stage: Stage | undefined;
   beforeAll(async () => {
-    // At this level, so that tests see all that could be in a log.
+    // Use the debug level, so that tests see everything that could be logged.
     shop = await Barbershop.start({ LOG_LEVEL: 'debug', ...(isLab ? { AUTH: 'lab' } : {}) });
     const place = { shop, isLab };
     const [anna, ben] = [await join(place, 'anna'), await join(place, 'ben', { type: 'employee' })];
@@ -42,7 +42,7 @@ export function openStage({ isLab }: Pick<Stage, 'isLab'>): () => Stage {
   return () => must(stage, 'a stage while tests run');
 }
 
-/** Somebody new, signed in. */
+/** Signs up a new user and signs them in. */
 export async function join(
   place: Pick<Stage, 'shop' | 'isLab'>,
   username: string,

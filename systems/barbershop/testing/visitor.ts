@@ -4,13 +4,13 @@ import type { Person } from '../demo/guest.ts';
 
 const pageMs = 15_000;
 
-/** Somebody with a browser of their own, before the page of a barbershop. */
+/** A user with a separate browser context on the barbershop's page. */
 export class Visitor {
   readonly context: BrowserContext;
   readonly page: Page;
-  /** What the page has complained about: errors, and what its policy has blocked. */
+  /** The page's errors and content security policy violations. */
   readonly complaints: string[] = [];
-  /** `http://127.0.0.1:8000` */
+  /** The gateway's URL, such as `http://127.0.0.1:8000`. */
   readonly #gateway: string;
 
   static async come(gateway: string, browser: Browser, width = 1280): Promise<Visitor> {
@@ -25,13 +25,13 @@ export class Visitor {
     this.page = page;
     page.on('pageerror', (error) => this.complaints.push(String(error)));
     page.on('console', (message) => {
-      // What cannot be reached is told by the browser as well.
+      // The browser also logs network failures, which are expected here.
       if (message.type() !== 'error' || /net::|status of 503/.test(message.text())) return;
       this.complaints.push(message.text());
     });
   }
 
-  /** `path` is below that of the page: `/chats`. */
+  /** Opens a route of the page, such as `/chats`. */
   async open(path: string): Promise<void> {
     await this.page.goto(`${this.#gateway}/barbershop${path}`);
     await this.page.getByRole('heading', { level: 1 }).waitFor();
@@ -45,7 +45,7 @@ export class Visitor {
     await this.page.getByRole('link', { name: 'Account' }).waitFor();
   }
 
-  /** What keeps people out who see, hear or touch the page in another way (WCAG 2.2, AA), and where. */
+  /** Returns the page's accessibility violations (WCAG 2.2 AA) and their locations. */
   barriers(colorScheme: 'light' | 'dark'): Promise<string[]> {
     return barriersOf(this.page, colorScheme);
   }
@@ -61,7 +61,7 @@ export class Visitor {
     await this.page.keyboard.press('Enter');
   }
 
-  /** What stands there, from top to bottom. */
+  /** Returns the displayed messages, from top to bottom. */
   said(): Promise<string[]> {
     return this.page.locator('.message').allInnerTexts();
   }

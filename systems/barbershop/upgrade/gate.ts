@@ -1,12 +1,14 @@
 import type { Discovery, DiscoveryView, Instance } from 'holdfast/calls';
 import { HoldfastError } from 'holdfast/std';
 
-/** What authen and chat register with since they respect prepared locks and publish events. */
+/**
+ * The capabilities that authen and chat register, now that they respect prepared locks and publish events.
+ */
 export const capabilities = { capabilities: 'locks,events' };
 
 /**
- * An instance of the release before that registers no metadata at all. One that was registered by hand has
- * the registry's own, and one with a fixed address has no registration to go by.
+ * Detects an instance of the previous release, which registers no metadata. A manually registered instance
+ * has the registry's metadata, and one with a fixed address has no registration.
  */
 const isOld = ({ metadata, incarnation }: Instance): boolean =>
   metadata === undefined && incarnation !== 'fixed';

@@ -35,7 +35,7 @@ export async function runWithKills(
     if (step % stepsPerKill === 0) {
       await killing;
       const victim = kills++ % 2 === 0 ? 'analytics-1' : (sources[prng.below(sources.length)] as string);
-      // It may still be down from the last time, and then there is nothing to kill.
+      // The victim may still be down from the last kill, in which case this one does not count.
       killing = shop.kill(victim).catch(() => void kills--);
     }
     await workload.step();

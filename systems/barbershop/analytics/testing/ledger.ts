@@ -5,7 +5,7 @@ type Range = { readonly from?: string; readonly to?: string };
 
 const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
 
-/** Computes a barber's figures from a test's own record of facts, without SQL. No row may be there twice. */
+/** Computes a barber's statistics from a test's own record of facts, without SQL. Rows must be unique. */
 export function expectedFigures(
   facts: Omit<Batch, 'barbers'>,
   barberId: number,

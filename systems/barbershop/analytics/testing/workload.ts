@@ -6,7 +6,7 @@ import { allDay, date } from '../../testing/booking.ts';
 import { emptyBatch, type Rows } from '../wire.ts';
 import { expectedFigures } from './ledger.ts';
 
-/** Neither may be in the warehouse. */
+/** Neither string may appear in the warehouse. */
 export const secrets = { text: 'ConfidentialWords', customerName: 'Zebulon' };
 
 type Listed = { id: number; customer_id: number; employee_id: number; starts_at: string; state: State };

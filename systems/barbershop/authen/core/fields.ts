@@ -8,7 +8,7 @@ export interface Registration {
   readonly userType: UserType;
 }
 
-/** Keyboards write `é` in one character or two. */
+/** Normalizes Unicode, because keyboards produce `é` as either one code point or two. */
 export function normalized(text: string): string {
   return text.normalize('NFC');
 }

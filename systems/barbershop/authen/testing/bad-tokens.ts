@@ -9,7 +9,7 @@ const host = nodeHost({ faultsAllowed: false });
 const { clock } = host;
 const lifetimeMs = 60_000;
 
-/** A token that only whoever has authen's database could make: good, but for what is given. */
+/** Signs a token with the key from authen's database. It is valid except as `content` overrides it. */
 export async function forgedToken(place: DatabasePlace, content: Partial<TokenContent>): Promise<string> {
   const database = await openDatabase(place, { host });
   try {
@@ -21,7 +21,7 @@ export async function forgedToken(place: DatabasePlace, content: Partial<TokenCo
   }
 }
 
-/** Tokens made from a good one that have one thing wrong each, by what that is. */
+/** Derives tokens with one defect each from a valid one, labelled by that defect. */
 export async function badTokens(
   place: DatabasePlace,
   good: string,

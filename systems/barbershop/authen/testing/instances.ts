@@ -9,7 +9,7 @@ export const clusterKey = 'test-key-test-key-test-key-test-key';
 
 export interface AuthenResponse {
   readonly status: number;
-  /** As JSON; undefined for an empty one. */
+  /** The parsed JSON body, or undefined if it is empty. */
   readonly body: unknown;
   readonly headers: Headers;
 }
@@ -20,7 +20,7 @@ export interface SignedIn {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Instances of authen on one database, asked in turn, as a gateway would. */
+/** Instances of authen on one database. Requests go to them round-robin, as from a gateway. */
 export class Instances {
   readonly services: readonly RunningService[];
   readonly logged: string[];
@@ -74,7 +74,7 @@ export class Instances {
     };
   }
 
-  /** Somebody new, signed in. */
+  /** Signs up a new user and signs them in. */
   async join(username: string, userType = 'customer'): Promise<SignedIn> {
     const password = `secret of ${username}`;
     const body = { username, password, first_name: 'Anna', last_name: 'Dunn', user_type: userType };

@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
  * keeps flooding is disconnected.
  */
 export class Allowance {
-  /** Below 0 frames are refused. */
+  /** The remaining allowance. Frames are refused while it is negative. */
   #left: number = limits.framesBurst;
   #atMs: number;
 

@@ -1,12 +1,12 @@
 import { limits } from '../limits.ts';
 
-/** What a client sends: `{"type":"chat_message","message":"Hello","id":"any"}`. */
+/** A frame from a client, such as `{"type":"chat_message","message":"Hello","id":"any"}`. */
 export type ClientFrame =
   | { readonly type: 'message'; readonly text: string; readonly id: string | undefined }
-  /** Of live clients alone: `{"type":"typing"}` and `{"type":"read","seq":17}`. */
+  /** Only live clients send `{"type":"typing"}` and `{"type":"read","seq":17}`. */
   | { readonly type: 'typing' }
   | { readonly type: 'read'; readonly seq: number }
-  /** `id`: of a message that is refused. */
+  /** An invalid frame. `id` identifies the refused message. */
   | { readonly type: 'wrong'; readonly why: string; readonly id?: string | undefined };
 
 export interface FrameKind {
@@ -46,7 +46,7 @@ function messageIn(fields: Fields): ClientFrame {
   return { type: 'message', text: message, id };
 }
 
-/** Undefined where there is none, or none that can be kept. */
+/** Returns the frame's id, or undefined if it has none that can be stored. */
 function idIn(frame: unknown): string | undefined {
   const { id } = (frame ?? {}) as Fields;
   const isId = typeof id === 'string' && id !== '' && id.length <= limits.clientIdLengthMax;

@@ -22,7 +22,7 @@ interface Parts {
   readonly place: TestPlace;
 }
 
-/** Two instances of chat on one database, which know each other, and authen beside them. */
+/** Two linked chat instances on one database, together with authen. */
 export class ChatInstances {
   readonly authen: Instances;
   readonly logged: string[];
@@ -78,15 +78,15 @@ export class ChatInstances {
     this.#place = place;
   }
 
-  /** All at once, as long as `meanwhile` lasts. */
+  /** Stops all chat instances while `meanwhile` runs. */
   async withoutServices(meanwhile: () => Promise<unknown>): Promise<void> {
-    // Their ports have to be free again.
+    // Wait until their ports are free again.
     await this.#stopAll(5_000);
     await meanwhile();
     this.services = await this.#startAll();
   }
 
-  /** Asks the instances in turn. */
+  /** Sends a request to the instances round-robin. */
   async ask(
     method: string,
     path: string,
@@ -98,7 +98,7 @@ export class ChatInstances {
     return { status: answer.status, body: text === '' ? undefined : JSON.parse(text) };
   }
 
-  /** A chat of the two: its id and identifier. */
+  /** Starts a chat between two users and returns its id and identifier. */
   async startChat(customer: SignedIn, employee: SignedIn) {
     const { status, body } = await this.ask(
       'POST',
@@ -114,7 +114,7 @@ export class ChatInstances {
     return { id: found?.id ?? 0, identifier };
   }
 
-  /** A WebSocket to one of the instances; closed with the test. */
+  /** Opens a WebSocket to one of the instances. It is closed when the test ends. */
   connect(instance: 0 | 1, target: string, headers: Readonly<Record<string, string>> = {}): Chatter {
     const chatter = new Chatter(`ws://127.0.0.1:${this.services[instance]?.port}/chat/${target}`, headers);
     this.#chatters.push(chatter);

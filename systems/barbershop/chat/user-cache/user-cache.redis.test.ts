@@ -2,7 +2,7 @@ import { RedisServer } from 'holdfast/registry/testing';
 import { userCacheAcceptance } from './testing/acceptance.ts';
 
 userCacheAcceptance('independent Redis nodes', async () => {
-  // The last one comes back with what it had.
+  // The last node persists its entries across a restart.
   const persistent = ['--appendonly', 'yes', '--appendfsync', 'always'];
   const servers = await Promise.all([[], [], persistent].map((options) => RedisServer.start(options)));
   const last = servers[2] as RedisServer;

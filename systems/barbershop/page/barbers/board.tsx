@@ -16,7 +16,7 @@ export function Board() {
 
 interface BarberListProps {
   readonly barbers: Loaded<readonly Barber[]>;
-  /** What can be done with each. */
+  /** Renders the actions for a barber. */
   readonly actions?: (barber: Barber) => ReactNode;
 }
 

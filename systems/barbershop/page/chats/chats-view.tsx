@@ -9,11 +9,11 @@ import { ConversationView } from './conversation-view.tsx';
 
 interface ChatsViewProps {
   readonly session: Session;
-  /** Of the chat that is open. */
+  /** The identifier of the open chat. */
   readonly identifier: string | undefined;
 }
 
-/** All chats, and beside them one: on a phone one or the other. */
+/** Shows the chat list beside the open chat. A phone shows only one of the two. */
 export function ChatsView({ session, identifier }: ChatsViewProps) {
   const known = useStore(chats);
   const isAway = useStore(areChatsAway);

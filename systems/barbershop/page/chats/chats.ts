@@ -32,7 +32,7 @@ export function hasSeen(chatId: number, last: Message): void {
   chats.set(known?.toSorted((one, other) => timeOf(other).localeCompare(timeOf(one))));
 }
 
-/** Begins a chat, or finds the one that there is. Resolves with where it is in the page. */
+/** Finds or starts a chat with a barber, and resolves to its route in the page. */
 export async function chatWith(employeeId: number): Promise<string> {
   await refreshChats();
   const known = chats.value?.find((chat) => chat.with?.id === employeeId);

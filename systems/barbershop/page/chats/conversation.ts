@@ -7,12 +7,12 @@ import { addWaiting, markRefused, removeWaiting, unsentIn, type Waiting } from '
 import { type Chat, type Frame, type Message, messageIn, shortName } from './wire.ts';
 
 export interface Talk {
-  /** In the order of the chat, without gaps. */
+  /** The loaded messages in order, without gaps. */
   readonly messages: readonly Message[];
   /** There may be messages before the first one. */
   readonly hasOlder: boolean;
   readonly state: 'loading' | 'failed' | 'connecting' | 'open' | 'lost' | 'ended';
-  /** The other one is there; is typing; has read up to this message. */
+  /** Whether the other member is present or typing, and the last message that they have read. */
   readonly isThere: boolean;
   readonly isTyping: boolean;
   readonly readSeq: number;
@@ -32,7 +32,7 @@ export class Conversation {
   readonly talk: Store<Talk> = new Store(beginning);
   readonly #chat: Chat;
   readonly #userId = session.value?.userId;
-  /** What its members are called in its messages. */
+  /** The members' names as they appear in messages. */
   readonly #names: readonly string[];
   #line: Line | undefined;
   #isLoadingOlder = false;
@@ -51,7 +51,7 @@ export class Conversation {
     void this.load();
   }
 
-  /** The latest messages, then all that come after them. */
+  /** Loads the latest messages, then subscribes to new ones. */
   async load(): Promise<void> {
     clearTimeout(this.#timers.load);
     this.#change({ state: 'loading' });
@@ -108,12 +108,12 @@ export class Conversation {
     this.#line?.send({ type: 'typing' });
   }
 
-  /** Everything that is there has been seen. */
+  /** Marks all loaded messages as read. */
   reads(): void {
     if (this.#lastSeq > 0) this.#line?.send({ type: 'read', seq: this.#lastSeq });
   }
 
-  /** There are messages up to this one: a connection that does not bring them is dead. */
+  /** Notes that messages up to `seq` exist. A connection that does not deliver them is dead. */
   expects(seq: number): void {
     const known = this.#lastSeq;
     if (seq <= known || this.#timers.news !== undefined) return;

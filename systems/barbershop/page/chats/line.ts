@@ -6,12 +6,12 @@ import { closeCodes, type Frame } from './wire.ts';
 export interface LineOptions {
   readonly chatId: number;
   readonly identifier: string;
-  /** The last message that has come: others are sent again from there. */
+  /** The last message received. A new connection resumes after it. */
   readonly lastSeq: () => number;
   readonly opened: () => void;
   readonly heard: (frame: Frame) => void;
   readonly lost: () => void;
-  /** There is no such chat any more. */
+  /** Called when the chat no longer exists. */
   readonly ended: () => void;
 }
 
@@ -38,7 +38,7 @@ export class Line {
     if (this.isOpen) this.#socket?.send(JSON.stringify(frame));
   }
 
-  /** Connects anew. A connection that is dead would say so only after minutes. */
+  /** Reconnects now, because a dead connection would take minutes to time out. */
   readonly #restart = (): void => {
     this.#delayMs = limits.reconnectMs;
     this.drop();
@@ -80,7 +80,7 @@ export class Line {
       if (this.#isClosed) return;
       const code = codeOf(error);
       if (code === 'not_found' || code === 'permission_denied') this.#options.ended();
-      // Also for a token that was replaced meanwhile: without any the line is closed.
+      // Retry even if the token was replaced meanwhile. The connection is closed only when there is none.
       else this.drop();
       return;
     }

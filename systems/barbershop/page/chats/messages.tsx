@@ -143,7 +143,7 @@ function useScroll(talk: Talk, waitingCount: number, loadOlder: () => void) {
   useEffect(() => {
     const element = box.current;
     if (element === null || !isAtEnd) return;
-    // A screen keyboard, or a line below, takes room away.
+    // An on-screen keyboard or a status line below shrinks the box.
     const observer = new ResizeObserver(() => {
       element.scrollTop = element.scrollHeight;
     });

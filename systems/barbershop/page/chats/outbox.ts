@@ -30,7 +30,7 @@ addEventListener('storage', ({ key }) => {
   if (key === keyOf(session.value?.userId)) outbox.set(read());
 });
 
-/** Other tabs may have changed it since this one has looked. */
+/** Updates the stored list, rereading it first because other tabs may have changed it. */
 function change(next: (waiting: readonly Waiting[]) => readonly Waiting[]): void {
   const waiting = next(read());
   localStorage.setItem(keyOf(session.value?.userId), JSON.stringify(waiting));

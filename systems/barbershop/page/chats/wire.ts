@@ -2,12 +2,12 @@ import type { Message } from '../../contracts/chat.ts';
 
 export type { Message, Overview as Chat } from '../../contracts/chat.ts';
 
-/** What chat sends over a WebSocket. */
+/** A frame that the chat service sends over a WebSocket. */
 export type Frame =
   | {
       readonly type: 'chat_message';
       readonly message: string;
-      /** Notices of coming and going have none. */
+      /** Join and leave notices have no sequence number. */
       readonly seq?: number;
       readonly user_id: number;
       readonly at: string;
@@ -18,7 +18,7 @@ export type Frame =
   | { readonly type: 'typing'; readonly user_id: number }
   | { readonly type: 'read'; readonly user_id: number; readonly seq: number };
 
-/** `Anna D. : Hello` comes in one text; names may have a colon too. */
+/** Splits a text such as `Anna D. : Hello` into author and message. Names may contain a colon too. */
 export function messageIn(
   frame: Frame & { readonly type: 'chat_message' },
   names: readonly string[],

@@ -3,7 +3,7 @@ import { forgetMessages } from '../chats/outbox.ts';
 import { authen, bearer, gateway, guest } from './clients.ts';
 import { dropSession, keepSession, session } from './session.ts';
 
-/** What people do with their own account. */
+/** Operations on the signed-in user's own account. */
 
 export async function signIn(username: string, password: string): Promise<void> {
   const { user_id: userId, token } = await guest.signIn({ username, password });
@@ -31,7 +31,7 @@ export async function signOut(): Promise<void> {
   }
 }
 
-/** Ends all sessions; this one begins anew. */
+/** Changes the password, which ends all sessions, and signs in again. */
 export async function changePassword(from: string, to: string): Promise<void> {
   // Another tab may hear first that the session has ended, and drop it.
   const username = session.value?.username;

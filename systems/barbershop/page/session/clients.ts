@@ -28,7 +28,7 @@ async function sendAsUser(url: string, init: RequestInit): Promise<Response> {
   return response;
 }
 
-/** Sends no token by itself. */
+/** An anonymous client, which sends no token. */
 export const guest = createClient(AuthenApi, { fetch: send });
 export const authen = createClient(AuthenApi, { fetch: sendAsUser });
 export const chatApi = createClient(ChatApi, { fetch: sendAsUser });
@@ -38,7 +38,7 @@ export const gateway = createClient(GatewayApi, { fetch: sendAsUser });
 
 let refreshing: Promise<void> | undefined;
 
-/** The session, with a token that is good for a while. */
+/** Returns the session, refreshing its token if that expires soon. */
 export async function freshSession(): Promise<Session | undefined> {
   const current = session.value;
   if (current === undefined || current.endsAtMs - Date.now() > limits.tokenLeftMs) return current;
@@ -54,7 +54,7 @@ async function refresh(current: Session): Promise<void> {
     const { token } = await guest.refresh(undefined, bearer(current.token));
     if (session.value?.userId === current.userId) keepSession({ ...session.value, token });
   } catch (error) {
-    // The old one may still be good for a while: until then it is tried again.
+    // The old token may still be valid for a while, during which the refresh is retried.
     if (codeOf(error) === 'unauthenticated') dropSession(ended);
   }
 }

@@ -53,7 +53,7 @@ export function dropSession(why?: string): void {
   session.set(undefined);
 }
 
-/** Between `iat` and `exp` (RFC 7519, 4.1), which have the same clock. */
+/** Returns `exp` minus `iat` (RFC 7519, 4.1), both of which come from the issuer's clock. */
 function lifetimeMsOf(token: string): number {
   try {
     const payload = token.split('.')[1]?.replaceAll('-', '+').replaceAll('_', '/') ?? '';

@@ -18,7 +18,7 @@ interface Running {
   readonly peers: Peers;
 }
 
-/** What an instance of chat has of the others, and nothing else of it. */
+/** Starts only the peer links of a chat instance. */
 async function start(address: string, addresses: readonly string[], ownShard: Shard): Promise<Running> {
   const database = await openDatabase({ file: ':memory:' }, { host });
   const made = Promise.withResolvers<Peers>();
@@ -40,7 +40,7 @@ async function start(address: string, addresses: readonly string[], ownShard: Sh
   return { service: await startService(definition, { host, log, env }), peers: await made.promise };
 }
 
-/** Each in the memory of an instance. The last one keeps what it has while it is cut off. */
+/** Starts shards in the memory of chat instances. The last keeps its entries while it is disconnected. */
 export async function startInstances(): Promise<ShardNodes> {
   const ports = [await freePort(), await freePort(), await freePort()];
   const addresses = ports.map((port) => `127.0.0.1:${port}`);
@@ -60,7 +60,7 @@ export async function startInstances(): Promise<ShardNodes> {
   return {
     places: [{ shards: running[0].peers.shards }, { shards: running[1].peers.shards }],
     inLast: (id) => memory.get(String(id)),
-    // Its port has to be free again.
+    // Wait until its port is free again.
     takeAway: () => last.service.drain(5_000),
     async bringBack() {
       last = await startThird();
