@@ -11,9 +11,9 @@ import {
 import { createRequire } from 'node:module';
 import path from 'node:path';
 
-/** One text in one file becomes another. */
+/** A text replacement in one file. */
 export interface SourceChange {
-  /** Within the folder; `from` occurs once in it. */
+  /** The path within the folder. `from` must occur exactly once in this file. */
   readonly file: string;
   readonly from: string;
   readonly to: string;
@@ -24,7 +24,7 @@ export interface SourceMutant extends SourceChange {
   readonly name: string;
   /** Describes the deliberate bug. */
   readonly bug: string;
-  /** Where one mistake alone would be made good elsewhere. */
+  /** Further changes, for a bug that other code would otherwise compensate for. */
   readonly besides?: readonly SourceChange[] | undefined;
 }
 
@@ -40,10 +40,7 @@ export interface MutatedFolder {
 const root = path.resolve(import.meta.dirname, '..');
 const leftOut = /\.test\.ts$|\/(testing|testdata)$/;
 
-/**
- * Loads a folder with a mistake in it: a copy of the source, changed. What its modules keep is the copy's
- * own.
- */
+/** Loads a modified copy of a source folder. The copy's modules have their own state. */
 export function loadMutant(
   { within = 'src', folder, entry }: MutatedFolder,
   mutant: SourceMutant,
@@ -57,7 +54,7 @@ export function loadMutant(
     cpSync(path.join(root, within, folder), copy, { recursive: true, filter });
     linkSiblings(path.join(within, folder), top);
     for (const each of [mutant, ...(mutant.besides ?? [])]) change(mutant.name, copy, each);
-    // Not `import()`: scenarios are made without waiting.
+    // Avoid `import()`, because scenarios are created synchronously.
     const load = createRequire(import.meta.url);
     return load(path.join(copy, entry));
   } finally {

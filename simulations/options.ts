@@ -6,9 +6,9 @@ export interface SimulationOptions {
   readonly scenario: string | undefined;
   /** One seed, shown in full. */
   readonly seed: number | undefined;
-  /** How many seeds of each, from 1; undefined: as many as each scenario is worth. */
+  /** The number of seeds per scenario, from 1. If undefined, each scenario uses its default. */
   readonly seeds: number | undefined;
-  /** Shows the whole story of every run. */
+  /** Whether to print the full trace of every run. */
   readonly trace: boolean;
   /** Leaves out the search for the planted bugs. */
   readonly quick?: boolean | undefined;

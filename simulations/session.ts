@@ -17,7 +17,7 @@ import {
 import type { SimulationOptions } from './options.ts';
 import { TracePrinter } from './trace-printer.ts';
 
-/** Lines of the story that a failure shows. */
+/** The number of trace lines printed for a failure. */
 const transcriptLines = 40;
 
 /** The first seeds run twice: equal seeds must give equal traces. */
@@ -110,7 +110,7 @@ function* seedsFor({ scenario: { name } }: Canary, { options, regressions }: Ses
   for (let seed = 1; seed <= canarySeedsMax; seed++) yield seed;
 }
 
-/** The seed that finds a planted bug, and how it shows. Failures that say something else do not count. */
+/** Returns the seed that finds a planted bug, and its failure. Failures with other messages do not count. */
 function findCanary(
   { scenario, bug, foundBy = '' }: Canary,
   seeds: Iterable<number>,

@@ -3,7 +3,7 @@ import { type Scenario, type Simulation, simulatorLimits } from 'holdfast/simula
 /** Lines collected before they are printed: well below what a simulation keeps. */
 const batchMin = simulatorLimits.transcriptLinesMax / 2;
 
-/** Prints the whole story of a scenario's runs, not only the last lines that a simulation keeps. */
+/** Prints the full trace of a scenario's runs, not only the last lines that a simulation keeps. */
 export class TracePrinter {
   readonly scenario: Scenario;
   readonly #print: (line: string) => void;
@@ -26,7 +26,7 @@ export class TracePrinter {
     };
   }
 
-  /** Prints what has happened since the last time; to be called once more when a run has ended. */
+  /** Prints the lines added since the last call. Call it once more when a run has ended. */
   tell(): void {
     const simulation = this.#simulation;
     if (simulation === undefined) return;

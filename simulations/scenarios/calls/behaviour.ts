@@ -11,7 +11,7 @@ export interface Behaviour {
   readonly kind: (typeof kinds)[number];
   /** Response latency. */
   readonly latencyMs: number;
-  /** flaky: of its requests. */
+  /** For `flaky`: the share of requests that fail. */
   readonly failureShare: number;
   /** For `flapping`: the length of the alternating healthy and unhealthy periods. */
   readonly periodMs: number;

@@ -16,7 +16,7 @@ import { type Check, idOf, watch } from './watch.ts';
 
 const keys = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6', 'k7', 'k8'];
 
-/** Between calls, once all is well. */
+/** The interval between calls after all faults are healed. */
 const calmGapMs = 250;
 
 /**
@@ -28,7 +28,7 @@ export class Caller implements ExchangeContext {
   readonly pending = new Set<SimulatedCall>();
   open = 0;
   succeeded = 0;
-  /** In its own time. */
+  /** When the caller was last paused, on its own clock. */
   pausedAtMs = Number.NEGATIVE_INFINITY;
   readonly #plan: Plan;
   readonly #prng: Prng;
@@ -101,7 +101,7 @@ export class Caller implements ExchangeContext {
     }
   }
 
-  /** Faults have ended. */
+  /** Called when all faults are healed. */
   allIsWell(): void {
     this.#isWell = true;
     this.#attraction.end();
@@ -144,7 +144,7 @@ export class Caller implements ExchangeContext {
     this.#upstream.start(call, options);
   }
 
-  /** Some callers leave at once: a probe that they were must not be the last one. */
+  /** Some calls are cancelled at once. If such a call was a probe, another probe must follow. */
   #calmTerms(): CallOptions {
     const signal = this.#prng.chance(0.3) ? this.#signal(1 + this.#prng.below(5)) : undefined;
     return { ...this.#plainTerms(), signal };
@@ -168,7 +168,7 @@ export class Caller implements ExchangeContext {
       timeoutMs,
       idempotent,
       isWithinRetry,
-      // No draws of their own: known seeds keep their runs.
+      // Derive these without new random draws, so that known seeds keep their runs.
       isStream: lasts && timeoutMs % 3 !== 1,
       becomesStream: lasts && timeoutMs % 3 === 1,
       isCounted: timeoutMs % 3 === 2,
@@ -186,7 +186,7 @@ export class Caller implements ExchangeContext {
   }
 }
 
-/** News reaches a program as an event of its own: not while it is paused, nor when it is gone. */
+/** Delivers discovery updates as events of the host, so none arrive while it is paused or down. */
 function arriving(directory: Directory, host: Host): Discovery {
   return {
     watch: (name, listener) => {

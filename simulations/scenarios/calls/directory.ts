@@ -8,7 +8,9 @@ export const port = 80;
 /** A port without a listener, for an instance that is listed but refuses connections. */
 const deafPort = 81;
 
-/** The registry's list as the caller sees it: instances come, go, drain, are replaced, moved and weighed. */
+/**
+ * The registry's list as the caller sees it. Instances join, leave, drain, restart, move and change weight.
+ */
 export class Directory implements Discovery {
   readonly #names: readonly string[];
   readonly #incarnations = new Map<string, number>();
@@ -26,7 +28,7 @@ export class Directory implements Discovery {
     return () => {};
   }
 
-  /** A further list, by chance. */
+  /** Makes a random change to the list. */
   change(prng: Prng): void {
     const instances: Instance[] = [];
     for (const id of this.#names) {
@@ -47,7 +49,7 @@ export class Directory implements Discovery {
     this.#publish({ status: 'known', instances });
   }
 
-  /** Everybody is there for good. */
+  /** Lists all instances permanently. */
   settle(prng: Prng): void {
     const instances = this.#names.map((id) => {
       return this.#instance(id, 'ready', pick(prng, [1, 1, 1, 0.5, 2]), zoneBy(prng));
@@ -55,7 +57,7 @@ export class Directory implements Discovery {
     this.#publish({ status: 'known', instances });
   }
 
-  /** Everybody is there, and all are alike. */
+  /** Lists all instances with identical settings. */
   list(): void {
     const instances = this.#names.map((id) => this.#instance(id, 'ready', 1, 'z1'));
     this.#publish({ status: 'known', instances });

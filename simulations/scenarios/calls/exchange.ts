@@ -41,7 +41,7 @@ export interface ExchangeContext {
   succeeded: number;
 }
 
-/** A call over one connection an attempt. */
+/** A call that uses one connection per attempt. */
 export class SimulatedCall extends Exchange {
   readonly request: Request;
   readonly deadlineMs: number;

@@ -52,7 +52,7 @@ function treat(
   else host.clock.setTimer(latencyMs, () => reply(isBad ? 500 : 200));
 }
 
-/** Refused before anything was done. */
+/** Whether the instance refuses the request without executing it. */
 function isRefused({ kind }: Behaviour, prng: Prng, reply: Reply): boolean {
   if (kind === 'busy') reply(503);
   else if (kind === 'busy-for-long') reply(503, 100 + prng.below(3_000));

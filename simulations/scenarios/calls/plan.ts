@@ -1,7 +1,7 @@
 import type { Balance, UpstreamPolicy } from 'holdfast/calls';
 import type { Prng } from 'holdfast/std';
 
-/** ordinary: anything may go wrong. poison, fast-failing: only that, to see what it does alone. */
+/** `ordinary` allows any fault. `poison` and `fast-failing` inject only that fault, to isolate its effect. */
 export type Regime = 'ordinary' | 'poison' | 'fast-failing';
 
 /** The parameters of a run, drawn at its start. */
@@ -11,13 +11,13 @@ export interface Plan {
   readonly policy: UpstreamPolicy;
   readonly inFlightMax: number;
   readonly queueLengthMax: number;
-  /** The caller's own. */
+  /** The caller's zone. */
   readonly zone: string | undefined;
-  /** Calls come in bursts of up to so many, up to so long apart. */
+  /** The maximum size of a burst of calls, and the maximum gap between bursts. */
   readonly burstMax: number;
   readonly gapMsMax: number;
   readonly idempotentShare: number;
-  /** Requests that fail on every instance. */
+  /** The share of requests that fail on every instance. */
   readonly poisonShare: number;
   readonly poisonResets: boolean;
 }

@@ -21,7 +21,7 @@ export class Violations {
   problem: string | undefined;
   readonly #only: Rule | undefined;
 
-  /** `only`: the other rules do not count. So a planted bug shows that one rule finds it. */
+  /** With `only`, other rules are ignored, so that a planted bug proves that this rule detects it. */
   constructor(only: Rule | undefined) {
     this.#only = only;
   }

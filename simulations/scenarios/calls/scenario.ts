@@ -26,7 +26,7 @@ export function callsScenario(mutant?: Mutant): Scenario {
     name: mutant === undefined ? 'calls' : `calls-${mutant.name}`,
     summary: 'a caller, some instances, everything that may go wrong between them',
     faults: (prng) => {
-      // Not within the run: a mutant that cannot be made must not pass for one that was found.
+      // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
       Driver ??= mutant === undefined ? UpstreamDriver : loadUpstreamDriver(mutant);
       return prng.chance(0.2) ? quiet : swarm(prng, { kinds: faultKinds });
     },
@@ -51,7 +51,7 @@ class CallsSubject implements Subject, InstanceContext {
   readonly #plan: Plan;
   readonly #directory: Directory;
   readonly #tempers = new Map<string, Behaviour>();
-  /** By call: how often it took effect. */
+  /** The number of times that each call was executed. */
   readonly #executions = new Map<number, number>();
   #caller: Caller | undefined;
   #calls = 0;

@@ -22,16 +22,16 @@ export interface Standing {
   readonly latencyMs: number;
 }
 
-/** One step of a core: what went in, what came out, and what was there before. */
+/** One step of a core: its event, its effects and the previous state. */
 export interface Step {
   readonly core: Core;
   readonly event: CoreEvent;
   readonly effects: readonly CoreEffect[];
   readonly nowMs: number;
   readonly before: ReadonlyMap<Endpoint, Standing>;
-  /** Retries taken off the budget in it. */
+  /** The retries charged to the budget in this step. */
   readonly spent: number;
-  /** Attempts that ended in it: by their outcome, or given up, which leaves none. */
+  /** The attempts that ended in this step. An abandoned attempt has no outcome. */
   readonly ended: readonly { readonly attempt: Attempt; readonly outcome: Outcome | undefined }[];
   /** The attempts in flight after the step, according to events and effects. */
   readonly underWay: ReadonlySet<Attempt>;
@@ -41,7 +41,7 @@ export interface Check {
   stepped(step: Step): void;
 }
 
-/** Shows every step of a core to the checks, from now on. */
+/** Passes every later step of a core to the checks. */
 export function watch(core: Core, checks: readonly Check[]): void {
   const inner = core.step.bind(core);
   const underWay = new Set<Attempt>();
@@ -72,7 +72,7 @@ function standings(core: Core, event: CoreEvent): Map<Endpoint, Standing> {
     before.set(endpoint, standing(endpoint, eligible.includes(endpoint), event.nowMs));
   };
   for (const endpoint of endpoints.values()) add(endpoint);
-  // Those that are gone may still be heard of.
+  // Outcomes may still arrive for removed endpoints.
   if (event.type === 'outcome') add(event.attempt.endpoint);
   if (event.type === 'woken' || event.type === 'cancel') {
     add(event.call.first?.endpoint);

@@ -14,7 +14,7 @@ export class AvailabilityCheck {
   readonly #sinceMs: number;
   readonly #isOwed: boolean;
 
-  /** At the moment at which the request reaches the replica's machine. */
+  /** Create it when the request reaches the replica's machine. */
   constructor(replica: SimulatedReplica, kind: 'get' | 'put' | 'delete', token: string, nowMs: number) {
     this.#replica = replica;
     this.#kind = kind;
@@ -31,7 +31,10 @@ export class AvailabilityCheck {
   }
 }
 
-/** One that does not run owes everything. While its state leaps a replica takes no writes. */
+/**
+ * Whether a replica must serve the request. It need not accept writes while it publishes a snapshot. This is
+ * true for one that is not running.
+ */
 function canServe({ store }: SimulatedReplica, kind: string, token: string): boolean {
   if (store === undefined) return true;
   const { state, isPublishing } = store.replica.ledger;

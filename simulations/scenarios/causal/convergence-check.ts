@@ -9,7 +9,7 @@ const quietMs = 6_000;
 
 /** A request must get its expected response within this time. */
 const patienceMs = 3_000;
-/** With small buffers: what is too much for them is exchanged anew, after some seconds. */
+/** With small buffers, dropped records are exchanged again only after some seconds. */
 const patienceOfSmallMs = 15_000;
 const againMs = 100;
 
@@ -42,7 +42,7 @@ export class ConvergenceCheck implements Kept {
     this.#options = options;
   }
 
-  /** Goes on, as all has settled. What is still to come; undefined when it is over. */
+  /** Advances the check. Returns what it is still waiting for, or undefined when it is complete. */
   lacking(): string | undefined {
     const { simulation } = this.#options;
     if (this.#phase === 'new') {
@@ -163,7 +163,7 @@ export class ConvergenceCheck implements Kept {
   }
 }
 
-/** None for a line that a power cut has torn. */
+/** Parses a line of a quarantine file. Returns nothing for a line torn by a power cut. */
 function setAsideIn(line: string): SetAside[] {
   try {
     return [JSON.parse(line) as SetAside];

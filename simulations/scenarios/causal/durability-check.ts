@@ -5,13 +5,13 @@ import type { SimulatedReplica } from './replica.ts';
 export interface Acknowledged {
   readonly token: string;
   readonly by: SimulatedReplica;
-  /** Disks that have confirmed it, at least. */
+  /** The minimum number of disks that confirmed it. */
   readonly copies: number;
-  /** When the replica said so, in virtual time. */
+  /** When the replica acknowledged it, in virtual time. */
   readonly atMs: number;
 }
 
-/** A write that a replica has set aside, as its file says. */
+/** A write as it appears in a replica's quarantine file. */
 export interface SetAside {
   readonly key: string;
   readonly stamp: number;
@@ -21,16 +21,16 @@ export interface SetAside {
 /** The contents of all replicas' quarantine files. */
 export interface Kept {
   readonly setAside: readonly SetAside[];
-  /** Some of it can no longer be read as it was written. */
+  /** Whether some of the contents are corrupt. */
   readonly isIllegible: boolean;
 }
 
 type Version = ReturnType<typeof versionOf>;
 
 /**
- * Every write that was acknowledged, and whether it is still there in the end. That its dot counts as covered
- * is not enough: so does what an incarnation that was given up has written. It, or a later write of its key,
- * must decide the key, or have been set aside in a file. Only one disk's promise may be lost, with that disk.
+ * Checks that every acknowledged write survives. A covered dot is not enough, because the writes of an
+ * abandoned incarnation also count as covered. The write, or a later one of its key, must determine the key's
+ * value or be in a quarantine file. Only a write confirmed by a single disk may be lost, with that disk.
  */
 export class DurabilityCheck {
   /** Every write that some replica has applied, by its dot. */
@@ -66,7 +66,7 @@ export class DurabilityCheck {
     return table.get(write.key) === undefined && (write.value === undefined || later.isDeleted(write));
   }
 
-  /** Whether it, or a later write, decides its key. */
+  /** Whether the write, or a later one, determines its key's value. */
   isInEffect(dot: Pick<Write, 'origin' | 'sequence'>, table: State['table']): boolean {
     const write = this.#writes.get(nameOf(dot));
     const decides = write === undefined ? undefined : table.get(write.key);

@@ -2,9 +2,8 @@ import { type FaultProfile, swarm } from 'holdfast/simulator';
 import type { Prng } from 'holdfast/std';
 
 /**
- * Half of the runs meet a random half of everything. The others have one trouble again and again, and are
- * spared what would hide its traces: much is acknowledged while power fails, disks come back as they once
- * were, the network divides.
+ * Half of the runs get a random half of all faults. The others repeat one fault, without those that would
+ * mask it: power cuts during heavy writing, disks restored from old copies, or partitions.
  */
 export function drawFaults(prng: Prng): FaultProfile {
   const all = swarm(prng, { downHostsMax: prng.chance(0.3) ? 9 : 1 });
@@ -30,14 +29,14 @@ function powerCuts({ network, disk, clock, schedule }: FaultProfile, prng: Prng)
   };
 }
 
-/** One disk is put back from a copy, or is a new one, time and again. */
+/** Repeatedly restores one disk from a copy or replaces it with an empty one. */
 function oldDisks({ network, disk, clock, schedule }: FaultProfile, prng: Prng): FaultProfile {
   const often = { crashEveryMs: 500 + prng.below(2_000), powerChance: 1, downMsMax: 500 };
   const damage = { wipeChance: prng.fraction() * 0.4, restoreChance: 0.7, damagedHostsMax: 1 };
   return { network, disk, clock, schedule: { ...schedule, ...wholeDisks, ...often, ...damage } };
 }
 
-/** Parts that go on by themselves for a while, with clocks of their own. */
+/** Partitions whose sides run independently for a while, with skewed clocks. */
 function divisions({ network, disk, schedule }: FaultProfile, prng: Prng): FaultProfile {
   const often = {
     partitionEveryMs: 2_000 + prng.below(3_000),

@@ -2,7 +2,7 @@ import type { Disk } from 'holdfast/host';
 
 const bytesMax = 1024 * 1024;
 
-/** Hands over the text of the files of a folder whose names begin so. What cannot be read is left out. */
+/** Reads the files of a folder whose names have this prefix, skipping unreadable ones. */
 export function filesIn(
   disk: Disk,
   folder: string,

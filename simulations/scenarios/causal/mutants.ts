@@ -1,7 +1,7 @@
 import type { openCausalStore } from 'holdfast/causal-store';
 import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
 
-/** The checks of the scenario, by what a failure of each says. */
+/** The scenario's checks, each identified by its failure message. */
 export const findings = {
   'unique dots': ', and was ',
   'gapless streams': ' behind ',

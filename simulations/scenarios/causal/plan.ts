@@ -17,9 +17,9 @@ export interface Plan {
   readonly copiesMax: number;
   /** Mean time between changes of the members by an operator; 0 for none. */
   readonly viewChangeEveryMs: number;
-  /** Mean time between moments at which all replicas lose their power; 0 for none. */
+  /** Mean time between power cuts of all replicas at once; 0 for none. */
   readonly blackoutEveryMs: number;
-  /** Small ones are full now and then: who lags is sent a snapshot, and what is too much is dropped. */
+  /** Small buffers fill up occasionally, which causes snapshots for lagging peers and dropped records. */
   readonly buffers: CausalStoreOptions['buffers'];
 }
 

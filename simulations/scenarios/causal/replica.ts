@@ -33,7 +33,7 @@ export class SimulatedReplica {
   readonly name: string;
   readonly #options: ReplicaOptions;
   #store: CausalStore | undefined;
-  /** Reports of damage, of the journal's own files. */
+  /** The damage reported in the journal's files. */
   readonly #found: { readonly file: string; readonly atMs: number }[] = [];
   /** The number of writes reported as quarantined in this incarnation. */
   quarantined = 0;
@@ -52,7 +52,7 @@ export class SimulatedReplica {
     return `${this.name}:${port}`;
   }
 
-  /** Undefined while it is down, or still reading its disk. */
+  /** Undefined while the replica is down or still replaying its journal. */
   get store(): CausalStore | undefined {
     return this.#options.machine.up ? this.#store : undefined;
   }
@@ -68,8 +68,8 @@ export class SimulatedReplica {
   }
 
   /**
-   * Whether its disk may have lost what was durable there at that moment: an earlier copy, or an empty disk,
-   * took its place, or a start found damage in a file in which something had rotted.
+   * Whether the disk may have lost data that was durable at that time: it was replaced by an older copy or an
+   * empty disk, or a start found corruption in a file that had bit rot.
    */
   mayHaveLost(durableMs: number): boolean {
     return this.#options.machine.damages.some((damage) => {
@@ -80,12 +80,12 @@ export class SimulatedReplica {
     });
   }
 
-  /** Hands over the text of all files in which writes were set aside. */
+  /** Reads all quarantine files. */
   readQuarantine(done: (texts: readonly string[]) => void): void {
     filesIn(this.#options.machine.disk, folder, 'quarantine-', done);
   }
 
-  /** Whether what was set aside may be illegible there. */
+  /** Whether a quarantine file on this disk may be corrupt. */
   get hasRottenQuarantine(): boolean {
     return this.#options.machine.damages.some(
       (damage) => damage.kind === 'rot' && damage.path.startsWith(`${folder}/quarantine-`),
@@ -120,7 +120,7 @@ export class SimulatedReplica {
         buffers,
         fatal: (message) => {
           simulation.note(name, 'fatal', message);
-          // Not from within: a crash in the middle of its own event would leave half of it to run.
+          // Defer the crash, since crashing inside the host's own event would let the rest of that event run.
           simulation.after(0, () => machine.crash('process'));
         },
         observe: (event) => {
@@ -172,7 +172,7 @@ function listen(host: Host, store: CausalStore): void {
   );
 }
 
-/** Keys and what decides them, tombstones left out: a replica may have forgotten them already. */
+/** Hashes the keys and their winning writes. Tombstones are omitted, since they may be collected. */
 function hashOf(
   writes: Iterable<Parameters<typeof versionOf>[0] & { key: string; value: string | undefined }>,
 ): string {

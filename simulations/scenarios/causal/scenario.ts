@@ -10,7 +10,7 @@ import { drawPlan, type Plan } from './plan.ts';
 import { port, SimulatedReplica } from './replica.ts';
 import { Session } from './session.ts';
 
-/** The states are looked at after so many events; what is applied is checked always. */
+/** States are compared at this interval of events. Applied records are checked at every event. */
 const lookEvery = 200;
 
 /**
@@ -27,7 +27,7 @@ export function causalScenario(mutant?: Mutant): Scenario {
     name: mutant === undefined ? 'causal' : `causal-${mutant.name}`,
     summary: 'replicas of the causal store and clients that move between them',
     faults: (prng) => {
-      // Not within the run: a mutant that cannot be made must not pass for one that was found.
+      // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
       open ??= mutant === undefined ? openCausalStore : loadOpenCausalStore(mutant);
       return drawFaults(prng);
     },
@@ -144,8 +144,8 @@ class CausalSubject implements Subject {
   }
 
   /**
-   * Tokens are monotone: who covers the new one covers the old one, by its vector or in effect. A replica
-   * that comes back hands in, with a write, those writes it depends on; their own dots may come later.
+   * Checks that tokens are monotonic: a replica that covers the new one covers the old one, by its vector or
+   * in effect. A rejoining replica resubmits a write with its dependencies, whose own dots may arrive later.
    */
   #onToken(before: string, after: string): void {
     const older = decodeToken(before, 0);
@@ -193,7 +193,7 @@ class CausalSubject implements Subject {
     const at = this.#replicas[prng.below(this.#replicas.length)]?.answering;
     const whom = this.#replicas[prng.below(this.#replicas.length)] as SimulatedReplica;
     const present = prng.chance(0.5);
-    // More than one at a time would be another story: the others have to be able to say who is gone.
+    // Remove one member at a time, so that the others can agree on which is gone.
     if (at === undefined || (!present && this.#removed.size > 0 && !this.#removed.has(whom))) return;
     this.#simulation.note(whom.name, present ? 'put-view' : 'delete-view');
     at.changeView(whom.address, present, () => {});
@@ -202,14 +202,14 @@ class CausalSubject implements Subject {
     if (prng.chance(0.5)) this.#cutOff(whom);
   }
 
-  /** Operators remove what they no longer reach; clients may reach it all the same. */
+  /** Operators remove replicas that they cannot reach, although clients may still reach them. */
   #cutOff({ name }: SimulatedReplica): void {
     const others = this.#plan.replicas.filter((other) => other !== name);
     const partition = this.#simulation.partition([name], others);
     this.#simulation.after(10_000 * this.#simulation.prng.fraction(), () => partition.mend());
   }
 
-  /** In the end the operator wants all of them, and says so until everybody knows. */
+  /** At the end, the operator re-adds all replicas, repeating until every member knows. */
   #bringBack(): void {
     if (this.#removed.size === 0 || this.#simulation.prng.chance(0.9)) return;
     for (const whom of this.#removed) {

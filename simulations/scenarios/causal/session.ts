@@ -18,7 +18,7 @@ export interface SessionOptions {
   readonly replicas: readonly SimulatedReplica[];
   readonly history: CausalHistory;
   readonly onAcknowledged: (write: Acknowledged) => void;
-  /** Called with what a replica that nothing ails has failed to do. */
+  /** Called when a healthy replica violates availability. */
   readonly onBreach: (what: string) => void;
   /** Called with each token a client gets, and the one it had. */
   readonly onToken: (before: string, after: string) => void;
@@ -37,7 +37,7 @@ interface PendingRequest {
   readonly atMs: number;
 }
 
-/** One client: it does one thing at a time, at one replica or another, and carries its token along. */
+/** A sequential client that moves between replicas and carries its token along. */
 export class Session {
   readonly #options: SessionOptions;
   readonly #label: string;
@@ -55,7 +55,7 @@ export class Session {
     this.#later();
   }
 
-  /** No further requests. */
+  /** Stops sending requests. */
   stop(): void {
     this.#isOver = true;
   }
@@ -105,7 +105,7 @@ export class Session {
         tell(undefined);
         settle(undefined);
       });
-      // To a replica that is down or stopped the request never gets.
+      // The request never reaches a replica that is down or paused.
       const { answering } = replica;
       if (answering === undefined) return;
       const done = (answer: StoreResult): void => {
@@ -160,7 +160,7 @@ export class Session {
     const { key } = operation;
     if (answer.kind === 'found') session.get(key, JSON.parse(answer.value) as string);
     else if (answer.kind === 'absent') {
-      // A delete that found nothing may still have left its mark, if it was overtaken on its way.
+      // A delete that found nothing may still have written a tombstone, if another write overtook it.
       if (operation.kind === 'delete') this.#record(operation, 'unknown');
       session.absent(key);
     } else {

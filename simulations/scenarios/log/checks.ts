@@ -1,15 +1,15 @@
 import type { SimulatedLog } from './replica.ts';
 
 /**
- * Raft's promises (Raft, figure 3), checked while replicas run. Whatever took effect anywhere is kept by
- * index: it is committed, so all others must apply the same, and who begins to lead must have all of it.
+ * Checks Raft's guarantees (figure 3) while replicas run. Every applied entry is recorded by index. It is
+ * committed, so all other replicas must apply the same one, and every new leader must have it.
  */
 export class LogChecks {
   readonly #leaders = new Map<number, number>();
   readonly #committed: { readonly term: number; readonly text: string }[] = [];
   problem: string | undefined;
 
-  /** State Machine Safety. */
+  /** Checks State Machine Safety. */
   applied(id: number, index: number, term: number, command: Uint8Array | undefined): void {
     const text = command === undefined ? '' : Buffer.from(command).toString();
     const known = this.#committed[index];
@@ -22,7 +22,7 @@ export class LogChecks {
     }
   }
 
-  /** Election Safety. */
+  /** Checks Election Safety. */
   leads(id: number, term: number): void {
     const known = this.#leaders.get(term);
     if (known !== undefined && known !== id) {
@@ -47,7 +47,7 @@ export class LogChecks {
     }
   }
 
-  /** Log Matching: where two logs have the same term, all before is the same. */
+  /** Checks Log Matching: logs with the same term at an index are identical up to it. */
   looksAtPairs(replicas: readonly SimulatedLog[]): void {
     const logs = replicas.flatMap(({ log, id }) =>
       log === undefined ? [] : [{ id, log: log.replica.state.log }],

@@ -33,7 +33,7 @@ export class ListClient {
     this.#later();
   }
 
-  /** No further operations. */
+  /** Stops starting operations. */
   stop(): void {
     this.#isOver = true;
   }
@@ -83,7 +83,7 @@ export class ListClient {
         again.cancel();
         simulation.after(5 + 50 * simulation.prng.fraction(), attempt);
       };
-      // There and back takes its time.
+      // Simulate the network delay of the round trip.
       simulation.after(simulation.prng.fraction() * 2, () => {
         const { answering } = this.#at;
         if (answering === undefined || isSettled) return;

@@ -2,8 +2,8 @@ import { calm, type FaultProfile, swarm } from 'holdfast/simulator';
 import type { Prng } from 'holdfast/std';
 
 /**
- * Half of the runs meet a random half of everything. In the others one trouble comes again and again: power
- * that fails everywhere, a network that divides, processes that stand still for long.
+ * Half of the runs get a random half of all faults. The others repeat one fault: power cuts of all replicas,
+ * partitions, or long process pauses.
  */
 export function drawFaults(prng: Prng): FaultProfile {
   const all = swarm(prng, { downHostsMax: prng.chance(0.3) ? 9 : 1 });
@@ -47,9 +47,7 @@ export function drawFaults(prng: Prng): FaultProfile {
   return all;
 }
 
-/**
- * One disk is put back from a copy, or is a new one, time and again, while the network divides the others.
- */
+/** Repeatedly restores one disk from a copy or replaces it, while partitioning the other replicas. */
 function oldDisks({ network, disk, clock, schedule }: FaultProfile, prng: Prng): FaultProfile {
   const often = { crashEveryMs: 500 + prng.below(1_500), powerChance: 1, downMsMax: 300, downHostsMax: 1 };
   const damage = {
@@ -68,7 +66,7 @@ function oldDisks({ network, disk, clock, schedule }: FaultProfile, prng: Prng):
   };
 }
 
-/** For `shortLivedLeaders`. */
+/** The fault profile for `shortLivedLeaders`. */
 export const slowNetwork: FaultProfile = {
   ...calm,
   network: { ...calm.network, latencyMsMin: 4, latencyMsMax: 12 },

@@ -3,7 +3,7 @@ import { checkLinearizable, type Model, type TimedOperation } from 'holdfast/che
 /** The appended text, or undefined for a read of the length. */
 export type ListInput = string | undefined;
 
-/** A list as clients see it: who adds gets the place, who looks the length. */
+/** The sequential model of the list: an append returns its index, and a read returns the length. */
 const listModel: Model<number, ListInput, number> = {
   initial: () => 0,
   step(length, input, answered) {

@@ -1,10 +1,10 @@
 import type { StateMachine } from 'holdfast/replicated-log';
 import { ByteReader, ByteWriter } from 'holdfast/std';
 
-/** Texts of a chunk of a snapshot: few, so that there are several. */
+/** Texts per snapshot chunk. It is small, so that snapshots have several chunks. */
 const chunkTexts = 20;
 
-/** A list that commands add their text to. Who adds gets the place, from 0 on. */
+/** A list to which each command appends its text. The result is the text's index, from 0. */
 export class ListMachine implements StateMachine {
   texts: string[] = [];
 
@@ -16,7 +16,7 @@ export class ListMachine implements StateMachine {
   }
 
   snapshot(): () => Uint8Array | undefined {
-    // Others are only ever added behind them.
+    // The list is append-only, so the snapshot needs no copy.
     const { texts } = this;
     const { length } = texts;
     let at = 0;

@@ -1,14 +1,14 @@
 import type { openReplicatedLog } from 'holdfast/replicated-log';
 import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
 
-/** The checks of the scenario, by what a failure of each says. */
+/** The scenario's checks, each identified by its failure message. */
 export const findings = {
   'election safety': 'Election safety',
   'state machine safety': 'State machine safety',
   'leader completeness': 'Leader completeness',
   'exactly once': 'was added twice',
   linearizability: 'Not linearizable',
-  /** Whichever sees it first: a lost entry shows in several ways. */
+  /** Any check may find it, because a lost entry shows in several ways. */
   any: '',
 } as const;
 
@@ -23,7 +23,7 @@ export const findings = {
  */
 export interface Mutant extends SourceMutant {
   readonly foundBy: keyof typeof findings;
-  /** It shows only where leaders come and go: see `shortLivedLeaders`. */
+  /** The bug shows only under rapid leader changes; see `shortLivedLeaders`. */
   readonly needsShortLivedLeaders?: boolean;
 }
 

@@ -11,13 +11,13 @@ export interface Plan {
   readonly readChance: number;
   /** How often a client stays with a replica that has failed it. */
   readonly stayChance: number;
-  /** Small ones are full now and then: who lags is sent a snapshot. */
+  /** Small buffers fill up occasionally, so that lagging followers are sent snapshots. */
   readonly buffers: Partial<LogBuffers>;
   /** Mean time between changes of the members; 0 for none. */
   readonly changeEveryMs: number;
   /**
-   * Most leaders are killed so soon after they were elected, before what they have begun is over: the story
-   * of the paper's figure 8. 0: none is.
+   * Most leaders are killed this soon after their election, before their entries commit, as in figure 8 of
+   * the Raft paper. 0 disables it.
    */
   readonly leaderLifeMs: number;
 }
@@ -47,8 +47,8 @@ function drawBuffers(prng: Prng, areTiny: boolean): Partial<LogBuffers> {
 }
 
 /**
- * Nothing but leaders that are killed before what they have begun is over, on a network slower than its
- * disks: the one way to some mistakes, which runs of all kinds meet once in many thousand.
+ * A plan whose only fault is leaders killed soon after election, on a network slower than the disks. It
+ * reliably exposes bugs that general runs hit once in many thousands.
  */
 export function shortLivedLeaders(prng: Prng): Plan {
   const buffers = { batchBytesMax: 1, messagesInFlightMax: 1 };

@@ -13,7 +13,7 @@ export const port = 8111;
 
 const folder = '/data';
 
-/** After so long a supervisor would start a replica again that cannot open its disk, or has ended itself. */
+/** The delay before restarting a replica that cannot open its disk or has exited, as a supervisor would. */
 const retryMs = 500;
 
 export interface SimulatedLogOptions {
@@ -45,7 +45,7 @@ export class SimulatedLog {
     });
   }
 
-  /** Undefined while it is down, or still reading its disk. */
+  /** Undefined while the replica is down or still replaying its journal. */
   get log(): ReplicatedLog | undefined {
     return this.#options.machine.up ? this.#log : undefined;
   }
@@ -76,7 +76,7 @@ export class SimulatedLog {
         recallPatienceMs: Number.POSITIVE_INFINITY,
         fatal: (message) => {
           simulation.note(name, 'fatal', message);
-          // Not from within: a crash in the middle of its own event would leave half of it to run.
+          // Defer the crash, since crashing inside the host's own event would let the rest of that event run.
           simulation.after(0, () => machine.crash('process'));
           simulation.after(retryMs, () => {
             if (!machine.up) machine.restart();

@@ -10,7 +10,7 @@ import { loadOpenReplicatedLog, type Mutant } from './mutants.ts';
 import { drawPlan, type Plan, shortLivedLeaders } from './plan.ts';
 import { port, SimulatedLog } from './replica.ts';
 
-/** Logs are compared with each other after so many events: it takes long. */
+/** Logs are compared at this interval of events, because comparing them is slow. */
 const lookEvery = 200;
 
 /**
@@ -24,7 +24,7 @@ export function logScenario(mutant?: Mutant): Scenario {
     name: mutant === undefined ? 'log' : `log-${mutant.name}`,
     summary: 'the replicated log (Raft) and clients that add to a list',
     faults: (prng) => {
-      // Not within the run: a mutant that cannot be made must not pass for one that was found.
+      // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
       open ??= mutant === undefined ? openReplicatedLog : loadOpenReplicatedLog(mutant);
       return mutant?.needsShortLivedLeaders === true ? slowNetwork : drawFaults(prng);
     },
@@ -137,14 +137,14 @@ class LogSubject implements Subject {
         const isThere = leader.status().members.some((member) => member.id === id);
         simulation.note('', isThere ? 'remove' : 'add', `${id}`);
         const change = isThere ? ({ kind: 'remove', id } as const) : this.#addition(id);
-        // Three that work are needed for one that does not.
+        // Keep at least three members, so that one failure is tolerated.
         if (!isThere || leader.status().members.length > 3) leader.changeMembers(change, () => {});
       }
       this.#changeNowAndThen();
     });
   }
 
-  /** In the end all of them are wanted. */
+  /** At the end, re-adds all removed replicas. */
   #bringBack(leader: ReplicatedLog): void {
     const { members } = leader.status();
     const missing = this.#replicas.find(({ id }) => members.every((member) => member.id !== id));

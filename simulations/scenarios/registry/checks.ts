@@ -11,7 +11,7 @@ export const service = 'a';
 /** Three keep-alives of a registry whose clock runs fast. */
 const confirmMsMin = 5_500;
 
-/** Everything that must hold at every step. The first thing that does not is `problem`. */
+/** Checks the invariants at every step. `problem` is the first violation. */
 export class Checks {
   problem: string | undefined;
   /**
@@ -19,7 +19,7 @@ export class Checks {
    */
   readonly truth = new Map<string, Instance>();
   readonly #simulation: Simulation;
-  /** By id: the incarnation that sorts last. */
+  /** The latest incarnation of each instance, by id. */
   readonly #latest = new Map<string, string>();
   readonly #announced = new Map<string, Instance>();
   readonly #epochs = new Map<string, EpochHistory>();
@@ -65,7 +65,7 @@ export class Checks {
     this.#blame(`registry ${epoch}`, `${id} is listed with what ${incarnation} never announced`);
   }
 
-  /** A registry begins to send to a watcher. */
+  /** Called when a registry starts streaming to a watcher. */
   streamBegins(registry: string, watcher: string): void {
     this.#streams.set(`${registry} ${watcher}`, this.#simulation.nowMs);
   }
@@ -87,8 +87,8 @@ export class Checks {
   }
 
   /**
-   * Whether it must not be dropped. One whose clock had been set back before it started may be superseded
-   * by late news of its own past, for a lease: it is not held to this, only to convergence.
+   * Whether the instance must not be dropped. If its clock was set back before it started, a late message of
+   * an earlier incarnation may supersede it for one lease, so only convergence is required of it.
    */
   mustStay({ id, incarnation }: Instance): boolean {
     if (incarnation !== this.#latest.get(id)) return false;
@@ -159,8 +159,8 @@ class WatcherChecks implements StreamTap {
   }
 
   /**
-   * A live instance may only be dropped when its registry had not heard of it for a lease, and not right
-   * after a reconnect: the registry may have been out of everybody's reach.
+   * A live instance may be dropped only after its registry has not heard from it for a lease, and not right
+   * after a reconnect, since the registry may have been unreachable for all clients.
    */
   #dropped(instance: Instance): void {
     if (!this.#checks.mustStay(instance)) return;

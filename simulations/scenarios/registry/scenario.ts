@@ -67,7 +67,7 @@ class RegistrySubject implements Subject {
   /** By host, the list or view of its current incarnation. */
   readonly #stores = new Map<string, RegistryStore>();
   readonly #shown = new Map<string, Parameters<typeof sameInstances>[0]>();
-  /** By host: makes its instance leave in order. */
+  /** The function that drains each host's instance gracefully, by host. */
   readonly #drains = new Map<string, () => void>();
   #loads = true;
   #ports = 0;

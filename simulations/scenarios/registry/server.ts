@@ -58,7 +58,7 @@ function stream(
       const [service, resume = ''] = request.trim().split(' ');
       onWatcher(connection.remote.host);
       const send = (frame: WatchFrame): void => {
-        // As the real one does: who leaves too much unread is cut off.
+        // Like the real registry, disconnect a watcher that falls too far behind.
         if (!connection.write(Buffer.from(encodeFrame(frame)))) connection.destroy();
       };
       const from = parsePosition(resume);

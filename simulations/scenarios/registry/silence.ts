@@ -3,7 +3,7 @@ import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 /** A registry may drop an instance without any other reason after this long without hearing from it. */
 const quietMs = 5_400;
 
-/** News travels: what was dropped for a reason this long ago may reach a watcher only now. */
+/** A drop that was justified this long ago may still be in flight to a watcher. */
 const reasonLastsMs = 60_000;
 
 /** A registry that was paused for longer adds the time to every lease. */
@@ -50,7 +50,7 @@ export class Silence {
     this.#pausedSinceMs = undefined;
   }
 
-  /** It took a put. One that was overtaken renews nothing. */
+  /** Records a registration. One that arrives out of order does not renew the lease. */
   heard(incarnation: string, sequence: number): void {
     const before = this.#heard.get(incarnation);
     if (before !== undefined && sequence <= before.sequence) return;
@@ -58,7 +58,7 @@ export class Silence {
     this.#heard.set(incarnation, { atMs: this.#ranMs, sequence });
   }
 
-  /** Whether it may have dropped this one lately for its silence. */
+  /** Whether the registry may recently have expired this incarnation's lease. */
   mayHaveDropped(incarnation: string): boolean {
     this.#note(incarnation);
     const atMs = this.#reasons.get(incarnation);

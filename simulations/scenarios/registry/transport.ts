@@ -30,9 +30,8 @@ export interface StreamTap {
 }
 
 /**
- * The registry client's way to a simulated registry. Announcements are datagrams, which is harsher than
- * HTTP: they overtake one another and come twice. Streams are connections: whole and in order until they
- * break.
+ * The registry client's transport to a simulated registry. Registrations are datagrams, which is harsher than
+ * HTTP because they can be reordered and duplicated. Streams are reliable until they break.
  */
 export class SimulatedTransport implements RegistryTransport {
   readonly #simulation: Simulation;

@@ -14,7 +14,7 @@ import {
 const repeatMs = 400;
 const patienceMs = 5_000;
 
-/** One process's way to the catalog. */
+/** One process's client of the catalog. */
 export class CatalogLine implements Catalog {
   readonly #simulation: Simulation;
   readonly #host: Host;

@@ -10,7 +10,7 @@ import type { Plan } from './plan.ts';
 export const catalogName = 'catalog';
 export const catalogPort = 8101;
 
-/** Its process ends when it cannot go on, and is started again, as a supervisor would. */
+/** The delay before restarting the catalog after a fatal error, as a supervisor would. */
 const restartMs = 500;
 
 export type CatalogRequest =
@@ -98,7 +98,7 @@ export class SimulatedCatalog {
     });
   }
 
-  /** Not from within its own event, of which half would be left to run. */
+  /** Defers the crash, since crashing inside the host's own event would let the rest of that event run. */
   #end(why: string): void {
     this.#simulation.note(catalogName, 'ends', why);
     this.#simulation.after(0, () => this.machine.crash('process'));

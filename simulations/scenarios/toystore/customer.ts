@@ -5,7 +5,7 @@ import type { Purchase, ShopHistory } from './history.ts';
 import type { OrderOutcome } from './order-line.ts';
 import type { Plan } from './plan.ts';
 
-/** A customer's connection is given up after this: later than a front end gives up. */
+/** A customer's timeout, which is longer than a front end's. */
 const patienceMs = 12_000;
 
 export interface CustomerOptions {
@@ -15,7 +15,7 @@ export interface CustomerOptions {
   readonly history: ShopHistory;
 }
 
-/** Looks toys up, buys some and looks for what was bought: one thing at a time, at any front end. */
+/** A sequential client that looks up toys, buys them and reads its orders, at any front end. */
 export class Customer {
   readonly #name: string;
   readonly #options: CustomerOptions;
@@ -34,7 +34,7 @@ export class Customer {
     return this.#isWaiting;
   }
 
-  /** No further wishes. */
+  /** Stops sending requests. */
   stop(): void {
     this.#isOver = true;
   }
@@ -123,7 +123,7 @@ export class Customer {
     this.#later();
   }
 
-  /** There and back takes its time, and may take too long. */
+  /** Sends a request with a simulated round trip, which may time out. */
   #ask<Answer>(
     send: (frontEnd: SimulatedFrontEnd, done: (answer: Answer | undefined) => void) => void,
     done: (answer: Answer | undefined) => void,

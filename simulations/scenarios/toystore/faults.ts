@@ -2,14 +2,14 @@ import { calm, type FaultProfile, faultKinds, swarm } from 'holdfast/simulator';
 import type { Prng } from 'holdfast/std';
 
 /**
- * No disk rots, is lost or put back here: the catalog's is the only one that knows what is sold, and what the
- * store promises ends with it. Those of the order replicas are struck by `Troubles`.
+ * Disks are not corrupted, wiped or restored here, because the catalog's is the only record of sales and the
+ * store's guarantees depend on it. `Troubles` injects those faults into the order replicas.
  */
 const kinds = faultKinds.filter((kind) => !['corruption', 'wipe', 'restore'].includes(kind));
 
 /**
- * Most of the runs meet a random half of everything. In some, power fails everywhere again and again, or the
- * network divides; some are spared, so that much is sold, and meet only what `Troubles` has for them.
+ * Most runs get a random half of all faults. Some repeat power cuts or partitions. Some get only the faults
+ * of `Troubles`, so that many orders succeed.
  */
 export function drawFaults(prng: Prng): FaultProfile {
   const all = swarm(prng, { kinds, downHostsMax: prng.chance(0.3) ? 9 : 1 });

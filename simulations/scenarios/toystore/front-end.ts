@@ -43,7 +43,7 @@ export class SimulatedFrontEnd {
     return this.machine.up && !this.machine.paused && this.#present?.feed.isLive === true;
   }
 
-  /** `done` gets nothing when the connection breaks. */
+  /** `done` receives undefined if the connection breaks. */
   order(question: OrderQuestion, done: (outcome: OrderOutcome | undefined) => void): void {
     this.#serve(done, ({ orders }, reply) => {
       if (question.kind === 'find') orders.ask(question, limits.orderQueryMs, reply);
@@ -81,7 +81,7 @@ export class SimulatedFrontEnd {
     const reply = (answer: Answer | undefined): void => {
       if (present.waiting.delete(broken)) done(answer);
     };
-    // As an event of its process: while that stands still the request waits.
+    // Run as an event of the process, so that the request waits while the process is paused.
     this.machine.clock.setTimer(0, () => run(present, reply));
   }
 

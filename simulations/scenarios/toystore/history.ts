@@ -36,7 +36,7 @@ export class ShopHistory {
     this.#simulation = simulation;
   }
 
-  /** The first thing that cannot be, whatever comes later. */
+  /** The first violation that no later event can explain. */
   get problem(): string | undefined {
     return this.#problem ?? this.stock.problem;
   }

@@ -1,7 +1,7 @@
 import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
 import { type Code, code } from './code.ts';
 
-/** The checks of the scenario, by what a failure of each says. */
+/** The scenario's checks, each identified by its failure message. */
 export const findings = {
   stock: 'Stock: ',
   orders: 'The orders are ',

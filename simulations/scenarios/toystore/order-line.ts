@@ -17,20 +17,18 @@ interface Waiting {
   timer: Timer | undefined;
   /** Aborts the request in flight. Each attempt sets a new one. */
   leave: (() => void) | undefined;
-  /** A replica may have got it and not said what became of it. */
+  /** A replica may have received the request without reporting its outcome. */
   isOpen: boolean;
 }
 
 export interface OrderLineOptions {
   readonly host: Host;
-  /** Those preferred first. */
+  /** The replicas in order of preference. */
   readonly replicas: readonly string[];
   readonly checkMs: number;
 }
 
-/**
- * A front end's way to whichever replica leads, as `systems/toystore/front-end/orders.ts` has it over HTTP.
- */
+/** A front end's client of the leader, like `systems/toystore/front-end/orders.ts` without HTTP. */
 export class OrderLine {
   readonly #host: Host;
   readonly #step: (event: LeaderEvent<Waiting>) => void;

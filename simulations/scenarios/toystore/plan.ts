@@ -7,25 +7,25 @@ export interface Plan {
   readonly replicas: number;
   readonly frontEnds: number;
   readonly customers: number;
-  /** Mean time between two wishes of a customer. */
+  /** Mean time between two requests of a customer. */
   readonly thinkMs: number;
-  /** Share of the wishes that are to buy something; the others look something up. */
+  /** The share of requests that are purchases. The others are lookups. */
   readonly buyChance: number;
-  /** How often a customer has less time than a front end would take, and how little at least. */
+  /** The probability that a customer has a shorter timeout than the front end, and its minimum. */
   readonly hurryChance: number;
   readonly patienceMsMin: number;
   readonly toys: readonly Product[];
   readonly restockMs: number;
   /** Interval between a front end's leadership checks. */
   readonly checkMs: number;
-  /** Small ones are full now and then: a replica that lags is sent a snapshot. */
+  /** Small buffers fill up occasionally, so that lagging replicas are sent snapshots. */
   readonly buffers: Partial<LogBuffers>;
 }
 
 export function drawPlan(prng: Prng): Plan {
   const toys = [40, 15, 5].slice(0, 1 + prng.below(3));
   return {
-    // With a fourth one there is one to be taken out and in again.
+    // A fourth replica allows one to be removed and added again.
     replicas: prng.chance(0.2) ? 4 : 3,
     frontEnds: 1 + prng.below(2),
     customers: 2 + prng.below(4),

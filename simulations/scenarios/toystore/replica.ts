@@ -57,7 +57,7 @@ export class SimulatedReplica {
   readonly #code: OrderCode;
   #log: ReplicatedLog | undefined;
   #book: Book;
-  /** The first thing that its desk should not have done. */
+  /** The first violation by its purchase coordinator. */
   problem: string | undefined;
 
   constructor(simulation: Simulation, plan: Plan, code: OrderCode, id: number) {
@@ -73,7 +73,7 @@ export class SimulatedReplica {
     });
   }
 
-  /** Undefined while it is down or stopped, or still reading its disk. */
+  /** Undefined while the replica is down, paused or still replaying its journal. */
   get log(): ReplicatedLog | undefined {
     return this.machine.up && !this.machine.paused ? this.#log : undefined;
   }
@@ -101,7 +101,7 @@ export class SimulatedReplica {
         onStatus: (status) => replica?.onStatus(status),
         fatal: (message) => {
           this.#simulation.note(name, 'fatal', message);
-          // Not from within: a crash in the middle of its own event would leave half of it to run.
+          // Defer the crash, since crashing inside the host's own event would let the rest of that event run.
           this.#simulation.after(0, () => this.machine.crash('process'));
           this.#simulation.after(retryMs, () => {
             if (!this.machine.up) this.machine.restart();

@@ -13,7 +13,7 @@ import { drawPlan } from './plan.ts';
 import { SimulatedReplica } from './replica.ts';
 import { Troubles } from './troubles.ts';
 
-/** Whether all has come to rest is looked at after so many events: it takes long. */
+/** Convergence is checked at this interval of events, because the check is slow. */
 const lookEvery = 200;
 
 /**
@@ -28,7 +28,7 @@ export function toystoreScenario(mutant?: Mutant): Scenario {
     name: mutant === undefined ? 'toystore' : `toystore-${mutant.name}`,
     summary: 'front ends, catalog and order replicas of the toy store, and customers',
     faults: (prng) => {
-      // Not within the run: a mutant that cannot be made must not pass for one that was found.
+      // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
       loaded ??= mutant === undefined ? code : loadCode(mutant);
       return drawFaults(prng);
     },
@@ -112,7 +112,7 @@ class ToystoreSubject implements Subject {
     return undefined;
   }
 
-  /** Stock that was taken is stock that was ordered. */
+  /** Checks that the stock taken equals the stock ordered. */
   #stockProblem(): string | undefined {
     const { orders } = must(this.#replicas[0], 'a replica').book;
     const ordered = new Map<string, number>();

@@ -10,7 +10,7 @@ const nothing: Counts = { taken: 0, released: 0, restocked: 0 };
  * purchases.
  */
 export class StockSeen {
-  /** The first thing that cannot be. */
+  /** The first violation found. */
   problem: string | undefined;
   readonly #seen = new Map<string, Counts>();
   readonly #sold = new Map<string, number>();

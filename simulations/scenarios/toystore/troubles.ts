@@ -11,7 +11,7 @@ export class Troubles {
   readonly #simulation: Simulation;
   readonly #replicas: readonly SimulatedReplica[];
   #isOver = false;
-  /** Stands still for longer than the load lasts. */
+  /** A host whose pause outlasts the load. */
   #paused: SimulatedHost | undefined;
 
   constructor(simulation: Simulation, replicas: readonly SimulatedReplica[], catalog: SimulatedHost) {
@@ -27,7 +27,7 @@ export class Troubles {
   /** Injects no new faults, but lets current pauses run to their end. */
   stop(): void {
     this.#isOver = true;
-    // All are woken now; this one not before its time.
+    // The simulation now resumes all hosts, so pause this one again until its time is up.
     this.#simulation.after(0, () => this.#paused?.pause());
   }
 
@@ -37,7 +37,7 @@ export class Troubles {
     return leaders.sort((one, other) => other.status().term - one.status().term)[0];
   }
 
-  /** In the end all of them are wanted. */
+  /** At the end, re-adds all removed replicas. */
   bringBack(leader: ReplicatedLog): void {
     const { members } = leader.status();
     const missing = this.#replicas.find(({ id }) => members.every((member) => member.id !== id));
@@ -45,8 +45,8 @@ export class Troubles {
   }
 
   /**
-   * One replica loses its disk, or gets an earlier copy of it back, or its disk rots, time and again: the
-   * highest, which is preferred as soon as it has caught up, most often.
+   * Repeatedly wipes, restores or corrupts one replica's disk. It most often picks the highest id, which
+   * becomes the preferred leader once it has caught up.
    */
   #damageDisks(): void {
     const { prng } = this.#simulation;

@@ -2,7 +2,7 @@ import { limits } from 'holdfast/calls';
 import type { Violations } from '../rules.ts';
 import { type Attempt, type Check, type Endpoint, idOf, type Step } from '../watch.ts';
 
-/** Rules `probe` and `ejection`: who is kept away from calls, and how they come back. */
+/** Checks the rules `probe` and `ejection`: which instances are ejected, and how they return. */
 export class BreakersCheck implements Check {
   readonly #violations: Violations;
 
@@ -47,9 +47,9 @@ export class BreakersCheck implements Check {
   }
 
   #ejects(id: string, { before, core, nowMs }: Step): void {
-    // One that goes on being ejected takes nothing from the others.
+    // An instance that stays ejected does not reduce the remaining capacity.
     if ([...before].some(([endpoint, { state }]) => idOf(endpoint) === id && state !== 'closed')) return;
-    // Before the step, or after it: its very event may have shown that another is there, or have used it.
+    // Check before and after the step, since its event may have revealed or used another instance.
     const wasLeft = [...before].some(
       ([other, { isEligible, state, avoidUntilMs }]) =>
         idOf(other) !== id && isEligible && state === 'closed' && nowMs >= avoidUntilMs,
@@ -75,7 +75,7 @@ export class BreakersCheck implements Check {
     if (standing.isProbing && endpoint.breaker.epoch === standing.epoch) {
       this.#violations.broken('probe', `${id} gets a second probe`);
     }
-    // In the very step that opened it, it cannot be due.
+    // A probe cannot be due in the same step that opened the breaker.
     const isRepeatable = call.terms.idempotent && call.terms.isWithinRetry !== true;
     const dueMs = standing.probeAtMs + (isRepeatable ? 0 : limits.probePatienceMs);
     if (nowMs < dueMs)

@@ -4,7 +4,7 @@ import type { Attempt, Check, CoreCall, Step } from '../watch.ts';
 /** Clocks are read in fractions of a millisecond. */
 const toleranceMs = 1;
 
-/** Rule `ending`, as the core has it; the exchange looks at deadlines. */
+/** Checks the rule `ending` in the core. The exchange checks deadlines. */
 export class EndingsCheck implements Check {
   readonly #violations: Violations;
   readonly #pausedAtMs: () => number;
@@ -33,7 +33,7 @@ export class EndingsCheck implements Check {
     }
   }
 
-  /** An attempt may last for as long as its caller said. */
+  /** An attempt may last as long as its caller's timeout. */
   #inTime({ call, sentAtMs }: Attempt, nowMs: number): void {
     const { attemptTimeoutMs } = call.terms;
     if (attemptTimeoutMs === undefined || call.isCommitted || this.#pausedAtMs() >= sentAtMs) return;

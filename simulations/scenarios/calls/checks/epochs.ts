@@ -1,7 +1,7 @@
 import type { Violations } from '../rules.ts';
 import { type Attempt, type Check, type Endpoint, idOf, type Standing, type Step } from '../watch.ts';
 
-/** Rule `epoch`: what began before the instance's breaker changed, or it was replaced, says nothing. */
+/** Rule `epoch`: an attempt that predates a breaker change or a replacement must not affect the instance. */
 export class EpochsCheck implements Check {
   readonly #violations: Violations;
 
@@ -32,7 +32,7 @@ export class EpochsCheck implements Check {
     const isReported = effects.some((effect) => effect.type === 'report' && effect.report.instance === id);
     const isSent = effects.some((effect) => effect.type === 'send' && effect.attempt.endpoint === endpoint);
     if (latency.at(nowMs) !== standing.latencyMs) say('latency');
-    // Time alone makes counts smaller; restoring it clears them.
+    // Counts only decay over time, and restoring the instance clears them.
     if (recent.good > standing.good || recent.bad > standing.bad) say('outcomes');
     if (standing.isGone && isReported && breaker.state !== standing.state) say('breaker');
     if (isReported || isSent) return;

@@ -5,9 +5,9 @@ import { type Check, type Endpoint, idOf, type Step } from '../watch.ts';
 export class PlacesCheck implements Check {
   readonly #violations: Violations;
   readonly #inFlightMax: number;
-  /** Gone ones too, until nothing of them is left. */
+  /** Includes removed endpoints until their last attempt has ended. */
   readonly #seen = new Set<Endpoint>();
-  /** All together, streams included: what the transport should have open. */
+  /** The total of attempts and streams that the transport should have open. */
   total = 0;
 
   constructor(violations: Violations, inFlightMax: number) {

@@ -5,7 +5,7 @@ import { type Attempt, type Check, type CoreCall, idOf, type Step } from '../wat
 /** Clocks are read in fractions of a millisecond. */
 const toleranceMs = 1;
 
-/** Rule `queue`: first come, first served, not for long, and not too many. */
+/** Rule `queue`: the queue is FIFO, and bounded in waiting time and length. */
 export class QueueCheck implements Check {
   readonly #violations: Violations;
   readonly #lengthMax: number;
@@ -63,8 +63,8 @@ export class QueueCheck implements Check {
 }
 
 /**
- * Whether a call that waits could have gone where another one went: it has not been there, and did not have
- * to pass it over for the sake of others. Probes are first attempts of calls that may be repeated.
+ * Whether a waiting call could have used the endpoint that another got: it has not tried that endpoint, and
+ * did not have to skip it. Only first attempts of retryable calls can be probes.
  */
 function couldGo({ tried, terms }: CoreCall, { endpoint, isProbe }: Attempt, nowMs: number): boolean {
   if (tried?.includes(idOf(endpoint)) === true || nowMs < endpoint.avoidUntilMs) return false;

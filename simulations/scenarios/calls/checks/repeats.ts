@@ -5,14 +5,14 @@ import { type Attempt, type Check, type CoreCall, idOf, type Step } from '../wat
 /** The recorded attempts of a call. */
 interface History {
   readonly sent: Attempt[];
-  /** Whether everything that has ended provably never left. */
+  /** Whether every finished attempt was provably never sent. */
   neverLeft: boolean;
   isCommitted: boolean;
-  /** Whether the attempt that ended last may have a successor at no cost. */
+  /** Whether the last finished attempt may be retried without spending budget. */
   isNextFree: boolean;
 }
 
-/** Rules `budget` and `repeats`: what is sent again, how often, and on whose account. */
+/** Rules `budget` and `repeats`: which attempts are retried, how often, and at what cost in budget. */
 export class RepeatsCheck implements Check {
   readonly #violations: Violations;
   readonly #histories = new Map<CoreCall, History>();
@@ -90,7 +90,7 @@ export class RepeatsCheck implements Check {
     else this.#pays(attempt, step);
   }
 
-  /** Right after what never left, it goes where no trouble is known; a probe goes where one is wanted. */
+  /** A free retry of an unsent attempt must go to a healthy instance, unless it is a probe. */
   #free(attempt: Attempt, { event, before, nowMs }: Step): void {
     if (event.type !== 'outcome' || event.attempt.call !== attempt.call || attempt.isProbe) return;
     const standing = before.get(attempt.endpoint);

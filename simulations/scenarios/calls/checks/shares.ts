@@ -1,14 +1,14 @@
 import type { Violations } from '../rules.ts';
 import { type Check, type Endpoint, idOf, type Step } from '../watch.ts';
 
-/** Attempts from which on a share means something. */
+/** The minimum number of attempts for a share to be significant. */
 const sharedMin = 60;
 
 /** The maximum share of attempts for an instance known to fail: a tenth, plus a margin for chance. */
 const shareMax = 0.1;
 const strayMax = 3;
 
-/** Rule `attraction`: how much goes to the one instance that fails fast, until it is ejected. */
+/** Rule `attraction`: limits the traffic to an instance that fails fast, until it is ejected. */
 export class AttractionCheck implements Check {
   readonly #violations: Violations;
   readonly #failing: string;
@@ -49,7 +49,7 @@ export class AttractionCheck implements Check {
   }
 }
 
-/** Rule `poison`: for runs in which nothing but some requests is wrong. */
+/** Rule `poison`, for runs whose only fault is requests that fail everywhere. */
 export class PoisonCheck implements Check {
   readonly #violations: Violations;
 
@@ -68,7 +68,7 @@ export class PoisonCheck implements Check {
   }
 }
 
-/** Rule `starvation`: who has had a call since all is well. */
+/** Rule `starvation`: every instance gets a call after all faults are healed. */
 export class StarvationCheck implements Check {
   readonly #served = new Set<Endpoint>();
 
@@ -76,12 +76,12 @@ export class StarvationCheck implements Check {
     for (const effect of effects) if (effect.type === 'send') this.#served.add(effect.attempt.endpoint);
   }
 
-  /** All is well from now on. */
+  /** Starts tracking, once all faults are healed. */
   begin(): void {
     this.#served.clear();
   }
 
-  /** Those who have had nothing since. */
+  /** Returns the endpoints that have had no call since then. */
   starving(endpoints: readonly Endpoint[]): readonly Endpoint[] {
     return endpoints.filter((endpoint) => !this.#served.has(endpoint));
   }
