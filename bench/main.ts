@@ -47,7 +47,7 @@ for (const name of asked.length > 0 ? asked : Object.keys(benches)) {
   await (benches[name] as () => Promise<void>)();
 }
 
-/** The peers are nobody's dependency: they are installed for the bench alone. */
+/** Installs the libraries to compare with, which are dependencies of the benchmarks only. */
 function installPeers(): void {
   const folder = path.join(import.meta.dirname, 'peers');
   if (existsSync(path.join(folder, 'node_modules', '.package-lock.json'))) return;

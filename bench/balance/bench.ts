@@ -2,7 +2,7 @@ import { report, target } from '../measure/report.ts';
 import { type Result, runExperiment, type Variant, variants } from './experiment.ts';
 
 const seeds = [1, 2, 3, 4, 5];
-/** Success in Linkerd's experiment: of round robin, least loaded and peak EWMA. */
+/** The success rates that Linkerd published for round robin, least loaded and peak EWMA. */
 const published: Readonly<Record<string, string>> = {
   'round-robin alone': '95 %',
   'least-in-flight alone': '99 %',
@@ -10,7 +10,7 @@ const published: Readonly<Record<string, string>> = {
 };
 const best = 0.999;
 
-/** One slow instance of ten, by balancer: the simulator says how many calls succeed. */
+/** Simulates one slow instance out of ten, and reports each balancer's success rate. */
 export async function benchBalance(): Promise<void> {
   const measured = variants.map((variant) => ({ variant, result: total(variant) }));
   const lines = [

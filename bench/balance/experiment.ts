@@ -13,10 +13,10 @@ import { createSimulation } from 'holdfast/simulator';
 import { Prng } from 'holdfast/std';
 
 /**
- * The experiment of "Beyond Round Robin: Load Balancing for Latency" (Linkerd, 16 March 2016), after its
- * description: ten instances, one of which becomes slow by seconds for half of the time, and callers that
- * wait one second. What counts is the share of calls that succeed. Callers and policy are ours, the very
- * ones of production; the instances and the network are simulated.
+ * Reproduces the experiment of "Beyond Round Robin: Load Balancing for Latency" (Linkerd, 16 March 2016) from
+ * its description: ten instances, one of which slows by seconds for half of the time, and callers with a
+ * one-second timeout. The result is the share of calls that succeed. The callers and policies are the
+ * production code; the instances and the network are simulated.
  */
 export interface Variant {
   readonly name: string;
@@ -43,7 +43,7 @@ const slowByMs = 2_000;
 const callsPerS = 500;
 const service = 'a';
 
-/** Only the balancer decides: as in the experiment, nothing is retried and nobody ejected. */
+/** Isolates the balancer: as in the experiment, there are no retries and no ejection. */
 const bare = (balance: Balance): Variant => ({
   name: `${balance} alone`,
   policy: { balance, eject: false, attemptsMax: 1 },
@@ -107,7 +107,7 @@ export function runExperiment({ policy, idempotent }: Variant, seed: number): Re
   };
 }
 
-/** 5 ms and an exponential tail with a mean of 10 ms: now and then an answer takes 80 ms. */
+/** Latency is 5 ms plus an exponential tail with a mean of 10 ms, so an occasional response takes 80 ms. */
 function usualMs(prng: Prng): number {
   return 5 - 10 * Math.log(1 - prng.fraction());
 }

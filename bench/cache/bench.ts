@@ -2,7 +2,7 @@ import { report } from '../measure/report.ts';
 import { measurePublications, publicationsMethod } from './publications.ts';
 import { measureReads, readsMethod } from './reads.ts';
 
-/** What a read through a cache costs beside a Map, and how soon everybody has dropped what has changed. */
+/** Measures the cost of a cached read against a Map, and the latency of invalidation. */
 export async function benchCache(): Promise<void> {
   const reads = await measureReads();
   const publications = await measurePublications();

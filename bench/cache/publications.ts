@@ -12,7 +12,7 @@ interface Measured {
   readonly cpuUs: number;
 }
 
-/** How soon what is published is done, with one cache that follows over loopback, in the same process. */
+/** Measures invalidation latency with one subscribed cache in the same process, over loopback. */
 export async function measurePublications(): Promise<string[]> {
   const pair = await startPair();
   const lines = [

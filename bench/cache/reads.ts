@@ -7,7 +7,7 @@ const rounds = 5;
 const readsPerRound = 200_000;
 const keysCount = 10_000;
 
-/** One after the other, the same for all. */
+/** The sequence of keys to read, which is the same for all candidates. */
 const asked = ((): readonly string[] => {
   const prng = new Prng(1);
   const keys = Array.from({ length: keysCount }, (_, index) => `product-${index}`);
@@ -16,7 +16,7 @@ const asked = ((): readonly string[] => {
 
 interface Candidate {
   readonly name: string;
-  /** Reads all keys, those not kept from their source. */
+  /** Returns a function that reads all keys, loading misses from the source. */
   readonly start: (room: number) => () => void | Promise<void>;
 }
 
@@ -28,7 +28,7 @@ const candidates: readonly Candidate[] = [
   { name: '`Cache`, promises', start: readingCache },
 ];
 
-/** Nanoseconds of processor time a read. */
+/** Measures the CPU time per read, in nanoseconds. */
 export async function measureReads(): Promise<string[]> {
   const lines = ['| | all keys kept | a tenth kept |', '|---|---:|---:|'];
   for (const { name, start } of candidates) {
@@ -64,7 +64,7 @@ function readingMap(): () => void {
   };
 }
 
-/** What a Map can do by itself: its order is that of setting. */
+/** An LRU cache on a plain Map, which iterates in insertion order. */
 function readingOrderedMap(room: number): () => void {
   const kept = new Map<string, string>();
   return () => {

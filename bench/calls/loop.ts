@@ -31,7 +31,7 @@ async function during(ms: number, call: () => Promise<unknown>): Promise<number>
   return calls;
 }
 
-/** Every client checks its answers: a wrong one must not count as a fast one. */
+/** Every client checks its responses, so that a wrong one cannot count as a fast one. */
 export function check(value: unknown): void {
   if ((value as { echo?: unknown } | undefined)?.echo !== 'hello') {
     throw new Error(`Wrong answer: ${JSON.stringify(value)}`);

@@ -11,13 +11,13 @@ export interface Accounts {
 
 export interface Figures {
   readonly perS: number;
-  /** Of authen, for each. */
+  /** Authen's CPU time per request. */
   readonly cpuUs: number;
 }
 
 const account = { username: 'accounts', password: 'the word of accounts' };
 
-/** How many can sign in, and how often authen can say who somebody is. */
+/** Measures authen's throughput of sign-ins and user lookups. */
 export async function measureAccounts(authen: ServiceProcess): Promise<Accounts> {
   const names = { first_name: 'Bench', last_name: 'Customer' };
   await authen.ask('POST', '/authen/signup', { ...account, ...names });

@@ -10,7 +10,7 @@ import { measureFanOut } from './fan-out.ts';
 import { write } from './results.ts';
 import { measureStoring } from './storing.ts';
 
-/** The barbershop's chat beside socket.io, what authen can do, and how many messages databases take. */
+/** Measures the barbershop's chat against socket.io, authen's throughput, and message storage rates. */
 export async function benchChat(): Promise<void> {
   requireProgram('wrk', 'wrk');
   const [loadBefore = 0] = loadavg();

@@ -11,12 +11,12 @@ export const names = {
   durable: 'holdfast',
 };
 
-/** A server that people chat at. */
+/** A chat server under measurement. */
 export interface Candidate {
   readonly name: string;
-  /** Of the server so far. */
+  /** The server's CPU time so far. */
   cpuUs(): number;
-  /** Resolves when the crowd is there. */
+  /** Connects the crowd's members and resolves when all have joined. */
   gather(crowd: Crowd): Promise<Members>;
   stop(): Promise<unknown>;
 }
@@ -69,7 +69,7 @@ export async function startChat(name: string, authen: ServiceProcess, folder: st
   };
 }
 
-/** Services as users run them: no faults are let in. */
+/** Services run as in production, with fault injection off. */
 export const shipped = {
   HOLDFAST_FAULTS: 'off',
   CLUSTER_KEY: 'bench-key-bench-key-bench-key-bench-key',

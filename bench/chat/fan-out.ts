@@ -3,13 +3,13 @@ import type { Candidate } from './candidates.ts';
 import type { Heard, Members } from './members.ts';
 import { type Crowd, crowds, latencyRounds, loadShare, measuredMs, rounds, warmupMs } from './settings.ts';
 
-/** `perS`: deliveries; `cpuUs`: of the server, for each of them. */
+/** `perS` counts deliveries, and `cpuUs` is the server's CPU time per delivery. */
 export type Samples = ReadonlyMap<string, readonly Sample[]>;
 
-/** With the same share of a processor taken by each. */
+/** Latency measured at the same CPU utilization for every candidate. */
 export interface Latency {
   readonly name: string;
-  /** Messages of all members together. */
+  /** Messages per second from all members together. */
   readonly perS: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -26,7 +26,7 @@ interface Place {
   readonly members: Members;
 }
 
-/** What it costs to bring a message to everybody in its room, and how long that takes. */
+/** Measures the cost and latency of delivering a message to every member of its room. */
 export async function measureFanOut(candidates: readonly Candidate[]): Promise<readonly FanOut[]> {
   const all: FanOut[] = [];
   for (const crowd of crowds) {
@@ -35,7 +35,7 @@ export async function measureFanOut(candidates: readonly Candidate[]): Promise<r
     for (const candidate of candidates) {
       const members = await candidate.gather(crowd);
       places.set(candidate.name, { candidate, members });
-      // What runs on V8 has to be compiled first.
+      // Warm up the JIT.
       await members.talk({ perS: crowd.perS, forMs: warmupMs });
     }
     const samples = await inRounds([...places.keys()], rounds, async (name) => {

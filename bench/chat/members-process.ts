@@ -6,14 +6,14 @@ import type { Dialect, Entrance, Heard, Run, Seat } from './members.ts';
 
 /** Connections that are opened at once. */
 const openingMax = 50;
-/** For what is on its way at the end of a run. */
+/** How long to wait for messages still in flight at the end of a run. */
 const patienceMs = 60_000;
 const text = 'Do you have anything on Saturday, in the afternoon if possible?';
 
 interface Speech {
-  /** What a member says right after the connection is open. */
+  /** The frame that a member sends right after connecting. */
   readonly greeting?: string;
-  /** How a frame begins that says that it is in. */
+  /** The prefix of the frame that confirms the join. */
   readonly welcome: string;
   readonly say: (message: string, id: string) => string;
   readonly isPing: (frame: Buffer) => boolean;
@@ -76,7 +76,7 @@ async function connect({ url, headers }: Seat): Promise<WebSocket> {
   return socket;
 }
 
-/** `[@123.456]` says when it was due. */
+/** Records a message's latency. `[@123.456]` in its text is the time at which it was due. */
 function hear(frame: Buffer): void {
   const start = frame.indexOf('[@');
   if (start < 0) return;
@@ -85,7 +85,7 @@ function hear(frame: Buffer): void {
   onDelivery();
 }
 
-/** Until the next of so many events a second that do not know of each other. */
+/** Returns the time until the next event of a Poisson process with this rate. */
 const gapMs = (perS: number): number => (-Math.log(1 - prng.fraction()) * 1_000) / perS;
 
 /** Messages are due at random times, whatever the server does. */

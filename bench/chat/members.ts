@@ -2,16 +2,16 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 
-/** How members speak to a server. */
+/** The protocol that members use. */
 export type Dialect = 'socket.io' | 'holdfast';
 
-/** Where a member is, and as whom. */
+/** A member's URL and credentials. */
 export interface Seat {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Who is to come: the seats of each room. */
+/** The members to connect, by room. */
 export interface Entrance {
   readonly dialect: Dialect;
   readonly rooms: readonly (readonly Seat[])[];
@@ -24,10 +24,10 @@ export interface Run {
 }
 
 export interface Heard {
-  /** Messages that came to somebody, and would have been when nothing is lost. */
+  /** The actual number of deliveries, and the number expected without loss. */
   readonly deliveries: number;
   readonly expected: number;
-  /** From when a message was due until a member had it. */
+  /** Latency from a message's due time to its delivery. */
   readonly p50Ms: number;
   readonly p99Ms: number;
 }

@@ -16,9 +16,9 @@ export interface Measured {
   readonly accounts: Accounts;
   /** Messages a second, by database. */
   readonly stored: Readonly<Record<string, number>>;
-  /** Where the data was. */
+  /** The data folder. */
   readonly folder: string;
-  /** Load average over a minute when the bench began: what else ran. */
+  /** The one-minute load average at the start, which shows other activity on the machine. */
   readonly loadBefore: number;
 }
 

@@ -6,7 +6,7 @@ export interface Crowd {
   readonly perS: number;
 }
 
-/** The rate is one that socket.io can do, too. */
+/** The rates are low enough for socket.io to sustain. */
 export const crowds: readonly Crowd[] = [
   { name: 'one room of 100', rooms: 1, members: 100, perS: 250 },
   { name: '1,000 rooms of 2', rooms: 1_000, members: 2, perS: 2_500 },
@@ -17,7 +17,7 @@ export const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 export const warmupMs = 2_000;
 export const measuredMs = 2_000;
 
-/** Latency is looked at with this share of a processor taken. */
+/** The CPU utilization at which latency is measured. */
 export const loadShare = 0.5;
 export const latencyRounds = Math.min(rounds, 3);
 

@@ -2,8 +2,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { peer } from '../calls/peers.ts';
 
-// socket.io as its guide has a chat with rooms, over WebSockets alone. It keeps nothing, and asks nobody who
-// they are; members get the same fields as from ours.
+// A chat with rooms as in socket.io's guide, over WebSockets only. It has no storage and no authentication.
+// Members receive the same fields as from our chat.
 const http = createServer();
 const io = new (peer('socket.io').Server)(http, { transports: ['websocket'], serveClient: false });
 

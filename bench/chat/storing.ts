@@ -11,7 +11,7 @@ import { postsWaiting, storingMs, storingRounds } from './settings.ts';
 
 const chats = 100;
 
-/** Messages that are durable, a second, with as many waiting as an instance may have under load. */
+/** Measures durably stored messages per second, with the backlog that a loaded instance may have. */
 export async function measureStoring(place: DatabasePlace): Promise<number> {
   const host = nodeHost({ faultsAllowed: false });
   const { clock } = host;

@@ -15,7 +15,7 @@ type Checker = 'checker' | 'reference';
 type Deletes = 'told' | 'untold';
 
 interface Figures {
-  /** Of each round, the processor time of the thread. */
+  /** The thread's CPU time in each round. */
   readonly cpuMs: readonly number[];
   readonly historyMib: number;
   readonly peakMib: number;

@@ -7,7 +7,7 @@ const records = 5_000_000;
 const perSMin = 20_000;
 const searchMsMax = 1_000;
 
-/** What the program prints. */
+/** The results that the measuring program prints. */
 interface Figures {
   readonly perS: number;
   readonly cpuUs: number;

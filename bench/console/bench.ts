@@ -19,7 +19,7 @@ interface Run {
   readonly deathMs: number;
 }
 
-/** How soon the console is there, and how soon it shows a death, while the toy store has customers. */
+/** Measures how fast the console loads and shows a killed instance, while the toy store is under load. */
 export async function benchConsole(): Promise<void> {
   await withTopology(async ({ holdfast }) => {
     const [address] = must(/http\S+/.exec(holdfast('console')), 'the address of the console');
@@ -46,7 +46,7 @@ async function buy(over: AbortSignal): Promise<void> {
 }
 
 async function visit(browser: Browser, address: string): Promise<Run> {
-  // The page's policy would not let the questions below be evaluated.
+  // The page's content security policy would block the expressions evaluated below.
   const page = await browser.newPage({ bypassCSP: true, viewport: { width: 1280, height: 800 } });
   await page.goto(address, { waitUntil: 'commit' });
   const figuresMs = await shownAtMs(page, '.chart canvas');
@@ -62,7 +62,7 @@ async function visit(browser: Browser, address: string): Promise<Run> {
   return { paintMs, figuresMs, scriptKb: scriptBytes / 1_000, deathMs };
 }
 
-/** Resolves, once it is back, to how long the map took to show it. */
+/** Kills the leader. Once it is back, resolves to the time that the map took to show the kill. */
 async function killLeader(page: Page): Promise<number> {
   const box = '[data-id="toystore-order"] .node';
   await page.locator(`${box}[data-state="well"]`).click();
@@ -82,7 +82,7 @@ async function killLeader(page: Page): Promise<number> {
   return deathMs;
 }
 
-/** The first frame that has it, by the clock of the page. */
+/** Returns the time of the first frame that shows the selector, on the page's clock. */
 async function shownAtMs(page: Page, selector: string): Promise<number> {
   const shown = await page.waitForFunction(`document.querySelector('${selector}') && performance.now()`);
   return Number(await shown.jsonValue());

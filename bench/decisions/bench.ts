@@ -7,7 +7,7 @@ const rounds = 7;
 const callsPerRound = 200_000;
 const underWay = 64;
 
-/** What the calls core costs: one call that enters, is placed, is answered and ends, without any network. */
+/** Measures the CPU cost of one call through the calls core, from start to end, without a network. */
 export async function benchDecisions(): Promise<void> {
   const lines = ['| balance | state | 3 instances | 30 | 300 |', '|---|---|---:|---:|---:|'];
   for (const balance of balances) {
@@ -55,7 +55,7 @@ class Bench {
     this.#core.step({ type: 'view', view: { status: 'known', instances }, nowMs: 0 });
   }
 
-  /** Nanoseconds of this thread's processor time a call. */
+  /** Returns this thread's CPU time per call, in nanoseconds. */
   run(calls: number): number {
     const before = process.threadCpuUsage();
     for (let index = 0; index < calls; index++) {

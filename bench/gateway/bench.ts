@@ -24,7 +24,7 @@ import { createUser, type User } from './user.ts';
 
 type Proxies = Readonly<Record<string, Child>>;
 
-/** What a request through the gateway costs, beside other proxies before the same upstream. */
+/** Measures the cost of a request through the gateway and through other proxies, with the same upstream. */
 export async function benchGateway(): Promise<void> {
   requireProgram('wrk', 'wrk');
   requireProgram('nginx', 'nginx-light');
@@ -38,7 +38,7 @@ export async function benchGateway(): Promise<void> {
     for (const [name, start] of Object.entries(proxies)) {
       running[name] = await start(`127.0.0.1:${upstream.port}`);
     }
-    // What runs on V8 has to be compiled first.
+    // Warm up the JIT.
     for (const proxy of Object.values(running)) {
       load(proxy, user, { path: answers[0].path, connections: 32, seconds: warmupSeconds });
     }
@@ -64,7 +64,7 @@ export async function benchGateway(): Promise<void> {
   }
 }
 
-/** It answers with a constant: 40 bytes, or 64 KB below `/up/large`. */
+/** Starts an upstream with a constant response: 40 bytes, or 64 KB under `/up/large`. */
 export async function startUpstream(publicKeys: string): Promise<Child> {
   const [port = 0] = await freePorts(1);
   const small = JSON.stringify({ message: 'hello from the upstream' }).padEnd(40);
@@ -90,7 +90,7 @@ function load(
   return { perS: result.perS, cpuUs: (proxy.cpuUs() - before) / result.requests };
 }
 
-/** Each at its own pace, and the upstream itself at the same one right after. */
+/** Measures each proxy at its own rate, then the upstream alone at the same rate. */
 async function measureLatency(
   { paced, user, upstream }: { paced: PacedLoad; user: User; upstream: Child },
   running: Proxies,

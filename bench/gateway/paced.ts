@@ -15,14 +15,14 @@ export interface PacedOptions {
   readonly measuredMs: number;
 }
 
-/** From when a request was due to the end of its answer. */
+/** Latencies from a request's due time to the end of its response. */
 export interface PacedResult {
   readonly answered: number;
   readonly p50Us: number;
   readonly p99Us: number;
 }
 
-/** Requests at a fixed rate: wrk asks again only when it has its answer. */
+/** An open-loop load at a fixed rate. wrk, in contrast, waits for each response. */
 export class PacedLoad {
   readonly #program: string;
 

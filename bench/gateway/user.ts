@@ -1,6 +1,6 @@
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
-/** Somebody whom the upstream vouches for. */
+/** A user with a token that the upstream has issued. */
 export interface User {
   readonly authorization: string;
   /** What the upstream publishes at `/.well-known/jwks.json`. */

@@ -6,9 +6,9 @@ export interface ClientsOptions {
   readonly cluster: Cluster;
   readonly clients: number;
   readonly seed: number;
-  /** Of all clients together, whatever their number. */
+  /** The total request rate, regardless of the number of clients. */
   readonly requestsPerS: number;
-  /** Share of the requests of a client that writes; every other client only reads. */
+  /** The share of a writing client's requests that are writes. Every second client only reads. */
   readonly writeShare: number;
   readonly keys: number;
   readonly valueCharacters: number;
@@ -16,16 +16,16 @@ export interface ClientsOptions {
   readonly copies: number;
 }
 
-/** One client: it carries its token from each answer to its next request, at whatever replica. */
+/** One client, which carries its token from each response to its next request at any replica. */
 interface Client {
   token: string;
-  /** Where its request is under way. */
+  /** The replica at which its request is in flight. */
   askedAt: number | undefined;
-  /** Answers to earlier requests, given up since, no longer count. */
+  /** Numbers the current request, so that responses to abandoned ones are ignored. */
   request: number;
 }
 
-/** What clients have seen. */
+/** The clients' observations. */
 export class Observations {
   readonly tokenBytes: number[] = [];
   tokenEntriesMax = 0;
@@ -36,8 +36,8 @@ export class Observations {
 }
 
 /**
- * Sessions that come at a fixed rate in all, each request from a random client to a random replica that is
- * up. What is between clients and replicas takes no time: it is not what is measured.
+ * Sends requests at a fixed total rate, each from a random client to a random running replica. The path
+ * between clients and replicas takes no time, because it is not being measured.
  */
 export class Clients {
   observations = new Observations();
@@ -63,7 +63,7 @@ export class Clients {
     this.#isOver = true;
   }
 
-  /** Requests under way at a replica that has crashed are given up: the client goes on elsewhere. */
+  /** Abandons the requests in flight at a crashed replica. Their clients continue elsewhere. */
   giveUpAt(replica: number): void {
     for (const client of this.#clients) {
       if (client.askedAt !== replica) continue;
@@ -116,7 +116,7 @@ export class Clients {
     observations.tokenEntriesMax = Math.max(observations.tokenEntriesMax, dots.length);
   }
 
-  /** A random one, or the next that waits for no answer. */
+  /** Returns a random client, or the next one without a request in flight. */
   #idle(): number {
     const { length } = this.#clients;
     const start = this.#prng.below(length);

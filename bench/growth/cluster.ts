@@ -6,7 +6,7 @@ import { meteredNetwork } from './metered-network.ts';
 import { Traffic } from './traffic.ts';
 
 const port = 8090;
-/** How long a crashed replica is away: short enough that its links are not taken for cut. */
+/** The downtime of a crashed replica, short enough not to count as a partition. */
 const downMs = 100;
 
 export interface ClusterOptions {
@@ -16,7 +16,7 @@ export interface ClusterOptions {
   readonly onApplying?: ((replica: number, record: StoreRecord) => void) | undefined;
 }
 
-/** Replicas of the store on simulated hosts; what their links carry is counted. */
+/** Replicas of the store on simulated hosts, with metered links. */
 export class Cluster {
   readonly simulation: Simulation;
   readonly traffic = new Traffic();
@@ -37,7 +37,7 @@ export class Cluster {
     return this.#names.length;
   }
 
-  /** Undefined while it is down. */
+  /** Returns a replica's store, or undefined while it is down. */
   store(replica: number): CausalStore | undefined {
     return this.#stores[replica];
   }
@@ -56,12 +56,12 @@ export class Cluster {
     this.simulation.after(downMs, () => machine.restart());
   }
 
-  /** Incarnations that a replica knows of: entries of its version vector. */
+  /** The number of incarnations that a replica knows, which is the size of its version vector. */
   get origins(): number {
     return this.#first.replica.ledger.state.applied.size;
   }
 
-  /** What a replica remembers of claims, for each pair of a claimer and an origin. */
+  /** The number of claimer and origin pairs for which a replica keeps claims. */
   get claimPairs(): number {
     return [...this.#first.replica.ledger.state.claims.entries()].length;
   }

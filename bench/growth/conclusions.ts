@@ -4,10 +4,10 @@ import { paragraph } from './paragraph.ts';
 import type { MeasuredAxis } from './pictures.ts';
 import type { Axis } from './settings.ts';
 
-/** What is no more than this times as large counts as having stayed, as it does for the targets. */
+/** Growth up to this factor counts as constant, as it does for the targets. */
 const stayedMax = 1.1;
 
-/** What the figures come to, in words. What a sentence says happened is there only if it did. */
+/** Describes the results in prose. Each statement is included only if the measurements support it. */
 export function conclusions(measured: readonly MeasuredAxis[]): string[] {
   const on = (name: Axis['name']): readonly Figures[] =>
     measured.find(({ axis }) => axis.name === name)?.figures ?? [];
@@ -80,7 +80,7 @@ function growth(before: number, after: number): string {
   return `grow by ${((after / before - 1) * 100).toFixed(0)} %`;
 }
 
-/** With which power of one ratio the other has grown. */
+/** Returns the exponent that relates two growth ratios. */
 function power(grown: number, by: number): string {
   return (Math.log(grown) / Math.log(by)).toFixed(1);
 }

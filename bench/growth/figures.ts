@@ -9,7 +9,7 @@ export interface Sizes {
   readonly max: number;
 }
 
-/** What the runs of one setting, one for each seed, come to together. */
+/** The aggregated results of one setting, over one run per seed. */
 export interface Figures {
   readonly setting: Setting;
   readonly tokens: Sizes;
@@ -23,7 +23,7 @@ export interface Figures {
   readonly claimPairs: number;
   readonly writesPerS: number;
   readonly failures: number;
-  /** How much the highest bytes per write of a seed are above the lowest, as a share. */
+  /** The relative difference between the highest and lowest bytes per write across seeds. */
   readonly spread: number;
 }
 

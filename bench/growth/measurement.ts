@@ -2,52 +2,52 @@ import { Clients, Observations } from './clients.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import { type Amounts, difference } from './traffic.ts';
 
-/** What is varied. */
+/** The parameters that are varied. */
 export interface Setting {
   readonly replicas: number;
   readonly clients: number;
-  /** Of replicas, in turn, before anything is measured. */
+  /** The number of replica restarts, in rotation, before the measurement. */
   readonly restarts: number;
   /** Disks that each write waits for. */
   readonly copies: number;
 }
 
-/** What stays the same. */
+/** The parameters that are fixed. */
 export interface Load {
   readonly requestsPerS: number;
-  /** Of the requests of a client that writes; every other client only reads. */
+  /** The share of a writing client's requests that are writes. Every second client only reads. */
   readonly writeShare: number;
   readonly keys: number;
   readonly valueCharacters: number;
-  /** Before the measured time, under the same load. */
+  /** The warm-up before the measurement, under the same load. */
   readonly warmupMs: number;
-  /** The last of the restarts, which are spread over that time, is so long before its end. */
+  /** The restarts are spread over the warm-up, and end this long before it does. */
   readonly settledMs: number;
   readonly measuredMs: number;
-  /** Without load: first until nothing is left to be said, then measured. */
+  /** Two phases without load: one until the replicas are quiet, then one that is measured. */
   readonly calmMs: number;
   readonly idleMs: number;
-  /** New clients that only read, while nobody writes. */
+  /** A final phase in which new clients only read. */
   readonly readingMs: number;
 }
 
 export interface Measured {
   readonly seed: number;
-  /** Of what clients carry, each time they are given a new one, in bytes. */
+  /** The size in bytes of each token that a client received. */
   readonly tokens: readonly number[];
   readonly readersTokens: readonly number[];
-  /** Incarnations that a token names, at most. */
+  /** The maximum number of incarnations in a token. */
   readonly entriesMax: number;
   readonly reads: number;
   readonly writes: number;
   readonly failures: number;
-  /** Of all links, in the measured time. */
+  /** Traffic on all links during the measurement. */
   readonly bytes: Amounts;
   readonly counts: Amounts;
   readonly idleBytes: Amounts;
-  /** Of all links, from the first moment to the last: what the counters are checked by. */
+  /** Traffic on all links during the whole run, which is used to verify the counters. */
   readonly total: { readonly bytes: Amounts; readonly counts: Amounts; readonly written: number };
-  /** Incarnations in a replica's version vector, and pairs of them in its memory of claims. */
+  /** The incarnations in a replica's version vector, and the pairs of them in its claims. */
   readonly origins: number;
   readonly claimPairs: number;
   readonly traceHash: string;

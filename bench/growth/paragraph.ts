@@ -1,6 +1,6 @@
 const columns = 106;
 
-/** The words of a text in lines of like length; with a bullet, as an item of a list. */
+/** Wraps text into lines of similar length. With a bullet, it formats a list item. */
 export function paragraph(text: string, bullet = ''): string[] {
   const lines: string[] = [];
   const words = text.trim().split(/\s+/);

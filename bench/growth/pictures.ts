@@ -2,7 +2,7 @@ import type { ChartRow, LineChart } from 'holdfast/telemetry';
 import type { Figures, Sizes } from './figures.ts';
 import type { Axis } from './settings.ts';
 
-/** The figures along one axis, in its order. */
+/** The results along one axis, in order. */
 export interface MeasuredAxis {
   readonly axis: Axis;
   readonly figures: readonly Figures[];

@@ -91,12 +91,12 @@ function nameOf({ values, label }: Axis, index: number): string {
   return `${number(values[index] ?? 0)} ${label}`;
 }
 
-/** Sums of shares may come to a little less than nothing. */
+/** Formats a number. Rounding errors can make a sum of shares slightly negative. */
 function number(value: number): string {
   return Math.max(0, value).toLocaleString('en', { maximumFractionDigits: value < 10 ? 1 : 0 });
 }
 
-/** What the design promises of tokens. Of means: with three replicas p99 and max are at their top. */
+/** The design's targets for token size. They use means, since p99 and max saturate with three replicas. */
 function targetLines(measured: readonly MeasuredAxis[]): string[] {
   const most = Math.max(
     ...measured.flatMap(({ figures }) => figures.map((each) => each.entriesMax / each.setting.replicas)),

@@ -18,7 +18,7 @@ export const load: Load = {
 
 export const usual: Setting = { replicas: 3, clients: 100, restarts: 0, copies: 1 };
 
-/** One thing is varied, all else is as usual. */
+/** Each axis varies one parameter and keeps the defaults for the others. */
 export const axes = [
   { name: 'replicas', label: 'replicas', values: [3, 9, 27] },
   { name: 'clients', label: 'clients', values: [10, 100, 1_000, 10_000] },
@@ -27,7 +27,7 @@ export const axes = [
 
 export type Axis = (typeof axes)[number];
 
-/** Many clients need longer until each has made so many requests, on average. */
+/** The average requests per client. With many clients the run takes longer to reach it. */
 export const requestsEach = 20;
 
 export function loadFor({ clients }: Setting): Load {

@@ -1,9 +1,9 @@
 import { linkMagic } from 'holdfast/link';
 
 /**
- * What the bytes of links are for. writes, claims, openings: records, each with the share of the message
- * it came in (below); antiEntropy: vectors that ask for what is lacking; acks: what is durable elsewhere;
- * heartbeats; greetings: handshakes of links and replicas; other: snapshots, and whatever comes to be.
+ * The categories of link traffic. `writes`, `claims` and `openings` are records, each with its share of the
+ * message overhead. `antiEntropy` is the vectors of pulls, `acks` the durability acknowledgements,
+ * `greetings` the handshakes of links and replicas, and `other` snapshots and anything else.
  */
 export const purposes = [
   'writes',
@@ -20,9 +20,9 @@ export type Purpose = (typeof purposes)[number];
 export type Amounts = Readonly<Record<Purpose, number>>;
 
 /**
- * The wire of links and of the causal store, as far as a meter has to know it. Read here a second time on
- * purpose: the figures are those of the network, not of what the sender believes to send. A change of
- * either wire fails the tests of the measurement, which hold these counts against what is applied.
+ * The parts of the link and store wire formats that the meter needs. They are parsed independently on
+ * purpose, so that the results reflect the network and not the sender's accounting. A change to either format
+ * fails the measurement tests, which compare these counts with the applied records.
  */
 const headerBytes = 12;
 const frames = { hello: 1, refuse: 4, heartbeat: 16, message: 17 } as const;
@@ -47,19 +47,19 @@ const records: readonly Purpose[] = [
   'claims',
 ];
 
-/** Bytes of all links together, and how many things there were, by what they are for. */
+/** The bytes and item counts of all links together, by purpose. */
 export class Traffic {
   readonly #bytes = zeros();
   readonly #counts = zeros();
-  /** All bytes, whatever they are for, whole frames or not. */
+  /** All bytes written, including incomplete frames. */
   written = 0;
 
-  /** What it comes to since it began. */
+  /** The bytes so far, by purpose. */
   get bytes(): Amounts {
     return { ...this.#bytes };
   }
 
-  /** Records, messages or frames. */
+  /** The number of records, messages or frames, by purpose. */
   get counts(): Amounts {
     return { ...this.#counts };
   }

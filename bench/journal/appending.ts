@@ -7,9 +7,9 @@ import { type Journal, type JournalEvent, openJournal } from 'holdfast/journal';
 export interface Appended {
   readonly perS: number;
   readonly commitsPerS: number;
-  /** Of the process, a record. */
+  /** The process's CPU time per record. */
   readonly cpuUs: number;
-  /** Of the main thread, a record. */
+  /** The main thread's CPU time per record. */
   readonly threadCpuUs: number;
   readonly p50Ms: number;
   readonly p99Ms: number;

@@ -5,7 +5,7 @@ import { benchReplay, type Replay } from './replay.ts';
 import { sqliteFor } from './sqlite.ts';
 import { ways, writeFor } from './writing.ts';
 
-/** In turn: the best of them shows the disk, the median what else the machine had to do. */
+/** The rounds alternate. The best shows the disk's speed, and the median the machine's other load. */
 const writeRounds = 12;
 const writeSeconds = 0.5;
 const rounds = 12;
@@ -14,7 +14,7 @@ const recordBytes = 200;
 const appenders = [1, 16, 256];
 const through = 'O_DSYNC, zeros allocated';
 
-/** What a commit costs, and what a journal makes of it: writes alone, appenders together, reading back. */
+/** Measures raw durable writes, concurrent journal appends and journal replay. */
 export async function benchJournal(): Promise<void> {
   const writes = new Map<string, number[]>([...ways.keys()].map((name) => [name, []]));
   for (let round = 1; round <= writeRounds; round++) {

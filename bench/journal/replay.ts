@@ -9,9 +9,9 @@ const rounds = 7;
 
 export interface Replay {
   readonly records: number;
-  /** Each a round. */
+  /** The time to open the journal in each round. */
   readonly openS: readonly number[];
-  /** Of the main thread. */
+  /** The main thread's CPU time in each round. */
   readonly cpuS: readonly number[];
   readonly readS: readonly number[];
 }

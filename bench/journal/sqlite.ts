@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 
-/** Records a second, so many in each transaction. */
+/** Measures records per second with `perTransaction` records in each transaction. */
 export function sqliteFor(perTransaction: number, seconds: number, bytes: number): number {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-journal-'));
   const database = new DatabaseSync(path.join(folder, 'journal.db'));

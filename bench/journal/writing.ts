@@ -30,7 +30,7 @@ export const ways: ReadonlyMap<string, Way> = new Map([
   ['write + fdatasync, file grows', { allocated: false, through: false }],
 ]);
 
-/** Commits a second. */
+/** Measures commits per second. */
 export async function writeFor(name: string, seconds: number, bytes: number): Promise<number> {
   const way = ways.get(name) as Way;
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-journal-'));

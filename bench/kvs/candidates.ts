@@ -6,7 +6,7 @@ import type { Target } from './wire.ts';
 
 export type Operation = 'put' | 'get';
 
-/** A store, and a way to use it. */
+/** A store and the protocol used to access it. */
 export interface Candidate {
   readonly name: string;
   readonly store: Store;

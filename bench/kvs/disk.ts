@@ -18,7 +18,7 @@ const syncs = 300;
 const recordBytes = 256;
 const blockBytes = 512;
 
-/** A folder beside the data of `holdfast up`, so on the same disk; it goes when the bench ends. */
+/** Creates a temporary folder on the same disk as the data of `holdfast up`. */
 export function dataFolder(): string {
   const parent = path.join(root, '.holdfast');
   mkdirSync(parent, { recursive: true });
@@ -31,14 +31,14 @@ export function dataFolder(): string {
   return folder;
 }
 
-/** `ext4 on /dev/sda1` */
+/** Describes a folder's file system, such as `ext4 on /dev/sda1`. */
 export function fileSystemOf(folder: string): string {
   const text = execFileSync('df', ['--output=fstype,source', folder], { encoding: 'utf8' });
   const [type, source] = (text.trim().split('\n').at(-1) ?? '').split(/\s+/);
   return `${type} on ${source}`;
 }
 
-/** How long a small append with fdatasync takes there, one after the other: the median, in microseconds. */
+/** Returns the median time of sequential small appends with fdatasync, in microseconds. */
 export function syncUs(folder: string): number {
   const file = openSync(path.join(folder, 'sync'), 'w');
   const record = Buffer.alloc(recordBytes, 'x');
@@ -53,7 +53,7 @@ export function syncUs(folder: string): number {
   return median(tookUs);
 }
 
-/** What is allocated for a folder and all in it. A file that goes meanwhile counts nothing. */
+/** Returns the disk space allocated to a folder's contents. Files deleted meanwhile count as 0. */
 export function diskBytesOf(folder: string): number {
   let bytes = 0;
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {

@@ -4,13 +4,13 @@ import { fill } from './client.ts';
 import type { Store } from './stores/store.ts';
 import type { Target } from './wire.ts';
 
-/** For what was written to be replicated, put away and collected. */
+/** Time for writes to be replicated, stored and garbage-collected. */
 const settleMs = 5_000;
 
 /** What a key costs each server, in bytes: the median of the servers. */
 export interface Footprint {
   readonly fillPerS: number;
-  /** Resident memory, over what an empty server has: after the fill, with what was not collected yet. */
+  /** Resident memory above that of an empty server, after the fill and including uncollected garbage. */
   readonly memoryBytes: number;
   readonly diskBytes: number;
 }

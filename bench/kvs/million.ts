@@ -31,7 +31,7 @@ export async function benchKvsMillion(): Promise<void> {
   write(figures, setting.describe());
 }
 
-/** One store at a time: a million keys of three of them would be much memory for one machine. */
+/** Measures one store at a time, because three with a million keys each would need too much memory. */
 async function measureOne(
   { folder }: Setting,
   start: (folder: string) => Promise<Store>,

@@ -4,13 +4,13 @@ import type { Store } from './stores/store.ts';
 const recoveredWithinMs = 120_000;
 
 export interface Recovery {
-  /** One server killed with -9 and started again while the others go on, in milliseconds. */
+  /** Milliseconds to recover one server killed with -9 while the others keep running. */
   readonly oneMs: number;
-  /** All of them at once: until the last one answers. */
+  /** Milliseconds until the last server responds after all were killed at once. */
   readonly allMs: number;
 }
 
-/** From the start of a killed server until it answers a read of a key with the value of before. */
+/** Measures the time from a killed server's restart until it serves a key's earlier value. */
 export async function measureRecovery(store: Store, key: string): Promise<Recovery> {
   const all = store.addresses.map((_, index) => index);
   const value = must(await store.read(0, key), 'the key was filled');

@@ -5,7 +5,7 @@ import { names } from './candidates.ts';
 import { generatorsMethod } from './load.ts';
 import { type Contest, dataset, rounds, seconds, warmupSeconds } from './throughput.ts';
 
-/** What each table is held against. */
+/** The reference candidates that each table is compared with. */
 const references: References = {
   throughput: {
     'etcd HTTP': names.etcdHttp,
@@ -84,7 +84,7 @@ function method(idle: Readonly<Record<string, number>>): readonly string[] {
   ];
 }
 
-/** `etcd 3.4.23` */
+/** Returns a program's version, such as `etcd 3.4.23`. */
 export function versionOf(program: string): string {
   const text = execFileSync(program, ['--version'], { encoding: 'utf8' });
   const version = /(?:etcd Version: |v=)(\S+)/.exec(text)?.[1] ?? 'of an unknown version';

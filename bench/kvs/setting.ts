@@ -14,12 +14,12 @@ const busy =
 /** The environment that the store benchmarks share. */
 export interface Setting {
   readonly folder: string;
-  /** For the method: the disk, and how busy the machine is. */
+  /** Describes the disk and the machine's load for the report. */
   readonly describe: () => readonly string[];
 }
 
 export function prepare(): Setting {
-  // What was started ends with this process, and this process ends on Ctrl-C.
+  // Exit on a signal, so that the started servers are stopped with this process.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
   const folder = dataFolder();
   const disk = fileSystemOf(folder);

@@ -90,7 +90,7 @@ function write(
   ]);
 }
 
-/** A round that saw nothing was slow in nothing: it meets no target. */
+/** Formats the target line. A round that observed no writes fails the target despite its zero latency. */
 export function targetLine(own: readonly VisibilityResult[]): string {
   const p99Ms = latencyMs(own, 'p99');
   const sum = (of: (result: VisibilityResult) => number): number =>

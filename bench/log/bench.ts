@@ -43,7 +43,7 @@ export async function benchLog(): Promise<void> {
   }
 }
 
-/** Every key has a value before, so that what is read back at the end can be checked. */
+/** Writes every key first, so that the final reads can be checked. */
 async function fillBoth(log: Store, etcd: Store): Promise<void> {
   const leader = log.addresses[await leaderOf(log)] as string;
   await fill({ protocol: 'kvs', addresses: [leader] }, { keys, valueBytes });

@@ -11,11 +11,11 @@ import { keys, seconds, valueBytes } from './settings.ts';
 
 const linkLoad = path.join(import.meta.dirname, 'link-load.ts');
 
-/** A store, and a way to write to it. */
+/** A store and the protocol used to write to it. */
 export interface Candidate {
   readonly name: string;
   readonly store: Store;
-  /** A closed loop with so many writes in flight. */
+  /** Runs a closed loop with `inFlight` concurrent writes. */
   readonly put: (inFlight: number, measuring: () => void) => Promise<LoadResult>;
 }
 

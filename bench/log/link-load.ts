@@ -10,7 +10,7 @@ import { keys, linkWarmupMs, seconds as measuredSeconds, valueBytes } from './se
 
 // A closed loop of writes over link. Its last line of output is a LoadResult in JSON.
 const requestTimeoutMs = 10_000;
-/** Made before: what is measured is the way to the log. */
+/** Commands are encoded in advance, so that only the path to the log is measured. */
 const preparedCount = 4_096;
 
 const { values: options } = parseArgs({

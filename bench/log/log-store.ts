@@ -5,7 +5,7 @@ import { freePorts } from '../measure/ports.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const main = path.join(import.meta.dirname, 'replica/main.ts');
-/** As `holdfast up` has it: without, half of a start is compiling. */
+/** The compile cache, as in `holdfast up`. Without it, compiling takes half of the startup time. */
 const compiled = path.join(root, 'node_modules/.cache/holdfast/compiled');
 
 /** The replicas, and where each is reached over link. */

@@ -6,7 +6,7 @@ import { median } from '../measure/rounds.ts';
 import { names } from './candidates.ts';
 import { keys, linkWarmupMs, rounds, seconds, valueBytes } from './settings.ts';
 
-/** By how many writes were in flight. */
+/** The results, by the number of writes in flight. */
 export type Contests = ReadonlyMap<number, Results>;
 
 export function write(contests: Contests, setting: readonly string[]): void {

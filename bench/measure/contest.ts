@@ -1,7 +1,7 @@
 import { percentile } from './percentile.ts';
 import { median, rows, type Sample } from './rounds.ts';
 
-/** In microseconds. */
+/** Latency percentiles in microseconds. */
 export interface Latencies {
   readonly p50: number;
   readonly p99: number;
@@ -18,9 +18,9 @@ export function latenciesOf(tookUs: readonly number[]): Latencies {
 export interface LoadResult {
   readonly operations: number;
   readonly seconds: number;
-  /** Of the load program itself, user and system. */
+  /** The user and system CPU time of the load generator itself. */
   readonly cpuUs: number;
-  /** How often each status came that is no success. */
+  /** The count of each error status. */
   readonly errors: Readonly<Record<string, number>>;
   readonly latencyUs: Latencies;
 }
@@ -32,10 +32,10 @@ export interface Figures extends Sample {
   readonly errors: Readonly<Record<string, number>>;
 }
 
-/** By candidate, what each round gave. */
+/** The results of each round, by candidate. */
 export type Results = ReadonlyMap<string, readonly Figures[]>;
 
-/** `spentUs`: CPU of the servers in the measured time. What failed is no operation done. */
+/** `spentUs` is the servers' CPU time during the measurement. Failed operations are not counted. */
 export function figuresOf(result: LoadResult, spentUs: number): Figures {
   const { operations, errors, seconds, cpuUs, latencyUs } = result;
   const failed = Object.values(errors).reduce((sum, count) => sum + count, 0);
@@ -48,7 +48,7 @@ export function figuresOf(result: LoadResult, spentUs: number): Figures {
   };
 }
 
-/** What a table is held against, by how its columns call it. */
+/** The reference candidates of a table, by column name. */
 export interface References {
   readonly throughput: Readonly<Record<string, string>>;
   readonly cpu: readonly [title: string, name: string];
@@ -94,7 +94,7 @@ export function ratioOf(results: Results, name: string, peer: string): number {
 const rowOf = (results: Results, name: string, peer: string) =>
   rows(results, peer).find((row) => row.name === name);
 
-/** By status, all rounds together: `503: 12`. */
+/** Formats the error counts of all rounds by status, such as `503: 12`. */
 function errorsOf(all: readonly Figures[]): string {
   const sums = new Map<string, number>();
   for (const { errors } of all) {

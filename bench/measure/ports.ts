@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 
-/** Below what Linux gives to outgoing connections, so that a server that is started again finds its port. */
+/** These are below Linux's ephemeral range, so that a restarted server finds its port free. */
 const portMin = 20_000;
 const portMax = 32_000;
 const triesMax = 1_000;
 
-/** Ports of loopback that nobody listens on, no two the same. */
+/** Returns distinct free loopback ports. */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const held = new Map<number, Server>();
   for (let tries = 0; held.size < count && tries < triesMax; tries++) {
@@ -21,7 +21,7 @@ export async function freePorts(count: number): Promise<readonly number[]> {
 
 async function listening(port: number): Promise<Server | undefined> {
   const server = createServer().listen(port, '127.0.0.1');
-  // `once` rejects on `error`: somebody listens there.
+  // `once` rejects on `error`, which means that the port is in use.
   return once(server, 'listening').then(
     () => server,
     () => undefined,

@@ -17,19 +17,18 @@ interface ProfileNode {
 
 /** Shares of the time in which a thread was busy, the largest first. */
 export interface Profile {
-  /** `write, src/foundation/host/node/connection.ts` */
+  /** By function, such as `write, src/foundation/host/node/connection.ts`. */
   readonly functions: readonly (readonly [name: string, share: number])[];
-  /** `src/network/link`, `fastify`, `Node and V8`: what Node does belongs to who called it. */
+  /**
+   * By component, such as `src/network/link`, `fastify` or `Node and V8`. Node's time counts for its caller.
+   */
   readonly parts: readonly (readonly [name: string, share: number])[];
 }
 
 const root = path.resolve(import.meta.dirname, '../..');
 const runtime = 'Node and V8';
 
-/**
- * Where the time went, by a profile that Node has written (`--cpu-prof`): from so many milliseconds before
- * the end of the process until so many before it.
- */
+/** Summarizes a profile written by `--cpu-prof`, from `fromMs` to `untilMs` before the process ended. */
 export function readProfile(file: string, fromMs: number, untilMs: number): Profile {
   const profile = JSON.parse(readFileSync(file, 'utf8')) as CpuProfile;
   const nodes = new Map(profile.nodes.map((node) => [node.id, node]));

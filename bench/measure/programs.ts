@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { type Child, measured } from './child.ts';
 
-/** Programs from the system that benches use. Each says how to get it. */
+/** Checks that a system program is installed, and otherwise names the package that provides it. */
 export function requireProgram(name: string, debianPackage: string): void {
   const found = spawnSync('sh', ['-c', `command -v ${name}`]).status === 0;
   if (!found) throw new Error(`This bench needs ${name}: apt-get install ${debianPackage}`);
@@ -25,9 +25,9 @@ export interface WrkResult {
 export interface WrkOptions {
   readonly connections: number;
   readonly seconds: number;
-  /** A file in Lua that makes the requests; GET of the URL without it. */
+  /** A Lua script that generates the requests. Without one, wrk sends GET to the URL. */
   readonly script?: string;
-  /** `Accept: text/plain` */
+  /** Request headers, such as `Accept: text/plain`. */
   readonly headers?: readonly string[];
 }
 
@@ -94,14 +94,14 @@ function wrkResult(output: string): WrkResult {
 
 const msOf: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1_000, m: 60_000 };
 
-/** `     99%    1.23ms` */
+/** Parses a latency percentile from a line of wrk's output, such as `99% 1.23ms`. */
 function latencyMs(output: string, percent: number): number {
   const [, number, unit] =
     new RegExp(`^\\s+${percent}%\\s+([\\d.]+)(us|ms|s|m)\\s*$`, 'm').exec(output) ?? [];
   return Number(number) * (msOf[unit ?? ''] ?? Number.NaN);
 }
 
-/** An nginx with one worker that answers every request with the same JSON. */
+/** Starts an nginx with one worker that returns the same JSON for every request. */
 export function startNginx(port: number, body: string): Promise<Child> {
   return startNginxWith(port, `location / { default_type application/json; return 200 '${body}'; }`);
 }
@@ -127,7 +127,7 @@ http {
   return startProgram(port, 'nginx', ['-p', folder, '-c', config], folder);
 }
 
-/** One that listens at the port once it is ready; `folder` goes with it. */
+/** Starts a program and waits until it listens on the port. `folder` is removed when it stops. */
 export async function startProgram(
   port: number,
   program: string,
@@ -143,7 +143,7 @@ export async function startProgram(
 async function answering(port: number): Promise<void> {
   for (let tries = 0; tries < 100; tries++) {
     const socket = connect(port, '127.0.0.1');
-    // `once` rejects on `error`: nobody listens yet.
+    // `once` rejects on `error`, which means that the port is not open yet.
     const open = await once(socket, 'connect').then(
       () => true,
       () => false,

@@ -1,4 +1,4 @@
-/** What one measured run of one candidate gave. */
+/** The result of one measured run of one candidate. */
 export interface Sample {
   readonly perS: number;
   readonly cpuUs: number;

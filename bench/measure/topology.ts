@@ -7,9 +7,9 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 
 export interface RunningTopology {
-  /** Of `holdfast up`. */
+  /** The process id of `holdfast up`. */
   readonly pid: number;
-  /** From the start of its process to the line that says all are ready. */
+  /** The time from its start until it reports that all processes are ready. */
   readonly readyMs: number;
   /** Runs a command of `holdfast` against it, and returns what that prints. */
   holdfast(...words: string[]): string;

@@ -3,7 +3,7 @@ import { type Listed, type Moment, nowUs, obey } from './messages.ts';
 import type { TrafficCount } from './traffic.ts';
 import { firstVersionOf } from './versions.ts';
 
-/** One instance and its own client, as the process of a service has them. */
+/** One instance with its own registry client, as in a service process. */
 export interface Announcer {
   /** Resolves when it is listed. */
   start(version: number): Promise<void>;
@@ -12,7 +12,7 @@ export interface Announcer {
   readonly listedUs: number | undefined;
 }
 
-/** Runs announcers on order, and notes what they announced. */
+/** Runs announcers on the benchmark's command, and records what they registered. */
 export function serveAnnouncers(traffic: TrafficCount, create: (index: number) => Announcer): void {
   const announcers = new Map<number, { readonly announcer: Announcer; version: number }>();
   const made: Moment[] = [];

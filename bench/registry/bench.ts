@@ -5,7 +5,7 @@ import { killAndRestart } from './outage.ts';
 import { type Figures, measure, rounds } from './phases.ts';
 import { write } from './results.ts';
 
-/** The registry with a thousand instances and fifty watchers, beside etcd, and killed in the middle. */
+/** Measures the registry against etcd with 1,000 instances and 50 watchers, and its recovery from a kill. */
 export async function benchRegistry(): Promise<void> {
   const candidates: Record<string, () => Promise<Candidate>> = { holdfast: startHoldfast };
   if (hasEtcd()) candidates.etcd = startEtcd;

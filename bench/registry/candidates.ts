@@ -28,7 +28,7 @@ export async function startHoldfast(): Promise<Candidate> {
   return { server, load, stop: () => stopAll(server, load) };
 }
 
-/** The registry's own process, as `holdfast up` starts it, its log thrown away. */
+/** Starts the registry's process as `holdfast up` does, discarding its log. */
 export async function startRegistry(port: number): Promise<Child> {
   const child = spawn(process.execPath, [registryMain], {
     env: { ...process.env, PORT: String(port), CLUSTER_KEY: key },
@@ -51,7 +51,7 @@ export function hasEtcd(): boolean {
   return spawnSync('etcd', ['--version']).status === 0;
 }
 
-/** One etcd with its defaults: each write is on its disk before it is answered. */
+/** Starts one etcd with default settings, which acknowledges a write once it is on disk. */
 export async function startEtcd(): Promise<Candidate> {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-etcd-'));
   const [client, peer] = [await freePort(), await freePort()];
@@ -61,7 +61,7 @@ export async function startEtcd(): Promise<Candidate> {
   args.push('--listen-peer-urls', peerUrl, '--initial-advertise-peer-urls', peerUrl);
   args.push('--initial-cluster', `bench=${peerUrl}`);
   const child = spawn('etcd', args, { stdio: 'ignore' });
-  // Whatever ends the bench: etcd does not notice, and would go on.
+  // Stop etcd however the benchmark ends, since it would otherwise keep running.
   const end = (): void => {
     child.kill('SIGKILL');
     rmSync(folder, { recursive: true, force: true });

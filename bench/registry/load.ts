@@ -3,7 +3,7 @@ import { must } from 'holdfast/std';
 import { type Child, measured } from '../measure/child.ts';
 import type { Listed, Moment, Order, SeenResponse, Traffic } from './messages.ts';
 
-/** A process that makes load and takes orders. */
+/** A load generator process that the benchmark controls. */
 class LoadProcess {
   readonly #child: ChildProcess;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
@@ -36,7 +36,7 @@ class LoadProcess {
   }
 }
 
-/** What it died of stands above, in its own words. */
+/** The process has already printed the cause of its exit. */
 const tooEarly = (): Error => new Error('A process that makes load ended before the bench.');
 
 export interface LoadShape {
@@ -46,7 +46,7 @@ export interface LoadShape {
   readonly watchersFile: string;
 }
 
-/** Instances a process announces, and watchers it has: at most. */
+/** Maximum instances and watchers per process. */
 export const instancesEach = 250;
 export const watchersEach = 25;
 

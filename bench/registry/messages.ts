@@ -1,10 +1,10 @@
-/** What the bench asks of a process that makes load, over the channel between them. */
+/** A command that the benchmark sends to a load generator process over IPC. */
 export type Order =
-  /** Announces instances; answered when all are listed. */
+  /** Registers instances, and responds when all are listed. */
   | { readonly type: 'announce'; readonly first: number; readonly count: number }
   /** Brings one instance to its next version. */
   | { readonly type: 'change'; readonly index: number }
-  /** Opens watchers; answered when each knows `instances`. */
+  /** Opens watchers, and responds when each knows `instances` instances. */
   | { readonly type: 'watch'; readonly count: number; readonly instances: number }
   | { readonly type: 'traffic' }
   | { readonly type: 'made' }
@@ -28,35 +28,35 @@ export interface Moment {
 
 export interface Listed {
   readonly index: number;
-  /** 0: it never lost it. Undefined: it has not found it yet. */
+  /** 0 if it never lost the registry, and undefined if it has not found it again yet. */
   readonly atUs: number | undefined;
 }
 
-/** What one watcher saw: first of all a list, then changes, and what it shows now. */
+/** A watcher's observations: its initial list, the changes, and its current list. */
 export interface Seen {
   readonly moments: readonly Moment[];
-  /** When its stream last began. */
+  /** When its stream was last opened. */
   readonly openedUs: number;
-  /** Views that differ in nothing from the one before. */
+  /** The number of views identical to their predecessor. */
   readonly equalViews: number;
   /** Version by index. */
   readonly list: readonly (readonly [number, number])[];
 }
 
-/** What the streams of all watchers of a process carried, by their revisions. */
+/** Revision statistics for the streams of all watchers in a process. */
 export interface StreamCount {
   readonly changes: number;
-  /** Changes whose revision is not the next one after what came before in the stream it resumed. */
+  /** Changes whose revision does not directly follow the previous one, across resumed streams. */
   readonly outOfOrder: number;
   /** Leases that ran out: instances that could not renew in time. */
   readonly expired: number;
-  /** Of keep-alives: a position that no change led to. */
+  /** Keep-alives with a position that no change led to. */
   readonly unexplained: number;
 }
 
 export interface SeenResponse {
   readonly watchers: readonly Seen[];
-  /** Undefined where the wire is not looked at. */
+  /** Undefined if the streams are not inspected. */
   readonly streams: StreamCount | undefined;
 }
 
@@ -65,7 +65,7 @@ export function nowUs(): number {
   return Number(process.hrtime.bigint() / 1_000n);
 }
 
-/** Answers orders for as long as the bench lives. */
+/** Handles the benchmark's commands until it exits. */
 export function obey(handle: (order: Order) => unknown): void {
   process.on('message', async ({ number, order }: { number: number; order: Order }) => {
     const answer = await handle(order);

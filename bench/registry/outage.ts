@@ -9,7 +9,7 @@ import { isExact, judge, type Outage, type Verdict } from './verdict.ts';
 const beforeMs = 5_000;
 const afterMs = 12_000;
 const changesPerS = 10;
-/** A registry that was away is known in full after this; more means that something is wrong. */
+/** All lists must be correct this long after an outage. A longer delay indicates a fault. */
 const exactMsMax = 40_000;
 
 export interface Comeback {
@@ -20,7 +20,7 @@ export interface Comeback {
   readonly allBackUs: number;
   /** From the kill to the new process being ready. */
   readonly awayMs: number;
-  /** From the last change to every list being right; the lists are looked at once a second. */
+  /** The time from the last change until every list is correct, checked once a second. */
   readonly exactAfterMs: number;
   /** CPU of the new process until then, its start included. */
   readonly cpuMs: number;
@@ -34,7 +34,7 @@ export async function killAndRestart(): Promise<Comeback> {
   try {
     await load.announce(sizes.at(-1) as number);
     await load.watch(watchers);
-    // One list of changes, so that an instance's turns stay apart.
+    // Use one schedule of changes, so that each instance's changes stay spaced apart.
     const changing = makeChanges(load, changesPerS, beforeMs + afterMs);
     await pass(beforeMs);
     const fromUs = nowUs();
@@ -55,7 +55,7 @@ export async function killAndRestart(): Promise<Comeback> {
   }
 }
 
-/** When each instance was back. One that heard of no failure has renewed by then, at the latest. */
+/** Returns when each instance was listed again. One that noticed no failure has renewed by then. */
 async function listedAgain(load: Load, backUs: number): Promise<ReadonlyMap<number, number>> {
   const renewedUs = backUs + (limits.renewMsMax + limits.requestTimeoutMs) * 1_000;
   const all = await load.listed();

@@ -8,12 +8,12 @@ import { judge, type Latency, type Verdict } from './verdict.ts';
 export const rounds = 3;
 export const sizes = [250, 500, 1_000] as const;
 export const watchers = 50;
-/** What is asked for, and enough to tell what one change costs from what is there without any. */
+/** The target rate, and one high enough to separate the cost of a change from the idle cost. */
 export const rates = [10, 100] as const;
 export const windowMs = 8_000;
-/** An instance changes again after this long at the earliest: longer than an outage here lasts. */
+/** The minimum interval between an instance's changes, which is longer than an outage here. */
 const betweenOwnChangesS = 4;
-/** For the last change to reach the watchers. */
+/** Time for the last change to reach the watchers. */
 const arriveMs = 500;
 
 /** Per second, over one window; the share is of one core. */
@@ -27,7 +27,7 @@ export interface Heartbeats {
 export interface Changes {
   readonly perS: number;
   readonly cpuShare: number;
-  /** Of the processes of all watchers. */
+  /** The CPU share of all watcher processes. */
   readonly watchersCpuShare: number;
   readonly bytesPerWatcherAndChange: number;
   readonly latencies: readonly Latency[];
@@ -35,7 +35,7 @@ export interface Changes {
 
 export interface Figures {
   readonly heartbeats: readonly Heartbeats[];
-  /** With all instances and watchers there and nothing changing. */
+  /** The idle cost, with all instances and watchers connected and no changes. */
   readonly quiet: { readonly cpuShare: number; readonly bytesPerWatcherAndS: number };
   readonly changes: readonly Changes[];
   readonly memoryMib: number;
@@ -83,7 +83,7 @@ export function within(latencies: readonly Latency[], fromUs: number, toUs: numb
 }
 
 async function measureHeartbeats(server: Child, load: Load): Promise<Heartbeats> {
-  // Past the burst of their arrival, so that only renewals are seen.
+  // Wait out the burst of registrations, so that only renewals are measured.
   await pass(1_000);
   const before = await load.announcersTraffic();
   const cpuUs = server.cpuUs();

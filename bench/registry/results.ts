@@ -108,7 +108,7 @@ function changeLines(all: Rounds): string[] {
   return lines;
 }
 
-/** What a change costs the server beyond what it does anyhow, its delivery to all watchers included. */
+/** The server's CPU time per change above its idle cost, including delivery to all watchers. */
 function cpuPerChangeUs({ quiet, changes }: Figures): number {
   const { cpuShare, perS } = last(changes);
   return ((cpuShare - quiet.cpuShare) * 1e6) / perS;

@@ -2,7 +2,7 @@ import { channel } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import type { Traffic } from './messages.ts';
 
-/** Counts what every connection that this process opens carries. */
+/** Counts the traffic on every connection that this process opens. */
 export class TrafficCount {
   requests = 0;
   #sentBytes = 0;

@@ -1,19 +1,19 @@
 import type { Moment, Seen } from './messages.ts';
 import { endOf, momentOf } from './versions.ts';
 
-/** A time without the registry, and when its clients were back at it. */
+/** A registry outage, and when its clients reconnected. */
 export interface Outage {
   readonly fromUs: number;
   /** When each instance was listed again, by index. */
   readonly listedUs: ReadonlyMap<number, number>;
   /**
-   * How long after its return a watcher may show instances that the registry does not list: those that said
-   * goodbye to no registry are among them.
+   * How long after reconnecting a watcher may show unlisted instances, including those that deregistered
+   * during the outage.
    */
   readonly settleUs: number;
 }
 
-/** How long after its making one watcher saw a change. */
+/** The delay between a change and one watcher seeing it. */
 export interface Latency {
   readonly madeUs: number;
   readonly ms: number;
@@ -24,22 +24,22 @@ export interface Verdict {
   /** Changes made, and how many of them the watchers saw, added up. */
   readonly made: number;
   readonly seen: number;
-  /** Added up over the watchers: made, but never seen. */
+  /** Changes that were made but never seen, summed over the watchers. */
   readonly missed: number;
-  /** Not seen, for the instance's next change was made before the outage was over. */
+  /** Changes not seen because the instance changed again before the outage ended. */
   readonly overtaken: number;
   /** Seen after the same or a later version of the instance, or in a view that showed nothing new. */
   readonly repeated: number;
   /** Seen but never made. */
   readonly invented: number;
-  /** Watchers whose list at the end is not that of the instances there are, each in its last version. */
+  /** Watchers whose final list differs from the latest versions of the running instances. */
   readonly wrongLists: number;
   readonly latencies: readonly Latency[];
 }
 
 type Sum = { -readonly [Key in keyof Verdict]: Verdict[Key] } & { readonly latencies: Latency[] };
 
-/** Holds what each watcher saw against what the instances did. */
+/** Compares what each watcher saw with what the instances did. */
 export function judge(made: readonly Moment[], watchers: readonly Seen[], outage?: Outage): Verdict {
   const lives = new Map<number, Map<number, number>>();
   for (const { index, version, atUs } of made) {
@@ -101,7 +101,7 @@ function comebackOf(index: number, { openedUs }: Seen, { fromUs, listedUs, settl
   return { fromUs, bothUs, settledUs: openedUs + settleUs };
 }
 
-/** Nobody has to hear of a change if the instance's next was made before both were back. */
+/** A change may be missed if the instance changed again before it and the watcher had reconnected. */
 function isOvertaken(version: number, versions: ReadonlyMap<number, number>, back: Comeback): boolean {
   const madeUs = versions.get(version) ?? Number.POSITIVE_INFINITY;
   const nextUs = versions.get(version + 1) ?? Number.POSITIVE_INFINITY;

@@ -1,13 +1,13 @@
 import type { Instance, InstanceState } from 'holdfast/calls';
 
 /**
- * What the instances of this bench go through: as in a rolling deployment each starts, is ready, drains and
- * goes, then comes back as a new life with another incarnation, weight and metadata. Each of these moments
- * has a number of its own, a version, so that nothing that is seen can be mistaken for anything else.
+ * The lifecycle of an instance, as in a rolling deployment: it starts, is ready, drains and leaves, then
+ * returns with a new incarnation, weight and metadata. Each state has a unique version number, so that every
+ * observation is unambiguous.
  */
 const moments: readonly (InstanceState | 'gone')[] = ['starting', 'ready', 'draining', 'gone'];
 
-/** Instances begin at different moments of their first life, so that all kinds of change come mixed. */
+/** Instances start in different states, so that all kinds of change are mixed. */
 export function firstVersionOf(index: number): number {
   return index % (moments.length - 1);
 }
@@ -22,12 +22,12 @@ export function lifeOf(version: number): number {
   return Math.floor(version / moments.length);
 }
 
-/** The version in which the life of `version` ends. */
+/** Returns the version at which the incarnation of `version` ends. */
 export function endOf(version: number): number {
   return lifeOf(version) * moments.length + moments.indexOf('gone');
 }
 
-/** An instance as it is announced; about as much as a service of ours says of itself. */
+/** Returns an instance's registration, of about the same size as a real service's. */
 export function instanceIn(version: number, index: number, incarnation: string): Instance {
   const moment = momentOf(version);
   const life = lifeOf(version);

@@ -2,7 +2,7 @@ import { type Moment, nowUs, obey, type Seen, type StreamCount } from './message
 import type { TrafficCount } from './traffic.ts';
 import { endOf } from './versions.ts';
 
-/** What one watcher sees, noted as it comes. */
+/** Records one watcher's observations. */
 export class Sight {
   readonly #moments: Moment[] = [];
   readonly #list = new Map<number, number>();
@@ -15,7 +15,7 @@ export class Sight {
     this.#instancesMin = instancesMin;
   }
 
-  /** Resolves when it knows as many instances as it is to begin with. */
+  /** Resolves when the watcher knows the expected initial number of instances. */
   get complete(): Promise<void> {
     return this.#complete.promise;
   }
@@ -38,7 +38,7 @@ export class Sight {
   }
 }
 
-/** Opens watchers on order, each with a client of its own, as the process of a service has one. */
+/** Opens watchers on the benchmark's command, each with its own client as in a service process. */
 export function serveWatchers(
   traffic: TrafficCount,
   open: (sight: Sight) => void,

@@ -10,7 +10,7 @@ import { inOrderOf, printSample, type Row, rows, type Sample } from '../measure/
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 const seconds = 4;
-/** Several: V8 compiles much anew when connections close for the first time. */
+/** Several warm-ups are needed, because V8 recompiles much when connections first close. */
 const warmups = 3;
 const warmupSeconds = 2;
 const connections = 32;
@@ -22,7 +22,7 @@ interface Subject {
   readonly title: string;
   readonly path: string;
   start(env: Environment): Promise<Child>;
-  /** Measured beside off and on: on, but for these variables. */
+  /** Further variants, each with telemetry on except for these variables. */
   readonly others?: Readonly<Record<string, Environment>>;
 }
 
@@ -89,7 +89,7 @@ async function compare(subject: Subject, on: Environment): Promise<Row[]> {
   return rows(samples, 'off');
 }
 
-/** With new processes each time: what V8 makes of the same code differs from one to the next. */
+/** Uses new processes each time, because V8 optimizes the same code differently in each. */
 async function measure(subject: Subject, variants: readonly Environment[]): Promise<Sample[]> {
   const children: Child[] = [];
   try {

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** Takes everything that is exported, and keeps nothing. */
+/** Accepts all exports and discards them. */
 const server = createServer((request, response) => {
   request
     .resume()

@@ -6,8 +6,8 @@ import { failovers, product } from './settings.ts';
 const settledWithinMs = 30_000;
 
 /**
- * From kill -9 of the leader until the front end answers an order that was sent at that moment, each time in
- * milliseconds. Before the next time whoever was killed is back, and has all orders.
+ * Measures the milliseconds from a kill -9 of the leader until the response to an order sent at that moment.
+ * Each round waits until the killed replica is back and has all orders.
  */
 export async function measureFailover(store: Toystore): Promise<readonly number[]> {
   const tookMs: number[] = [];

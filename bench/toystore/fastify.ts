@@ -1,7 +1,7 @@
 import { peer } from '../calls/peers.ts';
 import { product } from './settings.ts';
 
-// Bare Fastify, from the same package that services use, logging off. It has the product at hand.
+// Bare Fastify, from the same package that services use, with logging off and the product in memory.
 const app = peer('fastify')();
 app.get('/products/:name', async () => ({ data: product }));
 await app.listen({ port: 0, host: '127.0.0.1' });

@@ -7,14 +7,14 @@ import { spentBy } from './store.ts';
 
 export const script = path.join(import.meta.dirname, 'orders.lua');
 
-/** Orders with so many clients, each of whom waits for its order before the next. */
+/** The results for a number of closed-loop clients. */
 export interface OrderFigures {
   readonly clients: number;
   readonly perS: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly errors: number;
-  /** Of each part, for an order. */
+  /** The CPU time per order of each process. */
   readonly cpuUs: ReadonlyMap<string, number>;
 }
 

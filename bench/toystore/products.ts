@@ -18,7 +18,7 @@ interface Server {
   readonly pid: number | undefined;
 }
 
-/** GET /products/<name> beside a server that has the same JSON at hand. */
+/** Compares GET /products/<name> with a server that has the same JSON in memory. */
 export async function measureProducts(store: Toystore): Promise<readonly Row[]> {
   const fastify = await startChild(path.join(import.meta.dirname, 'fastify.ts'));
   const uncached = new ServiceProcess('systems/toystore/front-end/main.ts', {

@@ -16,9 +16,9 @@ export interface Measured {
   readonly orders: readonly OrderFigures[];
   readonly products: readonly Row[];
   readonly busiest: Busiest;
-  /** The shortest first. */
+  /** Failover times in ascending order. */
   readonly failoverMs: readonly number[];
-  /** Where the data was. */
+  /** The data folder. */
   readonly folder: string;
 }
 
@@ -79,7 +79,7 @@ function failoverLines(sortedMs: readonly number[]): readonly string[] {
   ];
 }
 
-/** The value that such a share of them does not exceed. */
+/** Returns a percentile of sorted values. */
 function at(sorted: readonly number[], share: number): number {
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
 }

@@ -11,7 +11,7 @@ export const profiledSeconds = 8;
 
 export const failovers = 50;
 
-/** No toy is sold out while it is measured. */
+/** Enough stock that no toy sells out during the measurement. */
 const pieces = 100_000_000;
 const names = [
   'Tux',
@@ -26,5 +26,5 @@ const names = [
   'Elephant',
 ];
 export const toys = Object.fromEntries(names.map((name) => [name, pieces]));
-/** As the catalog has it. */
+/** The product as the catalog returns it. */
 export const product = { name: 'Tux', price: 15.99, quantity: pieces };

@@ -5,15 +5,15 @@ import { toys } from './settings.ts';
 
 const leadsWithinMs = 60_000;
 
-/** What each part of the store has taken of a processor, in microseconds. */
+/** The CPU time of each of the store's processes, in microseconds. */
 export type Spent = ReadonlyMap<string, number>;
 
-/** A whole store, with its data in `folder`. Resolves when the order replica leads that is preferred. */
+/** Starts a whole store with its data in `folder`. Resolves when the preferred order replica leads. */
 export async function startToystore(
   folder: string,
   env: Readonly<Record<string, string>> = {},
 ): Promise<Toystore> {
-  // Its parts make folders of their own for their data, where the system has them; that may be in memory.
+  // The processes create their data folders in the temporary directory, which may otherwise be in memory.
   process.env.TMPDIR = folder;
   const store = await Toystore.start({ toys, env: { HOLDFAST_FAULTS: 'off', ...env } });
   const preferred = store.replicas.at(-1);

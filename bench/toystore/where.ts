@@ -12,7 +12,7 @@ export interface Busiest {
   readonly profile: Profile;
 }
 
-/** What the busiest part of a store does while orders come: of one of its own, for watching slows it down. */
+/** Profiles the busiest process under order load. It uses a separate store, since profiling slows it down. */
 export async function profileBusiest(folder: string): Promise<Busiest> {
   const profiles = mkdtempSync(path.join(folder, 'profiles-'));
   const store = await startToystore(folder, { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${profiles}` });

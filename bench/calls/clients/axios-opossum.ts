@@ -2,7 +2,7 @@ import { Agent } from 'node:http';
 import { check, concurrency, loop } from '../loop.ts';
 import { peer } from '../peers.ts';
 
-// As people write it: keep-alive on, a timeout, a breaker around each call.
+// A typical setup: keep-alive, a timeout and a circuit breaker around each call.
 const axios = peer('axios').default;
 const Breaker = peer('opossum');
 const httpAgent = new Agent({ keepAlive: true, maxSockets: concurrency });

@@ -16,13 +16,13 @@ export const proxies: Readonly<Record<string, (upstream: string) => Promise<Chil
   'http-proxy-3': (upstream) => startNodeProxy('http-proxy-3', upstream),
 };
 
-/** One route, and no more asked of a request than that it takes it. */
+/** One route, with no authentication or limits. */
 export const unprotected = {
   routes: [{ prefix: '/up', service: 'up', rateLimit: false }],
   services: { up: { inFlightMax: 1_024 } },
 };
 
-/** Users by their tokens, a rate for each, and no more for the service than it can take. */
+/** Token authentication, a rate limit per user and a concurrency limit for the service. */
 const protecting = {
   routes: [{ prefix: '/up', service: 'up', auth: 'required' }],
   defaults: { rateLimit: { perS: 1_000_000, burst: 1_000_000, by: 'user' } },
@@ -30,7 +30,7 @@ const protecting = {
   auth: { service: 'up' },
 };
 
-/** As users run it, its log included. */
+/** Starts the gateway as in production, with logging on. */
 export async function startGateway(
   upstream: string,
   config: object,

@@ -3,7 +3,7 @@ import { requireProgram } from '../../measure/programs.ts';
 import { requestJson } from './request.ts';
 import { type Member, Store } from './store.ts';
 
-/** Three members of etcd with its defaults: each write is on the disks of two before it is answered. */
+/** Starts three etcd members with default settings. A write is acknowledged once two disks have it. */
 export async function startEtcd(folder: string, size = 3): Promise<Store> {
   requireProgram('etcd', 'etcd-server');
   const ports = await freePorts(2 * size);
@@ -29,7 +29,7 @@ function member(name: string, clientUrl: string, peerUrl: string, cluster: strin
         ...['--initial-cluster', cluster],
       ],
     }),
-    // It says so only when it has a leader.
+    // etcd reports itself healthy only when it has a leader.
     isReady: async () => (await requestJson(`${clientUrl}/health`)).health === 'true',
     async read(key) {
       const range = { key: Buffer.from(key).toString('base64'), serializable: true };

@@ -5,7 +5,7 @@ import { type Member, Store } from './store.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 const main = path.join(root, 'systems/kvs/replica/main.ts');
-/** As `holdfast up` has it: without, half of a start is compiling. */
+/** The compile cache, as in `holdfast up`. Without it, compiling takes half of the startup time. */
 const compiled = path.join(root, 'node_modules/.cache/holdfast/compiled');
 const clusterKey = 'a-key-that-only-this-bench-uses-0002';
 
@@ -48,7 +48,7 @@ function member(address: string, addresses: readonly string[]): Member {
         NODE_COMPILE_CACHE: compiled,
       },
     }),
-    // Confirmed on every disk: all are there, and linked to each other.
+    // A write confirmed by every disk proves that all replicas are up and linked.
     isReady: () => isWrittenOn(addresses.length, `http://${address}/kvs/is-ready`),
     async read(key) {
       const { value } = await requestJson(`http://${address}/kvs/${key}`);

@@ -5,7 +5,7 @@ import { requireProgram } from '../../measure/programs.ts';
 import { timeoutMs } from './request.ts';
 import { type Member, Store } from './store.ts';
 
-/** One Redis that answers a write when it is on its disk. It has no replicas. */
+/** Starts one Redis without replicas, which acknowledges a write once it is on disk. */
 export async function startRedis(folder: string): Promise<Store> {
   requireProgram('redis-server', 'redis-server');
   const [port] = await freePorts(1);
@@ -28,7 +28,7 @@ function member(port: number): Member {
   };
 }
 
-/** One command on a connection of its own. While it loads its data it answers with an error: rejects. */
+/** Sends one command on a new connection. Rejects while Redis is still loading its data. */
 async function ask(port: number, command: string): Promise<string | undefined> {
   const socket = connect(port, '127.0.0.1').setTimeout(timeoutMs, () => socket.destroy());
   try {

@@ -1,6 +1,6 @@
 export const timeoutMs = 2_000;
 
-/** The body of an answer with a status from 200 to 299 or 404; rejects otherwise. */
+/** Returns the body of a 2xx or 404 response, and rejects for any other status. */
 export async function requestJson(url: string, body?: object): Promise<Record<string, unknown>> {
   const request = body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) };
   const response = await fetch(url, { ...request, signal: AbortSignal.timeout(timeoutMs) });

@@ -9,18 +9,18 @@ import { diskBytesOf } from '../disk.ts';
 
 const readyWithinMs = 60_000;
 const pollMs = 10;
-/** Characters of what a server said that are shown when it fails. */
+/** Maximum characters of a server's output that are shown when it fails. */
 const saidMax = 2_000;
 
-/** One server: how it is started, and how it is asked. */
+/** Describes how to start and query one server. */
 export interface Member {
-  /** `127.0.0.1:8090`: where clients reach it. */
+  /** The address for clients, such as `127.0.0.1:8090`. */
   readonly address: string;
-  /** What it has to be started with; its data goes to a folder of its own. */
+  /** Returns the command that starts the server with its data in `folder`. */
   readonly command: (folder: string) => Command;
-  /** Whether it takes requests. Rejects when it does not answer. */
+  /** Whether the server accepts requests. Rejects if it does not respond. */
   readonly isReady: () => Promise<boolean>;
-  /** The value this server has for a key; undefined when it has none. Rejects when it does not answer. */
+  /** Returns the server's value for a key, or undefined. Rejects if it does not respond. */
   readonly read: (key: string) => Promise<string | undefined>;
 }
 
@@ -30,7 +30,7 @@ export interface Command {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** Whoever goes on when the bench ends, whichever way it does. */
+/** The running servers, which are killed however the benchmark ends. */
 const running = new Set<ChildProcess>();
 process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
@@ -71,12 +71,12 @@ export class Store {
     return this.#pids().reduce((sum, pid) => sum + cpuUsOf(pid), 0);
   }
 
-  /** Resident, of each process, in MiB. */
+  /** The resident memory of each process, in MiB. */
   memoryMib(): readonly number[] {
     return this.#pids().map(memoryMibOf);
   }
 
-  /** What the data of each takes on the disk. */
+  /** The disk usage of each server's data. */
   diskBytes(): readonly number[] {
     return this.#members.map((_, index) => diskBytesOf(this.#dataOf(index)));
   }
@@ -105,7 +105,9 @@ export class Store {
     await this.until(index, isReady, readyWithinMs);
   }
 
-  /** Polls until the condition holds; a rejection counts as no. Throws what the server said in the end. */
+  /**
+   * Polls until the condition holds, treating a rejection as false. On timeout, throws the server's output.
+   */
   async until(index: number, holds: () => Promise<boolean>, withinMs: number): Promise<void> {
     const child = must(this.#children[index], 'it was started');
     const untilMs = performance.now() + withinMs;
@@ -118,7 +120,7 @@ export class Store {
     throw new Error(`${this.#titleOf(index)} ${what}:\n${this.#saidBy(index)}`);
   }
 
-  /** As a power cut would end it. */
+  /** Kills a server without a clean shutdown. */
   async kill(index: number): Promise<void> {
     const child = must(this.#children[index], 'it was started');
     if (child.exitCode !== null || child.signalCode !== null) return;

@@ -7,7 +7,7 @@ interface KeyRoute {
   readonly Body: { readonly value: string };
 }
 
-/** As a service of the platform does it; the load program speaks to it as to kvs. Handlers return nothing. */
+/** Serves the kvs HTTP protocol as a platform service would. Handlers respond from callbacks. */
 export function serveHttp(app: FastifyInstance, log: ReplicatedLog, values: Values): void {
   app.get('/leader', () => ({ id: log.status().leader?.id ?? null, isLeading: log.status().isLeading }));
   app.put<KeyRoute>('/kvs/:key', ({ params, body }, reply) => {

@@ -10,8 +10,8 @@ import { serveLinks } from './links.ts';
 import { Values } from './values.ts';
 
 /**
- * One replica of a store of keys and values on the replicated log: what etcd is, as far as this bench asks
- * for it. Peers and HTTP come to one port, as with any service; clients over link to another.
+ * One replica of a key-value store on the replicated log, with as much of etcd as the benchmark needs. Peers
+ * and HTTP share one port, as in any service. Link clients use another.
  */
 const { ID, MEMBERS, DATA_DIR, LINK_ADDRESS, PORT } = process.env;
 const members = must(MEMBERS, 'MEMBERS')

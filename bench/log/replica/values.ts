@@ -4,7 +4,7 @@ import { ByteReader, ByteWriter } from 'holdfast/std';
 const chunkBytes = 256 * 1024;
 const nothing = new Uint8Array(0);
 
-/** What the log is for here: keys and values, as etcd keeps them. A command is the new value of a key. */
+/** A key-value state machine like etcd's. A command sets the value of one key. */
 export class Values implements StateMachine {
   #values = new Map<string, Uint8Array>();
 

@@ -5,7 +5,7 @@ import { EtcdClient, grantedLease, grantRequest, leaseRequest, putRequest } from
 
 const [address = ''] = process.argv.slice(2);
 const traffic = new TrafficCount();
-/** As ours, and renewed as etcd's own client does: at a third. */
+/** The same lease as ours, renewed after a third of it as etcd's own client does. */
 const leaseS = 6;
 
 /** A lease, a key under it, and one stream on which the lease is kept alive. */
@@ -16,7 +16,7 @@ class EtcdAnnouncer implements Announcer {
     traffic.requests += 1;
   });
   #lease = 0n;
-  /** Its etcd is never away. */
+  /** etcd is never restarted in this benchmark. */
   readonly listedUs = 0;
   #renewing: NodeJS.Timeout | undefined;
 

@@ -21,7 +21,7 @@ serveWatchers(
   () => undefined,
 );
 
-/** As etcd's clients do it: the list at a revision, then what came after it. */
+/** Lists at a revision and then watches from it, as etcd's clients do. */
 async function open(sight: Sight): Promise<void> {
   const client = new EtcdClient(address);
   const { revision, events } = rangeReply(await client.ask('range', prefixRequest(prefix)));

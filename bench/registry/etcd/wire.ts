@@ -105,13 +105,13 @@ const methods = {
   watch: method('Watch/Watch', true),
 };
 
-/** A figure of a peer that could not keep up would be of no use: the bench ends. */
+/** Ends the benchmark, since results from a peer that could not keep up would be meaningless. */
 function gaveUp(message: string): never {
   console.error(`etcd did not keep up; measure again when the machine is less busy: ${message}`);
   process.exit(1);
 }
 
-/** A client with a connection of its own, as the process of a service has one. */
+/** A client with its own connection, as in a service process. */
 export class EtcdClient {
   readonly #client: Client;
 
@@ -136,7 +136,7 @@ export class EtcdClient {
     });
   }
 
-  /** A stream both ways: what it returns sends one message. */
+  /** Opens a bidirectional stream, and returns a function that sends one message. */
   stream(name: 'keepAlive' | 'watch', received: (message: Bytes) => void): (message: Bytes) => void {
     const { path, requestSerialize, responseDeserialize } = methods[name];
     const call = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);

@@ -47,7 +47,7 @@ class HoldfastAnnouncer implements Announcer {
     else this.#announcement?.setState(moment);
   }
 
-  /** A goodbye that no registry took is lost as well; the next life is what it hears of. */
+  /** An unconfirmed deregistration is lost, so the registry next hears of the new incarnation. */
   #gone(confirmed: boolean): void {
     if (!confirmed) this.listedUs = undefined;
   }

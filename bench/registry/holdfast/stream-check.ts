@@ -8,8 +8,8 @@ interface Stream {
 }
 
 /**
- * Reads along what every watch stream of this process carries, beside the client under measurement. There
- * is one service, so each revision after a stream's beginning has to come, once and in order.
+ * Observes every watch stream of this process, independently of the client under measurement. There is one
+ * service, so each revision after a stream's start must arrive exactly once and in order.
  */
 export class StreamCheck {
   readonly #streams = new WeakMap<object, Stream>();
@@ -52,7 +52,7 @@ export class StreamCheck {
   }
 }
 
-/** A stream that resumes stands where the one before it ended. */
+/** A resumed stream starts at the revision where the previous one ended. */
 function begun(request: object): Stream {
   const { headers } = request as { readonly headers: string | readonly string[] };
   const text = typeof headers === 'string' ? headers : headers.join('\n');

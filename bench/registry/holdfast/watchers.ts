@@ -30,7 +30,7 @@ function open(sight: Sight): void {
   });
 }
 
-/** Notes what became of the instances from one view to the next, both in the order of ids. */
+/** Records the differences between two views, both sorted by id. */
 function compare(before: readonly Instance[], after: readonly Instance[], sight: Sight): number {
   let noted = 0;
   let at = 0;
