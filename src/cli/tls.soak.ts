@@ -10,7 +10,7 @@ import { type Machine, ServiceProcess } from '../application/service/testing/ind
 import { Network } from '../application/service/testing/netns/index.ts';
 import { clusterServerName } from '../foundation/tls/index.ts';
 import { TestAuthority } from '../foundation/tls/testing/index.ts';
-import { type AnyConfig, fillVariables, resolveTopology } from '../operations/topology/index.ts';
+import { fillVariables, resolveTopology } from '../operations/topology/index.ts';
 
 const startMs = 120_000;
 /** The load runs this long on each version of the certificates; a reload takes at most a second. */
@@ -20,7 +20,7 @@ async function bothSystems() {
   const load = async (name: string) =>
     (await import(new URL(`../../systems/${name}/system.ts`, import.meta.url).href)).default;
   const systems = [await load('barbershop'), await load('toystore')];
-  return resolveTopology({ systems, console: false } as AnyConfig);
+  return resolveTopology({ systems, console: false });
 }
 
 /** Spreads both systems over three machines. A fourth has the clients. */
