@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import type { ReadableStream as NodeStream } from 'node:stream/web';
 import { ignore, must } from '../../foundation/std/index.ts';
 import type { EndpointHeaders, EndpointRequest, ServiceContext } from '../service/index.ts';
 import type { Binding, FileTerms } from './contract.ts';
@@ -174,7 +175,7 @@ async function downloadOf(
   // A web stream cannot be cancelled while an iterator waits for its next chunk.
   const body =
     source instanceof ReadableStream
-      ? Readable.fromWeb(source, { objectMode: true, highWaterMark: 1 })
+      ? Readable.fromWeb(source as NodeStream, { objectMode: true, highWaterMark: 1 })
       : source;
   // Reading reports an error. One that comes without a reader must not end the process.
   if (body instanceof Readable) body.on('error', ignore);
