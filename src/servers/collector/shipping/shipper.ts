@@ -83,7 +83,7 @@ export class Shipper {
   }
 
   async #waitForHost(): Promise<void> {
-    const { hostname } = new URL(this.#url);
+    const hostname = new URL(this.#url).hostname.replace(/^\[|\]$/g, '');
     for (let tries = 0; !(await dns.lookup(hostname).catch(() => undefined)) && !this.#isClosed; tries++) {
       if (tries === 0) this.#parts.log.info('not shipping logs until the host exists', { to: this.#url });
       this.#caughtUpMs = this.#parts.host.clock.wallMs();
