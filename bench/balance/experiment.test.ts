@@ -8,7 +8,7 @@ const success = (name: string): number => {
 };
 
 describe('one slow instance of ten', () => {
-  it('fails about 5 % of calls with round robin and under 0.1 % with p2c on peak EWMA', () => {
+  it('one slow instance fails about 5 % of calls with round robin, under 0.1 % with p2c', () => {
     const roundRobin = success('round-robin alone');
     expect(roundRobin).toBeGreaterThan(0.945);
     expect(roundRobin).toBeLessThan(0.955);
@@ -16,7 +16,7 @@ describe('one slow instance of ten', () => {
     expect(success('p2c alone')).toBeGreaterThan(0.999);
   });
 
-  it('fails under 0.1 % of calls with the defaults, and no idempotent call', () => {
+  it('one slow instance fails under 0.1 % of calls with the defaults, and no idempotent call', () => {
     expect(success('all defaults')).toBeGreaterThan(0.999);
     expect(success('all defaults, idempotent calls')).toBe(1);
   });

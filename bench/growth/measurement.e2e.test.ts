@@ -79,7 +79,7 @@ describe('a small measurement', () => {
     expect(each).toBeLessThan(100);
   });
 
-  it('has nothing but heartbeats and anti-entropy when idle', () => {
+  it('idle replicas send only heartbeats and anti-entropy messages', () => {
     const { heartbeats, antiEntropy } = measured.idleBytes;
     expect(totalOf(measured.idleBytes)).toBe(heartbeats + antiEntropy);
     // A heartbeat has 12 bytes, and each of the six directions carries at most four per second.
@@ -90,7 +90,7 @@ describe('a small measurement', () => {
     expect(antiEntropy / 6).toBeLessThan(6 * 60);
   });
 
-  it('has tokens of one to three entries of 8 bytes and a sequence', () => {
+  it('tokens have one to three entries, each of 8 bytes and a sequence number', () => {
     expect(Math.min(...measured.tokens)).toBeGreaterThanOrEqual(18);
     expect(Math.max(...measured.tokens)).toBeLessThanOrEqual(Math.ceil(((4 + 3 * 10) * 4) / 3));
     expect(measured.entriesMax).toBeGreaterThan(1);

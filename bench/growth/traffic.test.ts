@@ -33,7 +33,7 @@ describe('the bytes of a connection', () => {
     frame(22, 0, [1]),
   ]);
 
-  it('are classified by purpose', () => {
+  it("a connection's bytes are classified by purpose", () => {
     const { bytes, counts } = metered([whole]);
     expect(present(bytes)).toEqual({
       greetings: linkMagic.byteLength + 14,
@@ -53,7 +53,7 @@ describe('the bytes of a connection', () => {
     });
   });
 
-  it('are counted the same however the writes are split', () => {
+  it("a connection's bytes are counted the same however the writes are split", () => {
     for (let length = 1; length <= whole.byteLength; length++) {
       const pieces: Uint8Array[] = [];
       for (let at = 0; at < whole.byteLength; at += length) pieces.push(whole.subarray(at, at + length));
@@ -64,7 +64,7 @@ describe('the bytes of a connection', () => {
     }
   });
 
-  it('are counted only once their frame is complete', () => {
+  it("a connection's bytes are counted only once their frame is complete", () => {
     const traffic = metered([linkMagic, heartbeat.subarray(0, 11)]);
     expect(traffic.bytes.heartbeats).toBe(0);
     expect(metered([linkMagic, heartbeat.subarray(0, 11), heartbeat.subarray(11)]).bytes.heartbeats).toBe(

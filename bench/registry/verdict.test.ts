@@ -15,7 +15,7 @@ function seen(of: Moment[], list: Seen['list'] = [[7, 4]]): Seen {
 }
 
 describe('the verdict', () => {
-  it('is exact when each change is seen once, in order, and the list is right', () => {
+  it('the verdict is exact when each change is seen once, in order, and the list is right', () => {
     const verdict = judge(made, [seen(moments([1, 5], [2, 4_003], [3, 8_004], [4, 12_005]))]);
     expect(verdict).toMatchObject({ made: 3, seen: 3, missed: 0, repeated: 0 });
     expect(verdict.latencies.map(({ ms }) => ms)).toEqual([3, 4, 5]);

@@ -12,7 +12,7 @@ afterEach(async () => {
 
 // The clients use both protocols. The soak test also has B call A over HTTP.
 describe('a rolling restart, B calling A over gRPC', () => {
-  it('of A, then of B, fails no request', async () => {
+  it('a rolling restart of A, then of B, fails no request', async () => {
     const running = await RunningTopology.start('grpc');
     topology = running;
     const [gateway = ''] = running.addressesOf('gateway');

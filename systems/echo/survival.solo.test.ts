@@ -37,7 +37,7 @@ async function killTwice(made: Cluster): Promise<void> {
 
 describe('a registry outage', () => {
   // The outage outlasts the leases. The soak test uses 30 s.
-  it('fails no request, during the outage or after the restart', async () => {
+  it('no request fails during a registry outage or after its restart', async () => {
     const made = await Cluster.start('http');
     cluster = made;
     const { failures } = await loadUntil(made.callEcho, 200, registryAway(made, 8_000));

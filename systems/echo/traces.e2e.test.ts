@@ -23,7 +23,7 @@ describe('a request that is retried downstream', () => {
     sink?.stop();
   });
 
-  it('is one trace with every attempt, its balancing decision and the logs', async () => {
+  it('a retried request is one trace with every attempt, its balancing decision and the logs', async () => {
     await cluster.b.ask(
       'POST',
       '/_holdfast/faults',

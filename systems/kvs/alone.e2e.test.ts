@@ -49,7 +49,7 @@ describe('the /hello and /test routes', () => {
 });
 
 describe('a key', () => {
-  it('is created, replaced, read and deleted without causal metadata in the responses', async () => {
+  it('a key is created, replaced, read and deleted without causal metadata in the responses', async () => {
     const told = [
       await kvs.ask('PUT', '/kvs/a', { value: 1 }),
       await kvs.ask('GET', '/kvs/a'),
@@ -81,7 +81,7 @@ describe('a key', () => {
     ' ',
     '\u0000',
     'k'.repeat(50),
-  ])('can be %j', async (key) => {
+  ])('a key can be %j', async (key) => {
     const target = `/kvs/${encodeURIComponent(key)}`;
     expect((await kvs.ask('PUT', target, { value: key })).status).toBe(201);
     expect((await kvs.ask('GET', target)).body).toEqual({ result: 'found', value: key });
@@ -94,7 +94,7 @@ describe('a key', () => {
     ['😀'.repeat(51), 'of 51 characters of two units'],
     ['k'.repeat(8_000), 'of thousands'],
     ['ü'.repeat(8_000), 'of thousands that are encoded'],
-  ])('is rejected as too long (case %#)', async (key) => {
+  ])('a key is rejected as too long (case %#)', async (key) => {
     const target = `/kvs/${encodeURIComponent(key)}`;
     for (const [method, body] of [['PUT', { value: 1 }], ['PUT', {}], ['GET'], ['DELETE']] as const) {
       expect(await kvs.ask(method, target, body)).toMatchObject({
@@ -105,7 +105,7 @@ describe('a key', () => {
   });
 
   it.each(['/kvs/%ff', '/kvs/%', '/kvs/%zz', '/kvs/%c3%28', '/kvs/'])(
-    'in %s returns 400',
+    'a key in %s returns 400',
     async (target) => {
       const told = await kvs.ask('PUT', target, { value: 1 });
       expect(told.status).toBe(400);
@@ -128,19 +128,19 @@ describe('a value', () => {
     '{"__proto__":{"a":1},"constructor":{"prototype":1},"a":1,"a":2}',
     '{ "spaces" : [ 1 , 2 ] }',
     '['.repeat(1_000) + ']'.repeat(1_000),
-  ])('round-trips unchanged: %s', async (value) => {
+  ])('a value round-trips unchanged: %s', async (value) => {
     const put = await kvs.ask('PUT', '/kvs/value', `{"value":${value}}`);
     expect([200, 201]).toContain(put.status);
     expect((await kvs.ask('GET', '/kvs/value')).text).toBe(`{"result":"found","value":${value}}`);
   });
 
-  it('of 500,000 nested arrays does not crash the server', async () => {
+  it('a value of 500,000 nested arrays does not crash the server', async () => {
     const value = '['.repeat(500_000) + ']'.repeat(500_000);
     expect((await kvs.ask('PUT', '/kvs/deep', `{"value":${value}}`)).status).toBe(201);
     expect((await kvs.ask('DELETE', '/kvs/deep')).status).toBe(200);
   });
 
-  it('of nearly 1 MiB is stored; a larger body is refused and changes nothing', async () => {
+  it('a value of nearly 1 MiB is stored; a larger body is refused and changes nothing', async () => {
     const large = 'x'.repeat(1024 * 1024 - 12);
     expect((await kvs.ask('PUT', '/kvs/large', { value: large })).status).toBe(201);
     expect((await kvs.ask('GET', '/kvs/large')).body.value).toBe(large);
@@ -150,14 +150,17 @@ describe('a value', () => {
     expect((await kvs.ask('GET', '/kvs/large')).body.value).toBe(large);
   });
 
-  it.each([undefined, '{}', '{"valu":1}', '{"x":{"value":1}}'])('is missing in %s', async (body) => {
-    expect(await kvs.ask('PUT', '/kvs/missing', body)).toMatchObject({
-      status: 400,
-      text: '{"error":"PUT request does not specify a value"}',
-    });
-  });
+  it.each([undefined, '{}', '{"valu":1}', '{"x":{"value":1}}'])(
+    'a PUT gets 400 when the value is missing in %s',
+    async (body) => {
+      expect(await kvs.ask('PUT', '/kvs/missing', body)).toMatchObject({
+        status: 400,
+        text: '{"error":"PUT request does not specify a value"}',
+      });
+    },
+  );
 
-  it('may be compressed', async () => {
+  it('a value may be compressed', async () => {
     const init = {
       method: 'PUT',
       headers: { 'content-encoding': 'gzip' },
@@ -167,7 +170,7 @@ describe('a value', () => {
     expect((await kvs.ask('GET', '/kvs/compressed')).body).toMatchObject({ value: [2] });
   });
 
-  it('may follow a byte order mark', async () => {
+  it('a value may follow a byte order mark', async () => {
     expect((await kvs.ask('PUT', '/kvs/marked', '\ufeff{"value":[1]}')).status).toBe(201);
     expect((await kvs.ask('GET', '/kvs/marked')).body).toMatchObject({ value: [1] });
   });
@@ -181,7 +184,7 @@ describe('a value', () => {
     '"text"',
     '{"value":1}}',
     Buffer.from([0x7b, 0xff, 0x7d]),
-  ])('is rejected with 400 when the body is %s', async (body) => {
+  ])('a write is rejected with 400 when the body is %s', async (body) => {
     // The body is validated first, so the error is the same when the key is too long.
     for (const key of ['refused', 'k'.repeat(60)]) {
       const told = await kvs.ask('PUT', `/kvs/${key}`, body);

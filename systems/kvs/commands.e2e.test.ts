@@ -205,7 +205,7 @@ describe('a command whose replica drops the connection', () => {
     [['put', 'half', '1'], 'PUT /kvs/half', 'kvs get <key>'],
     [['delete', 'a'], 'DELETE /kvs/a', 'kvs get <key>'],
     [['view', 'add', '127.0.0.1:1'], 'PUT /view', 'kvs view'],
-  ])('%j is not retried and reports an unknown outcome', async (args, asked, look) => {
+  ])('%j reports an unknown outcome and is not retried after a disconnect', async (args, asked, look) => {
     const ran = await kvsIn(cwd, ...args);
     expect(ran).toMatchObject({ code: 1, out: '' });
     expect(ran.err).toMatch(/ has not responded \(ECONNRESET\): it may or may not have been done\. /);
@@ -216,7 +216,7 @@ describe('a command whose replica drops the connection', () => {
   it.each([
     [['get', 'a'], 'GET /kvs/a'],
     [['view'], 'GET /view'],
-  ])('%j is retried on the next replica', async (args, asked) => {
+  ])('after a dropped connection, %j is retried on the next replica', async (args, asked) => {
     expect((await kvsIn(cwd, ...args)).code).toBe(0);
     expect(seen).toContain(`stands: ${asked}`);
   });

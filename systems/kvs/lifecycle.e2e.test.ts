@@ -59,7 +59,7 @@ async function expectAll(replica: Instance, token: unknown): Promise<void> {
 
 describe('a replica that dies', () => {
   it.each(['SIGTERM', 'SIGSTOP'] as const)(
-    "by %s leaves the other replicas' views within 6 s, without traffic",
+    'a replica that dies by %s leaves the other views within 6 s, without traffic',
     { timeout: limits.testMs },
     async (signal) => {
       if (signal === 'SIGSTOP') third.pause();
@@ -72,7 +72,7 @@ describe('a replica that dies', () => {
   );
 
   it.each(['its disk', 'an empty disk'])(
-    'by kill -9 leaves the views within 6 s and catches up within 3 s of a start with %s',
+    'a killed replica leaves the views in 6 s and catches up within 3 s of a start with %s',
     { timeout: limits.testMs },
     async (disk) => {
       await third.kill();

@@ -37,7 +37,9 @@ async function common(key: string, value: unknown): Promise<unknown> {
 }
 
 describe('a replica partitioned from all others', () => {
-  it('serves reads and writes without waiting for its peers', { timeout: limits.testMs }, async () => {
+  it('an isolated replica serves reads and writes without waiting', {
+    timeout: limits.testMs,
+  }, async () => {
     await cluster.isolate(alone);
     let metadata: unknown = null;
     const latenciesMs: number[] = [];
@@ -53,14 +55,16 @@ describe('a replica partitioned from all others', () => {
     expect(latenciesMs.sort((one, two) => one - two)[25]).toBeLessThan(500);
   });
 
-  it('stores a write but reports its copies as unconfirmed', { timeout: limits.testMs }, async () => {
+  it("an isolated replica reports a write's copies as unconfirmed", {
+    timeout: limits.testMs,
+  }, async () => {
     await cluster.isolate(alone);
     const told = await alone.ask('PUT', '/kvs/copies', { value: 1, copies: 2 });
     expect(told).toMatchObject({ status: 202, body: { result: 'created', replication: 'unconfirmed' } });
     expect((await get(alone, 'copies', metadataOf(told))).status).toBe(200);
   });
 
-  it('and its peers drop each other from their views, then reconnect after healing', {
+  it('a partitioned replica and its peers drop each other, then reconnect after healing', {
     timeout: limits.testMs,
   }, async () => {
     await cluster.isolate(alone);
@@ -76,7 +80,7 @@ describe('a replica partitioned from all others', () => {
 });
 
 describe('a healed partition', () => {
-  it('delays replication, so the stale replica refuses newer metadata and serves older', {
+  it('healing delays replication, so a stale replica refuses newer metadata and serves older', {
     timeout: limits.testMs,
   }, async () => {
     const [b] = others;
@@ -102,7 +106,7 @@ describe('a healed partition', () => {
     expect(firstMs).toBeLessThan(6_500);
   });
 
-  it('converges on every write, delete and view change of both sides', {
+  it('after healing, replicas converge on all writes, deletes and view changes', {
     timeout: limits.testMs,
   }, async () => {
     const [b] = others;

@@ -26,7 +26,7 @@ async function covered(ask: () => Promise<ServiceResponse>): Promise<ServiceResp
 const uncovered = { error: 'Causal dependencies not satisfied; try again later' };
 
 describe('a key on several replicas', () => {
-  it('is created, replaced, found and deleted, whichever replica is asked, in causal order', async () => {
+  it('a key is created, replaced, read and deleted in causal order on any replica', async () => {
     const created = await covered(() => put(cluster.at(0), 'a', { n: 1 }));
     expect(created).toMatchObject({ status: 201, body: { result: 'created' } });
     const found = await covered(() => get(cluster.at(1), 'a', metadataOf(created)));
@@ -46,7 +46,7 @@ describe('a key on several replicas', () => {
     }
   });
 
-  it('is served when the metadata is absent or empty', async () => {
+  it('a key is served when the metadata is absent or empty', async () => {
     const told = await cluster.at(0).ask('GET', '/kvs/never');
     expect(told).toMatchObject({ status: 404, body: { 'causal-metadata': '' } });
     for (const metadata of [null, undefined, '']) {
@@ -88,25 +88,28 @@ describe('a key on several replicas', () => {
 });
 
 describe('the copies option', () => {
-  it('makes a write wait for that many disks', async () => {
+  it('the copies option makes a write wait for that many disks', async () => {
     const told = await cluster.at(0).ask('PUT', '/kvs/copies', { value: 1, copies: 3 });
     expect(told).toMatchObject({ status: 201, body: { result: 'created' } });
     const deleted = await cluster.at(0).ask('DELETE', '/kvs/copies', undefined, { copies: '2' });
     expect(deleted).toMatchObject({ status: 200, body: { result: 'deleted' } });
   });
 
-  it.each([0, 4, -1, 1.5, 'two', true, {}])('%j is refused, nothing is written', async (copies) => {
-    const told = await cluster.at(0).ask('PUT', '/kvs/refused', { value: 1, copies });
-    expect(told).toMatchObject({
-      status: 400,
-      body: { error: 'copies must be a whole number from 1 to 3, the number of replicas' },
-    });
-    expect((await get(cluster.at(0), 'refused')).status).toBe(404);
-  });
+  it.each([0, 4, -1, 1.5, 'two', true, {}])(
+    'the copies option %j is refused, and nothing is written',
+    async (copies) => {
+      const told = await cluster.at(0).ask('PUT', '/kvs/refused', { value: 1, copies });
+      expect(told).toMatchObject({
+        status: 400,
+        body: { error: 'copies must be a whole number from 1 to 3, the number of replicas' },
+      });
+      expect((await get(cluster.at(0), 'refused')).status).toBe(404);
+    },
+  );
 });
 
 describe('a key listing', () => {
-  it('is paginated in key order and returns the causal metadata', async () => {
+  it('a key listing is paginated in key order and returns the causal metadata', async () => {
     let metadata: unknown = null;
     for (const key of ['list/c', 'list/a', 'list/b', 'lisz']) {
       metadata = metadataOf(await put(cluster.at(0), key, 1, metadata));
@@ -122,7 +125,7 @@ describe('a key listing', () => {
   });
 
   it.each(['limit=0', 'limit=1001', 'limit=x', 'limit=1&limit=2', 'prefix=a&prefix=b', 'after=a&after=b'])(
-    '%s is refused',
+    'the key listing %s is refused',
     async (query) => {
       expect((await cluster.at(0).ask('GET', `/kvs?${query}`)).status).toBe(400);
     },
@@ -130,14 +133,14 @@ describe('a key listing', () => {
 });
 
 describe('the view', () => {
-  it('lists the replicas in join order', async () => {
+  it('the view lists the replicas in join order', async () => {
     for (const replica of cluster.replicas) {
       const told = await replica.ask('GET', '/view');
       expect(told).toMatchObject({ status: 200, body: { view: cluster.addresses } });
     }
   });
 
-  it('reports whether each PUT and DELETE changed it', async () => {
+  it('the view reports whether each PUT and DELETE changed it', async () => {
     const one = { 'socket-address': '127.0.0.1:1' };
     const ask = (method: string, at = 0) => cluster.at(at).ask(method, '/view', one);
     expect(await ask('PUT')).toMatchObject({ status: 201, body: { result: 'added' } });
@@ -150,7 +153,7 @@ describe('the view', () => {
     });
   });
 
-  it("treats an alias of a replica's address as a separate member", async () => {
+  it("the view treats an alias of a replica's address as a separate member", async () => {
     const { port } = cluster.at(1);
     for (const alias of [`localhost:${port}`, `127.1:${port}`]) {
       const ask = (method: string) => cluster.at(0).ask(method, '/view', { 'socket-address': alias });
@@ -160,7 +163,7 @@ describe('the view', () => {
     }
   });
 
-  it('serializes concurrent changes of one address', async () => {
+  it('the view serializes concurrent changes of one address', async () => {
     const one = { 'socket-address': '127.0.0.1:2' };
     const atOnce = async (method: string): Promise<number[]> => {
       const all = Array.from({ length: 5 }, () => cluster.at(0).ask(method, '/view', one));
@@ -170,7 +173,7 @@ describe('the view', () => {
     expect(await atOnce('DELETE')).toEqual([200, 404, 404, 404, 404]);
   });
 
-  it('accepts only host:port and does not echo invalid input', async () => {
+  it('the view accepts only host:port and does not echo invalid input', async () => {
     for (const text of [
       ' 127.0.0.1:9',
       'a\nb:80',

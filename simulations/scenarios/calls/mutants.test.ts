@@ -13,12 +13,12 @@ function leftOver(name: string): readonly string[] {
 }
 
 describe('mutants', () => {
-  it('cover every rule and have unique names', () => {
+  it('mutants cover every rule and have unique names', () => {
     expect(new Set(mutants.map(({ rule }) => rule))).toEqual(new Set(Object.keys(rules)));
     expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
   });
 
-  it('load from a modified copy that is then deleted', () => {
+  it('mutants load from a modified copy that is then deleted', () => {
     const mutant = { ...some, name: 'test-loads', from: 'Finagle', to: 'somebody' };
     expect(loadUpstreamDriver(mutant).name).toBe('UpstreamDriver');
     expect(loadUpstreamDriver(mutant)).not.toBe(loadUpstreamDriver(mutant));
@@ -28,7 +28,7 @@ describe('mutants', () => {
   it.each([
     ['is not in the source', 'no such text'],
     ['occurs more than once', 'nowMs'],
-  ])('fail to load when the text to replace %s', (_, from) => {
+  ])('mutants fail to load when the text to replace %s', (_, from) => {
     expect(() => loadUpstreamDriver({ ...some, name: 'test-refuses', from })).toThrow(
       /changes a text that occurs \d+ times/,
     );

@@ -79,7 +79,7 @@ async function curl(path: string, init?: RequestInit) {
 }
 
 describe('an operation', () => {
-  it('is plain HTTP, and returns only the fields of its output', async () => {
+  it('an operation is plain HTTP, and returns only the fields of its output', async () => {
     const body = JSON.stringify({ name: 'tea', tags: [] });
     expect(await curl('/items', { method: 'POST', body })).toEqual({ status: 200, body: { name: 'tea' } });
     expect((await curl('/items?page=2')).body).toEqual({ page: 2 });
@@ -110,13 +110,13 @@ describe('an operation', () => {
     await expect(find({ id: 1, name: '..' })).rejects.toMatchObject({ fields: [{ field: 'name' }] });
   });
 
-  it('needs the cluster key unless it is public', async () => {
+  it('an operation needs the cluster key unless it is public', async () => {
     expect((await curl('/rpc/flaky', { method: 'POST' })).status).toBe(401);
     const headers = { 'x-holdfast-key': shop.clusterKey };
     expect(await curl('/rpc/flaky', { method: 'POST', headers })).toEqual({ status: 200, body: 'fine' });
   });
 
-  it('gets a user only from a caller with the cluster key', async () => {
+  it('an operation gets a user only from a caller with the cluster key', async () => {
     const { me } = shop.client(Stock);
     expect(await me(undefined, { user: { id: 'ada', claims: { role: 'admin' } } })).toBe('ada admin');
     await expect(me()).rejects.toMatchObject({ code: 'unauthenticated' });
@@ -133,7 +133,7 @@ describe('an operation', () => {
 });
 
 describe('a client', () => {
-  it('gets declared errors with their types', async () => {
+  it('a client gets declared errors with their types', async () => {
     const { take } = shop.client(Stock);
     expect(await take.result({ count: 1, label: '' })).toEqual({ ok: true });
     const { error } = await take.result({ count: 3, label: '' });
@@ -141,14 +141,14 @@ describe('a client', () => {
     await expect(take({ count: 0, label: '' })).rejects.toMatchObject({ code: 'not_found' });
   });
 
-  it('is passed to handlers, which pass on the errors that they declare too', async () => {
+  it('handlers get a client, and pass on the errors that they also declare', async () => {
     const { buy } = shop.client(Front);
     expect(await buy(1)).toBe('thanks');
     expect((await buy.result(3)).error?.data).toEqual({ left: 2 });
     await expect(buy.result(0)).rejects.toMatchObject({ code: 'not_found' });
   });
 
-  it('repeats only what the contract allows', async () => {
+  it('a client retries only the calls that the contract allows it to', async () => {
     failures = 1;
     expect(await shop.client(Stock).flaky()).toBe('fine');
     failures = 1;

@@ -91,7 +91,7 @@ describe.each([
   ['a link', Own, {}],
   ['HTTP with the default errors', Plain, { headers: {} }],
 ])('a typed call over %s', (_, api, options) => {
-  it('gets the status, the headers and the cookies of handler and middleware', async () => {
+  it('a typed call gets the status, the headers and the cookies of handler and middleware', async () => {
     const { status, headers, value } = await app.client(api).put.response({ id: 8 }, options);
     expect([status, value]).toEqual([201, { id: 8 }]);
     expect(headers).toMatchObject({ 'x-id': '8', 'x-status': '201' });
@@ -101,7 +101,7 @@ describe.each([
     ]);
   });
 
-  it('gets a redirect without following it', async () => {
+  it('a typed call gets a redirect without following it', async () => {
     const moved = await app.client(api).move.response({ id: 1 }, options);
     expect(moved).toMatchObject({ status: 303, headers: { location: '/things/1?%C3%A9' } });
   });
@@ -112,7 +112,7 @@ describe.each([
     [5, { code: 'resource_exhausted', message: 'Later.' }],
     ['x', { fields: [{ field: 'id' }] }],
     ...[6, 7, 12, 14].map((id) => [id, { code: 'internal' }]),
-  ])('gets the error for the id %s', async (id, error) => {
+  ])('a typed call gets the error for the id %s', async (id, error) => {
     await expect(app.client(api).put({ id }, options)).rejects.toMatchObject(error);
   });
 
@@ -146,7 +146,7 @@ it.each([
   ['PUT /things/x', '{}', 422],
   ['PUT /things/0', '{', 400],
   ['PUT /things/6', '{}', 500],
-])("formats the error of %s with %s in the service's own way", async (route, body, status) => {
+])("formats the error of %s with %s in the service's custom format", async (route, body, status) => {
   const [method, path] = route.split(' ');
   const response = await fetch(app.address('own') + path, { method, body });
   expect([response.status, await response.json()]).toEqual([status, { detail: expect.any(String) }]);

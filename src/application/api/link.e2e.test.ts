@@ -75,7 +75,7 @@ it('gives the same results and errors over a link as over HTTP', async () => {
   );
 });
 
-it('leaves large requests, own headers and dangerous keys to HTTP', async () => {
+it('uses HTTP, not the link, for large requests, custom headers and dangerous keys', async () => {
   await using shop = await start();
   const { client, httpRequestsOf } = shop;
   expect(await httpRequestsOf(() => client.any('x'.repeat(100_000)))).toBe(1);

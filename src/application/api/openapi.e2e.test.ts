@@ -30,7 +30,7 @@ const Parts = defineApi('parts', {
   purge: {},
 });
 
-it('passes a validator, with internal operations only on request', async () => {
+it('the document passes a validator, and has internal operations only on request', async () => {
   for (const internal of [false, true]) {
     const document = openApi([Parts], { internal });
     const validator = new Validator();

@@ -125,7 +125,7 @@ describe.each([
   ['a link', { timeoutMs: 20_000 }],
   ['fetch', {}],
 ])('a value sent over %s', (transport, options) => {
-  it(`arrives and returns as it was, or is refused by field (SEED=${seed})`, {
+  it(`a value round-trips unchanged, or is refused with its field name (SEED=${seed})`, {
     timeout: 120_000,
   }, async () => {
     const client =
@@ -168,7 +168,7 @@ describe.each([
     expect(error.data).toEqual({ cents: 500, at: at.toISOString() });
   });
 
-  it('is a server error if it is an output that JSON cannot represent', async () => {
+  it('an output that JSON cannot represent is a server error', async () => {
     await expect(app.client(Notes).broken(undefined, options)).rejects.toMatchObject({ code: 'internal' });
   });
 });
@@ -191,7 +191,7 @@ it('describes the parameters of unions and lists in OpenAPI', () => {
   expect(paths['/notes'].get.parameters[1]).toMatchObject({ name: 'tags', required: false });
 });
 
-it('does not run a route outside the contract that a path parameter spells', async () => {
+it('a path parameter cannot reach a route outside the contract', async () => {
   const Tags = defineApi('tags', {
     remove: { http: 'DELETE /tags/:name', input: z.object({ name: z.string() }) },
   });

@@ -114,26 +114,26 @@ describe('headers', () => {
 });
 
 describe('a request line', () => {
-  it('gets 414 when it is 100 KB long', async () => {
+  it('a request line gets 414 when it is 100 KB long', async () => {
     connection.send('GET', `/echo?msg=${'x'.repeat(100 * 1024)}`);
     expectError(await connection.answer(), 414, 'out_of_range', /address is too long/);
     await connection.ended();
   });
 
-  it('gets 414 when it is 100 KB long on a reused connection', async () => {
+  it('a request line gets 414 when it is 100 KB long on a reused connection', async () => {
     expect((await connection.send('GET', '/echo').answer()).status).toBe(200);
     connection.send('GET', `/echo?msg=${'x'.repeat(100 * 1024)}`);
     expectError(await connection.answer(), 414, 'out_of_range', /address is too long/);
   });
 
-  it('reaches the handler with a path parameter of thousands of characters', async () => {
+  it('a request line reaches the handler with a path parameter of thousands of characters', async () => {
     const key = '\u{1f600}'.repeat(5_000);
     const answer = await connection.send('GET', `/keys/${encodeURIComponent(key)}`).answer();
     expect(JSON.parse(answer.body)).toEqual({ key });
   });
 
   it.each(['/echo?msg=%', '/echo?msg=%zz', '/echo?msg=%ff', '/keys/%', '/keys/%c3%28', '/%'])(
-    'gets 400 for the invalid percent-encoding in %s',
+    'a request line gets 400 for the invalid percent-encoding in %s',
     async (target) => {
       expectError(
         await connection.send('GET', target).answer(),
@@ -146,7 +146,7 @@ describe('a request line', () => {
   );
 
   it.each(['GET /echo HTTP/9.9', 'GRAB /echo HTTP/1.1', '/echo', '{}', '\u0000\u0001\u0002\u0003'])(
-    'gets 400 when it is %j',
+    'a request line gets 400 when it is %j',
     async (line) => {
       connection.write(`${line}\r\n\r\n`);
       expectError(await connection.answer(), 400, 'invalid_argument', /not valid HTTP/);
@@ -155,7 +155,7 @@ describe('a request line', () => {
   );
 
   it.each(['/keys/grüß', '/echo?msg=grüß', '/echo?msg=\u0001', '/echo#\u007f', 'echo'])(
-    'gets 400 for the invalid target %j',
+    'a request line gets 400 for the invalid target %j',
     async (target) => {
       connection.write(`GET ${target} HTTP/1.1\r\nHost: test\r\n\r\n`);
       expectError(await connection.answer(), 400, 'invalid_argument', /percent-encode/);
@@ -171,7 +171,7 @@ describe('a request line', () => {
     expect(JSON.parse(body)).toEqual({ url, host });
   });
 
-  it('is routed normally in absolute form, including 404 and 405', async () => {
+  it('a request line is routed normally in absolute form, including 404 and 405', async () => {
     expect((await connection.send('GET', 'http://test/echo').answer()).status).toBe(200);
     expectError(await connection.send('GET', 'http://t/no').answer(), 404, 'not_found', /GET \/no\.$/);
     expect((await connection.send('PUT', 'http://t/echo').answer()).headers.allow).toBe('GET, HEAD, POST');
@@ -181,41 +181,41 @@ describe('a request line', () => {
     expectError(await connection.send('GET', target).answer(), 400, 'invalid_argument', /begins with \//);
   });
 
-  it('gets 405 for CONNECT', async () => {
+  it('a request line gets 405 for CONNECT', async () => {
     connection.send('CONNECT', 'example.org:443');
     expectError(await connection.answer(), 405, 'unimplemented', /not a proxy/);
   });
 });
 
 describe('the first bytes of a connection', () => {
-  it('get 400 if they are a malformed HTTP/2 preface', async () => {
+  it('a malformed HTTP/2 preface gets 400', async () => {
     connection.write('PRI * HTTP/2.0\r\n\r\nXX\r\n\r\n');
     expectError(await connection.answer(), 400, 'invalid_argument', /preface is malformed/);
     await connection.ended();
   });
 
-  it('get 505 if they are an HTTP/2 preface and the service has no gRPC', async () => {
+  it('an HTTP/2 preface gets 505 if the service has no gRPC', async () => {
     connection.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
     expectError(await connection.answer(), 505, 'unimplemented', /HTTP\/1.1 only/);
   });
 
-  it('get 408 if they stop halfway through an HTTP/2 preface', async () => {
+  it('an HTTP/2 preface that stops halfway gets 408', async () => {
     connection.write('PRI * HT');
     expectError(await connection.answer(), 408, 'deadline_exceeded', /in time/);
     await connection.ended();
   });
 
-  it('get 400 with an explanation if they are a TLS handshake', async () => {
+  it('a TLS handshake on a plaintext port gets 400 with an explanation', async () => {
     connection.write(Uint8Array.from([0x16, 0x03, 0x01, 0x00, 0xa5, 0x01, 0x00, 0x00, 0xa1, 0x03, 0x03]));
     expectError(await connection.answer(), 400, 'invalid_argument', /not TLS/);
   });
 
-  it('time out without a response if they never arrive', async () => {
+  it('a connection that sends nothing times out without a response', async () => {
     await connection.ended();
     expect(connection.unread).toBe('');
   });
 
-  it('are parsed as HTTP/1.1 when they arrive one at a time', async () => {
+  it('a request that arrives one byte at a time is parsed as HTTP/1.1', async () => {
     for (const character of 'PUT /echo HTTP/1.1\r\nHost: test\r\n\r\n') {
       connection.write(character);
       await new Promise((resolve) => setImmediate(resolve));
@@ -223,7 +223,7 @@ describe('the first bytes of a connection', () => {
     expect((await connection.answer()).status).toBe(405);
   });
 
-  it('do no harm when a reset follows them', async () => {
+  it('a reset after the first bytes of a connection does no harm', async () => {
     connection.write('GE');
     connection.socket.resetAndDestroy();
     await once(connection.socket, 'close');
@@ -236,7 +236,7 @@ describe('a request body', () => {
     ['not JSON, without echoing it', '{"password":secret}', /not JSON: Unexpected token 's'\.$/],
     ['prototype-polluting', '{"__proto__":{"admin":true}}', /__proto__/],
     ['polluting by constructor', '{"constructor":{"prototype":{"admin":true}}}', /constructor/],
-  ])('gets 400 and keeps the connection open when it is %s', async (_, body, message) => {
+  ])('a body gets 400 and keeps the connection open when it is %s', async (_, body, message) => {
     expectError(
       await connection.send('POST', '/echo', [], body).answer(),
       400,
@@ -246,19 +246,19 @@ describe('a request body', () => {
     expect((await connection.send('POST', '/echo', [], '[1]').answer()).body).toBe('{"body":[1]}');
   });
 
-  it('gets 400 when it is not UTF-8', async () => {
+  it('a body gets 400 when it is not UTF-8', async () => {
     connection.write('POST /echo HTTP/1.1\r\nHost: test\r\nContent-Length: 4\r\n\r\n');
     connection.write(Uint8Array.from([0x22, 0xc3, 0x28, 0x22]));
     expectError(await connection.answer(), 400, 'invalid_argument', /UTF-8/);
   });
 
-  it('gets 413 when its Content-Length exceeds the limit, even if all of it is sent', async () => {
+  it('a body gets 413 when its Content-Length exceeds the limit, even if all of it is sent', async () => {
     connection.send('POST', '/echo', [], 'x'.repeat(3 * limits.bodyBytesMax));
     expectError(await connection.answer(), 413, 'out_of_range', /1048576 bytes/);
     await connection.ended();
   });
 
-  it('gets 413 when its chunks exceed the limit', async () => {
+  it('a body gets 413 when its chunks exceed the limit', async () => {
     connection.send('POST', '/echo', ['Transfer-Encoding: chunked']);
     const chunk = `10000\r\n${'x'.repeat(0x10000)}\r\n`;
     for (let sent = 0; sent < 2 * limits.bodyBytesMax; sent += 0x10000) connection.write(chunk);
@@ -266,24 +266,24 @@ describe('a request body', () => {
     await connection.ended();
   });
 
-  it('gets 408 when it stops halfway', async () => {
+  it('a body gets 408 when it stops halfway', async () => {
     connection.write('POST /echo HTTP/1.1\r\nHost: test\r\nContent-Length: 100\r\n\r\n{"half":');
     expectError(await connection.answer(), 408, 'deadline_exceeded', /in time/);
     await connection.ended();
   });
 
-  it('does no harm when the connection is reset halfway through it', async () => {
+  it('a body does no harm when the connection is reset halfway through it', async () => {
     connection.write('POST /echo HTTP/1.1\r\nHost: test\r\nContent-Length: 100\r\n\r\n{"half":');
     connection.socket.resetAndDestroy();
     await once(connection.socket, 'close');
   });
 
-  it('gets 400 for invalid chunked encoding', async () => {
+  it('a body gets 400 for invalid chunked encoding', async () => {
     connection.send('POST', '/echo', ['Transfer-Encoding: chunked']).write('zz\r\n');
     expectError(await connection.answer(), 400, 'invalid_argument', /not valid HTTP/);
   });
 
-  it.each(['GET', 'DELETE', 'PUT'])('is not parsed for a %s to an unknown route', async (method) => {
+  it.each(['GET', 'DELETE', 'PUT'])('a body is not parsed for a %s to an unknown route', async (method) => {
     expectError(await connection.send(method, '/nope', [], '{bad').answer(), 404, 'not_found', /\/nope/);
     expect((await connection.send('GET', '/echo').answer()).status).toBe(200);
   });
@@ -312,19 +312,19 @@ describe('routes', () => {
 });
 
 describe('pipelined requests', () => {
-  it('get their responses in order', async () => {
+  it('pipelined requests get their responses in order', async () => {
     for (let n = 0; n < 50; n++) connection.send('GET', `/echo?n=${n}`);
     for (let n = 0; n < 50; n++) {
       expect((await connection.answer()).body).toBe(`{"query":{"n":"${n}"}}`);
     }
   });
 
-  it('close the connection beyond pipelinedMax', async () => {
+  it('pipelined requests close the connection beyond pipelinedMax', async () => {
     connection.write('GET /echo HTTP/1.1\r\nHost: test\r\n\r\n'.repeat(limits.pipelinedMax + 1));
     await connection.ended();
   });
 
-  it('get a response to a valid request even when garbage follows it', async () => {
+  it('pipelined requests get a response to a valid request even when garbage follows it', async () => {
     connection.send('GET', '/echo?n=1').write('garbage\r\n\r\n');
     expect((await connection.answer()).body).toBe('{"query":{"n":"1"}}');
     await connection.ended();

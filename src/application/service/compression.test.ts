@@ -33,7 +33,7 @@ describe.each([
   ['zstd', zlib.zstdCompressSync],
   ['br, GZIP', (text: string) => zlib.gzipSync(zlib.brotliCompressSync(text))],
 ])('a request body in %s', (encoding, encode) => {
-  it('is decompressed, as JSON, a form or text', async () => {
+  it('a compressed request body is decompressed, as JSON, a form or text', async () => {
     expect(await post(encoding, encode('{"a":"1"}'))).toEqual([200, '{"body":{"a":"1"}}']);
     expect(await post(encoding, encode('a=1'), 'application/x-www-form-urlencoded')).toEqual([
       200,
@@ -42,7 +42,7 @@ describe.each([
     expect(await post(encoding, encode('a'), 'text/plain')).toEqual([200, '{"body":"a"}']);
   });
 
-  it("may expand to the route's limit and no further", async () => {
+  it("a compressed request body may expand to the route's limit and no further", async () => {
     expect(await post(encoding, encode('1'.padEnd(10_000)))).toEqual([200, '{"body":1}']);
     expect(await post(encoding, encode('1'.padEnd(10_001)))).toEqual([
       413,
@@ -50,7 +50,7 @@ describe.each([
     ]);
   });
 
-  it('is refused when it is truncated', async () => {
+  it('a compressed request body is refused when it is truncated', async () => {
     expect(await post(encoding, encode('{"a":"1"}').subarray(0, -3))).toEqual([
       400,
       expect.stringMatching(/not valid \w+ data/),

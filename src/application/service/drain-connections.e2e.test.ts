@@ -46,7 +46,7 @@ async function startSubject(limits: Partial<ServiceLimits> = {}): Promise<Subjec
 const closes = { connection: 'close' };
 
 describe('a keep-alive connection during a drain', () => {
-  it('is still served, with Connection: close and 503 from /ready', async () => {
+  it('a keep-alive connection is still served, with Connection: close and 503 from /ready', async () => {
     const { service, connect } = await startSubject();
     const [first, second] = [await connect(), await connect()];
     expect((await first.send('GET', '/ready').answer()).status).toBe(200);
@@ -62,7 +62,7 @@ describe('a keep-alive connection during a drain', () => {
     await drained;
   });
 
-  it('is served even if it had not been used before', async () => {
+  it('a keep-alive connection is served even if it had not been used before', async () => {
     const { service, connect } = await startSubject();
     const connection = await connect();
     const drained = service.drain();
@@ -71,7 +71,7 @@ describe('a keep-alive connection during a drain', () => {
     await drained;
   });
 
-  it('stays open for a partly received request, and serves it', async () => {
+  it('a keep-alive connection stays open for a partly received request, and serves it', async () => {
     const { service, connect } = await startSubject({ drainQuietMs: 0 });
     const connection = await connect();
     await connection.send('GET', '/one').answer();
@@ -88,7 +88,7 @@ describe('a keep-alive connection during a drain', () => {
     await drained;
   });
 
-  it('is half-closed instead of reset once it is idle', async () => {
+  it('a keep-alive connection is half-closed instead of reset once it is idle', async () => {
     const { service, connect, done } = await startSubject({ drainQuietMs: 0 });
     const connection = await connect();
     await connection.send('GET', '/one').answer();
@@ -105,7 +105,7 @@ describe('a keep-alive connection during a drain', () => {
     expect(done).toEqual(['/one']);
   });
 
-  it('is destroyed after lingerMs if the client does not close it', async () => {
+  it('a keep-alive connection is destroyed after lingerMs if the client does not close it', async () => {
     const { service, connect } = await startSubject({ drainQuietMs: 0, lingerMs: 50 });
     const connection = await connect();
     await connection.send('GET', '/one').answer();
@@ -117,7 +117,7 @@ describe('a keep-alive connection during a drain', () => {
 });
 
 describe('pipelined requests during a drain', () => {
-  it('all get their responses before the connection closes', async () => {
+  it('pipelined requests all get their responses before the connection closes', async () => {
     const { service, connect, release, done } = await startSubject();
     const connection = (await connect()).send('GET', '/slow').send('POST', '/two', [], '{}');
     await expect.poll(() => done).toEqual(['/slow', '/two']);
@@ -134,7 +134,7 @@ describe('pipelined requests during a drain', () => {
     expect(connection.failure).toBeUndefined();
   });
 
-  it('are not executed after a response with Connection: close, and cause no reset', async () => {
+  it('pipelined requests after Connection: close are not executed, and cause no reset', async () => {
     const { service, connect, done } = await startSubject();
     const connection = await connect();
     const drained = service.drain();
@@ -186,7 +186,7 @@ describe('clients that are unaware of a drain', () => {
     }
   }
 
-  it('lose no request on an accepted connection under continuous load', async () => {
+  it('a drain under continuous load loses no request on an accepted connection', async () => {
     for (let round = 0; round < 5; round++) {
       const { service, done } = await startSubject({ drainQuietMs: 100 });
       const callers = ['/a', '/b', '/c', '/d'].map((path) => callUntilRefused(service.port, path));

@@ -51,7 +51,7 @@ async function post(method: string, encoding: string, body: Buffer, more = {}) {
 }
 
 describe.each(['gzip', 'deflate'] as const)('gRPC compression with %s', (compression) => {
-  it('works between grpc-js and a service', async () => {
+  it('compression works between grpc-js and a service', async () => {
     const options = { 'grpc.default_compression_algorithm': grpc.compressionAlgorithms[compression] };
     const client = new grpc.Client(new URL(await serve()).host, grpc.credentials.createInsecure(), options);
     onTestFinished(() => client.close());
@@ -64,7 +64,7 @@ describe.each(['gzip', 'deflate'] as const)('gRPC compression with %s', (compres
     expect(await unary()).toBe(long);
   });
 
-  it('works between calls and grpc-js', async () => {
+  it('compression works between calls and grpc-js', async () => {
     const server = new grpc.Server();
     const say: grpc.handleUnaryCall<string, string> = ({ request }, done) => done(null, request);
     server.register('/test.Echo/Say', say, encode, decode, 'unary');
@@ -78,7 +78,7 @@ describe.each(['gzip', 'deflate'] as const)('gRPC compression with %s', (compres
     expect((await client.say({ value: long }, patient)).value).toBe(long);
   });
 
-  it('works between calls and a service, in both directions', async () => {
+  it('compression works between calls and a service, in both directions', async () => {
     const client = clientOf(await serve(), { compression });
     expect((await client.say({ value: long }, patient)).value).toBe(long);
     const requests = ReadableStream.from([{ value: long }, { value: '' }]);
@@ -87,7 +87,7 @@ describe.each(['gzip', 'deflate'] as const)('gRPC compression with %s', (compres
 });
 
 describe.each(['Say', 'Chat'])('a compressed request to %s', (method) => {
-  it('gets a compressed response, unless the client rules that out', async () => {
+  it('a compressed request gets a compressed response, unless the client rules that out', async () => {
     const request = compressed(gzipSync(encode(long)));
     const { fields, body } = await post(method, 'gzip', request);
     expect([fields['grpc-encoding'], body[0], decode(gunzipSync(body.subarray(5)))]).toEqual([
@@ -104,7 +104,7 @@ describe.each(['Say', 'Chat'])('a compressed request to %s', (method) => {
     ['gzip', Buffer.from('not gzip'), '13', 'not valid gzip'],
     ['gzip', gzipSync(Buffer.alloc(4 * 1024 * 1024 + 1)), '8', 'limit of 4194304 bytes'],
   ])(
-    'gets an error status and the accepted encodings if it cannot be decoded (%#)',
+    'an undecodable request gets an error status and the accepted encodings (%#)',
     async (encoding, bytes, status, why) => {
       expect((await post(method, encoding, compressed(bytes))).fields).toMatchObject({
         'grpc-status': status,

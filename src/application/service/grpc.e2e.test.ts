@@ -120,7 +120,7 @@ describe('a port shared by gRPC and HTTP', () => {
 });
 
 describe('incoming gRPC calls', () => {
-  it('run with the trace and deadline from their headers', async () => {
+  it('gRPC calls run with the trace and deadline from their headers', async () => {
     await start();
     const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
     handle = async () => String(currentContext()?.deadlineMs);
@@ -131,7 +131,7 @@ describe('incoming gRPC calls', () => {
     expect(remainingMs).toBeLessThanOrEqual(700);
   });
 
-  it('log an unexpected error with its cause, and return a HoldfastError as its status', async () => {
+  it('logs an unexpected gRPC error with its cause, and returns a HoldfastError as a status', async () => {
     await start();
     handle = async () => {
       throw new Error('query failed', { cause: new Error('no such table') });
@@ -149,7 +149,7 @@ describe('incoming gRPC calls', () => {
     });
   });
 
-  it('return INTERNAL and report a bug when an assertion fails', async () => {
+  it('gRPC calls return INTERNAL and report a bug when an assertion fails', async () => {
     const bug = Promise.withResolvers<AssertionFailure>();
     await start({ onBug: bug.resolve });
     handle = async () => must<string>(undefined, 'what is always there');
@@ -158,7 +158,7 @@ describe('incoming gRPC calls', () => {
     expect(subject.logged.at(-1)).toMatch(/FATAL/);
   });
 
-  it('are shed with UNAVAILABLE beyond the in-flight limit', async () => {
+  it('gRPC calls are shed with UNAVAILABLE beyond the in-flight limit', async () => {
     await start({ limits: { requestsInFlightMax: 1 } });
     const release = Promise.withResolvers<string>();
     handle = () => release.promise;
@@ -169,7 +169,7 @@ describe('incoming gRPC calls', () => {
     expect(await first).toBe('done');
   });
 
-  it('count towards the limit for HTTP requests, while gRPC health checks are exempt', async () => {
+  it('gRPC calls count towards the HTTP request limit, while gRPC health checks are exempt', async () => {
     await start({ limits: { requestsInFlightMax: 1 } });
     const release = Promise.withResolvers<string>();
     handle = () => release.promise;
@@ -189,7 +189,7 @@ describe('incoming gRPC calls', () => {
     await expect.poll(async () => (await fetch(subject.url('/echo'))).status).toBe(200);
   });
 
-  it('share the in-flight limit with HTTP in both directions, while /health is exempt', async () => {
+  it('gRPC and HTTP share the in-flight limit in both directions, while /health is exempt', async () => {
     await start({ limits: { requestsInFlightMax: 1 } });
     const release = Promise.withResolvers<string>();
     handle = () => release.promise;
@@ -209,7 +209,7 @@ describe('incoming gRPC calls', () => {
     await expect(ask('y')).rejects.toMatchObject({ code: grpcJs.status.UNAVAILABLE });
   });
 
-  it('release their in-flight slot when the request message times out', async () => {
+  it('gRPC calls release their in-flight slot when the request message times out', async () => {
     await start({ limits: { requestsInFlightMax: 1, headersTimeoutMs: 100, requestTimeoutMs: 200 } });
     const session = http2.connect(subject.service.address);
     const headers = { ':method': 'POST', ':path': '/test.Subject/Ask', 'content-type': 'application/grpc' };
@@ -221,7 +221,7 @@ describe('incoming gRPC calls', () => {
     expect(await ask('next')).toBe('NEXT');
   });
 
-  it('end when the client half-closes the connection', async () => {
+  it('gRPC calls end when the client half-closes the connection', async () => {
     await start();
     handle = () => new Promise(() => {});
     const socket = connect(subject.service.port, '127.0.0.1');
@@ -236,7 +236,7 @@ describe('incoming gRPC calls', () => {
     await once(socket, 'close');
   });
 
-  it('must start within headersTimeoutMs, or the connection is closed', async () => {
+  it('gRPC calls must start within headersTimeoutMs, or the connection is closed', async () => {
     await start({ limits: { headersTimeoutMs: 200, timeoutCheckMs: 50 } });
     const silent = http2.connect(`http://127.0.0.1:${subject.service.port}`);
     silent.on('error', () => {});
@@ -246,7 +246,7 @@ describe('incoming gRPC calls', () => {
     expect(await ask('x')).toBe('X');
   });
 
-  it('are held back while a drill pauses the process', async () => {
+  it('gRPC calls are held back while a drill pauses the process', async () => {
     await start();
     const faults = subject.url('/_holdfast/faults');
     await fetch(faults, { method: 'POST', body: '{"kind":"pause"}' });
@@ -264,7 +264,7 @@ describe('incoming gRPC calls', () => {
 });
 
 describe('drain', () => {
-  it('finishes gRPC calls in flight', async () => {
+  it('a drain finishes gRPC calls in flight', async () => {
     await start();
     const release = Promise.withResolvers<string>();
     handle = () => release.promise;
@@ -276,7 +276,7 @@ describe('drain', () => {
     await drained;
   });
 
-  it('aborts gRPC calls that outlast drainTimeoutMs', async () => {
+  it('a drain aborts gRPC calls that outlast drainTimeoutMs', async () => {
     await start({ limits: { drainTimeoutMs: 50 } });
     handle = () => new Promise(() => {});
     const cutOff = expect(ask('x')).rejects.toMatchObject({ code: grpcJs.status.UNAVAILABLE });
@@ -285,7 +285,7 @@ describe('drain', () => {
     await cutOff;
   });
 
-  it('closes idle HTTP/2 connections', async () => {
+  it('a drain closes idle HTTP/2 connections', async () => {
     await start();
     const session = http2.connect(subject.service.address);
     await once(session, 'remoteSettings');

@@ -38,7 +38,7 @@ describe('request bodies', () => {
   };
 
   it.each(['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'])(
-    'are parsed as JSON for %s, whatever the Content-Type',
+    'request bodies are parsed as JSON for %s, whatever the Content-Type',
     async (method) => {
       await start(body);
       const connection = await (subject as ServiceUnderTest).connect();
@@ -64,7 +64,7 @@ describe('request bodies', () => {
     },
   );
 
-  it('are not expected for HEAD, whose response has none either', async () => {
+  it('a HEAD request needs no body, and its response has none', async () => {
     await start(body);
     const connection = await (subject as ServiceUnderTest).connect();
     for (let n = 0; n < 2; n++) {
@@ -75,7 +75,7 @@ describe('request bodies', () => {
 });
 
 describe('handler errors', () => {
-  it('return the status, code, message and Retry-After of a HoldfastError', async () => {
+  it('handler errors return the status, code, message and Retry-After of a HoldfastError', async () => {
     await start((app) => {
       app.get('/gone', () => {
         throw new HoldfastError('not_found', 'There is no order 7.');
@@ -93,7 +93,7 @@ describe('handler errors', () => {
     expect(busy.headers.get('retry-after')).toBe('2');
   });
 
-  it('are logged with their cause but hidden from the client if unexpected', async () => {
+  it('handler errors are logged with their cause but hidden from the client if unexpected', async () => {
     const { logged } = await start((app) => {
       app.post('/items/:id', async () => {
         await new Promise((resolve) => setTimeout(resolve, 5));
@@ -109,7 +109,7 @@ describe('handler errors', () => {
     );
   });
 
-  it('return 500, log FATAL and report a bug if an assertion fails', async () => {
+  it('handler errors return 500, log FATAL and report a bug if an assertion fails', async () => {
     const bug = Promise.withResolvers<AssertionFailure>();
     const { logged } = await start(
       (app) => {
@@ -130,7 +130,7 @@ describe('handler errors', () => {
 });
 
 describe('the context of a request', () => {
-  it('takes trace and deadline from the headers, and survives async boundaries', async () => {
+  it("the request context has the headers' trace and deadline across async boundaries", async () => {
     const seen: (CallContext | undefined)[] = [];
     const { service } = await start((app, { host }) => {
       app.put('/context', async () => {
@@ -159,7 +159,7 @@ describe('internal endpoints', () => {
     app.put('/internal', { onRequest: requireKey }, ({ body }) => ({ took: body }));
   };
 
-  it('require the cluster key', async () => {
+  it('internal endpoints require the cluster key', async () => {
     await start(internal, { env: { HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: 'k3y' } });
     for (const key of [undefined, '', 'k3', 'k3y2', 'K3Y']) {
       const headers: Record<string, string> = key === undefined ? {} : { 'x-holdfast-key': key };
@@ -177,7 +177,7 @@ describe('internal endpoints', () => {
     expect(subject?.logged.join('')).not.toContain('WARN');
   });
 
-  it('are open without a cluster key, which logs a warning', async () => {
+  it('internal endpoints are open without a cluster key, which logs a warning', async () => {
     await start(internal);
     expect((await ask('/internal', { method: 'PUT' })).status).toBe(200);
     expect(subject?.logged.join('')).toMatch(
@@ -185,7 +185,7 @@ describe('internal endpoints', () => {
     );
   });
 
-  it('log a stronger warning without a cluster key on a non-loopback address', async () => {
+  it('logs a stronger warning without a cluster key on a non-loopback address', async () => {
     await start(internal, { env: { HOLDFAST_REGISTRY: 'none', HOST: '0.0.0.0' } });
     expect(subject?.logged.join('')).toMatch(
       /WARN service=S error="CLUSTER_KEY is not set and 0\.0\.0\.0 .*ANY CLIENT/,
@@ -196,7 +196,7 @@ describe('internal endpoints', () => {
 describe('faults', () => {
   const faults = '/_holdfast/faults';
 
-  it('are injected, listed and healed', async () => {
+  it('faults are injected, listed and healed', async () => {
     await start(undefined);
     const fault = { kind: 'call', service: 'echo-a', delayMs: 300 };
     const first = await ask(faults, { method: 'POST', body: JSON.stringify(fault) });
@@ -220,13 +220,13 @@ describe('faults', () => {
     '{"kind":"call","service":""}',
     '{"kind":"disk","delayMs":-1}',
     '{"kind":"pause","for":3}',
-  ])('are rejected with 400 if the specification is invalid: %s', async (body) => {
+  ])('faults are rejected with 400 if the specification is invalid: %s', async (body) => {
     await start(undefined);
     const answer = await ask(faults, { method: 'POST', ...(body === undefined ? {} : { body }) });
     expect(answer).toMatchObject({ status: 400, body: { error: { code: 'invalid_argument' } } });
   });
 
-  it('are refused in production', async () => {
+  it('faults are refused in production', async () => {
     await start(undefined, { env: { HOLDFAST_REGISTRY: 'none', HOLDFAST_FAULTS: 'off' } });
     expect(await ask(faults, { method: 'POST', body: '{"kind":"pause"}' })).toMatchObject({
       status: 400,
@@ -234,7 +234,7 @@ describe('faults', () => {
     });
   });
 
-  it('hold back requests during a pause until it is healed, except /health', async () => {
+  it('a pause fault holds back requests until it is healed, except /health', async () => {
     await start((app) => {
       app.get('/echo', () => ({ echo: 'late' }));
     });
@@ -256,7 +256,7 @@ describe('pause faults', () => {
   const pause = () => ask(faults, { method: 'POST', body: '{"kind":"pause"}' });
   const heal = () => ask(faults, { method: 'DELETE' });
 
-  it('drop a held request and free its slot when its caller disconnects', async () => {
+  it('pause faults drop a held request and free its slot when its caller disconnects', async () => {
     const ran: string[] = [];
     const { connect } = await start(
       (app) => {
@@ -288,7 +288,7 @@ describe('pause faults', () => {
     expect(ran).not.toContain('gone');
   });
 
-  it('count the held time against the deadline of a request', async () => {
+  it('pause faults count the held time against the deadline of a request', async () => {
     await start((app, { host }) => {
       app.get('/left', () => ({ leftMs: (currentContext()?.deadlineMs ?? 0) - host.clock.nowMs() }));
     });

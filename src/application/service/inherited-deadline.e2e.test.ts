@@ -48,17 +48,20 @@ async function outcome(
 }
 
 describe.each(['HTTP', 'gRPC'])('a deadline inherited over %s', (protocol) => {
-  it.each([50, deadlineMs + 100])('does not limit a call made %i ms after the response', async (waitMs) => {
-    expect(await outcome(protocol, { respondsFirst: true, waitMs })).toBe('5 s left');
-  });
+  it.each([50, deadlineMs + 100])(
+    'an inherited deadline does not limit a call made %i ms after the response',
+    async (waitMs) => {
+      expect(await outcome(protocol, { respondsFirst: true, waitMs })).toBe('5 s left');
+    },
+  );
 
-  it('is named as the cause when it expired before the call', async () => {
+  it('an inherited deadline is named as the cause when it expired before the call', async () => {
     expect(await outcome(protocol, { respondsFirst: false, waitMs: deadlineMs + 100 })).toMatch(
       /self was not called: the deadline inherited from the incoming request expired \d+ ms earlier/,
     );
   });
 
-  it('is named as the cause when it expires during the call', async () => {
+  it('an inherited deadline is named as the cause when it expires during the call', async () => {
     expect(await outcome(protocol, { respondsFirst: false, waitMs: 0, path: '/slow' })).toMatch(
       /the deadline inherited from the incoming request expired/,
     );

@@ -56,7 +56,7 @@ const said = (connection: RawConnection, text: string) =>
   expect.poll(() => connection.unread).toContain(text);
 
 describe('a connection with a custom protocol', () => {
-  it('is handed over with all its bytes, including the magic prefix', async () => {
+  it('a connection is handed over with all its bytes, including the magic prefix', async () => {
     const { connect, received } = await startSubject();
     const connection = (await connect()).write('HOLDTEST and more');
     await said(connection, 'HOLDTEST AND MORE');
@@ -65,7 +65,7 @@ describe('a connection with a custom protocol', () => {
     expect(received()).toBe('HOLDTEST and more, later');
   });
 
-  it('is recognised when its magic prefix arrives byte by byte', async () => {
+  it('a connection is recognised when its magic prefix arrives byte by byte', async () => {
     const { connect } = await startSubject();
     const connection = await connect();
     for (const letter of 'HOLDTEST') {
@@ -75,14 +75,14 @@ describe('a connection with a custom protocol', () => {
     await said(connection, 'HOLDTEST');
   });
 
-  it('does not capture HTTP, even a method that starts like the magic prefix', async () => {
+  it('a connection does not capture HTTP, even a method that starts like the magic prefix', async () => {
     const { connect } = await startSubject();
     expect((await (await connect()).send('GET', '/').answer()).body).toBe('{"http":true}');
     const head = await (await connect()).send('HEAD', '/').answer({ hasBody: false });
     expect(head.status).toBe(200);
   });
 
-  it('closes cleanly after the client half-closes it', async () => {
+  it('a connection closes cleanly after the client half-closes it', async () => {
     const { connect, events } = await startSubject();
     const connection = (await connect()).write('HOLDTEST');
     await said(connection, 'HOLDTEST');
@@ -91,7 +91,7 @@ describe('a connection with a custom protocol', () => {
     await expect.poll(() => events).toEqual(['closed']);
   });
 
-  it('is subject to injected network faults', async () => {
+  it('a connection is subject to injected network faults', async () => {
     const { connect, url, received } = await startSubject();
     const connection = (await connect()).write('HOLDTEST');
     await said(connection, 'HOLDTEST');
@@ -106,7 +106,7 @@ describe('a connection with a custom protocol', () => {
     await said(connection, ' HELD');
   });
 
-  it('neither delays a drain nor is cut off by it, and is closed by an onClose hook', async () => {
+  it('a connection neither delays a drain nor is cut off by it, and onClose closes it', async () => {
     const { service, connect, events, logged, release } = await startSubject();
     const connection = (await connect()).write('HOLDTEST');
     await said(connection, 'HOLDTEST');

@@ -277,7 +277,7 @@ describe('a service whose registry is down', () => {
 });
 
 describe('addresses', () => {
-  it('bypass the registry when configured, while other services are looked up', async () => {
+  it('configured addresses bypass the registry, while other services are looked up', async () => {
     const other = await startUnderTest({
       http(app) {
         app.get('/echo', () => ({ echo: 'other' }));
@@ -300,7 +300,7 @@ describe('addresses', () => {
     await other.stop();
   });
 
-  it('fail start-up when they are invalid', async () => {
+  it('invalid configured addresses fail start-up', async () => {
     const definition = { addresses: () => ({ other: 'localhost' }) };
     await expect(startUnderTest(definition)).rejects.toThrow(
       'The address of other must look like http://127.0.0.1:8080, not "localhost".',

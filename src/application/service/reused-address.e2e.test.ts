@@ -81,14 +81,14 @@ describe.each([
       ).json(),
   ],
 ])('a POST made with %s', (_, call) => {
-  it('is retried elsewhere when another service has the address, which is ejected', async () => {
+  it('a POST is retried elsewhere when another service has taken the address', async () => {
     const [mail, payments] = [await start('mail'), await start('payments')];
     const { calls, ejected } = callsTo({ ...mail, incarnation: 'dead' }, payments);
     for (let count = 0; count < 4; count++) expect(await call(calls)).toBe('payments');
     expect([mail.ran.length, payments.ran.length, ejected[0]]).toEqual([0, 4, 'payments-0']);
   });
 
-  it('fails as not executed if there is no other instance', async () => {
+  it('a misdirected POST fails as not executed if there is no other instance', async () => {
     const mail = await start('mail');
     const { calls } = callsTo({ ...mail, incarnation: 'dead' });
     // Enough calls for a link to come up.
@@ -131,7 +131,7 @@ it("passes the application's own 421 on, also from an instance that is called by
   expect([response.status, response.json(), ejected]).toEqual([421, { leader: 2 }, []]);
 });
 
-it('serves a request whose addressee a proxy has copied from a request to itself', async () => {
+it('serves a request whose target-service header a proxy copied from its own request', async () => {
   const { port } = await start('mail');
   const headers = { 'x-holdfast-service': 'proxy@127.0.0.1:1' };
   expect((await fetch(`http://127.0.0.1:${port}/run`, { method: 'POST', headers, body: '1' })).status).toBe(

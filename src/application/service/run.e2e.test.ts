@@ -161,7 +161,7 @@ describe('a failed start', () => {
     });
   });
 
-  it('is reported even when LOG_LEVEL is silent', async () => {
+  it('a failed start is reported even when LOG_LEVEL is silent', async () => {
     const subject = run({ HOST: '192.0.2.1', LOG_LEVEL: 'silent' });
     expect(await subject.exited()).toBe(1);
     expect(subject.output).toMatch(/^192\.0\.2\.1 is not an address of this machine/);

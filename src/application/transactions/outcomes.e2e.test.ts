@@ -28,7 +28,7 @@ async function shopWith(transactions, actions) {
 }
 
 describe('a step at the end without a compensation', () => {
-  it('cannot be cancelled once it has begun', async () => {
+  it('a final step cannot be cancelled once it has begun', async () => {
     const [begun, gate] = [Promise.withResolvers(), Promise.withResolvers()];
     const saga = held
       .step('ship', { run: () => begun.resolve() ?? gate.promise })
@@ -42,13 +42,13 @@ describe('a step at the end without a compensation', () => {
     expect(await notes(shop, 't')).toEqual(['hold']);
   });
 
-  it('is not given up after an attempt has timed out', async () => {
+  it('a final step is not given up after an attempt has timed out', async () => {
     const run = inTurn(hang, refuse, () => 'shipped');
     const shop = await shopWith({ saga: held.step('ship', { run, timeoutMs: 10, attemptsMax: 1 }) });
     expect(await shop.saga.run()).toEqual({ ship: 'shipped' });
   });
 
-  it('is not given up after its connection was lost', async () => {
+  it('a final step is not given up after its connection was lost', async () => {
     const cause = Object.assign(new Error('other side closed'), { code: 'UND_ERR_SOCKET' });
     const run = inTurn(
       () => Promise.reject(new TypeError('fetch failed', { cause })),
@@ -58,7 +58,7 @@ describe('a step at the end without a compensation', () => {
     expect(await shop.saga.run()).toEqual({ ship: 'shipped' });
   });
 
-  it('is neither cancelled nor aborted by a refusal after any failed attempt', async () => {
+  it('a final step is neither cancelled nor aborted by a refusal after any failed attempt', async () => {
     const shop = await shopWith({ saga: held.step('ship', { run: inTurn(fail, refuse) }) });
     const id = await shop.saga.start();
     await poll(async () => (await shop.saga.status(id)).steps[1].error).toMatch(/may have taken effect/);
@@ -69,27 +69,30 @@ describe('a step at the end without a compensation', () => {
   it.each([
     ['its own attempt', held.step('ship', { run: fail, attemptsMax: 1 })],
     ['an earlier step', held.local('ship', { run() {} }).local('mail', { run: fail, attemptsMax: 1 })],
-  ])('ends as abandoned at its attemptsMax if the effect of %s may remain', async (_, saga) => {
-    const shop = await shopWith({ saga });
-    const error = await shop.saga.run().catch((thrown) => thrown);
-    expect(error).toMatchObject({ code: 'unknown', message: expect.stringContaining('ship may remain') });
-    expect((await shop.saga.status(error.transactionId)).state).toBe('abandoned');
-    expect(await notes(shop, 't')).toEqual(['hold', 'free']);
-    expect(shop.warnings).toMatchObject([{ status: 'saga given up' }]);
-  });
+  ])(
+    "a saga is abandoned at a final step's attemptsMax if the effect of %s may remain",
+    async (_, saga) => {
+      const shop = await shopWith({ saga });
+      const error = await shop.saga.run().catch((thrown) => thrown);
+      expect(error).toMatchObject({ code: 'unknown', message: expect.stringContaining('ship may remain') });
+      expect((await shop.saga.status(error.transactionId)).state).toBe('abandoned');
+      expect(await notes(shop, 't')).toEqual(['hold', 'free']);
+      expect(shop.warnings).toMatchObject([{ status: 'saga given up' }]);
+    },
+  );
 
-  it('ends as aborted if no attempt was sent', async () => {
+  it('a saga is aborted if no attempt of its final step was sent', async () => {
     const shop = await shopWith({ saga: held.step('ship', { run: unsent, attemptsMax: 1 }) });
     await expect(shop.saga.run()).rejects.toMatchObject({ code: 'unavailable', mayHaveExecuted: false });
   });
 
-  it('completes the saga if it is remote and only its `after` has failed', async () => {
+  it('a saga completes if only the `after` of its remote final step has failed', async () => {
     const saga = held.remote('x', { service: 'shop', attemptsMax: 1 });
     const shop = await shopWith({ saga }, { x: { run: () => 'sent', after: inTurn(fail, () => {}) } });
     expect(await shop.saga.run()).toEqual({ x: 'sent' });
   });
 
-  it('completes the saga if it is remote and took effect before it was given up', async () => {
+  it('a saga completes if its remote final step took effect before it was given up', async () => {
     const gate = Promise.withResolvers();
     const saga = held.remote('x', { service: 'shop', timeoutMs: 300, attemptsMax: 1 });
     const shop = await shopWith({ saga }, { x: { run: note('t', 'x'), after: () => gate.promise } });
@@ -107,7 +110,7 @@ describe('a pivot that refuses', () => {
     ['at its first attempt', { run: refuse }],
     ['after an attempt that was not sent', { run: inTurn(unsent, refuse) }],
     ['conclusively', { run: inTurn(fail, refuse), isRefusalConclusive: true }],
-  ])('aborts the saga if it does so %s', async (_, step) => {
+  ])('a pivot aborts the saga if it refuses %s', async (_, step) => {
     const shop = await shopWith({ saga: held.step('pay', { ...step, pivot: true }) });
     await expect(shop.saga.run()).rejects.toMatchObject({ code: 'already_exists', step: 'pay' });
     expect(await notes(shop, 't')).toEqual(['hold', 'free']);
@@ -208,7 +211,7 @@ describe('locks', () => {
   it.each([
     [{ outcome: 'commit' }, ['commit']],
     [{ outcome: 'abort', skipHandler: true }, []],
-  ])('of a lost log are released by an operator with %j', async (body, left) => {
+  ])('locks of a lost log are released by an operator with %j', async (body, left) => {
     const shop = await shopWith({ both }, { x });
     const { id } = request('prepare');
     await shop.send(paths.participant, request('prepare'));
@@ -222,7 +225,7 @@ describe('locks', () => {
     expect(shop.warnings[0]).toMatchObject({ status: 'action failed', error: expect.any(Error) });
   });
 
-  it('are not released against the decision of their coordinator', async () => {
+  it('locks are not released against the decision of their coordinator', async () => {
     const shop = await shopWith({ both }, { x: { ...x, commit: fail } });
     const id = await shop.both.start();
     await shop.both.wait(id);
@@ -231,7 +234,7 @@ describe('locks', () => {
     await poll(() => shop.both.status(id)).toMatchObject({ steps: [{ state: 'committed' }] });
   });
 
-  it('stay while a failover has lost the commit that `after` followed', async () => {
+  it('locks stay while a failover has lost the commit that `after` followed', async () => {
     const steps = () => shop.database.selectFrom('holdfast_shop_steps').selectAll().executeTakeFirst();
     const after = () => shop.database.updateTable('holdfast_shop_steps').set(prepared).execute();
     const shop = await shopWith({ both }, { x: { ...x, after } });
@@ -242,7 +245,7 @@ describe('locks', () => {
     expect(await (await shop.send(paths.locks)).json()).toHaveLength(1);
   });
 
-  it('make a guarded call fail with 503, and report their age', async () => {
+  it('locks make a guarded call fail with 503, and report their age', async () => {
     const shop = await shopWith({ both }, { x });
     await shop.send(paths.participant, request('prepare'));
     const checked = shop.database.transaction().execute((tx) => shop.guard.check(tx, ['k']));
@@ -250,7 +253,7 @@ describe('locks', () => {
     await poll(() => metricsOf(shop)).toMatch(/^holdfast_transactions_lock_age_seconds (?!0$)/m);
   });
 
-  it('end although old records cannot be removed', async () => {
+  it('locks are released although old records cannot be removed', async () => {
     const shop = await shopWith({ both }, { x: { ...x, abort() {} } });
     const { id: log } = await shop.database
       .selectFrom('holdfast_shop_log_identity')

@@ -33,7 +33,7 @@ describe.each([
   ['undefined in an array', [1, undefined], 'a.1'],
   ['a hole in an array', new Array(1), 'a.0'],
 ])('a value that contains %s', (_, a, field) => {
-  it('is refused with the name of its field', async () => {
+  it('an unsupported value is refused with the name of its field', async () => {
     const schema = z.object({ a: z.any() });
     for (const result of [
       toJson({ a }),

@@ -11,17 +11,17 @@ import {
 const codes = Object.keys(errorCodes) as ErrorCode[];
 
 describe('error codes', () => {
-  it('are the sixteen of gRPC, numbered 1 to 16', () => {
+  it('error codes are the sixteen of gRPC, numbered 1 to 16', () => {
     const numbers = codes.map((code) => errorCodes[code].grpc).sort((left, right) => left - right);
     expect(numbers).toEqual(Array.from({ length: 16 }, (_, index) => index + 1));
   });
 
-  it('round-trip through their gRPC status, and other numbers map to unknown', () => {
+  it('error codes round-trip through their gRPC status, and other numbers map to unknown', () => {
     for (const code of codes) expect(codeOfGrpcStatus(errorCodes[code].grpc)).toBe(code);
     for (const status of [0, 17, -1, 2.5, Number.NaN]) expect(codeOfGrpcStatus(status)).toBe('unknown');
   });
 
-  it('all map to an HTTP status from 400 to 599', () => {
+  it('error codes all map to an HTTP status from 400 to 599', () => {
     for (const code of codes) {
       expect(errorCodes[code].httpStatus).toBeGreaterThanOrEqual(400);
       expect(errorCodes[code].httpStatus).toBeLessThan(600);

@@ -33,14 +33,14 @@ async function textOf(stream: NodeJS.ReadableStream): Promise<string> {
 }
 
 describe.each(['text', 'json'])('standard output, %s', (format) => {
-  it('gets every line of a process that exits at once', async () => {
+  it('stdout gets every line of a process that exits at once', async () => {
     const child = start(`for (let n = 0; n < 2000; n++) log.info({ n }); process.exit(3);`, format);
     const lines = (await textOf(child.stdout)).trimEnd().split('\n');
     expect(lines).toHaveLength(2000);
     expect(lines.at(-1)).toMatch(/n"?[=:]1999/);
   });
 
-  it('gets the last line of a process that crashes', async () => {
+  it('stdout gets the last line of a process that crashes', async () => {
     const child = start(`log.info({ n: 1 }); log.fatal({ n: 2 }); throw new Error('bug');`, format);
     const text = await textOf(child.stdout);
     expect(text).toMatch(/n"?[=:]1/);
@@ -71,7 +71,7 @@ describe('standard output', () => {
     expect(written + droppedIn(text)).toBe(21_000);
   });
 
-  it('does not keep the process from exiting while it is unread', async () => {
+  it('stdout does not keep the process from exiting while it is unread', async () => {
     const child = start(`
       for (let n = 0; n < 2000; n++) log.info({ msg: 'x'.repeat(1000) });
       setImmediate(() => process.exit(3));
@@ -80,7 +80,7 @@ describe('standard output', () => {
     expect(code).toBe(3);
   });
 
-  it('does not keep the process from running and exiting once its reader is gone', async () => {
+  it('stdout does not keep the process from running and exiting once its reader is gone', async () => {
     const child = start(`
       process.stdin.resume?.();
       for (let n = 0; n < 20; n++) {
@@ -97,7 +97,7 @@ describe('standard output', () => {
 });
 
 describe('a file', () => {
-  it('receives the lines in order', async () => {
+  it('a log file receives the lines in order', async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-log-'));
     const file = path.join(folder, 'log');
     const destination = openDestination(openSync(file, 'w'));

@@ -28,7 +28,7 @@ function jsonOf(write: (log: Logger) => void): Record<string, unknown> {
 }
 
 describe('text lines', () => {
-  it('match the documented format', () => {
+  it('text lines match the documented format', () => {
     const { log, line } = capture('text');
     log.info({ endpoint: '/echo', status: 'ok', msg: 'hello', latency_ms: 0 });
     expect(line()).toBe(
@@ -53,20 +53,20 @@ describe('text lines', () => {
     );
   });
 
-  it('show an error with its causes', () => {
+  it('text lines show an error with its causes', () => {
     const { log, line } = capture('text');
     const cause = new Error('connect ECONNREFUSED 127.0.0.1:8080');
     log.error({ error: new HoldfastError('unavailable', 'echo-a cannot be reached', { cause }) });
     expect(line()).toContain('error="echo-a cannot be reached: connect ECONNREFUSED 127.0.0.1:8080"');
   });
 
-  it('omit undefined fields, quote special values and sanitise field names', () => {
+  it('text lines omit undefined fields, quote special values and sanitise field names', () => {
     const { log, line } = capture('text');
     log.info({ a: undefined, b: null, c: true, d: 'two words', e: 'x=y', 'f g=': 1, h: 12n, i: '' });
     expect(line()).toMatch(/service=A b=null c=true d="two words" e="x=y" f_g_=1 h=12 i=""$/);
   });
 
-  it('keep Unicode text but escape line breaks and terminal control characters', () => {
+  it('text lines keep Unicode text but escape line breaks and terminal control characters', () => {
     const { log, lines, line } = capture('text');
     log.info({
       msg: 'grüß 👩‍👩‍👧 "x"\n2026-02-03 ERROR service=A forged\u001b[2J\u009b\u2028\u202e',
@@ -77,7 +77,7 @@ describe('text lines', () => {
     );
   });
 
-  it('stay one line with the same fields, whatever the values are', () => {
+  it('text lines stay one line with the same fields, whatever the values are', () => {
     const { log, lines } = capture('text');
     const anything = fc.oneof(
       fc.string({ unit: 'binary' }),
@@ -120,7 +120,7 @@ it('ECS lines use the Elastic field names, with custom fields as labels', () => 
 });
 
 describe('JSON lines', () => {
-  it('contain the level, time, service, fields and trace id', () => {
+  it('JSON lines contain the level, time, service, fields and trace id', () => {
     expect(jsonOf((log) => log.info({ endpoint: '/echo', msg: 'hel\nlo', latency_ms: 0 }))).toEqual({
       level: 'INFO',
       time: '2026-02-03T19:19:40.123Z',
@@ -132,7 +132,7 @@ describe('JSON lines', () => {
     });
   });
 
-  it('put the phrase in event, and rename a field that collides with a built-in one', () => {
+  it('JSON lines put the phrase in event, and rename a field that collides with a built-in one', () => {
     expect(jsonOf((log) => log.info('calling', { service: 'B', level: 3 }))).toMatchObject({
       level: 'INFO',
       service: 'A',
@@ -142,7 +142,7 @@ describe('JSON lines', () => {
     });
   });
 
-  it('handle bigints, invalid dates, bytes and circular references', () => {
+  it('JSON lines handle bigints, invalid dates, bytes and circular references', () => {
     const circle: Record<string, unknown> = { big: 1n, at: new Date(Number.NaN), bytes: new Uint8Array(3) };
     circle.self = circle;
     const line = jsonOf((log) => log.info({ circle, big: 2n, none: undefined }));
@@ -150,7 +150,7 @@ describe('JSON lines', () => {
     expect(line.circle).toMatchObject({ big: '1', at: 'invalid date', bytes: '[3 bytes]' });
   });
 
-  it('are one line each, whatever the values are', () => {
+  it('JSON lines are one line each, whatever the values are', () => {
     const { log, lines } = capture('json');
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.jsonValue(), (msg, other) => {
@@ -164,7 +164,7 @@ describe('JSON lines', () => {
 });
 
 describe.each(['text', 'json'] as const)('%s lines', (format) => {
-  it('never show secrets', () => {
+  it('log lines never show secrets', () => {
     const { log, line } = capture(format);
     log.info({
       authorization: 'Bearer s3cret',
@@ -182,7 +182,7 @@ describe.each(['text', 'json'] as const)('%s lines', (format) => {
     expect(line()).toContain('yes');
   });
 
-  it('are bounded in length', () => {
+  it('log lines are bounded in length', () => {
     const { log, line } = capture(format);
     const wide = Object.fromEntries(Array.from({ length: 5_000 }, (_, index) => [`k${index}`, [1, 2, 3]]));
     log.info({ msg: 'x'.repeat(1_000_000), wide: [wide, wide, wide] });
@@ -190,7 +190,7 @@ describe.each(['text', 'json'] as const)('%s lines', (format) => {
     expect(line()).toContain(`(${1_000_000 - limits.logValueCharsMax} more characters)`);
   });
 
-  it('are written only at or above the configured level', () => {
+  it('log lines are written only at or above the configured level', () => {
     const { log, lines } = capture(format, 'warn');
     log.debug({ n: 1 });
     log.info({ n: 2 });
@@ -205,7 +205,7 @@ describe.each(['text', 'json'] as const)('%s lines', (format) => {
     expect(silent.log.enables('fatal')).toBe(false);
   });
 
-  it('include the fields of a child logger', () => {
+  it('log lines include the fields of a child logger', () => {
     const { log, line } = capture(format);
     log.child({ instance: 'a-1', ticket: 's3cret' }).info({ n: 1 });
     expect(line()).toMatch(

@@ -125,7 +125,7 @@ describe('request', () => {
           socket.end('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nha'),
         ),
     ],
-  ])('%s: fails as possibly executed, and is retried only if idempotent', async (_, onSocket) => {
+  ])('%s: the call fails as possibly executed, retried only if idempotent', async (_, onSocket) => {
     let seen = 0;
     const port = await stage.raw((socket) => {
       socket.once('data', () => {
@@ -178,7 +178,7 @@ describe('request', () => {
     );
   });
 
-  it('fails after close', async () => {
+  it('a call fails after close', async () => {
     const calls = callsTo(1);
     await calls.close();
     expect((await failure(calls.request('a', { path: '/' }))).code).toBe('failed_precondition');
@@ -232,14 +232,17 @@ describe('context propagation', () => {
     expect([error.code, error.mayHaveExecuted, seen]).toEqual(['deadline_exceeded', false, 0]);
   });
 
-  it.each(['', '-1', '1.5', 'abc', '1e3', '9999999999', ' 5'])('ignores the timeout "%s"', (timeout) => {
-    const context = contextFromHeaders({ 'x-holdfast-timeout-ms': timeout }, host.clock, host.random);
-    expect(context.deadlineMs).toBeUndefined();
-  });
+  it.each(['', '-1', '1.5', 'abc', '1e3', '9999999999', ' 5'])(
+    'ignores the invalid timeout header "%s"',
+    (timeout) => {
+      const context = contextFromHeaders({ 'x-holdfast-timeout-ms': timeout }, host.clock, host.random);
+      expect(context.deadlineMs).toBeUndefined();
+    },
+  );
 });
 
 describe('fetch', () => {
-  it('resolves to a Response with status, headers and body', async () => {
+  it('fetch resolves to a Response with status, headers and body', async () => {
     const port = await stage.http(echoBody);
     const response = await callsTo(port).fetch('http://a/path?x=1', { method: 'POST', body: 'hällo' });
     expect(response.status).toBe(200);
@@ -247,13 +250,13 @@ describe('fetch', () => {
     expect(await response.text()).toBe('hällo');
   });
 
-  it('returns a null body for status 204', async () => {
+  it('fetch returns a null body for status 204', async () => {
     const port = await stage.http((_, response) => response.writeHead(204).end());
     const response = await callsTo(port).fetch('http://a/');
     expect([response.status, response.body]).toEqual([204, null]);
   });
 
-  it('rejects with the reason of its signal', async () => {
+  it('fetch rejects with the reason of its signal', async () => {
     const port = await stage.http(() => {});
     const controller = new AbortController();
     const promise = callsTo(port).fetch('http://a/', { signal: controller.signal });
@@ -261,7 +264,7 @@ describe('fetch', () => {
     await expect(promise).rejects.toThrow('enough');
   });
 
-  it('fails with cancelled when the client is closed during the call', async () => {
+  it('fetch fails with cancelled when the client is closed during the call', async () => {
     const arrived = Promise.withResolvers<void>();
     const port = await stage.http(() => arrived.resolve());
     const calls = callsTo(port);
@@ -271,14 +274,14 @@ describe('fetch', () => {
     expect((await error).code).toBe('cancelled');
   });
 
-  it('rejects a URL that is not of the form http://<service>/<path>', async () => {
+  it('fetch rejects a URL that is not of the form http://<service>/<path>', async () => {
     const error = await failure(callsTo(1).fetch('https://example.com/'));
     expect(error.message).toBe('Write the address as http://<service>/<path>, not "https://example.com/".');
   });
 });
 
 describe('injected faults', () => {
-  it('delay or drop calls until the fault is healed', async () => {
+  it('injected faults delay or drop calls until the fault is healed', async () => {
     const port = await stage.http(echoBody);
     const calls = callsTo(port);
     const slow = host.faults.inject({ kind: 'call', service: 'a', delayMs: 80 });

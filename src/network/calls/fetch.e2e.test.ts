@@ -113,14 +113,14 @@ it("behaves as Node's fetch does, for the caller and for the service", async () 
 const serving = async (handler: Handler) => stage.calls([await stage.http(handler)]);
 
 describe('a redirect', () => {
-  it('fails with an error that names the limit when it loops', async () => {
+  it('a redirect loop fails with an error that names the limit', async () => {
     const calls = await serving((_, response) => response.writeHead(302, { location: '/' }).end());
     expect((await failure(calls.fetch('http://a/', patient))).message).toContain(
       'the limit is 20 redirects',
     );
   });
 
-  it('is returned instead of followed when it leaves the service', async () => {
+  it('a redirect is returned instead of followed when it leaves the service', async () => {
     const location = `http://127.0.0.1:${await stage.freePort()}/`;
     const calls = await serving((_, response) => response.writeHead(302, { location }).end());
     const response = await calls.fetch('http://a/', patient);
@@ -129,26 +129,29 @@ describe('a redirect', () => {
 });
 
 describe('a streamed response', () => {
-  it.each(['text/event-stream', 'application/x-ndjson'])('of %s arrives as it is written', async (type) => {
-    const closed = Promise.withResolvers();
-    const calls = await serving((_, response) => {
-      const gzip = zlib.createGzip({ flush: zlib.constants.Z_SYNC_FLUSH });
-      gzip.pipe(response.writeHead(200, { 'content-type': type, 'content-encoding': 'gzip' }));
-      const timer = setInterval(() => gzip.write('.'), 20);
-      response.on('close', () => closed.resolve(clearInterval(timer)));
-    });
-    const untilMs = performance.now() + 1_200;
-    for await (const chunk of (await calls.fetch('http://a/')).body ?? []) {
-      expect(Buffer.from(chunk).toString()).toMatch(/^\.+$/);
-      // Keep reading past the default deadline of a call.
-      if (performance.now() > untilMs) break;
-    }
-    expect(performance.now()).toBeGreaterThan(untilMs);
-    await closed.promise;
-    expect(calls.explain()[0]?.instances[0]).toMatchObject({ inFlight: 0 });
-  });
+  it.each(['text/event-stream', 'application/x-ndjson'])(
+    'a streamed response of %s arrives as it is written',
+    async (type) => {
+      const closed = Promise.withResolvers();
+      const calls = await serving((_, response) => {
+        const gzip = zlib.createGzip({ flush: zlib.constants.Z_SYNC_FLUSH });
+        gzip.pipe(response.writeHead(200, { 'content-type': type, 'content-encoding': 'gzip' }));
+        const timer = setInterval(() => gzip.write('.'), 20);
+        response.on('close', () => closed.resolve(clearInterval(timer)));
+      });
+      const untilMs = performance.now() + 1_200;
+      for await (const chunk of (await calls.fetch('http://a/')).body ?? []) {
+        expect(Buffer.from(chunk).toString()).toMatch(/^\.+$/);
+        // Keep reading past the default deadline of a call.
+        if (performance.now() > untilMs) break;
+      }
+      expect(performance.now()).toBeGreaterThan(untilMs);
+      await closed.promise;
+      expect(calls.explain()[0]?.instances[0]).toMatchObject({ inFlight: 0 });
+    },
+  );
 
-  it('releases its connection when it is garbage-collected unread', async () => {
+  it('a streamed response releases its connection when it is garbage-collected unread', async () => {
     let isClosed = false;
     const calls = await serving((_, response) => {
       response.writeHead(200, { 'content-type': 'text/event-stream' }).write(Buffer.alloc(mebibyte));
@@ -160,7 +163,7 @@ describe('a streamed response', () => {
     await expect.poll(() => collect() ?? isClosed, { timeout: 10_000 }).toBe(true);
   });
 
-  it('fails on abort, on timeoutMs, on silence and on a broken connection', async () => {
+  it('a streamed response fails on abort, on timeoutMs, on silence and on a broken connection', async () => {
     const calls = await serving(({ url }, response) => {
       response.write('a');
       if (url === '/broken') setTimeout(() => response.destroy(), 300);
@@ -182,7 +185,7 @@ describe('a streamed response', () => {
     ]);
   });
 
-  it.each([true, false])('may exceed the buffering limit (length known: %s)', async (isKnown) => {
+  it.each([true, false])('a stream may exceed the buffer limit (length known: %s)', async (isKnown) => {
     const body = Buffer.alloc(20 * mebibyte, 'abc');
     const calls = await serving((_, response) => {
       response.writeHead(200, isKnown ? { 'content-length': body.length } : {}).end(body);
@@ -237,7 +240,7 @@ describe.each(['gzip', 'deflate', 'Deflate', 'br', 'zstd', 'gzip, br'] as const)
       ];
     }
 
-    it('is decompressed up to the limit, and not a byte beyond', async () => {
+    it('a response is decompressed up to the size limit, and not a byte beyond', async () => {
       for (const read of await readers(encoders[encoding](Buffer.alloc(10_000, 'a')))) {
         expect(await read()).toBe('a'.repeat(10_000));
       }
@@ -248,7 +251,7 @@ describe.each(['gzip', 'deflate', 'Deflate', 'br', 'zstd', 'gzip, br'] as const)
       }
     });
 
-    it('is an error when it is truncated', async () => {
+    it('a truncated compressed response is an error', async () => {
       for (const read of await readers(encoders[encoding](Buffer.from('some text')).subarray(0, -3))) {
         expect((await failure(read())).message).toMatch(/is not valid \w+ data/);
       }

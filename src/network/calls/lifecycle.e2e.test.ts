@@ -156,7 +156,7 @@ describe('resource cleanup', () => {
 });
 
 describe('close', () => {
-  it('cancels calls in flight, rejects new ones and stops watching discovery', async () => {
+  it('close cancels calls in flight, rejects new ones and stops watching discovery', async () => {
     const { calls, discovery } = make();
     const silent = await serve('');
     const other = await serve();
@@ -174,16 +174,19 @@ describe('close', () => {
 });
 
 describe('an invalid instance host', () => {
-  it.each(['fe80::1%eth0', 'no host', '999.1.1.1.1:'])('%s fails its own call only', async (host) => {
-    const { calls, discovery } = make();
-    const good = await serve();
-    const waiting = [1, 2, 3].map(() => calls.request('a', { path: '/' }));
-    discovery.list(instance('odd', 80, host), instance('good', good.port));
-    for (const answer of await Promise.all(waiting)) expect(answer.status).toBe(200);
-    discovery.list(instance('odd', 80, host));
-    const error = await failure(calls.request('a', { method: 'POST', path: '/' }));
-    expect([error.code, error.mayHaveExecuted]).toEqual(['unavailable', false]);
-  });
+  it.each(['fe80::1%eth0', 'no host', '999.1.1.1.1:'])(
+    'the invalid instance host %s fails its own call only',
+    async (host) => {
+      const { calls, discovery } = make();
+      const good = await serve();
+      const waiting = [1, 2, 3].map(() => calls.request('a', { path: '/' }));
+      discovery.list(instance('odd', 80, host), instance('good', good.port));
+      for (const answer of await Promise.all(waiting)) expect(answer.status).toBe(200);
+      discovery.list(instance('odd', 80, host));
+      const error = await failure(calls.request('a', { method: 'POST', path: '/' }));
+      expect([error.code, error.mayHaveExecuted]).toEqual(['unavailable', false]);
+    },
+  );
 });
 
 describe('state shared between calls', () => {
@@ -216,7 +219,7 @@ describe('state shared between calls', () => {
 });
 
 describe('observers', () => {
-  it('receive an event for an attempt that timed out, and one for its call', async () => {
+  it('observers receive an event for an attempt that timed out, and one for its call', async () => {
     const { calls, discovery, events } = make();
     const silent = await serve('');
     discovery.list(instance('a-1', silent.port));
@@ -227,7 +230,7 @@ describe('observers', () => {
     ]);
   });
 
-  it('receive only instance events when detail is "instances"', async () => {
+  it('observers receive only instance events when detail is "instances"', async () => {
     const { calls, discovery, events } = make({
       detail: 'instances',
       policies: { a: { balance: 'round-robin' } },

@@ -8,7 +8,7 @@ const stage = new Stage();
 afterEach(() => stage.clear());
 
 describe('a reused connection that breaks', () => {
-  it('has its requests resent within the retry budget, marked as retries', async () => {
+  it('requests on a broken reused connection are resent as retries, within the budget', async () => {
     const used = new WeakSet<object>();
     let isBreaking = false;
     let unmarked = 0;
@@ -38,7 +38,7 @@ describe('a reused connection that breaks', () => {
 });
 
 describe('a response streamed through the dispatcher', () => {
-  it('gets its instance ejected when it repeatedly stalls after the headers', async () => {
+  it('an instance that repeatedly stalls after the response headers is ejected', async () => {
     const stalling = await stage.http((_, response) => {
       response.writeHead(200, { 'content-length': '10' });
       response.write('x');
@@ -61,7 +61,7 @@ describe('a response streamed through the dispatcher', () => {
 });
 
 describe('fetch', () => {
-  it('times out when the request body never ends', async () => {
+  it('fetch times out when the request body never ends', async () => {
     const port = await stage.http((_, response) => response.end('ok'));
     const calls = stage.calls([port]);
     const body = new ReadableStream({ pull: () => new Promise(() => {}) });
@@ -70,7 +70,7 @@ describe('fetch', () => {
     expect(error).toMatchObject({ code: 'deadline_exceeded', mayHaveExecuted: false });
   });
 
-  it('fails with cancelled when the request body cannot be read', async () => {
+  it('fetch fails with cancelled when the request body cannot be read', async () => {
     const port = await stage.http((_, response) => response.end('ok'));
     const body = new ReadableStream({
       pull() {

@@ -82,26 +82,26 @@ describe('Retry-After', () => {
     return calls.explain('a')[0]?.instances[0];
   };
 
-  it('skips the instance for the given number of seconds', async () => {
+  it('Retry-After skips the instance for the given number of seconds', async () => {
     const instance = await askedFor({ 'retry-after': '7' });
     expect(instance?.use).toBe('avoided');
     expect(instance?.why).toMatch(/^it requested a delay; tried again in [67]\.\d s$/);
   });
 
-  it('interprets a date relative to the Date header of the response', async () => {
+  it('Retry-After interprets a date relative to the Date header of the response', async () => {
     const date = 'Sun, 06 Nov 1994 08:49:37 GMT';
     const instance = await askedFor({ date, 'retry-after': 'Sun, 06 Nov 1994 08:49:44 GMT' });
     expect(instance?.why).toMatch(/^it requested a delay; tried again in [67]\.\d s$/);
   });
 
   it.each(['soon', '-1', '1.5', 'Sun, 06 Nov 1994 08:49:37 GMT'])(
-    'ignores the value "%s"',
+    'ignores the Retry-After value "%s"',
     async (value) => {
       expect((await askedFor({ 'retry-after': value }))?.use).toBe('preferred');
     },
   );
 
-  it('is ignored on a 500 response', async () => {
+  it('Retry-After is ignored on a 500 response', async () => {
     const { handler } = statuses([500, { 'retry-after': '7' }]);
     const calls = stage.calls([await stage.http(handler)]);
     await calls.request('a', { path: '/' });
@@ -110,14 +110,14 @@ describe('Retry-After', () => {
 });
 
 describe('the attempt header', () => {
-  it('is absent on the first attempt and 2 on the first retry', async () => {
+  it('the attempt number is absent on the first attempt and 2 on the first retry', async () => {
     const { handler, heard } = statuses([500], [200]);
     const port = await stage.http(handler);
     await stage.calls([port, port]).request('a', { path: '/' });
     expect(heard).toEqual([undefined, '2']);
   });
 
-  it('continues the count of a retried request, which retries only unsent calls', async () => {
+  it('a retried request passes its attempt count on, and retries only unsent calls', async () => {
     const { handler, heard } = statuses([500]);
     const port = await stage.http(handler);
     const calls = stage.calls([port, port]);
@@ -132,7 +132,7 @@ describe('the attempt header', () => {
     expect(heard.slice(1).sort()).toEqual(['3', '4']);
   });
 
-  it('is sent as grpc-previous-rpc-attempts over gRPC', async () => {
+  it('the attempt number is sent as grpc-previous-rpc-attempts over gRPC', async () => {
     const heard: unknown[] = [];
     const server = http2.createServer();
     server.on('stream', (stream: http2.ServerHttp2Stream, headers) => {
@@ -169,7 +169,7 @@ describe('an instance that accepts connections and never responds', () => {
     return { port, closed: closed.promise, seen: () => seen };
   };
 
-  it('causes a GET to be retried on another instance before the deadline', async () => {
+  it('a hanging instance causes a GET to be retried on another instance before the deadline', async () => {
     const silent = await blackHole();
     const good = await stage.http(statuses([200]).handler);
     const calls = stage.calls([silent.port, good], { balance: 'round-robin' });
@@ -184,7 +184,7 @@ describe('an instance that accepts connections and never responds', () => {
     expect(late.length).toBe(silent.seen());
   });
 
-  it('holds a call until its deadline if it is a POST or there is no other instance', async () => {
+  it('a hanging instance holds a call to its deadline if it is a POST or has no alternative', async () => {
     const silent = await blackHole();
     const alone = stage.calls([silent.port]);
     const two = stage.calls([silent.port, silent.port]);
@@ -201,7 +201,7 @@ describe('an instance that accepts connections and never responds', () => {
     }
   });
 
-  it('has any attempt aborted after attemptTimeoutMs, and a GET retried elsewhere', async () => {
+  it('an attempt is aborted after attemptTimeoutMs, and a GET is retried elsewhere', async () => {
     const silent = await blackHole();
     const good = await stage.http(statuses([200]).handler);
     const calls = stage.calls([silent.port, good], { balance: 'round-robin', attemptTimeoutMs: 400 });
@@ -235,7 +235,7 @@ describe('hedging', () => {
     };
   };
 
-  it('sends the call to a second instance and aborts the first attempt', async () => {
+  it('hedging sends the call to a second instance and aborts the first attempt', async () => {
     const { calls, quick, closed } = await upstream();
     for (let index = 0; index < 2; index++) {
       expect((await calls.request('a', { path: '/', timeoutMs: 4_000 })).status).toBe(200);

@@ -67,7 +67,7 @@ function reply(stream: http2.ServerHttp2Stream, frame: Buffer): void {
 }
 
 describe('a connection', () => {
-  it('carries many large messages at once', async () => {
+  it('a connection carries many large messages at once', async () => {
     const megabyte = frameOf(Buffer.alloc(1_000_000));
     const { port } = await serve((stream) => {
       stream.resume();
@@ -79,7 +79,7 @@ describe('a connection', () => {
     expect(all).toEqual(all.map(() => ({ error: undefined, bytes: 1_000_000 })));
   });
 
-  it('closes gracefully after its last call, even one that has just started', async () => {
+  it('a connection closes gracefully after its last call, even one that has just started', async () => {
     const { port } = await serve((stream) => reply(stream, frameOf(Buffer.from('yes'))));
     const connection = connectionTo(port);
     expect((await ask(connection).ended).error).toBeUndefined();
@@ -90,7 +90,7 @@ describe('a connection', () => {
     await expect.poll(() => connection.closed).toBe(true);
   });
 
-  it('is dropped when its peer silently disappears', async () => {
+  it('a connection is dropped when its peer silently disappears', async () => {
     const { port } = await serve((stream, headers) => {
       if (headers[':path'] === '/x') reply(stream, frameOf(Buffer.alloc(1)));
     });
@@ -114,7 +114,7 @@ describe('a connection', () => {
     expect(connection.usable).toBe(false);
   });
 
-  it('stays open when a slow peer still acknowledges pings', async () => {
+  it('a connection stays open when a slow peer still acknowledges pings', async () => {
     const slow: http2.ServerHttp2Stream[] = [];
     const { port, server } = await serve((stream) => slow.push(stream));
     const connection = connectionTo(port);
@@ -140,7 +140,7 @@ describe('a connection', () => {
     expect((await other.ended).error).toBeUndefined();
   });
 
-  it('reports a connect timeout as not executed', async () => {
+  it('a connection reports a connect timeout as not executed', async () => {
     // The server is stopped and its accept backlog is filled, so the kernel drops further connections.
     const program = `
       const server = require('node:net').createServer().listen({ port: 0, host: '127.0.0.1', backlog: 1 });
@@ -180,7 +180,7 @@ describe('a connection', () => {
 });
 
 describe('a response', () => {
-  it('fails the call as possibly executed when it exceeds the size limit', async () => {
+  it('a response fails the call as possibly executed when it exceeds the size limit', async () => {
     const prefix = Buffer.alloc(5);
     prefix.writeUInt32BE(limits.messageBytesMax + 1, 1);
     const { port } = await serve((stream) => reply(stream, prefix));
@@ -191,14 +191,14 @@ describe('a response', () => {
   it.each<[string, http2.OutgoingHttpHeaders, string]>([
     ['a status', { ':status': 200, 'grpc-status': '10', 'grpc-retry-pushback-ms': '70' }, 'aborted'],
     ['an HTTP status', { ':status': 401 }, 'unauthenticated'],
-  ])('counts as a server response when it has only %s', async (_, headers, code) => {
+  ])('a response counts as a server response when it has only %s', async (_, headers, code) => {
     const { port } = await serve((stream) => stream.respond(headers, { endStream: true }));
     const { error } = await ask(connectionTo(port)).ended;
     expect(error).toMatchObject({ code, answered: true, mayHaveExecuted: true });
     if (code === 'aborted') expect(error?.retryAfterMs).toBe(70);
   });
 
-  it('ends the call when it arrives before the request is complete', async () => {
+  it('a response ends the call when it arrives before the request is complete', async () => {
     const closed = Promise.withResolvers<void>();
     const { port } = await serve((stream) => {
       stream.respond({ ':status': 200, 'grpc-status': '9' }, { endStream: true });
@@ -213,7 +213,7 @@ describe('a response', () => {
 });
 
 describe('a call that is cancelled', () => {
-  it('appears to the server as aborted, not as a completed request', async () => {
+  it('a cancelled call appears to the server as aborted, not as a completed request', async () => {
     const { promise, resolve } = Promise.withResolvers<string[]>();
     const begun = Promise.withResolvers<void>();
     const { port } = await serve((stream) => {

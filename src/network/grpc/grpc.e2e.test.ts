@@ -143,7 +143,7 @@ describe('health', () => {
     expect(grpc.callsUnderWay).toBe(0);
   });
 
-  it('ends a watch when its caller aborts', async () => {
+  it('ends a health watch when its caller aborts', async () => {
     const controller = new AbortController();
     const { watch } = healthService(health, []).handlers as GrpcHandlers<typeof Health>;
     const call = { procedure: '', headers: {}, deadlineMs: undefined, signal: controller.signal };
@@ -155,7 +155,7 @@ describe('health', () => {
     expect((await last).done).toBe(true);
   });
 
-  it('ends its watches when it is closed', async () => {
+  it('the health service ends its watches when it is closed', async () => {
     const own = new HealthSwitch();
     const closing = new GrpcServer({ clock: host.clock, services: [healthService(own, [])] });
     server.removeAllListeners('stream');
@@ -197,7 +197,7 @@ describe('reflection', () => {
       messageRequest,
     });
 
-  it.each(versions)('lists the services (%s)', async (version) => {
+  it.each(versions)('reflection lists the services (%s)', async (version) => {
     const answer = await ask(version, { case: 'listServices', value: '*' });
     const names =
       answer.case === 'listServicesResponse' ? answer.value.service.map(({ name }) => name) : [];
@@ -208,7 +208,7 @@ describe('reflection', () => {
     ]);
   });
 
-  it.each(versions)('describes a symbol and a file (%s)', async (version) => {
+  it.each(versions)('reflection describes a symbol and a file (%s)', async (version) => {
     for (const question of [
       { case: 'fileContainingSymbol', value: 'grpc.health.v1.Health' },
       { case: 'fileContainingSymbol', value: 'grpc.health.v1.Health.Check' },
@@ -223,7 +223,7 @@ describe('reflection', () => {
     }
   });
 
-  it.each(versions)('returns NOT_FOUND for an unknown symbol (%s)', async (version) => {
+  it.each(versions)('reflection returns NOT_FOUND for an unknown symbol (%s)', async (version) => {
     const answer = await ask(version, { case: 'fileContainingSymbol', value: 'no.such.Thing' });
     expect(answer).toMatchObject({ case: 'errorResponse', value: { errorCode: 5 } });
   });
@@ -307,7 +307,7 @@ describe('handlers', () => {
     server.on('stream', own.onStream);
   }
 
-  it('return the code and Unicode message of a thrown HoldfastError', async () => {
+  it('handlers return the code and Unicode message of a thrown HoldfastError', async () => {
     await serve(() => {
       throw new HoldfastError('failed_precondition', 'größer als 5 %\nnächste Zeile 🎈');
     });
@@ -334,7 +334,7 @@ describe('handlers', () => {
     });
   });
 
-  it('are subject to load shedding, except for health checks', async () => {
+  it('handlers are subject to load shedding, except for health checks', async () => {
     const refusal = new HoldfastError('resource_exhausted', 'Too many calls at once.', {
       retryAfterMs: 250,
     });

@@ -122,7 +122,7 @@ describe('a caller that cancels', () => {
       "a reset after the end of the request, as Node's clients do",
       (stream: http2.ClientHttp2Stream) => stream.close(NGHTTP2_CANCEL),
     ],
-  ])('is not mistaken for a completed upload: %s', async (_, leave) => {
+  ])('a cancelled call is not mistaken for a completed upload: %s', async (_, leave) => {
     const outcome = Promise.withResolvers<unknown>();
     const first = Promise.withResolvers<void>();
     handlers.gather = async (requests) => {
@@ -144,7 +144,7 @@ describe('a caller that cancels', () => {
     expect(ends()).toEqual([1]);
   });
 
-  it('is reported as cancelled, not as a handler failure, when its connection closes', async () => {
+  it('a call whose connection closes is reported as cancelled, not as a handler failure', async () => {
     const first = Promise.withResolvers<void>();
     handlers.gather = async (requests) => {
       for await (const _ of requests) first.resolve();
@@ -172,7 +172,7 @@ describe('a caller that cancels', () => {
     expect([called, ends()]).toEqual([0, [1]]);
   });
 
-  it('is reported as cancelled while the handler is still running', async () => {
+  it('a cancelled call is reported as cancelled while the handler is still running', async () => {
     const asked = Promise.withResolvers<AbortSignal>();
     handlers.ask = ({ value }, { signal }) => {
       asked.resolve(signal);
@@ -186,7 +186,7 @@ describe('a caller that cancels', () => {
     expect(ends()).toEqual([1]);
   });
 
-  it('can cancel 1,500 calls without affecting others on its connection', async () => {
+  it('a caller can cancel 1,500 calls without affecting others on its connection', async () => {
     const waiting = Promise.withResolvers<Text>();
     handlers.ask = () => waiting.promise;
     const kept = request('Ask');
@@ -259,7 +259,7 @@ describe('timeouts', () => {
 });
 
 describe('streams', () => {
-  it('apply backpressure to the handler without leaking listeners', async () => {
+  it('streams apply backpressure to the handler without leaking listeners', async () => {
     let yielded = 0;
     handlers.list = async function* () {
       for (; yielded < 200; yielded++) yield { value: 'x'.repeat(50_000) };
@@ -283,7 +283,7 @@ describe('streams', () => {
     expect(received).toBeGreaterThan(200 * 50_000);
   });
 
-  it('apply backpressure to the client while the handler does not read', async () => {
+  it('streams apply backpressure to the client while the handler does not read', async () => {
     const go = Promise.withResolvers<void>();
     handlers.gather = async (requests) => {
       await go.promise;
@@ -308,7 +308,7 @@ describe('streams', () => {
     expect(await statusOf(stream)).toBe('0');
   });
 
-  it('can get a response before the request has ended', async () => {
+  it('streams can get a response before the request has ended', async () => {
     handlers.gather = async (requests) => {
       for await (const { value } of requests) return { value };
       return { value: '' };
@@ -321,13 +321,13 @@ describe('streams', () => {
 });
 
 describe('server limits', () => {
-  it('are advertised to the client in the HTTP/2 settings', () => {
+  it('server limits are advertised to the client in the HTTP/2 settings', () => {
     expect(session.remoteSettings.maxConcurrentStreams).toBe(limits.streamsPerConnectionMax);
     expect(session.remoteSettings.initialWindowSize).toBe(limits.streamWindowBytes);
     expect(accepted.state.localWindowSize).toBe(limits.connectionWindowBytes);
   });
 
-  it('report a call to an unknown procedure under the name "unknown"', async () => {
+  it('reports a call to an unknown procedure under the name "unknown"', async () => {
     const stream = request('Nothing');
     stream.end(frame('x'));
     expect(await statusOf(stream)).toBe('12');
@@ -338,7 +338,7 @@ describe('server limits', () => {
 });
 
 describe('memory held by incomplete requests', () => {
-  it('is limited across all calls, and released when they end', async () => {
+  it('memory held by incomplete requests is limited across calls, and released at their end', async () => {
     const size = limits.messageBytesMax - 100;
     const half = Buffer.concat([frameOf(Buffer.alloc(size)).subarray(0, 5), Buffer.alloc(size - 10)]);
     const fitting = Math.floor(limits.heldBytesMax / half.length);
@@ -367,7 +367,7 @@ describe('the content type', () => {
     ['application/grpc-web', 415],
     ['application/grpcfoo', 415],
     ['application/json', 415],
-  ])('%s gets HTTP status %i', async (contentType, status) => {
+  ])('the content type %s gets HTTP status %i', async (contentType, status) => {
     const stream = request('Ask', { 'content-type': contentType });
     stream.end(frame('x'));
     const [headers] = (await once(stream, 'response')) as [http2.IncomingHttpHeaders];

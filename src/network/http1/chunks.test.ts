@@ -78,7 +78,7 @@ describe('chunked encoding', () => {
 });
 
 describe('a trailer', () => {
-  it('is parsed like a header section', () => {
+  it('a trailer is parsed like a header section', () => {
     const { messages } = read('0\r\nX-Sum: 1\r\nServer-Timing:  a \r\n\r\n');
     expect(messages[0]?.trailer).toEqual([
       ['x-sum', '1', 0],
@@ -90,12 +90,12 @@ describe('a trailer', () => {
   it.each([
     ...['Content-Length: 5', 'Transfer-Encoding: chunked', 'Host: other', 'Connection: close', 'X-Own: 1'],
     ...['content_length: 5', 'X_Own: 1', 'Keep-Alive: 1', 'X : 1', ' X: 1', 'X: 1\n', 'X', '\n'],
-  ])('is rejected when it contains %j', (line) => {
+  ])('a trailer is rejected when it contains %j', (line) => {
     const { messages, problem } = read(`0\r\n${line}\r\n\r\n`);
     expect([messages.length, problem?.status]).toEqual([1, 400]);
   });
 
-  it('is rejected with 431 beyond trailerBytesMax', () => {
+  it('a trailer is rejected with 431 beyond trailerBytesMax', () => {
     const long = `0\r\nX: ${'x'.repeat(60)}\r\n\r\n`;
     const small = { limits: { trailerBytesMax: 64 } };
     expect(readInAllSplits(head + long, small).problem?.status).toBe(431);

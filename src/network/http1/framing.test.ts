@@ -3,7 +3,7 @@ import { connectionOptions, lengthOf, option } from './framing.ts';
 import { FieldNames, field, HeadReader, limits } from './index.ts';
 
 describe('Content-Length', () => {
-  it('accepts only plain decimal digits without leading zeros', () => {
+  it('Content-Length accepts only plain decimal digits without leading zeros', () => {
     expect(['0', '7', '10', '999999999999999'].map(lengthOf)).toEqual([0, 7, 10, 999_999_999_999_999]);
     for (const value of ['', '+1', '-1', '01', '0x1', '1 ', '1,1', '1.0', '\xb2', '1'.repeat(16)]) {
       expect(lengthOf(value), value).toBeUndefined();
@@ -20,7 +20,7 @@ describe('the Connection header', () => {
     return { options, hops };
   }
 
-  it('marks the headers that it names as hop-by-hop, in any case and position', () => {
+  it('Connection marks the headers that it names as hop-by-hop, in any case and position', () => {
     const fields = ['X-Secret: 1', 'A: 2', 'x-secret: 3', 'X-SECRET-NOT: 4'];
     expect(read('close , \tX-secret', ...fields)).toEqual({
       options: option.close,
@@ -28,13 +28,13 @@ describe('the Connection header', () => {
     });
   });
 
-  it('cannot mark Host, Content-Length or a custom known header as hop-by-hop', () => {
+  it('Connection cannot mark Host, Content-Length or a custom known header as hop-by-hop', () => {
     expect(read('host, content-length, x-own', 'Host: a', 'Content-Length: 1', 'X-Own: 1').hops).toEqual(
       [],
     );
   });
 
-  it.each(['a,', ' '])('is parsed quickly with thousands of %j', (text) => {
+  it.each(['a,', ' '])('a Connection header is parsed quickly with thousands of %j', (text) => {
     const fields = Array.from({ length: limits.fieldsMax }, (_, index) => `X-${index}: 1`);
     const value = `a${text.repeat(limits.headBytesMax / text.length)}b`;
     const before = process.threadCpuUsage();

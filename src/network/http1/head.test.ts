@@ -5,7 +5,7 @@ import { readInAllSplits } from './testing/splits.ts';
 const line = 'GET / HTTP/1.1\r\nHost: shop\r\n';
 
 describe('headers', () => {
-  it('are trimmed of surrounding white space and otherwise unchanged', () => {
+  it('headers are trimmed of surrounding white space and otherwise unchanged', () => {
     const { messages } = readInAllSplits(
       `${line}A:1\r\nB: \t 2 \t 3 \t \r\nC:\r\nD:  \t\r\nE: \xfc"\x80\r\n` +
         "x-OWN:\t4\r\n!#$%&'*+-.^_`|~9: :5:\r\n\r\n",
@@ -43,13 +43,13 @@ describe('headers', () => {
   for (const character of '\0\x01\x07\x0b\x0c\x1f\x7f') {
     refusedFields.push([`X: a${character}b`, /control character/]);
   }
-  it.each(refusedFields)('are rejected when malformed: %j', (fields, message) => {
+  it.each(refusedFields)('headers are rejected when malformed: %j', (fields, message) => {
     const { messages, problem } = readInAllSplits(`${line}${fields}\r\n\r\n`);
     expect(messages).toEqual([]);
     expect(problem).toEqual({ status: 400, message: expect.stringMatching(message) });
   });
 
-  it('must end with CRLF CRLF, not a bare CR or LF', () => {
+  it('headers must end with CRLF CRLF, not a bare CR or LF', () => {
     expect(readInAllSplits(`${line}\n`).problem?.status).toBe(400);
     expect(readInAllSplits(`${line}\r`)).toMatchObject({ messages: [], problem: undefined });
   });
@@ -63,7 +63,7 @@ describe('a head that is too large', () => {
     return rest.replace('X: ', `X: ${'x'.repeat(length - rest.length)}`);
   };
 
-  it('is rejected with 431 one byte over the limit', () => {
+  it('a head is rejected with 431 one byte over the limit', () => {
     expect(read(padded(64)).messages).toHaveLength(1);
     expect(read(padded(65)).problem).toEqual({
       status: 431,
@@ -71,17 +71,17 @@ describe('a head that is too large', () => {
     });
   });
 
-  it('is rejected with 431 when it has too many headers', () => {
+  it('a head is rejected with 431 when it has too many headers', () => {
     expect(read('GET / HTTP/1.1\r\nHost: a\r\nB:\r\n\r\n').messages).toHaveLength(1);
     expect(read('GET / HTTP/1.1\r\nHost: a\r\nB:\r\nC:\r\n\r\n').problem?.status).toBe(431);
   });
 
-  it('gets a specific error for an overlong target or method', () => {
+  it('an overlong target or method gets a specific error', () => {
     expect(read(`GET /${'a'.repeat(80)}`).problem?.status).toBe(414);
     expect(read('A'.repeat(80)).problem?.message).toMatch(/method that is too long/);
   });
 
-  it('gets the same error whatever invalid bytes follow beyond the limit', () => {
+  it('an oversized head gets the same error whatever invalid bytes follow beyond the limit', () => {
     expect(read(`GET /${'a'.repeat(80)}\0`).problem?.status).toBe(414);
   });
 });

@@ -17,7 +17,7 @@ function about(text: string): Readonly<Record<string, unknown>> {
 }
 
 describe('a request', () => {
-  it('is parsed into method, target, host, body length and connection options', () => {
+  it('a request is parsed into method, target, host, body length and connection options', () => {
     expect(about(get('Accept: */*'))).toEqual({
       method: 'GET',
       target: '/a?b=c',
@@ -30,7 +30,7 @@ describe('a request', () => {
     });
   });
 
-  it('can be pipelined, with or without a body', () => {
+  it('a request can be pipelined, with or without a body', () => {
     const post = head('POST /b HTTP/1.1', 'Host: shop', 'Content-Length: 5');
     const chunks = head('PUT /c HTTP/1.1', 'Host: shop', 'Transfer-Encoding: Chunked');
     const text = `${get()}${post}GET /${chunks}3\r\nabc\r\n0\r\nX-Sum: 1\r\n\r\n\r\n${get()}`;
@@ -70,14 +70,14 @@ describe('a request', () => {
     expect(about(head(line, 'Host: shop', ...fields))).toMatchObject({ isKeptAlive });
   });
 
-  it('requests an upgrade only in HTTP/1.1 with Connection: Upgrade', () => {
+  it('a request requests an upgrade only in HTTP/1.1 with Connection: Upgrade', () => {
     const fields = ['Upgrade: WebSocket', 'Connection: keep-alive, Upgrade'];
     expect(about(get(...fields))).toMatchObject({ upgrade: 'websocket', isKeptAlive: true });
     expect(about(get('Upgrade: websocket'))).toMatchObject({ upgrade: undefined });
     expect(about(head('GET / HTTP/1.0', ...fields))).toMatchObject({ upgrade: undefined });
   });
 
-  it('expects 100 Continue only in HTTP/1.1 and with a body', () => {
+  it('a request expects 100 Continue only in HTTP/1.1 and with a body', () => {
     const expects = (version: string, length: number): unknown => {
       const lines = [`PUT / HTTP/${version}`, 'Host: shop', `Content-Length: ${length}`];
       return about(`${head(...lines, 'Expect: 100-Continue')}${'x'.repeat(length)}`).expectsContinue;
@@ -86,11 +86,11 @@ describe('a request', () => {
     expect(about(get('Expect: tea')).expectsContinue).toBe(false);
   });
 
-  it('needs no Host in HTTP/1.0', () => {
+  it('a request needs no Host in HTTP/1.0', () => {
     expect(about('GET / HTTP/1.0\r\n\r\n')).toMatchObject({ isHttp10: true, host: undefined });
   });
 
-  it('may be preceded by at most two empty lines', () => {
+  it('a request may be preceded by at most two empty lines', () => {
     expect(about(`\r\n\r\n${get()}`)).toMatchObject({ target: '/a?b=c' });
     expect(readInAllSplits(`\r\n\r\n\r\n${get()}`).problem?.message).toMatch(/empty lines/);
   });
@@ -129,7 +129,7 @@ describe('a request is refused', () => {
     ['GET http://user@shop/ HTTP/1.1', /address is not valid/],
     ['CONNECT shop/a HTTP/1.1', /no host and port/],
   ];
-  it.each(refusedLines)('for the request line %j', (line, message, status = 400) => {
+  it.each(refusedLines)('rejects a request for the request line %j', (line, message, status = 400) => {
     const { messages, problem } = readInAllSplits(head(line, 'Host: shop'));
     expect(messages).toEqual([]);
     expect(problem).toEqual({ status, message: expect.stringMatching(message) });
@@ -142,7 +142,7 @@ describe('a request is refused', () => {
       [`Host: ${host}`],
       /not a host name/,
     ]),
-  ] as [string[], RegExp][])('for the Host headers %j', (fields, message) => {
+  ] as [string[], RegExp][])('rejects a request for the Host headers %j', (fields, message) => {
     const { messages, problem } = readInAllSplits(head('GET / HTTP/1.1', ...fields));
     expect(messages).toEqual([]);
     expect(problem).toEqual({ status: 400, message: expect.stringMatching(message) });
@@ -177,13 +177,13 @@ describe('a request is refused', () => {
     ['Transfer-Encoding: chunked', 'Transfer-Encoding: chunked'],
     ['Transfer-Encoding: chunked', 'Transfer-Encoding: identity'],
     ...[...codings, ...odd].map((value) => [`Transfer-Encoding: ${value}`]),
-  ])('for the invalid framing headers %j', (...fields) => {
+  ])('rejects a request for the invalid framing headers %j', (...fields) => {
     const text = head('POST / HTTP/1.1', 'Host: shop', ...fields);
     const { messages, problem } = readInAllSplits(`${text}hello`);
     expect([messages, problem?.status]).toEqual([[], 400]);
   });
 
-  it('for chunked encoding in HTTP/1.0', () => {
+  it('rejects a request for chunked encoding in HTTP/1.0', () => {
     const { problem } = readInAllSplits(head('POST / HTTP/1.0', 'Transfer-Encoding: chunked'));
     expect(problem).toEqual({ status: 400, message: 'HTTP/1.0 knows no Transfer-Encoding.' });
   });

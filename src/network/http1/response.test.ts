@@ -32,22 +32,25 @@ describe('a response', () => {
     ['GET', 'HTTP/1.1 204 No Content', [length], 0, false],
     ['GET', 'HTTP/1.1 204 No Content', [coding], 0, false],
     ['GET', 'HTTP/1.1 103 Early Hints', [coding], 0, false],
-  ])('to %s: %s %j has %d bytes, kept alive %s', (method, line, fields, bodyLength, isKeptAlive) => {
-    expect(about(method, line, ...fields)).toEqual({
-      status: Number(line.split(' ')[1]),
-      bodyLength,
-      isKeptAlive,
-    });
-  });
+  ])(
+    'response to %s: %s %j has %d bytes, kept alive %s',
+    (method, line, fields, bodyLength, isKeptAlive) => {
+      expect(about(method, line, ...fields)).toEqual({
+        status: Number(line.split(' ')[1]),
+        bodyLength,
+        isKeptAlive,
+      });
+    },
+  );
 
   it.each(['HTTP/1.1 200', 'HTTP/1.1 200 ', 'HTTP/1.1 200 Tr\xe8s\tbien', 'HTTP/1.1 999 ?'])(
-    'may have the status line %j',
+    'a response may have the status line %j',
     (line) => {
       expect(about('GET', line, length)?.status).toBeGreaterThanOrEqual(200);
     },
   );
 
-  it('can follow another, whether interim, chunked, sized or ended by close', () => {
+  it('a response can follow another, whether interim, chunked, sized or ended by close', () => {
     const text = [
       'HTTP/1.1 100 Continue\r\n\r\n',
       `HTTP/1.1 200 OK\r\n${coding}\r\n\r\n2\r\nab\r\n0\r\n\r\n`,
@@ -74,7 +77,7 @@ describe('a response is rejected', () => {
     ' HTTP/1.1 200 OK',
     '200 OK',
     '',
-  ])('for the status line %j', (line) => {
+  ])('rejects a response for the status line %j', (line) => {
     expect(read('GET', line).problem?.message).toBe('The first line is not a status line.');
   });
 
@@ -86,14 +89,14 @@ describe('a response is rejected', () => {
     ['Content-Length: 5', 'Transfer-Encoding: chunked'],
     ['Transfer-Encoding: gzip, chunked'],
     ['Transfer-Encoding: chunked', 'Transfer-Encoding: chunked'],
-  ])('for the invalid framing headers %j', (...fields) => {
+  ])('rejects a response for the invalid framing headers %j', (...fields) => {
     const { messages, problem } = read('GET', 'HTTP/1.1 200 OK', ...fields);
     expect([messages, problem?.status]).toEqual([[], 400]);
     // Invalid framing is rejected even without a body, because it indicates a faulty sender or proxy.
     expect(read('HEAD', 'HTTP/1.1 200 OK', ...fields).messages).toEqual([]);
   });
 
-  it('for chunked encoding in HTTP/1.0, a folded header or a control character', () => {
+  it('rejects a response for chunked encoding in HTTP/1.0, a folded header or a control character', () => {
     expect(read('GET', 'HTTP/1.0 200 OK', 'Transfer-Encoding: chunked').messages).toEqual([]);
     expect(read('GET', 'HTTP/1.1 200 OK', 'X: 1', ' 2').messages).toEqual([]);
     expect(read('GET', 'HTTP/1.1 200 O\x00K').messages).toEqual([]);

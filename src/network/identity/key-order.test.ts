@@ -6,7 +6,7 @@ const { keyAnnouncedMs, keyRotationMs, tokenLifetimeMs } = limits;
 const at = (createdAtMs: number) => ({ createdAtMs });
 
 describe('signing keys', () => {
-  it('are used only after verifiers have had time to fetch them', () => {
+  it('signing keys are used only after verifiers have had time to fetch them', () => {
     const [old, next] = [at(0), at(keyRotationMs)];
     expect(keysInOrder([old, next], keyRotationMs + keyAnnouncedMs - 1)).toEqual([old, next]);
     expect(keysInOrder([old, next], keyRotationMs + keyAnnouncedMs)).toEqual([next, old]);
@@ -14,7 +14,7 @@ describe('signing keys', () => {
     expect(keysInOrder([], 5)).toEqual([]);
   });
 
-  it('rotate on schedule, and are kept while their tokens may be valid', () => {
+  it('signing keys rotate on schedule, and are kept while their tokens may be valid', () => {
     expect([
       isKeyDue([], 0),
       isKeyDue([at(0)], keyRotationMs - 1),

@@ -53,7 +53,7 @@ const refused = async (verifier: TokenVerifier, token: string): Promise<string> 
   verifier.verify(token).then(() => 'accepted', codeOf);
 
 describe('a token', () => {
-  it('identifies its user until it expires', async () => {
+  it('a token identifies its user until it expires', async () => {
     const { verifier, issue, clock } = await stage();
     const token = await issue({ claims: { role: 'admin' } });
     expect(verifier.known(token)).toBeUndefined();
@@ -67,7 +67,7 @@ describe('a token', () => {
     expect(await refused(verifier, token)).toBe('unauthenticated');
   });
 
-  it('is rejected when it is forged, malformed, or for another issuer or audience', async () => {
+  it('a token is rejected when it is forged, malformed, or for another issuer or audience', async () => {
     const { verifier, issue, clock, keys } = await stage();
     const good = await issue();
     const [head, body, signature] = good.split('.') as [string, string, string];
@@ -105,7 +105,7 @@ describe('a token', () => {
     expect(await refused(verifier, good)).toBe('accepted');
   });
 
-  it('has its verdict cached after one verification, whether valid or not', async () => {
+  it('a token has its verdict cached after one verification, whether valid or not', async () => {
     const { verifier, issue } = await stage();
     const token = await issue();
     const bad = `${token.slice(0, -4)}AAAA`;
@@ -114,7 +114,7 @@ describe('a token', () => {
     expect([verifier.known(token)?.user, verifier.known(bad)]).toEqual(['7', null]);
   });
 
-  it('stays cached during a flood of invalid tokens, whose own cache is bounded', async () => {
+  it('a token stays cached during a flood of invalid tokens, whose own cache is bounded', async () => {
     const { verifier, issue } = await stage();
     const good = await issue();
     await verifier.verify(good);
@@ -124,7 +124,7 @@ describe('a token', () => {
     expect([verifier.known(bad(0)), verifier.known(bad(1_999))]).toEqual([undefined, null]);
   });
 
-  it('is rejected once its user is revoked, unless it was issued later', async () => {
+  it('a token is rejected once its user is revoked, unless it was issued later', async () => {
     const { verifier, issue, clock } = await stage();
     const [first, second, other] = [
       await issue(),
@@ -144,7 +144,7 @@ describe('a token', () => {
 });
 
 describe('public keys', () => {
-  it('are refetched after a rotation, but only once for a repeated unknown key', async () => {
+  it('public keys are refetched after a rotation, but only once for a repeated unknown key', async () => {
     const { verifier, issue, keys, clock, fetched } = await stage();
     await verifier.verify(await issue());
     expect(fetched()).toBe(1);
@@ -161,7 +161,7 @@ describe('public keys', () => {
     expect(fetched()).toBe(3);
   });
 
-  it('accept all tokens of a new key that arrive together, right after a fetch', async () => {
+  it('accepts all tokens of a new key that arrive together, right after a key fetch', async () => {
     const { verifier, issue, keys, fetched } = await stage();
     await verifier.verify(await issue());
     keys.rotate(await createSigningKey());
@@ -170,7 +170,7 @@ describe('public keys', () => {
     expect(fetched()).toBe(2);
   });
 
-  it('report a new key as unavailable while the issuer is down, and accept it afterwards', async () => {
+  it('a new key is unavailable while the issuer is down, and is accepted afterwards', async () => {
     const { verifier, issue, keys, clock, answerKeys } = await stage();
     await verifier.verify(await issue());
     keys.rotate(await createSigningKey());
@@ -182,7 +182,7 @@ describe('public keys', () => {
     expect(await refused(verifier, token)).toBe('accepted');
   });
 
-  it('stay valid while the issuer is down; without any, verification is unavailable', async () => {
+  it('public keys stay valid while the issuer is down; with none, verification is unavailable', async () => {
     const { verifier, issue, clock, answerKeys } = await stage();
     await verifier.verify(await issue());
     answerKeys(() => Promise.reject(new HoldfastError('unavailable', 'authen is away.')));
@@ -198,7 +198,7 @@ describe('public keys', () => {
 });
 
 describe('an identity token', () => {
-  it('identifies the user to one service only, and is renewed before it expires', async () => {
+  it('an identity token is valid for one service only, and is renewed before it expires', async () => {
     const { verifier, issue, clock } = await stage();
     const gatewayKeys = new KeySet([await createSigningKey()]);
     const passes = new IdentityTokenCache(new TokenIssuer('gateway', gatewayKeys, clock), clock);

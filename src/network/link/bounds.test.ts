@@ -57,7 +57,7 @@ describe('Links', () => {
 });
 
 describe.each(stages)('the number of links: %s', (_name, make: () => LinkStage) => {
-  it('is limited by linksMax for both outgoing and incoming connections', async () => {
+  it('linksMax limits both outgoing and incoming links', async () => {
     const stage = make();
     const open = { clusterKey: undefined };
     const [a, b] = await linked(stage, { ...open, limits: { linksMax: 1 } }, open);

@@ -84,7 +84,7 @@ describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () =>
     ],
   ];
   for (const [name, breach] of breaches) {
-    it(`is disconnected for ${name}, without affecting other links`, async () => {
+    it(`a peer is disconnected for ${name}, without affecting other links`, async () => {
       const stage = make();
       const limits = { streamWindowBytes: 100 };
       const { log, rogue, goesOn } = await besieged(stage, 'rogue:1', {
@@ -101,7 +101,7 @@ describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () =>
     });
   }
 
-  it('is not disconnected for frames about finished streams and requests', async () => {
+  it('a peer is not disconnected for frames about finished streams and requests', async () => {
     const stage = make();
     const { log, rogue, goesOn } = await besieged(stage, '1.1.1.1:1');
     for (const type of [
@@ -120,7 +120,7 @@ describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () =>
     await stage.close?.();
   });
 
-  it('is disconnected when its unread responses exceed the queue limit', async () => {
+  it('a peer is disconnected when its unread responses exceed the queue limit', async () => {
     const stage = make();
     const { log, rogue, goesOn } = await besieged(stage, '1.1.1.1:1', {
       limits: { queueBytesMax: 1_000_000, queueBytesHardMax: 3_000_000, requestsServedMax: 1000 },
@@ -135,7 +135,7 @@ describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () =>
 });
 
 describe('a link', () => {
-  it('survives random frames from a peer after the handshake', async () => {
+  it('a link survives random frames from a peer after the handshake', async () => {
     const prng = new Prng(seed);
     const types = Object.values(frameType);
     for (let round = 0; round < 60; round++) {
@@ -169,7 +169,7 @@ describe('a link', () => {
     }
   });
 
-  it('sends a heartbeat every 250 ms while idle', async () => {
+  it('a link sends a heartbeat every 250 ms while idle', async () => {
     const stage = simulatedStage();
     const { rogue, log } = await besieged(stage, 'z:1');
     for (let beats = 0; beats < 40; beats++) {

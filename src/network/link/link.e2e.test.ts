@@ -9,7 +9,7 @@ const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
 const bound = { limits: { queueBytesMax: 1000 } };
 
 describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
-  it('are delivered in order in both directions', async () => {
+  it('messages are delivered in order in both directions', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     for (let index = 0; index < 1000; index++) {
@@ -23,7 +23,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('may have any size from 0 to 4 MiB', async () => {
+  it('messages may have any size from 0 to 4 MiB', async () => {
     const stage = make();
     const lengths: number[] = [];
     const [a, b] = await linked(
@@ -42,7 +42,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are rejected while the send queue is full, and accepted once it drains', async () => {
+  it('messages are rejected while the send queue is full, and accepted once it drains', async () => {
     const stage = make();
     const drained: number[] = [];
     const [a, b] = await linked(stage, {
@@ -61,7 +61,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are rejected while the link is down', async () => {
+  it('messages are rejected while the link is down', async () => {
     const stage = make();
     const [a, b] = await processes(stage, {}, {});
     const link = a.connect(b);
@@ -100,7 +100,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are written immediately by flush', async () => {
+  it('messages are written immediately by flush', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     const link = a.connect(b);
@@ -114,7 +114,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkStage) => {
 });
 
 describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
-  it('end in a response, a refusal or a timeout', async () => {
+  it('requests end in a response, a refusal or a timeout', async () => {
     const stage = make();
     const outcomes: Record<string, RequestOutcome> = {};
     const [a, b] = await linked(
@@ -150,7 +150,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are limited in number by both the sender and the receiver', async () => {
+  it('requests are limited in number by both the sender and the receiver', async () => {
     const stage = make();
     const outcomes: string[] = [];
     const request = (): undefined => undefined;
@@ -168,7 +168,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('pause reading at the byte limit, without marking the peer silent', async () => {
+  it('requests pause reading at the byte limit, without marking the peer silent', async () => {
     const stage = make();
     const limits = { heartbeatMs: 50, silenceMs: 150, deadMs: 400, requestsServedBytesMax: 1_000_000 };
     const held: (() => void)[] = [];
@@ -194,7 +194,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('do not delay a graceful close when they have paused reading', async () => {
+  it('requests do not delay a graceful close when they have paused reading', async () => {
     const stage = make();
     const limits = { requestsServedBytesMax: 1_000, closeMs: 600_000 };
     const request = (): undefined => undefined;
@@ -213,7 +213,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('fail with down when issued from a callback while the link goes down', async () => {
+  it('requests fail with down when issued from a callback while the link goes down', async () => {
     const stage = make();
     const outcomes: string[] = [];
     const [a, b] = await linked(stage, {}, { listener: { request: () => {} } });
@@ -232,7 +232,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('report whether they may have been delivered when the link goes down', async () => {
+  it('requests report whether they may have been delivered when the link goes down', async () => {
     const stage = make();
     const outcomes: RequestOutcome[] = [];
     const [a, b] = await linked(stage, {}, { listener: { request: () => {} } });
@@ -252,7 +252,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkStage) => {
 });
 
 describe.each(stages)('closing: %s', (_name, make: () => LinkStage) => {
-  it('sends queued messages before the link closes', async () => {
+  it('closing sends queued messages before the link closes', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     const link = a.connect(b);
@@ -334,7 +334,7 @@ describe.each(stages)('reconnecting: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is not attempted by the side that only accepted the link', async () => {
+  it('reconnecting is not attempted by the side that only accepted the link', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     a.link(b)?.close();
@@ -394,7 +394,7 @@ describe('redial backoff', () => {
 });
 
 describe.each(stages)('a second connection: %s', (_name, make: () => LinkStage) => {
-  it('is refused by the arbiter as a duplicate, unless the peer has lost the first', async () => {
+  it('the arbiter refuses a duplicate connection, unless the peer has lost the first', async () => {
     const stage = make();
     const [a] = await processes(stage, {});
     const { host } = stage.place(1);
@@ -410,7 +410,7 @@ describe.each(stages)('a second connection: %s', (_name, make: () => LinkStage) 
     await stage.close?.();
   });
 
-  it('is dropped by the follower when its adoption number is not newer', async () => {
+  it('the follower drops a second connection whose adoption number is not newer', async () => {
     const stage = make();
     const [a] = await processes(stage, {});
     const { host } = stage.place(1);

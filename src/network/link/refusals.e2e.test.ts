@@ -24,7 +24,7 @@ function helloOf(address: string, session = `session of ${address}`): Uint8Array
 }
 
 describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
-  it('is refused when the cluster keys differ, and both sides report it', async () => {
+  it('a handshake is refused when the cluster keys differ, and both sides report it', async () => {
     const stage = make();
     const [a, b] = await processes(stage, key, { clusterKey: 'another' });
     a.connect(b);
@@ -36,7 +36,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is refused when only one side has a cluster key', async () => {
+  it('a handshake is refused when only one side has a cluster key', async () => {
     const stage = make();
     const [a, b, c] = await processes(stage, key, {}, {});
     a.connect(b);
@@ -62,7 +62,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is refused when the sides have no protocol version in common', async () => {
+  it('a handshake is refused when the sides have no protocol version in common', async () => {
     const stage = make();
     const [a, b] = await processes(stage, { versions: { min: 3, max: 4 } }, {});
     b.connect(a);
@@ -71,7 +71,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is refused when a process dials itself', async () => {
+  it('a handshake is refused when a process dials itself', async () => {
     const stage = make();
     const [a] = await processes(stage, {});
     a.connect(a);
@@ -81,7 +81,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('times out after handshakeMs', async () => {
+  it('a handshake times out after handshakeMs', async () => {
     const stage = make();
     const [a] = await processes(stage, { limits: { handshakeMs: 100 } });
     const stranger = new Stranger(stage.place(1).host, a);
@@ -91,7 +91,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is refused for another protocol, an oversized hello or an early message', async () => {
+  it('a handshake is refused for another protocol, an oversized hello or an early message', async () => {
     const stage = make();
     const [a] = await processes(stage, {});
     const http = new Stranger(stage.place(1).host, a);
@@ -111,7 +111,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is refused beyond handshakesMax pending ones, without affecting open links', async () => {
+  it('a handshake beyond handshakesMax is refused, without affecting open links', async () => {
     const stage = make();
     const [a, b] = await linked(stage, { limits: { handshakesMax: 3, handshakeMs: 300 } });
     const strangers = Array.from({ length: 5 }, () => new Stranger(stage.place(2).host, a));
@@ -124,7 +124,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('succeeds even while idle connections occupy all pending slots', async () => {
+  it('a handshake succeeds even while idle connections occupy all pending slots', async () => {
     const stage = make();
     const [a, b] = await processes(stage, { ...key, limits: { handshakesMax: 3 } }, key);
     const { host } = stage.place(2);
@@ -197,7 +197,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('works on a shared port after protocol sniffing', async () => {
+  it('a handshake works on a shared port after protocol sniffing', async () => {
     const stage = make();
     const [a, b] = await linked(stage, {}, { shared: true });
     a.link(b)?.send(1, bytesOf('hello'));
@@ -206,7 +206,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('is refused when the peer has a different address than the one dialled', async () => {
+  it('a handshake is refused when the peer has a different address than the one dialled', async () => {
     const stage = make();
     const [a, b] = await processes(stage, {}, {});
     const { host, ip } = stage.place(2);

@@ -9,7 +9,7 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkStage) => {
     ['dialled', true],
     ['accepted', false],
   ] as const) {
-    it(`hold back traffic with a peer that was ${side}, and deliver it once healed`, async () => {
+    it(`faults hold back traffic with a peer that was ${side}, and deliver it once healed`, async () => {
       const stage = make();
       const [a, b] = await linked(stage);
       const [here, there] = dialled ? [a, b] : [b, a];
@@ -32,7 +32,7 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkStage) => {
       await stage.close?.();
     });
 
-    it(`take down the link to a peer that was ${side} after deadMs, until healed`, async () => {
+    it(`faults take down the link to a peer that was ${side} after deadMs, until healed`, async () => {
       const stage = make();
       const limits = { deadMs: 900, connectMs: 200, handshakeMs: 200 };
       const [a, b] = await linked(stage, { limits }, { limits });
@@ -48,7 +48,7 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkStage) => {
     });
   }
 
-  it('delay traffic in both directions and preserve its order', async () => {
+  it('faults delay traffic in both directions and preserve its order', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     b.host.faults.inject({ kind: 'network', peer: a.address, delayMs: 30 });
@@ -68,7 +68,7 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('pause a process, which its peer sees as silent until it resumes', async () => {
+  it('faults pause a process, which its peer sees as silent until it resumes', async () => {
     const stage = make();
     const [a, b] = await linked(stage);
     const id = b.host.faults.inject({ kind: 'pause' });
@@ -115,7 +115,7 @@ function pair(onPaused: () => void = () => {}): {
 }
 
 describe('a paused process', () => {
-  it('reads pending input before it judges peers silent, and learns the pause length', () => {
+  it('a resumed process reads its input before judging peers silent, and reports the pause', () => {
     const { simulation, a, b, pauses } = pair();
     b.host.faults.healAll();
     simulation.host('b').pause();
@@ -130,7 +130,7 @@ describe('a paused process', () => {
     expect(pauses[0]).toBeLessThan(1501);
   });
 
-  it('calls paused before it delivers input that arrived during the pause', () => {
+  it('a resumed process calls paused before it delivers the input from the pause', () => {
     for (const what of ['message', 'end', 'reset'] as const) {
       let before: string[] | undefined;
       const { simulation, a, b, pauses } = pair(() => {
@@ -153,7 +153,7 @@ describe('a paused process', () => {
     }
   });
 
-  it('reconnects after its peer has dropped the link as dead', () => {
+  it('a resumed process reconnects after its peer has dropped the link as dead', () => {
     const { simulation, a, b } = pair();
     simulation.host('b').pause();
     simulation.runFor(5000);

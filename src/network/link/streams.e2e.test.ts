@@ -94,7 +94,7 @@ function sumOf(totalBytes: number): number {
 }
 
 describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
-  it('transfer megabytes in both directions at once, and then close', async () => {
+  it('streams transfer megabytes in both directions at once, and then close', async () => {
     const stage = make();
     const { a, b } = await streaming(stage);
     pump(a, 5_000_000);
@@ -110,7 +110,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('apply backpressure from a slow reader without blocking heartbeats', async () => {
+  it('streams apply backpressure from a slow reader without blocking heartbeats', async () => {
     const stage = make();
     const { a, b, open, logs } = await streaming(stage, { streamWindowBytes: 10_000 });
     b.eager = false;
@@ -134,7 +134,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('can be reset with a reason by either side', async () => {
+  it('streams can be reset with a reason by either side', async () => {
     const stage = make();
     const { a, b, open } = await streaming(stage);
     a.stream?.write(new Uint8Array(500_000));
@@ -149,7 +149,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('close when the link closes', async () => {
+  it('streams close when the link closes', async () => {
     const stage = make();
     const { a, b, close, logs } = await streaming(stage);
     a.stream?.end();
@@ -164,7 +164,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('are rejected without a handler or beyond the limit', async () => {
+  it('streams are rejected without a handler or beyond the limit', async () => {
     const stage = make();
     const { a, open } = await streaming(stage, { streamsServedMax: 2 });
     const link = a.stream?.link;
@@ -184,7 +184,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkStage) => {
     await stage.close?.();
   });
 
-  it('let a message overtake a large transfer', async () => {
+  it('streams let a message overtake a large transfer', async () => {
     const stage = make();
     const { a, b, logs } = await streaming(stage, { streamWindowBytes: 4_000_000 });
     pump(a, 4_000_000);

@@ -100,7 +100,7 @@ describe('the wire format', () => {
 });
 
 describe('a frame header', () => {
-  it('is rejected for an unknown type, a wrong length or a non-zero unused field', () => {
+  it('a frame header is rejected for an unknown type, a wrong length or a non-zero unused field', () => {
     const { heartbeat, message, request, streamEnd, credit, proof } = frameType;
     type Header = readonly [number, number, number, number, number];
     const good: readonly Header[] = [
@@ -134,17 +134,17 @@ describe('a frame header', () => {
 describe('a hello', () => {
   const bytes = encodeHello(hello);
 
-  it('ignores trailing bytes that a later version may append', () => {
+  it('a hello ignores trailing bytes that a later version may append', () => {
     expect(decodeHello(new Uint8Array([...bytes, 1, 2, 3]))).toEqual(hello);
   });
 
-  it('is rejected when it is truncated at any length', () => {
+  it('a hello is rejected when it is truncated at any length', () => {
     for (let length = 0; length < bytes.length; length++) {
       expect(decodeHello(bytes.subarray(0, length)), `${length}`).toBeUndefined();
     }
   });
 
-  it('is rejected with an invalid address, session or flag, or an oversized payload', () => {
+  it('a hello is rejected with an invalid address, session or flag, or an oversized payload', () => {
     expect(decodeHello(encodeHello({ ...hello, address: '' }))).toBeUndefined();
     expect(decodeHello(encodeHello({ ...hello, session: 'x'.repeat(65) }))).toBeUndefined();
     expect(decodeHello(encodeHello({ ...hello, session: 'a life: x~' }))).toBeDefined();

@@ -91,7 +91,7 @@ afterAll(async () => {
   if (api !== undefined) await compose(['down', '-v', '-t', '5']).finally(() => api.kill());
 }, 300_000);
 
-it('is valid as it is, also with the profile elk', async () => {
+it('compose.yaml is valid unchanged, also with the profile elk', async () => {
   for (const profile of [[], ['--profile=elk']]) {
     const listed = String(await run('docker-compose', ['-f', file, ...profile, 'config', '--services']));
     expect(listed.includes('kibana')).toBe(profile.length > 0);
@@ -109,7 +109,7 @@ it('serves all four systems, on PostgreSQL with replicas and a Redis Cluster', a
 
 const redis = 'REDISCLI_AUTH=$(cat /secrets/redis-password) redis-cli';
 
-it('has a console, ps, logs, events and transactions without holdfast up', async () => {
+it('the console, ps, logs, events and transactions work without holdfast up', async () => {
   const holdfast = (command: string) => exec('console', `holdfast ${command}`);
   expect(await holdfast('ps')).toMatch(/chat-3 +127\.26\.1\.\d+ +8210 +ready/);
   await expect.poll(() => holdfast('logs kvs -n 500'), patiently).toMatch(/kvs-2.*listening/);
@@ -146,7 +146,7 @@ it('goes on after a replica is promoted by hand, and takes the old primary back 
   await visit().findTraces();
 });
 
-it('is restored from a backup after all volumes are lost', async () => {
+it('the deployment is restored from a backup after all volumes are lost', async () => {
   const script =
     'PGPASSWORD=$(cat /secrets/postgres-password) pg_basebackup -d "$PRIMARY" -D - -Ft -X fetch -c fast';
   const database = await compose(['exec', '-T', 'postgres-1', 'bash', '-euc', script]);

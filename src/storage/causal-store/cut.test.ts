@@ -51,7 +51,7 @@ describe('after a partition heals', () => {
     }
   });
 
-  it('replication resumes at once if it lasted less than 750 ms', () => {
+  it('replication resumes at once after a partition of less than 750 ms', () => {
     const cluster = Cluster.ready(3);
     const cut = cluster.isolate('r3');
     cluster.put('r1', 'a', 1);
@@ -75,7 +75,7 @@ describe('after a partition heals', () => {
     expect(cluster.nowMs - resumedMs).toBeLessThanOrEqual(5_100);
   });
 
-  it('both sides have kept serving reads and writes whose token is covered', () => {
+  it('both sides of a partition serve reads and writes whose token is covered', () => {
     const cluster = Cluster.ready(3);
     const token = tokenOf(cluster.put('r1', 'a', 1));
     cluster.untilEqual();
@@ -89,7 +89,7 @@ describe('after a partition heals', () => {
 });
 
 describe('the view', () => {
-  it('drops a crashed replica within 6 s without revoking its membership', () => {
+  it('the view drops a crashed replica within 6 s without revoking its membership', () => {
     for (const kind of ['process', 'power'] as const) {
       const cluster = Cluster.ready(3);
       cluster.runFor(2_000);
@@ -101,7 +101,7 @@ describe('the view', () => {
     }
   });
 
-  it('includes a new or restarted replica within 3 s', () => {
+  it('the view includes a new or restarted replica within 3 s', () => {
     const cluster = Cluster.ready(3);
     cluster.boot('r4', [...cluster.names, 'r4']);
     const everybody = [...cluster.names, 'r4'].map(addressOf);
@@ -118,7 +118,7 @@ describe('the view', () => {
     cluster.until(() => cluster.store('r1').view().includes(addressOf('r2')), 'r2 is back', 3_000);
   });
 
-  it('includes listed members that were never seen until the startup grace period ends', () => {
+  it('the view includes listed members that were never seen until the startup grace period ends', () => {
     const cluster = new Cluster(0);
     cluster.boot('r1', ['r1', 'r2']);
     cluster.until(() => cluster.isUp('r1'), 'it is up');
@@ -127,7 +127,7 @@ describe('the view', () => {
     expect(cluster.store('r1').view()).toEqual([addressOf('r1')]);
   });
 
-  it('excludes a replica removed by a peer that had no direct contact since its restart', () => {
+  it('the view excludes a replica removed by a peer that had no direct contact since its restart', () => {
     const cluster = Cluster.ready(3);
     const cut = cluster.simulation.partition(['r1'], ['r2']);
     cluster.runFor(3_000);
@@ -143,7 +143,7 @@ describe('the view', () => {
     }
   });
 
-  it('includes a replica that was down while all others lost their disks and rejoined', () => {
+  it('the view includes a replica that was down while all others lost their disks and rejoined', () => {
     const cluster = Cluster.ready(3);
     const early = tokenOf(cluster.put('r3', 'early', 1, '', 3));
     cluster.host('r3').crash('process');
@@ -164,7 +164,7 @@ describe('the view', () => {
     expect(cluster.store('r3').view()).toEqual(['r1', 'r2', 'r3'].map(addressOf));
   });
 
-  it('includes a joiner that first contacted a removed replica', () => {
+  it('the view includes a joiner that first contacted a removed replica', () => {
     const cluster = Cluster.ready(3, { seed: 2 });
     cluster.runFor(2_000);
     cluster.changeView('r2', 'r1', false);
@@ -176,7 +176,7 @@ describe('the view', () => {
     expect(cluster.store('r3').view()).toEqual(['r2', 'r3', 'r4'].map(addressOf));
   });
 
-  it('excludes a replica that an operator removed until it is added again', () => {
+  it('the view excludes a replica that an operator removed until it is added again', () => {
     const cluster = Cluster.ready(3);
     expect(cluster.changeView('r1', 'r3', false)).toEqual({ kind: 'changed' });
     expect(cluster.changeView('r1', 'r3', false)).toEqual({ kind: 'unchanged' });

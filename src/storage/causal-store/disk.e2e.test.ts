@@ -63,7 +63,7 @@ function writeKeys(cluster: Cluster, keys: number, word: string): void {
 }
 
 describe('a full disk', () => {
-  it('refuses writes but serves reads, and recovers when space is freed', () => {
+  it('a full disk refuses writes but serves reads, and recovers when space is freed', () => {
     const cluster = Cluster.ready(3);
     cluster.put('r1', 'a', 1);
     cluster.untilEqual();
@@ -87,7 +87,7 @@ describe('a full disk', () => {
 });
 
 describe('a journal', () => {
-  it('restores all writes after a process crash or a power loss', () => {
+  it('a journal restores all writes after a process crash or a power loss', () => {
     const cluster = Cluster.ready(1);
     for (const kind of ['process', 'power'] as const) {
       for (let index = 0; index < 20; index++) cluster.put('r1', `k${index}`, `${kind} ${index}`);
@@ -99,7 +99,7 @@ describe('a journal', () => {
     }
   });
 
-  it('is compacted into a snapshot at the size threshold, and a restart loads the snapshot', () => {
+  it('a journal is compacted into a snapshot at the size threshold, and a restart loads the snapshot', () => {
     const cluster = shortLived();
     writeKeys(cluster, 5, 'first');
     expect(cluster.eventsOf('r1', 'snapshot')).toMatchObject([{ bytes: expect.any(Number) }]);
@@ -118,7 +118,7 @@ describe('a journal', () => {
     ]);
   });
 
-  it('is compacted again at twice the size of its snapshot, even after a restart', () => {
+  it('a journal is compacted again at twice the size of its snapshot, even after a restart', () => {
     const cluster = shortLived();
     writeKeys(cluster, 20, 'first');
     const before = cluster.eventsOf('r1', 'snapshot');
@@ -131,7 +131,7 @@ describe('a journal', () => {
     expect(cluster.eventsOf('r1', 'snapshot').length).toBe(before.length + 1);
   });
 
-  it('retries a failed compaction only after a delay', () => {
+  it('a journal retries a failed compaction only after a delay', () => {
     const cluster = shortLived();
     cluster.host('r1').setDiskFull(true);
     writeKeys(cluster, 4, 'more');
@@ -142,7 +142,7 @@ describe('a journal', () => {
     expect(cluster.eventsOf('r1', 'snapshot').length).toBe(1);
   });
 
-  it('keeps a delete made during compaction and collects its tombstone afterwards', () => {
+  it('a journal keeps a delete made during compaction and collects its tombstone afterwards', () => {
     const store = { members: [], segmentBytes: 64 * 1024 * 1024, buffers: { journalBytesMin: 15_000_000 } };
     const profile = { ...calm, disk: { ...calm.disk, latencyMsMin: 80, latencyMsMax: 80 } };
     const cluster = new Cluster(1, { store, profile });
@@ -158,7 +158,7 @@ describe('a journal', () => {
     expect(cluster.get('r1', 'k0').kind).toBe('absent');
   });
 
-  it('is recovered from the peers after the disk is replaced', () => {
+  it('a journal is recovered from the peers after the disk is replaced', () => {
     const cluster = Cluster.ready(3);
     const token = tokenOf(cluster.put('r1', 'a', 1, '', 3));
     cluster.host('r3').crash('power');
@@ -170,7 +170,7 @@ describe('a journal', () => {
 });
 
 describe('the quarantine file', () => {
-  it('has one line per write and is not recreated on restart once it is deleted', () => {
+  it('the quarantine file has one line per write and is not recreated on restart once it is deleted', () => {
     const cluster = Cluster.ready(3);
     cluster.put('r1', 'a', 1);
     cluster.untilEqual();

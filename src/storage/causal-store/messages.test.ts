@@ -68,23 +68,23 @@ const golden = [
 ] as const;
 
 describe('messages between replicas', () => {
-  it('keep their numeric kinds', () => {
+  it('messages keep their numeric kinds', () => {
     expect(messages.messageKinds).toEqual({ greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 });
     expect(messages.snapshotStream).toBe(1);
   });
 
-  it.each(golden)('match the golden encoding: %s', (_, message, bytes, decode, expected) => {
+  it.each(golden)('messages match the golden encoding: %s', (_, message, bytes, decode, expected) => {
     expect(hex(bytes)).toBe(expected);
     expect(decode(bytes)).toEqual(message);
   });
 
-  it('decode a greeting of another protocol version as foreign without reading its body', () => {
+  it('messages decode a greeting of another protocol version as foreign without reading its body', () => {
     const bytes = messages.encodeGreeting(greeting);
     bytes[0] = 2;
     expect(messages.decodeGreeting(bytes.subarray(0, 1))).toBeUndefined();
   });
 
-  it('round-trip every judgement', () => {
+  it('messages round-trip every judgement', () => {
     for (const judgement of ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const) {
       const each = {
         judgement,
@@ -101,7 +101,7 @@ describe('messages between replicas', () => {
     ['a rank out of range', { ...setBy, rank: 3 }],
     ['a sequence out of range', { ...setBy, sequence: 2 ** 48 + 1 }],
     ['an invalid origin', { ...setBy, origin: 'b' }],
-  ])('reject a verdict whose register version has %s', (_, bindingBy) => {
+  ])('messages reject a verdict whose register version has %s', (_, bindingBy) => {
     const bytes = messages.encodeVerdict({ ...verdict, bindingBy });
     expect(() => messages.decodeVerdict(bytes)).toThrow('set by an invalid node');
   });

@@ -117,7 +117,7 @@ describe('a store of three replicas', () => {
 });
 
 describe('a write with several copies', () => {
-  it('is confirmed once that many disks have it', () => {
+  it('a multi-copy write is confirmed once that many disks have it', () => {
     const cluster = Cluster.ready(3);
     for (const copies of [1, 2, 3]) {
       expect(cluster.put('r1', 'a', copies, '', copies)).toMatchObject({ isReplicated: true });
@@ -127,7 +127,7 @@ describe('a write with several copies', () => {
     expect(cluster.get('r2', 'a')).toMatchObject({ kind: 'found', value: '3' });
   });
 
-  it('is reported as unreplicated after the timeout but still takes effect', () => {
+  it('a multi-copy write is reported as unreplicated after the timeout but still takes effect', () => {
     const cluster = Cluster.ready(3);
     const cut = cluster.isolate('r1');
     const { ms, answer } = timed(cluster, () => cluster.put('r1', 'a', 1, '', 2));
@@ -139,7 +139,7 @@ describe('a write with several copies', () => {
     expect(cluster.get('r3', 'a', tokenOf(answer))).toMatchObject({ value: '1' });
   });
 
-  it('is reported as unreplicated when the peer loses power before syncing it', () => {
+  it('a multi-copy write is reported as unreplicated when the peer loses power before syncing it', () => {
     const cluster = Cluster.ready(2);
     let answer: StoreResult | undefined;
     cluster.store('r1').put({ key: 'a', value: '1', token: '', copies: 2 }, (given) => {
@@ -168,7 +168,7 @@ describe('replicas that move to other addresses', () => {
     for (const name of cluster.names) expect(cluster.get(name, 'k')).toMatchObject({ kind: 'found' });
   };
 
-  it('reconnect without rejoining and drop the old addresses when all move at once', () => {
+  it('replicas that all move at once reconnect without rejoining and drop the old addresses', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = Cluster.ready(2 + (seed % 4), { seed });
       cluster.put('r1', 'k', 1, '', 2);
@@ -178,16 +178,19 @@ describe('replicas that move to other addresses', () => {
     }
   });
 
-  it.each([0, 500, 1_000, 2_500, 4_000])('reconnect when one moves after %i ms down', (afterMs) => {
-    for (let seed = 1; seed <= 10; seed++) {
-      const cluster = Cluster.ready(2 + (seed % 2), { seed });
-      cluster.put('r1', 'k', 1, '', 2);
-      cluster.move('r2', 9_090, afterMs);
-      expectTogether(cluster, `with seed ${seed}`);
-    }
-  });
+  it.each([0, 500, 1_000, 2_500, 4_000])(
+    'replicas reconnect when one moves after %i ms down',
+    (afterMs) => {
+      for (let seed = 1; seed <= 10; seed++) {
+        const cluster = Cluster.ready(2 + (seed % 2), { seed });
+        cluster.put('r1', 'k', 1, '', 2);
+        cluster.move('r2', 9_090, afterMs);
+        expectTogether(cluster, `with seed ${seed}`);
+      }
+    },
+  );
 
-  it('reconnect when one of them is restored from an old disk image', () => {
+  it('moved replicas reconnect when one of them is restored from an old disk image', () => {
     const cluster = Cluster.ready(3);
     const old = cluster.host('r1').diskImage();
     cluster.put('r1', 'k', 1, '', 3);

@@ -11,13 +11,13 @@ function token(hex: string): string {
 const a = id('a');
 
 describe('a token', () => {
-  it('matches the golden encoding', () => {
+  it('a token matches the golden encoding', () => {
     expect(encodeToken(0, dots('a5 b300'))).toBe(token(`01 01 00 02 ${a} 05 ${id('b')} ac02`));
     expect(encodeToken(7, dots('a5'))).toBe(token(`01 01 07 01 ${a} 05`));
     expect(encodeToken(0, [])).toBe('');
   });
 
-  it('round-trips within its group and decodes as unknown in another', () => {
+  it('a token round-trips within its group and decodes as unknown in another', () => {
     forSeeds(100, (prng) => {
       const seen = Array.from({ length: prng.below(20) }, () => randomDot(prng));
       const text = encodeToken(3, seen);
@@ -37,11 +37,11 @@ describe('a token', () => {
     ['characters outside base64url', 'AQ+/=='],
     ['spaces', ' '],
     ['nothing but its version', token('01')],
-  ])('with %s is unknown', (_, text) => {
+  ])('a token with %s is unknown', (_, text) => {
     expect(decodeToken(text, 0)).toBe('unknown');
   });
 
-  it('is unknown when it exceeds the entry or length limit', () => {
+  it('a token is unknown when it exceeds the entry or length limit', () => {
     const many = Array.from({ length: limits.tokenEntriesMax + 1 }, (_, index) => ({
       origin: index.toString(16).padStart(16, '0'),
       sequence: 1,

@@ -77,13 +77,13 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
   ];
 
 describe.each(formats)('%s', (_, whole, read) => {
-  it('decode without error when valid', () => {
+  it('valid encodings decode without error', () => {
     forSeeds(50, (prng) => {
       expect(() => read(whole(prng))).not.toThrow();
     });
   });
 
-  it('either decode or throw MalformedBytes when corrupted', () => {
+  it('corrupted encodings either decode or throw MalformedBytes', () => {
     forSeeds(600, (prng) => {
       const good = whole(prng);
       const damaged = pick(prng, [flipped, cut, overwritten, garbage])(prng, Buffer.from(good));

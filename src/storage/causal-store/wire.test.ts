@@ -83,7 +83,7 @@ const notes: readonly (readonly [Note, string])[] = [
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 describe('the record format', () => {
-  it('is version 1', () => expect(wireVersion).toBe(1));
+  it('the record format is version 1', () => expect(wireVersion).toBe(1));
 
   it.each(golden)('matches the golden encoding: %s', (_, record, bytes) => {
     expect(hex(encodeRecord(record))).toBe(bytes);

@@ -8,7 +8,7 @@ it.each([
   [{ HOLDFAST_DATA: '/d/notes-1', HOLDFAST_SERVICE_DATA: '/d/notes' }, '/d/notes/notes.sqlite'],
   [{ HOLDFAST_SERVICE_DATA: '/d', DATABASE_FILE: '/x' }, '/x'],
   [{ HOLDFAST_DATA: ':memory:', DATABASE_FILE: '/x' }, ':memory:'],
-])('%j puts the file at %s', (variables, file) => {
+])('the location %j puts the SQLite file at %s', (variables, file) => {
   expect(databasePlace('notes', variables)).toEqual({ file });
 });
 
@@ -26,7 +26,7 @@ it.each([
   'postgres://u:hidden@a,/x',
   'postgres://a:port/x',
   'postgres:///x?host=a,b',
-])('%s is refused without being shown', (url) => {
+])('the URL %s is refused without being shown in the error', (url) => {
   expect(() => databasePlace('notes', { DATABASE_URL: url })).toThrow(/^DATABASE_URL must be(?!.*hidden)/);
 });
 
@@ -36,6 +36,6 @@ it.each([
   ['with a as (select "update" from b) select * from a', 'read'],
   ['with a as (delete from b returning *) select * from a', 'write'],
   ['vacuum', 'other'],
-])('%j is a %s', (sql, kind) => {
+])('the statement %j is classified as %s', (sql, kind) => {
   expect(operationOf(sql).kind).toBe(kind);
 });

@@ -32,7 +32,7 @@ const golden: readonly (readonly [Message, string])[] = [
 const sender = { id: 3, mark: 5 };
 
 describe('messages between replicas', () => {
-  it('keep their numeric kinds', () => {
+  it('messages keep their numeric kinds', () => {
     expect(messageKinds).toEqual({
       ...{ 'request-vote': 1, vote: 2, append: 3, appended: 4, rejected: 5, heartbeat: 6, heard: 7 },
       ...{ 'timeout-now': 8, recall: 9, recalled: 10 },
@@ -40,13 +40,13 @@ describe('messages between replicas', () => {
     expect(snapshotStream).toBe(1);
   });
 
-  it.each(golden)('match the golden encoding: %j', (message, bytes) => {
+  it.each(golden)('messages match the golden encoding: %j', (message, bytes) => {
     const payload = encodeMessage(message, sender);
     expect(Buffer.from(payload).toString('hex')).toBe(`0305${bytes}`);
     expect(decodeMessage(messageKinds[message.kind], payload)).toEqual({ sender, message });
   });
 
-  it('round-trip with random contents', () => {
+  it('messages round-trip with random contents', () => {
     forSeeds(500, (prng) => {
       const message = randomMessage(prng);
       const from = { id: randomNumber(prng), mark: randomNumber(prng) };
@@ -59,7 +59,7 @@ describe('messages between replicas', () => {
     ['an unknown kind', 99, '030504'],
     ['trailing bytes', messageKinds['timeout-now'], '03050400'],
     ['half an entry', messageKinds.append, '0305040201070104' + '02'],
-  ])('are refused with %s', (_, kind, bytes) => {
+  ])('messages are refused with %s', (_, kind, bytes) => {
     expect(() => decodeMessage(kind, Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
   });
 });

@@ -42,13 +42,13 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
   ];
 
 describe.each(formats)('%s', (_, whole, read) => {
-  it('decode without error when valid', () => {
+  it('valid encodings decode without error', () => {
     forSeeds(50, (prng) => {
       expect(() => read(whole(prng))).not.toThrow();
     });
   });
 
-  it('either decode or throw MalformedBytes when corrupted, in bounded time and memory', () => {
+  it('corrupted encodings decode or throw MalformedBytes, in bounded time and memory', () => {
     const before = process.memoryUsage().arrayBuffers;
     forSeeds(600, (prng) => {
       const good = whole(prng);

@@ -25,7 +25,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const reader = (text: string): ByteReader => new ByteReader(Buffer.from(text, 'hex'));
 
 describe('the entry format', () => {
-  it('is version 1', () => expect(wireVersion).toBe(1));
+  it('the entry format is version 1', () => expect(wireVersion).toBe(1));
 
   it.each(golden)('matches the golden encoding: %s', (_, entry, bytes) => {
     expect(hex(entry.encoded)).toBe(bytes);

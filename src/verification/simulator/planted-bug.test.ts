@@ -138,7 +138,7 @@ function scenario(hasty: boolean): Scenario {
 }
 
 describe('the planted bug', () => {
-  it('is found within a few seeds', () => {
+  it('the planted bug is found within a few seeds', () => {
     const { failures, runs } = runSeeds(scenario(true), { seeds: 60 });
     expect(failures.length).toBe(1);
     const [failure] = failures;
@@ -153,14 +153,14 @@ describe('the planted bug', () => {
     expect(again).toEqual(failure);
   });
 
-  it('is not reported for the fixed program', () => {
+  it('the planted bug is not reported for the fixed program', () => {
     const { failures, runs, events } = runSeeds(scenario(false), { seeds: 60 });
     expect(failures).toEqual([]);
     expect(runs).toBe(60);
     expect(events).toBeGreaterThan(10_000);
   });
 
-  it('fails for the same seeds, with the same traces, on every run', () => {
+  it('the planted bug fails for the same seeds, with the same traces, on every run', () => {
     const run = (): string[] => {
       const hashes: string[] = [];
       runSeeds(scenario(true), {

@@ -32,13 +32,13 @@ function countingPair(
 const numbersTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 
 describe('datagrams', () => {
-  it('arrive once, in order and in time when nothing goes wrong', () => {
+  it('datagrams arrive once, in order and in time when nothing goes wrong', () => {
     const { simulation, got } = countingPair(calm, 1000);
     simulation.runFor(1000 + calm.network.latencyMsMax);
     expect(got).toEqual(numbersTo(1000));
   });
 
-  it('are lost at about lossChance, without reordering', () => {
+  it('datagrams are lost at about lossChance, without reordering', () => {
     const { simulation, got } = countingPair(withNetwork({ lossChance: 0.2 }), 1000);
     simulation.runFor(2000);
     expect(got.length).toBeGreaterThan(700);
@@ -46,7 +46,7 @@ describe('datagrams', () => {
     expect(got).toEqual([...got].sort((left, right) => left - right));
   });
 
-  it('are duplicated, sometimes much later, with duplicateChance', () => {
+  it('datagrams are duplicated, sometimes much later, with duplicateChance', () => {
     const { simulation, got } = countingPair(withNetwork({ duplicateChance: 0.2, strayMsMax: 5000 }), 1000);
     simulation.runFor(1100);
     const early = got.length;
@@ -56,14 +56,14 @@ describe('datagrams', () => {
     expect(new Set(got).size).toBe(1000);
   });
 
-  it('are reordered with reorderChance', () => {
+  it('datagrams are reordered with reorderChance', () => {
     const { simulation, got } = countingPair(withNetwork({ reorderChance: 0.1, strayMsMax: 50 }), 1000);
     simulation.runFor(2000);
     expect(got).not.toEqual(numbersTo(1000));
     expect([...got].sort((left, right) => left - right)).toEqual(numbersTo(1000));
   });
 
-  it('are blocked by one-way and two-way partitions until those are healed', () => {
+  it('datagrams are blocked by one-way and two-way partitions until those are healed', () => {
     const { simulation, got } = countingPair(calm, 300);
     const back: unknown[] = [];
     simulation.onMessage('a', (message) => back.push(message));
@@ -84,7 +84,7 @@ describe('datagrams', () => {
     expect(got).toEqual([...numbersTo(100), ...numbersTo(300).slice(250)]);
   });
 
-  it('wait at a clogged link, in order', () => {
+  it('datagrams wait at a clogged link, in order', () => {
     const { simulation, got } = countingPair(calm, 100);
     simulation.runFor(50);
     simulation.clog('a', 'b', 500);
@@ -94,7 +94,7 @@ describe('datagrams', () => {
     expect(got).toEqual(numbersTo(100));
   });
 
-  it('are dropped for a host that is down or has no receiver', () => {
+  it('datagrams are dropped for a host that is down or has no receiver', () => {
     const { simulation, got } = countingPair(calm, 100);
     simulation.send('a', 'a', 'nobody');
     simulation.runFor(20);
@@ -105,7 +105,7 @@ describe('datagrams', () => {
     expect(got.length).toBeLessThan(21);
   });
 
-  it('are held for a paused host', () => {
+  it('datagrams are held for a paused host', () => {
     const { simulation, got } = countingPair(calm, 100);
     simulation.runFor(20);
     const before = got.length;
@@ -119,7 +119,7 @@ describe('datagrams', () => {
     expect(got).toEqual(numbersTo(100));
   });
 
-  it('are subject to the faults that a drill injects', () => {
+  it('datagrams are subject to the faults that a drill injects', () => {
     const { simulation, got } = countingPair(calm, 100);
     simulation.runFor(20);
     simulation.host('b').faults.inject({ kind: 'network', peer: 'a', drop: true });
@@ -134,7 +134,7 @@ describe('datagrams', () => {
 });
 
 describe('hosts', () => {
-  it('run their program at each start, with no timers of the earlier incarnation', () => {
+  it('hosts run their program at each start, with no timers of the earlier incarnation', () => {
     const simulation = createSimulation({ seed: 1 });
     const host = simulation.host('a');
     const log: string[] = [];
@@ -163,7 +163,7 @@ describe('hosts', () => {
     expect(lives).toBe(3);
   });
 
-  it('have deterministic random numbers that differ by host and incarnation', () => {
+  it('hosts have deterministic random numbers that differ by host and incarnation', () => {
     const draw = (seed: number, name: string): number[] => {
       const host = createSimulation({ seed }).host(name);
       const first = host.random.u32();
@@ -176,7 +176,7 @@ describe('hosts', () => {
     expect(draw(1, 'a')).toEqual(all.slice(0, 2));
   });
 
-  it('have independent clocks with their own offset and rate', () => {
+  it('hosts have independent clocks with their own offset and rate', () => {
     const profile = { ...calm, clock: { offsetMsMax: 10_000, driftMax: 0 } };
     const simulation = createSimulation({ seed: 4, profile });
     const [a, b] = [simulation.host('a'), simulation.host('b')];
@@ -197,7 +197,7 @@ describe('hosts', () => {
     expect(fired.map((firedMs) => Math.round(firedMs - startMs))).toEqual([100, 150]);
   });
 
-  it('do not fire a timer early when the clock is slowed after it was set', () => {
+  it('hosts do not fire a timer early when the clock is slowed after it was set', () => {
     const simulation = createSimulation({ seed: 4 });
     const { clock } = simulation.host('a');
     const setMs = clock.nowMs();
@@ -214,7 +214,7 @@ describe('hosts', () => {
     expect(tookMs).toBeLessThan(100.1);
   });
 
-  it('start their monotonic clock again after a power cut, and not after a crash', () => {
+  it('hosts start their monotonic clock again after a power cut, and not after a crash', () => {
     const simulation = createSimulation({ seed: 4 });
     const host = simulation.host('a');
     simulation.runFor(1000);

@@ -81,7 +81,7 @@ describe('signing in', () => {
     expect(work).toEqual([cheap, cheap, dearer, dearer]);
   });
 
-  it('is rate-limited per account and address after too many failures', async () => {
+  it('sign-in is rate-limited per account and address after too many failures', async () => {
     const accounts = await accountsAt(cheap);
     await accounts.signUp(anna);
     const tries = (username: string, count: number) =>
@@ -101,7 +101,7 @@ describe('signing in', () => {
     expect(await accounts.signIn('anna', 'secret', '10.0.0.2')).toBeDefined();
   });
 
-  it('is rate-limited per address after too many failures across accounts', async () => {
+  it('sign-in is rate-limited per address after too many failures across accounts', async () => {
     const accounts = await accountsAt(cheap);
     await accounts.signUp(anna);
     for (let index = 0; index < limits.attemptsOfAddressMax; index++) {

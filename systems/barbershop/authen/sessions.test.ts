@@ -34,7 +34,7 @@ const forged = (content: object, { id }: SignedIn) =>
   forgedToken(place.place, { user: String(id), ...content });
 
 describe('a token', () => {
-  it('is refused when it is forged or invalid in any way', async () => {
+  it('a token is refused when it is forged or invalid in any way', async () => {
     const other = await authen.join('other');
     const anna = await authen.join('anna');
     const bad = await badTokens(place.place, anna.token, other.id);
@@ -45,7 +45,7 @@ describe('a token', () => {
     expect((await answerTo(bearer(await forged({}, anna))))[0]).toBe(200);
   });
 
-  it('is not accepted as a gateway identity token, and X-User is ignored', async () => {
+  it('a token is not accepted as a gateway identity token, and X-User is ignored', async () => {
     const { id, token } = await authen.join('ben');
     const none = [401, { detail: 'No auth. credentials provided.' }];
     expect(await answerTo({ 'x-user': String(id) })).toEqual(none);
@@ -56,7 +56,7 @@ describe('a token', () => {
     );
   });
 
-  it('can be exchanged for a new one', async () => {
+  it('a token can be exchanged for a new one', async () => {
     const carl = await authen.join('carl');
     const { status, body } = await authen.ask('POST', '/authen/refresh', { headers: carl.headers });
     expect([status, body]).toEqual([200, { user_id: carl.id, token: expect.any(String) }]);
@@ -66,7 +66,7 @@ describe('a token', () => {
     expect([late.status, late.body]).toEqual(invalid);
   });
 
-  it('is revoked by a password change or a sign-out', async () => {
+  it('a token is revoked by a password change or a sign-out', async () => {
     const dora = await authen.join('dora');
     const change = (body: object) =>
       authen.ask('POST', '/authen/password', { headers: dora.headers, body });
@@ -90,7 +90,7 @@ describe('a token', () => {
 });
 
 describe('a gateway identity token', () => {
-  it('is accepted only for this audience, before it expires and while the session lasts', async () => {
+  it('an identity token is accepted only for this audience, unexpired and in a live session', async () => {
     const keys = new KeySet([await createSigningKey()]);
     const server = createServer((_request, response) => response.end(JSON.stringify(keys.publicKeys)));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -117,7 +117,7 @@ describe('a gateway identity token', () => {
 });
 
 describe('other services', () => {
-  it('check users over gRPC, with the cluster key', async () => {
+  it('other services check users over gRPC, with the cluster key', async () => {
     const { id } = await authen.join('emil', 'employee');
     const addresses = authen.services.map(({ address }) => instanceAt('authen', address));
     const discovery = fixedDiscovery({ authen: addresses });
@@ -139,14 +139,14 @@ describe('other services', () => {
     }
   });
 
-  it('get 202 from the slow test route once its delay ends', async () => {
+  it('other services get 202 from the slow test route once its delay ends', async () => {
     const message = 'You are not supposed to see this message!';
     expect(await answerTo({}, '/utilities/sleepy')).toEqual([202, { message }]);
   });
 });
 
 describe('an admin', () => {
-  it('can be appointed only with the cluster key', async () => {
+  it('an admin can be appointed only with the cluster key', async () => {
     await authen.join('fred');
     const make = (by: Instances, name: string, headers = {}) =>
       by.ask('PUT', `/_holdfast/admins/${name}`, { headers }).then(({ status }) => status);
@@ -164,7 +164,7 @@ describe('an admin', () => {
 });
 
 describe('with AUTH=lab', () => {
-  it('all routes are open, X-User is trusted and a warning is logged', async () => {
+  it('with AUTH=lab, all routes are open, X-User is trusted and a warning is logged', async () => {
     const lab = await Instances.start(await newSqlite(), { env: { AUTH: 'lab' } });
     try {
       expect(lab.logged.join('\n')).toMatch(/WARN .*AUTH=lab: ANY CLIENT may/);

@@ -36,4 +36,6 @@ it.each([
   [false, sundays('UTC', ['12:00', '12:00'])],
   [false, sundays('UTC', ['12:00', '24:01'])],
   [false, { ...sundays('UTC'), week: { monday: [] } }],
-])('valid is %s for %j', (isValid, hours) => expect(Hours.safeParse(hours).success).toBe(isValid));
+])('the validity check returns %s for the hours %j', (isValid, hours) =>
+  expect(Hours.safeParse(hours).success).toBe(isValid),
+);

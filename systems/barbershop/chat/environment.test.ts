@@ -21,6 +21,6 @@ it.each([
   [{ CHAT_ADDRESSES: 'a:1' }, /^CHAT_ADDRESSES must be .* with CHAT_ADDRESS beside, not "a:1"/],
   [{ CHAT_ADDRESS: 'a:1', CHAT_ADDRESSES: 'a:1,b' }, /^CHAT_ADDRESSES must be up to 64 of host:port/],
   [{ USER_CACHE: 'redis://a,http://u:secret@b' }, /^USER_CACHE must be up to 64 of redis:(?!.*secret)/],
-])('%j is refused in one sentence', (variables, sentence) => {
+])('the environment %j is refused in one sentence', (variables, sentence) => {
   expect(() => readEnvironment(variables)).toThrow(sentence);
 });

@@ -29,7 +29,7 @@ const presence = (...users: (SignedIn | undefined)[]) => ({
 });
 
 describe('a live connection', () => {
-  it('receives every presence change, across instances', async () => {
+  it('a live connection receives every presence change, across instances', async () => {
     await newChat();
     const first = live(0);
     await expect.poll(() => heardOf(first, 'presence')).toEqual([presence(anna)]);
@@ -47,7 +47,7 @@ describe('a live connection', () => {
     expect(heardOf(first, 'presence')).toEqual([presence(anna), presence(anna, ben), presence(anna)]);
   });
 
-  it('receives throttled typing events of other users, which are not stored', async () => {
+  it('a live connection receives throttled typing events of other users, which are not stored', async () => {
     await newChat();
     const [writer, own, other] = [live(0), live(1), live(1, ben)];
     await Promise.all([writer, own, other].map((each) => each.hears('has joined')));
@@ -59,7 +59,7 @@ describe('a live connection', () => {
     expect(other.lastSeq).toBe(1);
   });
 
-  it('receives read receipts as they happen and when it connects', async () => {
+  it('a live connection receives read receipts as they happen and when it connects', async () => {
     await newChat();
     const [reader, writer] = [live(0, ben), live(1)];
     await Promise.all([reader, writer].map((each) => each.hears('has joined')));

@@ -35,7 +35,7 @@ async function database({ place }: TestPlace) {
 }
 
 describe('a WebSocket', () => {
-  it('is accepted, then closed with an error frame when it is unauthorized', async () => {
+  it('a socket is accepted, then closed with an error frame when it is unauthorized', async () => {
     const { chat, anna, identifier } = await stage();
     const carl = await chat.authen.join('carl');
     const answerTo = async (target: string, headers = {}) => {
@@ -63,7 +63,7 @@ describe('a WebSocket', () => {
     expect(String(failure)).toContain('404');
   });
 
-  it('gets an error for an invalid frame and stays open', async () => {
+  it('a socket gets an error for an invalid frame and stays open', async () => {
     const { chat, anna, identifier } = await stage();
     const chatter = chat.connect(0, identifier, anna.headers);
     await chatter.hears('has joined');
@@ -93,7 +93,7 @@ describe('a WebSocket', () => {
     expect(await chatter.closed).toBe(1009);
   });
 
-  it('is closed when a message has too many fragments', async () => {
+  it('a socket is closed when a message has too many fragments', async () => {
     const { chat, anna, identifier } = await stage();
     const chatter = chat.connect(0, identifier, anna.headers);
     await chatter.hears('has joined');
@@ -101,7 +101,7 @@ describe('a WebSocket', () => {
     expect(await chatter.closed).toBe(1008);
   });
 
-  it('is rate-limited and then closed when it floods', async () => {
+  it('a socket is rate-limited and then closed when it floods', async () => {
     const { chat, anna, ben, identifier } = await stage();
     const [chatter, other] = [anna, ben].map((by) => chat.connect(0, identifier, by.headers));
     await Promise.all([chatter?.hears('has joined'), other?.hears('has joined')]);
@@ -116,7 +116,7 @@ describe('a WebSocket', () => {
     expect((await other?.hears('after the flood'))?.seq).toBeLessThan(300);
   });
 
-  it('is closed with 1012 when its instance drains, and resumes at another one', async () => {
+  it('a socket is closed with 1012 when its instance drains, and resumes at another one', async () => {
     const { chat, anna, identifier } = await stage();
     const chatter = chat.connect(0, identifier, anna.headers);
     await chatter.hears('has joined');
@@ -130,7 +130,7 @@ describe('a WebSocket', () => {
     await again.hears('after');
   });
 
-  it('is closed when it reads too slowly, and misses nothing after reconnecting', async () => {
+  it('a socket is closed when it reads too slowly, and misses nothing after reconnecting', async () => {
     const { place, chat, anna, id, identifier } = await stage();
     const count = 1_500;
     const text = 'a'.repeat(16_000);
@@ -153,7 +153,7 @@ describe('a WebSocket', () => {
 });
 
 describe('a ticket', () => {
-  it('expires after 30 seconds', async () => {
+  it('a ticket expires after 30 seconds', async () => {
     const { place, chat, anna, id, identifier } = await stage();
     const { body } = await chat.ask('POST', `/chats/ticket?id=${id}`, anna.headers);
     const update = sql`UPDATE tickets SET ends_at_ms = ends_at_ms - 30000 RETURNING ends_at_ms`;
@@ -165,7 +165,7 @@ describe('a ticket', () => {
 });
 
 describe('while authen is down', () => {
-  it('open chats continue and cached users can reconnect, but new chats get 503', async () => {
+  it('without authen, open chats continue and cached users reconnect, but new chats get 503', async () => {
     const { place, chat, anna, ben, identifier } = await stage();
     const insert = { identifier: 'a', customer_id: anna.id, employee_id: 999_999 };
     await (await database(place)).insertInto('chats').values(insert).execute();
@@ -188,7 +188,7 @@ describe('while authen is down', () => {
 });
 
 describe('with AUTH=lab', () => {
-  it('X-User is trusted and required', async () => {
+  it('with AUTH=lab, X-User is trusted and required', async () => {
     const { chat, anna, ben, id, identifier } = await stageInLab();
     const by = ({ id: user }: SignedIn) => ({ 'x-user': String(user) });
     for (const headers of [{}, { 'x-user': '999999' }, { 'x-user': 'x' }]) {

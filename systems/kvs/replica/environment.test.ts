@@ -105,7 +105,7 @@ describe("the store's environment", () => {
     [{ CAUSAL_WAIT_MS: '-1' }, 'CAUSAL_WAIT_MS must be a whole number of milliseconds from 0 to 60000'],
     [{ ANTI_ENTROPY_MS: '99' }, 'ANTI_ENTROPY_MS must be a whole number of milliseconds from 100'],
     [{ PORT: 'x' }, 'PORT must be a whole number'],
-  ])('%j is refused', (variables, message) => {
+  ])('the environment %j is refused', (variables, message) => {
     expect(() => readEnvironment(variables)).toThrow(message);
   });
 });

@@ -67,7 +67,7 @@ async function strangeTokens(): Promise<readonly unknown[]> {
 }
 
 describe('forged causal metadata', () => {
-  it('returns 503 promptly for reads and writes, and changes nothing', async () => {
+  it('forged metadata gets a prompt 503 on reads and writes, and changes nothing', async () => {
     for (const strange of await strangeTokens()) {
       for (const method of ['GET', 'PUT', 'DELETE']) {
         const startedMs = performance.now();
@@ -95,7 +95,7 @@ describe('unusual keys', () => {
     ['controls', '\u0000\r\n\u007f', 201],
     ['__proto__', '__proto__', 201],
     ['constructor', 'constructor', 201],
-  ])('get the expected status: %s', async (_, key, status) => {
+  ])('unusual keys get the expected status: %s', async (_, key, status) => {
     const path = `/kvs/${encodeURIComponent(key)}`;
     const told = await replica.ask('PUT', path, { value: key });
     expect(told.status).toBe(status);
@@ -142,7 +142,7 @@ describe('unusual bodies', () => {
     ['copies 0', '{"value":1,"copies":0}', [400]],
     ['copies 1e300', '{"value":1,"copies":1e300}', [400]],
     ['copies of an object', '{"value":1,"copies":{}}', [400]],
-  ])('get an expected status and leave the store usable: %s', async (_, body, statuses) => {
+  ])('unusual bodies get an expected status and leave the store usable: %s', async (_, body, statuses) => {
     const told = await replica.ask('PUT', '/kvs/body', body);
     expect(statuses).toContain(told.status);
     const read = await replica.ask('GET', '/kvs/body');
@@ -162,7 +162,7 @@ describe('unusual bodies', () => {
     '127.0.0.1:99999',
     `${'h'.repeat(300)}:80`,
     '__proto__',
-  ])('with the replica address %j are rejected by /view', async (address) => {
+  ])('bodies with the replica address %j are rejected by /view', async (address) => {
     const before = await replica.ask('GET', '/view');
     for (const method of ['PUT', 'DELETE']) {
       const told = await replica.ask(method, '/view', { 'socket-address': address });
@@ -194,10 +194,10 @@ describe('malformed HTTP', () => {
     ['the magic of links, then garbage', `HOLDLNK1${'\u00ff'.repeat(300)}`],
     ['half the magic', 'HOLDLN'],
     ['a link with a frame of 4 GB', join(Buffer.from('HOLDLNK1'), Buffer.alloc(12, 0xff))],
-  ])('causes neither a success nor a server error: %s', async (_, bytes) => {
+  ])('malformed HTTP causes neither a success nor a server error: %s', async (_, bytes) => {
     const heard = await sayRaw(replica.port, bytes);
     expect(heard).not.toMatch(/^HTTP\/1.1 (2|50[0-4])/);
   });
 
-  it('does not affect other clients', () => expectWell(), 60_000);
+  it('malformed HTTP does not affect other clients', () => expectWell(), 60_000);
 });

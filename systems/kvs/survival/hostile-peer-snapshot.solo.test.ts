@@ -133,7 +133,7 @@ describe('an invalid snapshot from a member', () => {
       () => whole([], { members: [memberEntry('nowhere', true, { stamp: 1, origin: newId() })] }),
     ],
   ])(
-    'closes the link: %s',
+    'an invalid snapshot closes the link: %s',
     async (_, chunk) => {
       await asMember(async (rogue) => {
         await sendSnapshot(rogue, [framed(chunk(rogue))]);
@@ -143,7 +143,7 @@ describe('an invalid snapshot from a member', () => {
     60_000,
   );
 
-  it('closes the link when it has local records that the replica never wrote', async () => {
+  it('a snapshot closes the link when it has local records that the replica never wrote', async () => {
     await asMember(async (rogue) => {
       const [origin, last] = await lastOf(target);
       await sendSnapshot(rogue, [framed(whole([write(rogue)], { applied: [[origin, last + 100]] }))]);
@@ -151,7 +151,7 @@ describe('an invalid snapshot from a member', () => {
     });
   }, 60_000);
 
-  it('closes the link when its header never ends', async () => {
+  it('a snapshot closes the link when its header never ends', async () => {
     await asMember(async (rogue) => {
       const piece = framed(ending(Buffer.alloc(3 * mib), false));
       await sendSnapshot(
@@ -162,7 +162,7 @@ describe('an invalid snapshot from a member', () => {
     });
   }, 120_000);
 
-  it('does no harm when it is a random mutation of a valid one', async () => {
+  it('a snapshot does no harm when it is a random mutation of a valid one', async () => {
     const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
     const prng = new Prng(seed);
     const lies = asMember(async (rogue) => {
@@ -190,7 +190,7 @@ describe('an incomplete or unsolicited snapshot stream', () => {
     ['writes without an end', (rogue) => [framed(entries([write(rogue)]))], /.*/],
     ['nothing at all', () => [], /.*/],
   ])(
-    'does no harm: %s',
+    'an incomplete or unsolicited snapshot does no harm: %s',
     async (_, pieces, told) => {
       await asMember(async (rogue) => {
         expect(await sendSnapshot(rogue, pieces(rogue))).toMatch(told);
@@ -199,7 +199,7 @@ describe('an incomplete or unsolicited snapshot stream', () => {
     60_000,
   );
 
-  it('times out when it stays open', async () => {
+  it('a snapshot stream times out when it stays open', async () => {
     await asMember(async (rogue) => {
       const told = sendSnapshot(rogue, [framed(entries([write(rogue)]))], { staysOpen: true });
       expect(await told).toMatch(/for too long/);
@@ -246,7 +246,7 @@ describe('a snapshot with false metadata', () => {
       },
     ],
   ])(
-    'does no harm: %s',
+    'a snapshot with false metadata does no harm: %s',
     async (_, chunk) => {
       await asMember(async (rogue) => {
         expect(await sendSnapshot(rogue, [framed(await chunk())])).toBe('ended');

@@ -75,7 +75,7 @@ describe('a peer that was not admitted', () => {
     ],
     ['sends a message of an unknown kind', (rogue) => rogue.say(999, Buffer.alloc(10))],
   ])(
-    'does no harm when it %s',
+    'an unadmitted peer does no harm when it %s',
     async (_, attack) => {
       const key = `kept-${newId()}`;
       const kept = await put(target, key, 1);
@@ -115,7 +115,7 @@ describe('an admitted peer', () => {
     ['half a record', (rogue) => [write(rogue).subarray(0, 20)]],
     ['an empty record', () => [Buffer.alloc(0)]],
   ])(
-    'does no harm when it sends %s',
+    'an admitted peer does no harm when it sends %s',
     async (_, attack) => {
       await asRogue(async (rogue) => {
         await rogue.enter();
@@ -133,7 +133,7 @@ describe('an admitted peer', () => {
     60_000,
   );
 
-  it("is disconnected when it forges the replica's own records", async () => {
+  it("an admitted peer is disconnected when it forges the replica's own records", async () => {
     await asRogue(async (rogue) => {
       await rogue.enter();
       const { body } = await put(target, 'own', 1);
@@ -150,7 +150,7 @@ describe('an admitted peer', () => {
     });
   }, 60_000);
 
-  it('does no harm when it replays randomly mutated messages', async () => {
+  it('an admitted peer does no harm when it replays randomly mutated messages', async () => {
     const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
     const prng = new Prng(seed);
     const lies = asRogue(async (rogue) => {

@@ -22,13 +22,13 @@ const unchanged = async (): Promise<void> => {
 };
 
 describe('products', () => {
-  it('are looked up by name, with their exact price', async () => {
+  it('products are looked up by name, with their exact price', async () => {
     const { status, body } = await catalog.ask('GET', '/products/Tux');
     expect([status, body]).toEqual([200, { data: { name: 'Tux', price: 15.99, quantity: 100 } }]);
     expect((await catalog.ask('GET', '/products/Tux/')).body).toEqual(body);
   });
 
-  it('are listed in the order of the file', async () => {
+  it('products are listed in the order of the file', async () => {
     const { status, body, text } = await catalog.ask('GET', '/products');
     const data = body.data as readonly { readonly name: string; readonly quantity: number }[];
     expect([status, data.length, data[0]]).toEqual([200, 15, { name: 'Tux', price: 15.99, quantity: 100 }]);
@@ -51,12 +51,12 @@ describe('products', () => {
       'constructor',
     ],
     ...['Größe', '🎈', '\0', 'x'.repeat(10_000)],
-  ])('return 404 for the unknown name %j', async (name) => {
+  ])('product lookups return 404 for the unknown name %j', async (name) => {
     const { status, body } = await catalog.ask('GET', `/products/${encodeURIComponent(name)}`);
     expect([status, body]).toEqual([404, notFound]);
   });
 
-  it('return 404 for an empty name and 400 for one with invalid percent-encoding', async () => {
+  it('a lookup returns 404 for an empty name and 400 for invalid percent-encoding', async () => {
     expect((await catalog.ask('GET', '/products//')).status).toBe(404);
     expect((await catalog.ask('GET', '/products/%ff')).body.error).toMatchObject({ code: 400 });
     expect((await catalog.ask('GET', '/elsewhere')).body.error).toMatchObject({ code: 404 });
@@ -64,7 +64,7 @@ describe('products', () => {
 });
 
 describe('a purchase', () => {
-  it('shows in GET /catalog.csv, which has the form of the catalog file', async () => {
+  it('a purchase shows in GET /catalog.csv, which has the form of the catalog file', async () => {
     await catalog.take('csv', 'Clue', 3);
     const response = await fetch(`http://127.0.0.1:${catalog.port}/catalog.csv`);
     expect(response.headers.get('content-type')).toBe('text/csv; charset=utf-8');
@@ -74,7 +74,7 @@ describe('a purchase', () => {
     await catalog.release('csv');
   });
 
-  it('takes stock once per request id and repeats the response for a retry', async () => {
+  it('a purchase takes stock once per request id and repeats the response for a retry', async () => {
     for (const id of [1, 'one', 0, Number.MAX_SAFE_INTEGER, 'ü"/\\ 🎈', 'x'.repeat(100)]) {
       const before = (await catalog.left('Uno')) as number;
       for (let time = 0; time < 2; time++) {
@@ -87,7 +87,7 @@ describe('a purchase', () => {
     }
   });
 
-  it('is refused for an unknown product (404) or low stock (400), and so is every retry', async () => {
+  it('an unknown product (404) or low stock (400) refuses a purchase and every retry', async () => {
     const tooMany = { error: { code: 400, message: 'not enough stock' } };
     expect((await catalog.take(10, 'Lego', 60)).status).toBe(200);
     for (const [id, quantity] of [
@@ -106,7 +106,7 @@ describe('a purchase', () => {
     expect(await catalog.left('Lego')).toBe(100);
   });
 
-  it('returns 409 and takes no stock when its id was already released or settled', async () => {
+  it('a purchase returns 409 and takes no stock when its id was already released or settled', async () => {
     expect((await catalog.release(20)).body).toEqual({ data: { request_id: 20, released: false } });
     expect((await catalog.take(20, 'Tux', 1)).body.error).toMatchObject({ code: 409 });
     const settling = { settled_below: 30 };
@@ -128,7 +128,7 @@ describe('a purchase', () => {
       request_id,
     })),
     ...[-1, 1.5, '1', 1e30, null, true].map((settled_below) => ({ settled_below })),
-  ])('with %j is 400 and takes nothing', async (wrong) => {
+  ])('a purchase with %j is 400 and takes nothing', async (wrong) => {
     const body = { request_id: 'wrong', name: 'Tux', quantity: 1, ...wrong };
     const told = await catalog.ask('POST', '/orders', body);
     expect([told.status, told.body]).toEqual([400, { error: { code: 400, message: expect.any(String) } }]);
@@ -136,7 +136,7 @@ describe('a purchase', () => {
   });
 
   it.each(['', '{', 'null', '[]', '7', '"Tux"', 'name=Tux&quantity=1', '{"__proto__":{"name":"Tux"}}'])(
-    'with the body %j is 400',
+    'a purchase with the body %j is 400',
     async (body) => {
       const told = await catalog.ask('POST', '/orders', body);
       expect([told.status, told.body.error]).toEqual([400, { code: 400, message: expect.any(String) }]);

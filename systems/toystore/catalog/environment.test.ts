@@ -27,7 +27,7 @@ describe("the catalog's environment", () => {
     [{ RESTOCK_MS: '9' }, 'RESTOCK_MS must be'],
     [{ RESTOCK_MS: '1e3' }, 'RESTOCK_MS must be'],
     [{ ACCEPT_LOSS: 'yes' }, 'ACCEPT_LOSS must be on or off, not "yes".'],
-  ])('is refused: %j', (variables, words) => {
+  ])('an invalid environment is refused: %j', (variables, words) => {
     expect(() => readEnvironment(variables)).toThrow(words);
   });
 });

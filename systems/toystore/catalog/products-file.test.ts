@@ -7,7 +7,7 @@ const head = 'name,price,quantity';
 const read = (text: string) => productsIn(Buffer.from(text), 'f');
 
 describe('the list of toys', () => {
-  it('has fifteen toys with 100 of each by default', () => {
+  it('the product list has fifteen toys with 100 of each by default', () => {
     const products = readProducts(readEnvironment({}).productsFile);
     const asked = [
       'Tux',
@@ -41,13 +41,13 @@ describe('the list of toys', () => {
     ['other columns', `id,${head},notes\n1,Pokémon,1299.5,1000,"two\nlines"`],
     ['comments and a total', `${head}\n# new, for 2026\nPokémon,1299.5,1000\nTotal,,1000`],
     ['a repeated header and a decomposed accent', `${head}\r${head}\rPoke\u0301mon,1299.5,1000\r`],
-  ])('may have %s', (_what, text) => {
+  ])('the product list may have %s', (_what, text) => {
     const expected = [{ name: 'Pokémon', price: 1299.5, quantity: 1000 }];
     expect(read(text)).toEqual(expected);
     expect(productsIn(Buffer.from(`\ufeff${text}`, 'utf16le'), 'f')).toEqual(expected);
   });
 
-  it('may be in Windows-1252, with a warning', () => {
+  it('the product list may be in Windows-1252, with a warning', () => {
     const warnings: string[] = [];
     const bytes = Buffer.from(`${head}\r\nPok\xe9mon\x99,4.5,7\r\n`, 'latin1');
     const products = productsIn(bytes, 'f', (warning) => warnings.push(warning));
@@ -55,7 +55,7 @@ describe('the list of toys', () => {
     expect(warnings).toEqual([expect.stringContaining('was read as windows-1252')]);
   });
 
-  it('is read back as it was written', () => {
+  it('the product list is read back as it was written', () => {
     const names = [
       'Tux, the "penguin"',
       '12" doll',
@@ -89,11 +89,11 @@ describe('the list of toys', () => {
       ['Tux,15,99,1', 'more fields than the header'],
       ['"Tux,1,1', 'a quote that does not end'],
     ].map(([line, why]) => [`${head}\nUno,1,1\n${line}\nClue,1,1`, `line 3 has ${why}`] as const),
-  ])('is refused: %j', (text, words) => {
+  ])('the product list is refused: %j', (text, words) => {
     expect(() => read(text)).toThrow(words);
   });
 
-  it('throws when its file does not exist', () => {
+  it('throws when the product list file does not exist', () => {
     expect(() => readProducts('/nowhere/toys.csv')).toThrow(HoldfastError);
   });
 });

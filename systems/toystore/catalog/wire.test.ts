@@ -26,12 +26,12 @@ const golden: readonly (readonly [Entry, string])[] = [
 const hex = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString('hex');
 
 describe('a catalog journal entry', () => {
-  it.each(golden)('matches the golden encoding: %j', (entry, bytes) => {
+  it.each(golden)('a journal entry matches the golden encoding: %j', (entry, bytes) => {
     expect(hex(encodeEntry(entry))).toBe(bytes);
     expect(decodeEntry(Buffer.from(bytes, 'hex'))).toEqual(entry);
   });
 
-  it('is rejected when it is truncated, too long or of a newer version', () => {
+  it('a journal entry is rejected when it is truncated, too long or of a newer version', () => {
     for (const [, bytes] of golden) {
       const whole = Buffer.from(bytes, 'hex');
       for (let length = 0; length < whole.length; length++) {

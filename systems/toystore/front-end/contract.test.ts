@@ -37,7 +37,7 @@ describe('a product', () => {
     '/product?T%75x&x=1',
     '/lookup?toy_name=Tux',
     '/lookup/?x=1&toy_name=T%75x',
-  ])('is returned by GET %s', async (target) => {
+  ])('a product is returned by GET %s', async (target) => {
     expect(await ask('GET', target)).toMatchObject({ status: 200, body: tux });
     expect((await ask('GET', target, 'no JSON')).text).toBe(JSON.stringify(tux));
   });
@@ -48,7 +48,7 @@ describe('a product', () => {
     `/product?name=${encodeURIComponent(strange)}`,
     `/product?${encodeURIComponent(strange)}`,
     '/product?name=a%2Fb+c%252F%2B%3F%C3%BC',
-  ])('is found with special characters in its name: %s', async (target) => {
+  ])('a product is found with special characters in its name: %s', async (target) => {
     expect((await ask('GET', target)).body).toEqual({ data: { name: strange, price: 1, quantity: 1 } });
   });
 
@@ -61,11 +61,11 @@ describe('a product', () => {
       '/products/__proto__',
       `/products/${'x'.repeat(10_000)}`,
     ],
-  ])('is not found at %s', async (target) => {
+  ])('a product is not found at %s', async (target) => {
     expect(await ask('GET', target)).toMatchObject(refused(404, 'product not found'));
   });
 
-  it.each(['/products', '/products/'])('is listed with all others by GET %s', async (target) => {
+  it.each(['/products', '/products/'])('a product is listed with all others by GET %s', async (target) => {
     const { status, body } = await ask('GET', target);
     expect(status).toBe(200);
     expect(body.data).toHaveLength(3);
@@ -103,7 +103,7 @@ describe('a purchase', () => {
     ['/orders/Tux/2/', undefined],
     ['/orders/Tux/2', { name: 'Lego', quantity: 1 }],
     ['/orders/T%75x/2', 'no JSON'],
-  ])('is placed by POST %s %j', async (target, body) => {
+  ])('a purchase is placed by POST %s %j', async (target, body) => {
     const number = store.orders.orders.length;
     const bought = await ask('POST', target, body);
     expect(bought).toMatchObject({ status: 200, text: `{"data":{"order_number":${number}}}` });
@@ -119,7 +119,7 @@ describe('a purchase', () => {
     [200, { origin: 'https://shop.example', 'sec-fetch-site': 'same-origin' }],
     [200, { origin: 'http://shop.example:8000', 'x-forwarded-host': 'shop.example:8000' }],
     [200, { origin: 'https://other.example', 'x-holdfast-allowed-origin': 'https://other.example' }],
-  ])('from a browser returns %i with the headers %j', async (status, headers) => {
+  ])('a purchase from a browser returns %i with the headers %j', async (status, headers) => {
     const before = store.orders.orders.length;
     const targets = ['/orders', '/order', '/orders/Tux', '/orders/Tux/1'];
     for (const target of targets) {
@@ -131,7 +131,7 @@ describe('a purchase', () => {
     expect(store.orders.orders.length - before).toBe(status === 200 ? targets.length : 0);
   });
 
-  it('is read as JSON whatever its Content-Type', async () => {
+  it('a purchase is read as JSON whatever its Content-Type', async () => {
     for (const type of [
       'text/plain',
       'application/x-www-form-urlencoded',
@@ -143,7 +143,7 @@ describe('a purchase', () => {
     }
   });
 
-  it('with an oversized header returns 431, never a server error', async () => {
+  it('a purchase with an oversized header returns 431, never a server error', async () => {
     const statuses: number[] = [];
     for (let length = 97_900; length < 98_300; length += 20) {
       const headers = { 'idempotency-key': 'x'.repeat(length) };
@@ -153,7 +153,7 @@ describe('a purchase', () => {
     expect(Math.max(...statuses)).toBeLessThan(500);
   });
 
-  it('is deduplicated by its Idempotency-Key, and gets a random key when it has none', async () => {
+  it('a purchase is deduplicated by its Idempotency-Key, or gets a random key without one', async () => {
     const headers = { 'idempotency-key': 'one "two" 3' };
     const body = { name: 'Tux', quantity: 1 };
     const first = await ask('POST', '/orders', body, headers);
@@ -166,11 +166,11 @@ describe('a purchase', () => {
     expect(keys.join()).toMatch(/^[\w-]{22},[\w-]{22}$/);
   });
 
-  it('is forwarded to the order service with the cluster key', () => {
+  it('a purchase is forwarded to the order service with the cluster key', () => {
     expect(new Set(store.orders.asked.map(({ clusterKey }) => clusterKey))).toEqual(new Set(['secret']));
   });
 
-  it('returns 404 for an unknown product and 400 for insufficient stock', async () => {
+  it('a purchase returns 404 for an unknown product and 400 for insufficient stock', async () => {
     const unknown = refused(404, 'product not found');
     expect(await ask('POST', '/orders', { name: 'Nope', quantity: 1 })).toMatchObject(unknown);
     expect(await ask('POST', '/orders/Nope/1')).toMatchObject(unknown);
@@ -186,11 +186,11 @@ describe('a purchase', () => {
     ['/orders/Tux', { quantity: 0 }],
     ['/order', { toy: 'Tux' }],
     ['/order', { quantity: 1 }],
-  ])('returns 400 for POST %s %j', async (target, body) => {
+  ])('a purchase returns 400 for POST %s %j', async (target, body) => {
     expect(await ask('POST', target, body)).toMatchObject(refused(400));
   });
 
-  it('returns 503 when the order service abandons it', async () => {
+  it('a purchase returns 503 when the order service abandons it', async () => {
     const told = await ask('POST', '/orders', { name: 'Abandoned', quantity: 1 });
     expect(told).toMatchObject(refused(503, 'the order was given up'));
   });
@@ -220,14 +220,14 @@ describe('a purchase', () => {
       '{"name":"Tux","quantity":1}}',
       '{"__proto__":{},"name":"Tux","quantity":1}',
     ],
-  ])('returns 400 for the body %s', async (body) => {
+  ])('a purchase returns 400 for the body %s', async (body) => {
     const before = store.orders.asked.length;
     expect(await ask('POST', '/orders', body)).toMatchObject(refused(400));
     expect(store.orders.asked).toHaveLength(before);
   });
 
   it.each(['0', '-1', '1.5', 'two', '1e3', '%20', '+1', '0x1'])(
-    'returns 400 for the quantity %s',
+    'a purchase returns 400 for the quantity %s',
     async (quantity) => {
       const before = store.orders.asked.length;
       expect(await ask('POST', `/orders/Tux/${quantity}`)).toMatchObject(refused(400));
@@ -235,7 +235,7 @@ describe('a purchase', () => {
     },
   );
 
-  it('returns 413 for an oversized body', async () => {
+  it('a purchase returns 413 for an oversized body', async () => {
     const name = 'x'.repeat(64 * 1024);
     expect(await ask('POST', '/orders', { name, quantity: 1 })).toMatchObject(refused(413));
   });
@@ -251,12 +251,12 @@ describe('an order', () => {
     '/order/?0',
     '/order?0/',
     '/orders/00',
-  ])('is returned by GET %s', async (target) => {
+  ])('an order is returned by GET %s', async (target) => {
     expect((await ask('GET', target, '{')).body).toMatchObject({ data: { number: 0, name: 'Tux' } });
   });
 
   it.each(['999999', '-1', '1e99', '1.5', '9'.repeat(400), '-0', '1e0'])(
-    'returns 404 for the unknown number %s',
+    'an order lookup returns 404 for the unknown number %s',
     async (number) => {
       const unknown = refused(404, 'order not found');
       expect(await ask('GET', `/orders/${number}`)).toMatchObject(unknown);
@@ -265,14 +265,14 @@ describe('an order', () => {
   );
 
   it.each(['abc', '%20', 'NaN', 'Infinity', '0x10', '1,5', "0'--", '1%2F', '%D9%A1'])(
-    'returns 400 for the invalid number %s',
+    'an order lookup returns 400 for the invalid number %s',
     async (text) => {
       expect(await ask('GET', `/orders/${text}`)).toMatchObject(refused(400));
       expect(await ask('GET', `/order?${text}`)).toMatchObject(refused(400));
     },
   );
 
-  it('returns 404 without a number', async () => {
+  it('an order lookup returns 404 without a number', async () => {
     for (const target of ['/order', '/order/', '/order?', '/orders//']) {
       expect(await ask('GET', target)).toMatchObject(refused(404, 'order not found'));
     }
@@ -281,7 +281,7 @@ describe('an order', () => {
 
 describe('an internal route', () => {
   it.each(['GET /cache', 'GET /cache/', 'POST /invalidation/Tux', 'POST /invalidation/Tux/'])(
-    'requires the cluster key: %s',
+    'an internal route requires the cluster key: %s',
     async (line) => {
       const [method, target] = line.split(' ') as [string, string];
       for (const headers of [{}, { 'x-holdfast-key': 'wrong' }]) {

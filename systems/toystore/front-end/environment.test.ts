@@ -52,7 +52,7 @@ describe("the front end's environment", () => {
     [{ ORDER_HOST_2: 'a b' }, 'ORDER_HOST_2 must be a host name'],
     [{ ORDER_HOST_1: 'http://one' }, 'ORDER_HOST_1 must be a host name'],
     [{ PORT: 'x' }, 'PORT must be a whole number'],
-  ])('%j is refused', (variables, message) => {
+  ])('the environment %j is refused', (variables, message) => {
     expect(() => readEnvironment(variables)).toThrow(message);
   });
 });

@@ -65,7 +65,7 @@ describe("the drill's clients", () => {
   const outcomeOf = (checks: readonly Check[], promise: string): readonly string[] | undefined =>
     checks.find(({ name }) => name === promise)?.counterExample;
 
-  it('still check the orders when the catalog does not return its ledger', async () => {
+  it('the clients still check the orders when the catalog does not return its ledger', async () => {
     const store = await StandInStore.start();
     onTestFinished(() => store.close());
     const [stock, ...others] = (await drillOn(store, 1)).toReversed();
@@ -73,7 +73,7 @@ describe("the drill's clients", () => {
     expect(stock?.notJudged).toMatch(/^The catalog did not return its ledger \(404 /);
   });
 
-  it('tolerate a purchase by another client', async () => {
+  it('the clients tolerate a purchase by another client', async () => {
     const store = await StandInStore.start();
     onTestFinished(() => store.close());
     const drill = drillOn(store, 10);
@@ -83,7 +83,7 @@ describe("the drill's clients", () => {
     expect(store.orders.filter(({ quantity }) => quantity === 1)).toHaveLength(1);
   });
 
-  it('detect a duplicated order', async () => {
+  it('the clients detect a duplicated order', async () => {
     const store = await StandInStore.start('makes it twice');
     onTestFinished(() => store.close());
     // The store doubles every tenth order.

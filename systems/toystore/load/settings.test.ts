@@ -58,7 +58,7 @@ describe('invalid load settings', () => {
       { host: 'shop', kill: '5' },
       '--cache and --kill are for the toy store of holdfast up: leave out --host and --port.',
     ],
-  ])('are rejected: %j', (given, message) => {
+  ])('invalid settings are rejected: %j', (given, message) => {
     expect(() => readSettings(given)).toThrow(message);
   });
 });

@@ -47,7 +47,7 @@ describe('the public routes of an order replica', () => {
     expect(body).toEqual({ leader_id: expect.any(Number), term: expect.any(Number) });
   });
 
-  it('return the last order number and the orders after a given number', async () => {
+  it('the public routes return the last order number and the orders after a given number', async () => {
     expect(await lastNumber()).toBe(2);
     const missed = async (after: string) => (await replica.ask('GET', `/get_missed_orders/${after}`)).body;
     expect(await missed('-1')).toEqual({ orders });
@@ -125,7 +125,7 @@ describe('the internal routes of the order leader', () => {
   });
 
   it.each([{}, { [keyHeader]: 'another-key' }])(
-    'return 401 without the cluster key: %j',
+    'the internal routes return 401 without the cluster key: %j',
     async (headers) => {
       const bought = await store.askLeader('POST', '/orders', { name: 'Tux', quantity: 1 }, headers);
       const looked = await store.askLeader('GET', '/orders/0', undefined, headers);
@@ -136,14 +136,14 @@ describe('the internal routes of the order leader', () => {
 });
 
 describe('an Idempotency-Key', () => {
-  it('deduplicates concurrent and later requests into one order', async () => {
+  it('an Idempotency-Key deduplicates concurrent and later requests into one order', async () => {
     const header = { 'idempotency-key': 'only once' };
     const ask = async () => (await buy({ name: 'Tux', quantity: 1 }, header)).body;
     const answers = await Promise.all([ask(), ask(), ask()]);
     expect([...answers, await ask()]).toEqual(Array(4).fill({ data: { order_number: 3 } }));
   });
 
-  it('can be reused after its order was refused', async () => {
+  it('an Idempotency-Key can be reused after its order was refused', async () => {
     const header = { 'idempotency-key': 'a second chance' };
     expect((await buy({ name: 'Tux', quantity: 5_000 }, header)).status).toBe(400);
     expect((await buy({ name: 'Tux', quantity: 1 }, header)).body).toEqual({

@@ -54,7 +54,7 @@ export function idempotencyAcceptance(database: () => Promise<TestPlace>): void 
     expect(await rows('a')).toBe(1);
   });
 
-  it('refuses a key with another input, and an unusable key', async () => {
+  it('refuses an idempotency key that is reused with another input or is invalid', async () => {
     const { charge } = shop.client(Payments);
     await charge({ id: 'b', cents: 1 });
     await expect(charge({ id: 'b', cents: 2 })).rejects.toMatchObject({ code: 'already_exists' });
@@ -64,13 +64,13 @@ export function idempotencyAcceptance(database: () => Promise<TestPlace>): void 
     expect(await rows('b')).toBe(1);
   });
 
-  it('keeps the keys of users apart', async () => {
+  it('scopes idempotency keys to each user', async () => {
     const { charge } = shop.client(Payments);
     for (const id of ['ada', 'bob', 'ada']) await charge({ id: 'c', cents: 1 }, { user: { id } });
     expect(await rows('c')).toBe(2);
   });
 
-  it('rolls a declared failure back and repeats it, but runs again after any other', async () => {
+  it('rolls back and replays a declared failure, but runs again after any other failure', async () => {
     const { charge } = shop.client(Payments);
     const declined = { reason: 'declined', data: { limit: 100 } };
     await expect(charge({ id: 'd', cents: 500 })).rejects.toMatchObject(declined);
@@ -83,7 +83,7 @@ export function idempotencyAcceptance(database: () => Promise<TestPlace>): void 
 
   headerKeyAcceptance(database);
 
-  it('forgets a key after the retention period', async () => {
+  it('forgets an idempotency key after the retention period', async () => {
     await using brief = await startServices([payments(20)], { database });
     const { charge } = brief.client(Payments);
     const first = await charge({ id: 'f', cents: 1 });

@@ -18,7 +18,7 @@ export function jobsAcceptance(database): void {
 }
 
 function enqueuing(start): void {
-  it('handles once what has committed, and nothing else', async () => {
+  it('runs each committed job once, and no uncommitted job', async () => {
     const shop = await start({ handle: insert }, 2);
     await shop.transact(async (tx) => void tx.enqueue(Work, 0));
     await expect(shop.transact((tx) => tx.enqueue(Work, -1).then(fail))).rejects.toThrow('down');
@@ -32,7 +32,7 @@ function enqueuing(start): void {
     expect(shop.lines).toEqual([]);
   });
 
-  it('starts none early, and due ones by priority and then in order', async () => {
+  it('starts no job early, and starts due jobs by priority and then in order', async () => {
     const shop = await start({ handle: insert, concurrency: 1 });
     await shop.transact(async (tx) => {
       await tx.enqueue(Work, 6, { dueAtMs: Date.now() + 2 * hourMs, priority: 9 });
@@ -209,7 +209,7 @@ function failures(start): void {
 }
 
 function limits(start): void {
-  it('holds concurrency in all and for each group across instances, and gives groups turns', async () => {
+  it('limits concurrency overall and per group across instances, and rotates groups', async () => {
     const [running, order, peaks] = [new Set(), [], { all: 0, group: 0 }];
     const effect = async ({ payload }) => {
       order.push(payload);
@@ -227,7 +227,7 @@ function limits(start): void {
     expect([order.length, order.slice(-15).filter((n) => n >= 100)]).toEqual([48, []]);
   });
 
-  it('holds a rate across instances', async () => {
+  it('enforces a rate limit across instances', async () => {
     const shop = await start({ handle: insert, rate: { count: 4, perMs: hourMs } }, 2);
     await shop.db().enqueueAll(Work, range(10));
     for (const [aheadMs, count] of [
@@ -261,7 +261,7 @@ function leases(start): void {
     await poll(() => seen).toEqual([1, expect.stringMatching(/lost its lease|taken over/), 1]);
   });
 
-  it('does not commit a handle whose job has another owner', async () => {
+  it("does not commit a handler's transaction when its job has another owner", async () => {
     let runs = 0;
     const handle = async (_, { tx }) => {
       await insert({ payload: ++runs }, { tx });
@@ -272,7 +272,7 @@ function leases(start): void {
     await poll(shop.seen).toEqual([2]);
   });
 
-  it('runs one suspect at a time, and gives up a job that keeps losing its instance', async () => {
+  it('runs jobs suspected of crashes one at a time, and gives up a repeat offender', async () => {
     let [busy, peak] = [0, 0];
     const effect = async () => {
       peak = Math.max(peak, ++busy);
@@ -291,7 +291,7 @@ function leases(start): void {
     });
   });
 
-  it('finds the job of a script, and aborts it when an operator cancels it', async () => {
+  it('runs a job that a script enqueued, and aborts it when an operator cancels it', async () => {
     const seen = [];
     const effect = async (_, { signal }) => seen.push('begun') && seen.push(await untilAborted(signal));
     const shop = await start({ effect });

@@ -57,7 +57,7 @@ function neighbours(start): void {
     await poll(() => seen.slice(0, 2)).toEqual([1, 100]);
   });
 
-  it('claims few slow handles at a time, although those of another queue are quick', async () => {
+  it('claims few jobs of a slow queue at a time, although another queue is fast', async () => {
     const Slow = defineJob('slow', z.int());
     const shop = await start({ handle() {} }, { slow: { on: Slow, handle: () => sleep(200) } });
     await shop.db().enqueueAll(Work, range(300));
@@ -111,7 +111,7 @@ function stalls(start): void {
     await poll(() => seen).toEqual(['begun', 'The attempt has lost its lease.', 'begun']);
   });
 
-  it('commits a handle that works for longer than a lease lasts', async () => {
+  it('commits a job whose handler runs for longer than a lease lasts', async () => {
     const handle = async (job, context) => {
       for (const _ of range(13)) await insert(job, context).then(() => sleep(500));
     };

@@ -31,7 +31,7 @@ export function schedulesAcceptance(database): void {
 }
 
 function dueTimes(start): void {
-  it('fires each once on three instances, and once more on request', async () => {
+  it('fires each due time once across three instances, and once more on request', async () => {
     const shop = await start(hourly(), 3);
     await shop.runAt(0.9, 1, 2, 3, 3.5);
     expect(await shop.hours()).toEqual([1, 2, 3]);
@@ -45,7 +45,7 @@ function dueTimes(start): void {
     [undefined, [3, 4]],
     ['all', [1, 2, 3, 4]],
     ['none', [4]],
-  ])('after downtime with catchUp %s runs %j', async (catchUp, hours) => {
+  ])('after downtime, a schedule with catchUp %s runs %j', async (catchUp, hours) => {
     const options = hourly({ cron: undefined, everyMs: hourMs, catchUp });
     const shop = await start(options);
     await shop.all.stop('shop');
@@ -59,7 +59,7 @@ function dueTimes(start): void {
     [undefined, { running: 1, due: 1 }, 2],
     ['skip', { running: 1, due: 0 }, 1],
     ['allow', { running: 2, due: 0 }, 2],
-  ])('with overlap %s has %j during a long run', async (overlap, counts, total) => {
+  ])('a schedule with overlap %s has %j during a long run', async (overlap, counts, total) => {
     const gate = Promise.withResolvers();
     let runs = 0;
     const shop = await start(hourly({ handle: undefined, effect: () => ++runs && gate.promise, overlap }));
@@ -79,7 +79,7 @@ function dueTimes(start): void {
 }
 
 function releases(start): void {
-  it('follows the instance that started last, and an earlier one once that has stopped firing', async () => {
+  it("uses the newest instance's schedule, and an older one once that stops firing", async () => {
     const shop = await start(hourly());
     await shop.add(hourly({ cron: '15 * * * *' }));
     await shop.runAt(1);
@@ -95,7 +95,7 @@ function releases(start): void {
     expect([await shop.hours(), (await shop.queue()).schedule]).toEqual([[1.25, 2], '0 * * * * (UTC)']);
   });
 
-  it('goes back to its own times within seconds after a release with rarer ones has gone', async () => {
+  it('resumes its schedule within seconds after a release with a rarer one has stopped', async () => {
     const shop = await start(hourly());
     const yearMs = Date.now() + 365 * 24 * hourMs;
     await shop.db().updateTable('holdfast_job_queues').set({ schedule: 'yearly', next: yearMs }).execute();
@@ -103,7 +103,7 @@ function releases(start): void {
     await poll(shop.hours).toEqual([1]);
   });
 
-  it('does not repeat a due time that a release with other times has fired', async () => {
+  it('does not repeat a due time that a release with another schedule has fired', async () => {
     const shop = await start(hourly());
     await shop.all.stop('shop');
     await shop.add({ jobs: {} });

@@ -64,7 +64,7 @@ describe('a failed leader', () => {
     step(replicas, checked('3', 'leads'), checked('2', 'follows'), checked('1', 'follows'));
   });
 
-  it('is dropped on its first rejection, and all requests are resent once to its successor', () => {
+  it('drops a leader on its first rejection, and resends all requests once to its successor', () => {
     step(request('a'), request('b'));
     expect(step(away('a', '3'))).toBe('-3 ?3 ?2 ?1 50ms');
     expect(step(away('b', '3'), request('c'))).toBe('');
@@ -74,12 +74,12 @@ describe('a failed leader', () => {
     expect(step(woken)).toBe('?2 250ms');
   });
 
-  it('is detected by polling when there are no requests', () => {
+  it('a failed leader is detected by polling when there are no requests', () => {
     expect(step(woken)).toBe('?3 ?2 ?1 250ms');
     expect(step(checked('3', 'gone'))).toBe('-3 ?3 50ms');
   });
 
-  it('is dropped while it hangs, as soon as another replica leads', () => {
+  it('a failed leader is dropped while it hangs, as soon as another replica leads', () => {
     step(request('a'), woken);
     expect(step(checked('2', 'follows'), checked('1', 'follows'), woken)).toBe('?2 ?1 250ms');
     expect(step(checked('3', 'silent'))).toBe('');
@@ -87,13 +87,13 @@ describe('a failed leader', () => {
     expect(step(away('a', '3'))).toBe('');
   });
 
-  it('is dropped when it is no longer listed', () => {
+  it('a failed leader is dropped when it is no longer listed', () => {
     step(request('a'));
     expect(step({ type: 'replicas', replicas: ['2', '1'] })).toBe('-3 ?2 ?1 50ms');
     expect(step(checked('3', 'leads'))).toBe('');
   });
 
-  it('is not resent its in-flight requests when it leads again', () => {
+  it('a failed leader is not resent its in-flight requests when it leads again', () => {
     step(request('a'), request('b'), away('a', '3'));
     expect(step(checked('3', 'leads'))).toBe('+3 a>3');
   });

@@ -18,7 +18,7 @@ beforeAll(async () => {
 afterAll(() => chain?.close());
 
 describe.each(['http', 'grpc'] as const)('A -> B -> C -> D over %s', (via) => {
-  it('succeeds with one attempt per hop', async () => {
+  it('a call chain succeeds with one attempt per hop', async () => {
     const { id, status } = await chain.ask({ method: 'GET', via, how: 'ok', timeoutMs });
     expect(status).toBe(200);
     expect(chain.attempts(id)).toEqual({ a: 1, b: 1, c: 1, d: 1 });

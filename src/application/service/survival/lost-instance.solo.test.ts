@@ -11,7 +11,7 @@ describe('one instance of three', () => {
     { balance: 'p2c', kills: 3, perS: 250, delayMs: 100 },
     { balance: 'round-robin', kills: 5, perS: 150, delayMs: 30 },
   ] as const)(
-    'is killed and restarted without a failed GET or a repeated POST ($balance)',
+    'killing and restarting one instance fails no GET and repeats no POST ($balance)',
     async (options) => {
       const figures = await flapping(options);
       expect(figures.getFailures).toEqual([]);
@@ -26,7 +26,7 @@ describe('one instance of three', () => {
   );
 
   it.each(['cold', 'warm'] as const)(
-    'hangs (%s) without failing any GET or more than a few POSTs',
+    'a hanging instance (%s) fails no GET and only a few POSTs',
     async (begins) => {
       const figures = await blackHole({ begins, lastsMs: 4_500, perS: 75 });
       expect(figures.getFailures).toEqual([]);
@@ -41,7 +41,7 @@ describe('one instance of three', () => {
   );
 
   it(
-    'gets under 10 % of the calls when it responds 500 faster than the others succeed',
+    'an instance that responds 500 faster than others succeed gets under 10 % of calls',
     async () => {
       const figures = await failingFast({ delayMs: 5, lastsMs: 2_000, perS: 150 });
       expect(figures.failures).toEqual([]);
@@ -52,7 +52,7 @@ describe('one instance of three', () => {
   );
 
   it(
-    'is ejected while it keeps failing, and restored by a probe once healed',
+    'an instance is ejected while it keeps failing, and restored by a probe once healed',
     async () => {
       const figures = await ejectedAndHealed({ delayMs: 100, perS: 250 });
       expect(figures.failures).toEqual([]);
@@ -71,7 +71,7 @@ describe('one instance of three', () => {
 
 describe('an outage of all instances', () => {
   it(
-    'fails every call fast, and ends soon after the first instance is back',
+    'an outage of all instances fails calls fast, and ends soon after one is back',
     async () => {
       const figures = await outage({ downMs: 2_000, perS: 100 });
       expect(figures.down.length).toBeGreaterThan(100);

@@ -10,7 +10,7 @@ const timeoutMs = 5 * 60_000;
 
 describe('one instance of three', () => {
   it.each(['p2c', 'round-robin'] as const)(
-    'is killed 80 times without a failed GET or a repeated POST (%s)',
+    'killing one instance 80 times fails no GET and repeats no POST (%s)',
     async (balance) => {
       const figures = await flapping({ kills: 80, perS: 300, delayMs: 20, balance });
       expect(figures.getFailures).toEqual([]);
@@ -21,7 +21,7 @@ describe('one instance of three', () => {
   );
 
   it.each(['cold', 'warm'] as const)(
-    'hangs for 30 s without failing any GET or more than a few POSTs (%s)',
+    'an instance that hangs for 30 s fails no GET and only a few POSTs (%s)',
     async (begins) => {
       const figures = await blackHole({ begins, lastsMs: 30_000, perS: 200 });
       expect(figures.getFailures).toEqual([]);
@@ -35,7 +35,7 @@ describe('one instance of three', () => {
   );
 
   it.each([5, 20, 100])(
-    'gets under 2 % of calls when it responds 500 at once and the others take %i ms',
+    'an instance that responds 500 at once gets under 2 % of calls if others take %i ms',
     async (delayMs) => {
       const figures = await failingFast({ delayMs, lastsMs: 60_000, perS: 200 });
       expect(figures.failures).toEqual([]);
@@ -45,7 +45,7 @@ describe('one instance of three', () => {
   );
 
   it(
-    'is ejected without a failed call, and restored by a single probe once healed',
+    'an instance is ejected without a failed call, and restored by a single probe once healed',
     async () => {
       const figures = await ejectedAndHealed({ delayMs: 100, perS: 300 });
       expect(figures.failures).toEqual([]);
@@ -57,7 +57,7 @@ describe('one instance of three', () => {
 
 describe('an outage of all instances', () => {
   it(
-    'fails calls fast for 30 s, and ends soon after an instance is back',
+    'a 30 s outage of all instances fails calls fast, and ends soon after one is back',
     async () => {
       const figures = await outage({ downMs: 30_000, perS: 200 });
       expect(figures.downFailures).toHaveLength(figures.down.length);

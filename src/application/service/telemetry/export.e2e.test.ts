@@ -41,7 +41,7 @@ describe('traces', () => {
     });
   };
 
-  it('are kept for failed, slow and retried requests even when sampling is off', async () => {
+  it('traces are kept for failed, slow and retried requests even when sampling is off', async () => {
     const subject = await start({ http });
     for (const path of ['/fine/1', '/broken', '/slow']) await ask(subject, path);
     await ask(subject, '/fine/2?token=secret', { 'x-holdfast-attempt': '2' });
@@ -57,7 +57,7 @@ describe('traces', () => {
     expect(JSON.stringify(sink.spans)).not.toContain('secret');
   });
 
-  it('follow the sampling decision of the caller', async () => {
+  it('traces follow the sampling decision of the caller', async () => {
     const subject = await start({ http }, { OTEL_TRACES_SAMPLER: 'parentbased_always_off' });
     const [traceId, spanId] = ['4bf92f3577b34da6a3ce929d0e0e4736', '00f067aa0ba902b7'];
     await ask(subject, '/fine/1', { traceparent: `00-${traceId}-${spanId}-01` });
@@ -71,7 +71,7 @@ describe('traces', () => {
     });
   });
 
-  it('are all kept at low traffic by default', async () => {
+  it('traces are all kept at low traffic by default', async () => {
     const subject = await start({ http }, { OTEL_TRACES_SAMPLER: '' });
     for (let number = 0; number < 5; number++) await ask(subject, '/fine/1');
     await subject.service.drain();

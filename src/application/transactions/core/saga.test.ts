@@ -30,7 +30,7 @@ describe('a step that kills its process', () => {
     [1, 2],
     [3, 3],
     [10, 5],
-  ])('with attemptsMax %i is compensated after %i attempts', (attemptsMax, attempts) => {
+  ])('a crashing step with attemptsMax %i is compensated after %i attempts', (attemptsMax, attempts) => {
     const record = attempting();
     crash(record, attemptsMax, () => record.decision === undefined);
     expect(record.steps[1]).toMatchObject({ state: 'compensating', attempts });
@@ -40,7 +40,7 @@ describe('a step that kills its process', () => {
     ['is the pivot', { isPivot: true }, 10],
     ['is final', { isFinal: true }, 10],
     ['is never given up', {}, Number.POSITIVE_INFINITY],
-  ])('waits for an operator if it %s', (_, step, attemptsMax) => {
+  ])('a step that kills its process waits for an operator if it %s', (_, step, attemptsMax) => {
     const record = attempting(step);
     crash(record, attemptsMax);
     expect([stateOf(record), record.dueMs, record.steps[1].attempts]).toEqual(['stuck', null, 5]);
@@ -50,7 +50,7 @@ describe('a step that kills its process', () => {
     expect(stateOf(record)).toBe('committed');
   });
 
-  it('waits for an operator if its compensation does so too', () => {
+  it('a saga waits for an operator if a compensation also kills its process', () => {
     const record = attempting();
     crash(record, 2);
     expect([stateOf(record), record.dueMs, record.steps[1].compensationAttempts]).toEqual([

@@ -183,7 +183,7 @@ export function participantAcceptance(newPlace: () => Promise<TestPlace>): void 
     expect((await notes(a, 't')).sort()).toEqual(['a', 'b', 'write']);
   });
 
-  it('presumes abort only on the word of the log that the transaction came from', async () => {
+  it("presumes abort only if the transaction's original coordinator log says so", async () => {
     const start = await openStage(newPlace, ['shop', 'a']);
     const a = await start('a', { actions: { x: { keys: (key) => [key], commit() {} } } });
     const shop = await start('shop', {

@@ -37,13 +37,13 @@ export function diskAcceptance(name: string, make: MakeStage<DiskStage>): void {
       it('closes after the operations in flight', on(make, bytes.closesBehind));
     });
     describe('a full disk', () => {
-      it('fails only the operations that need space', on(make, room.needsRoom));
-      it('keeps all other data when a write fails', on(make, room.failsAlone));
+      it('a full disk fails only the operations that need space', on(make, room.needsRoom));
+      it('a full disk keeps all other data when a write fails', on(make, room.failsAlone));
     });
     describe('locks', () => {
-      it('allows one holder at a time', on(make, locks.excludes));
-      it('are independent for different files', on(make, locks.separate));
-      it('fail with not-found in a missing folder', on(make, locks.needFolder));
+      it('a lock allows one holder at a time', on(make, locks.excludes));
+      it('locks are independent for different files', on(make, locks.separate));
+      it('locks fail with not-found in a missing folder', on(make, locks.needFolder));
     });
   });
 }

@@ -18,9 +18,9 @@ export function networkAcceptance(name: string, make: MakeStage<NetworkStage>): 
     });
     describe('connecting', () => {
       it('reports opened asynchronously, never inside connect', on(make, listening.opensLater));
-      it('is refused without a listener', on(make, listening.isRefused));
+      it('connecting is refused without a listener', on(make, listening.isRefused));
       it('fails with unreachable when there is no route', on(make, listening.isUnreachable));
-      it('can be destroyed before it is established', on(make, listening.isGivenUp));
+      it('a connection can be destroyed before it is established', on(make, listening.isGivenUp));
     });
     describe('streaming', () => {
       it('delivers small writes in order', on(make, streaming.smallWrites));
@@ -39,9 +39,12 @@ export function networkAcceptance(name: string, make: MakeStage<NetworkStage>): 
       it('rejects writes after end', on(make, breaking.nothingAfterTheEnd));
       it('closes at once on destroy, and reports it only once', on(make, breaking.destroys));
       it('resets the peer on destroy', on(make, breaking.resetsThePeer));
-      it('can be destroyed from inside its own handlers', on(make, breaking.destroysFromInside));
+      it(
+        'a connection can be destroyed from inside its own handlers',
+        on(make, breaking.destroysFromInside),
+      );
       it('delivers an intact prefix when it breaks mid-stream', on(make, breaking.breaksInTheMiddle));
-      it('is unaffected when another connection breaks', on(make, breaking.neighboursGoOn));
+      it('a connection is unaffected when another connection breaks', on(make, breaking.neighboursGoOn));
     });
   });
 }

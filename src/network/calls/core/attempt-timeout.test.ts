@@ -21,7 +21,7 @@ function patienceOf(upstream: Upstream, timeoutMs: number): number {
 }
 
 describe('attempt timeout', () => {
-  it('is three times the p99, clamped to a minimum and to half of the remaining time', () => {
+  it('the timeout is 3 x p99, between a minimum and half of the remaining time', () => {
     expect(patienceOf(new Upstream(instances('a1', 'a2')), 1_000)).toBe(500);
     expect(patienceOf(taught(1), 1_000)).toBe(limits.attemptTimeoutMinMs);
     const usual = patienceOf(taught(60), 1_000);
@@ -65,7 +65,7 @@ describe('attempt timeout', () => {
     ['is not idempotent', {}],
     ['belongs to a retry', { ...idempotent, isWithinRetry: true }],
     ['is a stream', { ...idempotent, isStream: true }],
-  ] as const)('does not apply to a call that %s', (_, terms) => {
+  ] as const)('the timeout does not apply to a call that %s', (_, terms) => {
     const upstream = taught(10);
     upstream.call('x', terms);
     expect(upstream.get('x').wakeAtMs).toBe(upstream.get('x').deadlineMs);
@@ -73,7 +73,7 @@ describe('attempt timeout', () => {
     expect(upstream.take().at(-1)).toMatch(/^fail x: deadline_exceeded, a\d at .* within 1000 ms/);
   });
 
-  it('does not apply to the third attempt, which runs until the deadline', () => {
+  it('the timeout does not apply to the third attempt, which runs until the deadline', () => {
     const upstream = taught(10, ['a1', 'a2', 'a3', 'a4']);
     upstream.call('x', idempotent);
     upstream.pass('x');
@@ -122,7 +122,7 @@ describe('attempt timeout', () => {
     expect(upstream.take()).toEqual(['deliver x']);
   });
 
-  it('does not apply once the response has begun to reach the caller', () => {
+  it('the timeout does not apply once the response has begun to reach the caller', () => {
     const upstream = taught(10);
     upstream.call('x', { ...idempotent, attemptTimeoutMs: 50 });
     upstream.commits('x');
@@ -185,7 +185,7 @@ describe('attempt timeout given by the caller', () => {
 });
 
 describe('deadline', () => {
-  it('counts against an instance only if it had at least the usual latency to respond', () => {
+  it('an expired deadline counts against an instance only after its usual latency', () => {
     for (const [timeoutMs, bad] of [
       [200, 1],
       [20, 0],
@@ -199,7 +199,7 @@ describe('deadline', () => {
     }
   });
 
-  it('delivers the response of an earlier attempt if it expires during backoff', () => {
+  it('a deadline that expires during backoff delivers the earlier response', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', idempotent);
     upstream.ends('x', overloaded);

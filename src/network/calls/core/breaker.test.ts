@@ -22,7 +22,7 @@ describe('circuit breaker thresholds', () => {
     ['returns an error', failed],
     ['is overloaded', overloaded],
     ['breaks off', brokenOff],
-  ] as const)('opens on the fifth consecutive failure of an instance that %s', (_, outcome) => {
+  ] as const)('the breaker opens on the fifth consecutive failure of an instance that %s', (_, outcome) => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     const bad: Record<string, Outcome> = { a1: outcome };
     upstream.serve(12, bad);
@@ -33,13 +33,13 @@ describe('circuit breaker thresholds', () => {
     expect(new Set(upstream.serve(100))).toEqual(new Set(['a2', 'a3']));
   });
 
-  it('stays closed when a success interrupts the run of failures', () => {
+  it('the breaker stays closed when a success interrupts the run of failures', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     servePattern(upstream, '+----', 15);
     expect(reports(upstream)).toEqual([]);
   });
 
-  it('opens when fewer than half of 20 attempts in the window succeed', () => {
+  it('the breaker opens when fewer than half of 20 attempts in the window succeed', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     servePattern(upstream, '--+', 19);
     expect(reports(upstream)).toEqual([]);
@@ -47,7 +47,7 @@ describe('circuit breaker thresholds', () => {
     expect(reports(upstream)).toEqual(['ejected a1: 14 failures of 20']);
   });
 
-  it('stays closed at a 50 % success rate, or when the failures have left the window', () => {
+  it('the breaker stays closed at a 50 % success rate, or when the failures have left the window', () => {
     const even = new Upstream(instances('a1', 'a2'));
     servePattern(even, '+-', 200);
     expect(reports(even)).toEqual([]);

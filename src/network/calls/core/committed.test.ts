@@ -5,7 +5,7 @@ import { brokenOff, failed, instances, ok, Upstream } from '../testing/upstream.
 const stream = { isStream: true, timeoutMs: 3_600_000 };
 
 describe('a committed call, whose response has begun to reach the caller', () => {
-  it('is not retried after a broken connection or an error response', () => {
+  it('a committed call is not retried after a broken connection or an error response', () => {
     for (const [outcome, ending] of [
       [brokenOff, 'fail x: unavailable, broke off'],
       [failed, 'deliver x'],
@@ -19,7 +19,7 @@ describe('a committed call, whose response has begun to reach the caller', () =>
     }
   });
 
-  it('is not hedged or moved to another instance, however slow it is', () => {
+  it('a committed call is not hedged or moved to another instance, however slow it is', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('x', { idempotent: true, hedge: true });
     upstream.commits('x');
@@ -45,7 +45,7 @@ describe('a committed call, whose response has begun to reach the caller', () =>
     expect(upstream.take()).toEqual(['deliver x']);
   });
 
-  it('does not count as a failure of the instance when the deadline passes', () => {
+  it('a committed call does not count as a failure of the instance when the deadline passes', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.call('x');
     upstream.commits('x');
@@ -59,7 +59,7 @@ describe('a committed call, whose response has begun to reach the caller', () =>
 });
 
 describe('stream', () => {
-  it('does not record its duration as the latency of the instance', () => {
+  it('a stream does not record its duration as the latency of the instance', () => {
     for (const commits of [true, false]) {
       const upstream = new Upstream(instances('a1'));
       upstream.call('watch', stream);
@@ -70,7 +70,7 @@ describe('stream', () => {
     }
   });
 
-  it('records no latency when it ends without a message', () => {
+  it('a stream records no latency when it ends without a message', () => {
     for (const forMs of [0, 60_000]) {
       const upstream = new Upstream(instances('a1'));
       upstream.teach(80, 30);
@@ -82,7 +82,7 @@ describe('stream', () => {
     }
   });
 
-  it('does not count as a failure when it is silent until its deadline', () => {
+  it('a stream does not count as a failure when it is silent until its deadline', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.call('watch', { isStream: true, timeoutMs: 10_000 });
     upstream.pass('watch');
@@ -91,7 +91,7 @@ describe('stream', () => {
     expect([recent.bad, latency.at(upstream.nowMs), streams]).toEqual([0, 0, 0]);
   });
 
-  it('counts as one ordinary failure when it fails after a long time', () => {
+  it('a stream counts as one ordinary failure when it fails after a long time', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.call('watch', stream);
     upstream.commits('watch');
@@ -102,7 +102,7 @@ describe('stream', () => {
     expect(upstream.endpoint('a1').recent.bad).toBe(1);
   });
 
-  it('does not make the instance look stalled by being silent', () => {
+  it('a stream does not make the instance look stalled by being silent', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.call('watch', stream);
     upstream.nowMs = 60_000;
@@ -112,7 +112,7 @@ describe('stream', () => {
     expect(upstream.endpoint('a1').score(upstream.nowMs)).toBeGreaterThanOrEqual(400);
   });
 
-  it('counts as load for least-in-flight balancing', () => {
+  it('a stream counts as load for least-in-flight balancing', () => {
     const upstream = new Upstream(instances('a1', 'a2'), 'least-in-flight');
     upstream.call('watch', stream);
     expect(new Set(upstream.serve(20))).toEqual(new Set([upstream.at('watch') === 'a1' ? 'a2' : 'a1']));
@@ -120,7 +120,7 @@ describe('stream', () => {
 });
 
 describe('a long response whose headers have arrived', () => {
-  it('does not make the balancer avoid the instance while the body streams', () => {
+  it('a long response body does not make the balancer avoid the instance', () => {
     const upstream = new Upstream(instances('a1', 'a2'), 'p2c');
     upstream.call('download', { timeoutMs: 3_600_000 });
     upstream.nowMs = 5;
@@ -137,7 +137,7 @@ describe('a long response whose headers have arrived', () => {
     expect([upstream.inFlight(own), upstream.endpoint(own).silentMs(upstream.nowMs)]).toEqual([0, 0]);
   });
 
-  it('records its latency once, as the time to the headers', () => {
+  it('a long response records its latency once, as the time to the headers', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.call('download', { timeoutMs: 3_600_000 });
     upstream.nowMs = 40;
@@ -149,7 +149,7 @@ describe('a long response whose headers have arrived', () => {
     expect(upstream.endpoint('a1').recent.good).toBe(1);
   });
 
-  it('completes a probe as soon as the headers arrive', () => {
+  it('a long response completes a probe as soon as the headers arrive', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.nowMs = upstream.endpoint('a1').breaker.probeAtMs;
@@ -164,7 +164,7 @@ describe('a long response whose headers have arrived', () => {
     expect(upstream.inFlight('a1')).toBe(0);
   });
 
-  it('counts as a failure at the deadline only if the instance stalled, not the reader', () => {
+  it('a response cut by its deadline is a failure only if the instance stalled', () => {
     for (const isStalled of [true, false]) {
       const upstream = new Upstream(instances('a1', 'a2'));
       upstream.call('download');

@@ -176,7 +176,7 @@ describe('ejection', () => {
     expect(upstream.take()).toEqual(['restored a1: too few instances are left']);
   });
 
-  it('survives a temporary drain of the instance, but not a restart', () => {
+  it('an ejection survives a temporary drain of the instance, but not a restart', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.eject('a1');
     upstream.know([instance('a1', 'draining'), instance('a2'), instance('a3')]);
@@ -188,7 +188,7 @@ describe('ejection', () => {
 });
 
 describe('restoring an ejected instance as a last resort', () => {
-  it('restores it when a new call finds no other instance available', () => {
+  it('restores an ejected instance when a new call finds no other available', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.call('too late for a second attempt', { timeoutMs: 100 });
@@ -198,7 +198,7 @@ describe('restoring an ejected instance as a last resort', () => {
     expect(upstream.take()).toEqual(['restored a1: no other instance responds', 'send x to a1 attempt 1']);
   });
 
-  it('restores it for the retry of a call that the last other instance refused', () => {
+  it('restores an ejected instance to retry a call that the last other one refused', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.take();
@@ -211,7 +211,7 @@ describe('restoring an ejected instance as a last resort', () => {
     ]);
   });
 
-  it('does not restore it while another instance responds, even with errors', () => {
+  it('keeps an instance ejected while another responds, even with errors', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.take();
@@ -236,7 +236,7 @@ describe('restoring an ejected instance as a last resort', () => {
     upstream.ends('x', ok);
   });
 
-  it('does not restore it during its Retry-After, or for a call that already tried it', () => {
+  it('keeps an instance ejected during its Retry-After, or if the call already tried it', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     const names = Array.from({ length: 60 }, (_, index) => `x${index}`);
     for (const name of names) upstream.call(name, { idempotent: true, timeoutMs: 60_000 });
@@ -257,7 +257,7 @@ describe('restoring an ejected instance as a last resort', () => {
     expect(upstream.take()).toEqual([`deliver ${moved}`]);
   });
 
-  it('does not restore it when the other instance is only at its in-flight limit', () => {
+  it('keeps an instance ejected when the other is only at its in-flight limit', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 1 });
     upstream.eject('a1');
     upstream.call('x');
@@ -266,7 +266,7 @@ describe('restoring an ejected instance as a last resort', () => {
     expect(upstream.take()).toEqual(['queued y']);
   });
 
-  it('does not restore it while its probe is in flight', () => {
+  it('keeps an instance ejected while its probe is in flight', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.nowMs = 7_000;

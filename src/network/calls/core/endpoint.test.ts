@@ -23,7 +23,7 @@ describe('an instance that sends Retry-After', () => {
     [3_000, 3_000],
     [limits.retryAfterMaxMs, limits.retryAfterMaxMs],
     [Number.POSITIVE_INFINITY, limits.retryAfterMaxMs],
-  ])('with a delay of %d ms is skipped for %d ms', (askedMs, forMs) => {
+  ])('an instance that sends a Retry-After of %d ms is skipped for %d ms', (askedMs, forMs) => {
     const upstream = atA1();
     upstream.ends('x', busyFor(askedMs));
     if (forMs > 0) {
@@ -35,7 +35,7 @@ describe('an instance that sends Retry-After', () => {
     expect(goesToA1(upstream)).toBe(true);
   });
 
-  it('stays skipped although an earlier call to it succeeds', () => {
+  it('an instance that sent Retry-After stays skipped although an earlier call succeeds', () => {
     const upstream = atA1();
     upstream.call('y');
     upstream.call('z');
@@ -45,7 +45,7 @@ describe('an instance that sends Retry-After', () => {
     expect(goesToA1(upstream)).toBe(false);
   });
 
-  it('is still used when there is no other instance', () => {
+  it('an instance that sent Retry-After is still used when there is no other', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.call('x');
     upstream.ends('x', busyFor(3_000));
@@ -56,7 +56,7 @@ describe('an instance that sends Retry-After', () => {
 });
 
 describe('an instance that refuses connections', () => {
-  it('is skipped with capped exponential backoff, which a response resets', () => {
+  it('a refusing instance is skipped with capped exponential backoff, which a response resets', () => {
     const { core } = new Upstream(instances('a1'));
     const endpoint = core.fleet.endpoints.get('a1');
     const pauseMs = (): number => {
@@ -69,7 +69,7 @@ describe('an instance that refuses connections', () => {
     expect(pauseMs()).toBe(250);
   });
 
-  it('is backed off only once for concurrent refusals', () => {
+  it('a refusing instance is backed off only once for concurrent refusals', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 400 });
     const names = Array.from({ length: 40 }, (_, index) => `n${index}`);
     for (const name of names) upstream.call(name);
@@ -78,7 +78,7 @@ describe('an instance that refuses connections', () => {
     expect(upstream.endpoint('a1').avoidUntilMs).toBe(10 + limits.unreachableBaseMs);
   });
 
-  it('gets one trial attempt after its backoff, and normal traffic if that succeeds', () => {
+  it('a refusing instance gets one trial after its backoff, then normal traffic on success', () => {
     const upstream = atA1();
     upstream.ends('x', refused);
     upstream.ends('x', ok);
@@ -93,7 +93,7 @@ describe('an instance that refuses connections', () => {
     expect(goesToA1(upstream)).toBe(true);
   });
 
-  it('is tried again after the connect timeout if its trial attempt was cancelled', () => {
+  it('an instance whose trial attempt was cancelled is tried after the connect timeout', () => {
     const upstream = atA1();
     upstream.ends('x', refused);
     upstream.nowMs = limits.unreachableBaseMs;

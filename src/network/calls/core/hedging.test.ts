@@ -63,7 +63,7 @@ describe('hedging', () => {
     expect(bad.take()).toEqual(['fail x: unavailable, broke off']);
   });
 
-  it('tries a third instance when both failed', () => {
+  it('tries a third instance when the first attempt and its hedge both fail', () => {
     const upstream = both('a1', 'a2', 'a3');
     upstream.ends('x', failed, 2);
     upstream.ends('x', brokenOff, 1);

@@ -18,7 +18,7 @@ it.each([1, 2])('delivers attempt %i of an overdue call and aborts the other', (
   expect([upstream.inFlight(at(1)), upstream.inFlight(at(2))]).toEqual([0, 0]);
 });
 
-it('keeps the first attempt when the second makes way for a third', () => {
+it('keeps the first attempt when the second is aborted to start a third', () => {
   const { upstream, at } = overdue();
   upstream.pass('x');
   expect(upstream.take()).toEqual([`abort x at ${at(2)}: timed-out`, `send x to ${at(3)} attempt 3`]);

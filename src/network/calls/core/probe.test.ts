@@ -37,7 +37,7 @@ const isDueAgain = (upstream: Upstream): boolean => {
 };
 
 describe('probe', () => {
-  it('is sent when the ejection period ends, and no sooner', () => {
+  it('a probe is sent when the ejection period ends, and no sooner', () => {
     const upstream = due();
     upstream.nowMs -= 0.1;
     upstream.serve(10, {}, idempotent);
@@ -48,7 +48,7 @@ describe('probe', () => {
     expect(upstream.attempt('x').by).toBe('probe');
   });
 
-  it('waits for a Retry-After that outlasts the ejection', () => {
+  it('a probe waits for a Retry-After that outlasts the ejection', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.serve(30);
     const names = Array.from({ length: 30 }, (_, index) => `x${index}`);
@@ -67,7 +67,7 @@ describe('probe', () => {
     expect(isDueAgain(upstream)).toBe(true);
   });
 
-  it('waits while calls from before the ejection fill the in-flight limit', () => {
+  it('a probe waits while calls from before the ejection fill the in-flight limit', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 2 });
     for (const name of ['v', 'w', 'x', 'y']) upstream.call(name, { timeoutMs: 60_000 });
     for (const name of ['v', 'w', 'x', 'y']) if (upstream.at(name) === 'a2') upstream.ends(name, ok);
@@ -84,13 +84,13 @@ describe('probe', () => {
     expect(isDueAgain(upstream)).toBe(true);
   });
 
-  it('is the only call that the ejected instance receives', () => {
+  it('a probe is the only call that the ejected instance receives', () => {
     const upstream = probing();
     upstream.nowMs += 400;
     expect(new Set(upstream.serve(50, {}, idempotent))).toEqual(new Set(['a2', 'a3']));
   });
 
-  it('is never a stream, a retry or a call within a retried request', () => {
+  it('a probe is never a stream, a retry or a call within a retried request', () => {
     const upstream = due();
     upstream.call('stream', { ...idempotent, isStream: true });
     upstream.call('within a retry', { ...idempotent, isWithinRetry: true });
@@ -103,7 +103,7 @@ describe('probe', () => {
     expect(upstream.take().join()).not.toContain('a1');
   });
 
-  it('is a non-idempotent call only after a long wait for an idempotent one', () => {
+  it('a probe is a non-idempotent call only after a long wait for an idempotent one', () => {
     const upstream = due();
     upstream.nowMs += limits.probePatienceMs - 1;
     upstream.serve(10);
@@ -116,7 +116,7 @@ describe('probe', () => {
   it.each([
     ['a success', ok],
     ['a rate-limit response', limited],
-  ] as const)('closes the breaker with %s', (_, outcome) => {
+  ] as const)('a probe closes the breaker with %s', (_, outcome) => {
     const upstream = probing();
     upstream.nowMs += 1;
     upstream.ends('probe', outcome);
@@ -131,7 +131,7 @@ describe('probe', () => {
     ['fails', failed, 'as a probe, it responded with an error'],
     ['breaks off', brokenOff, 'as a probe, it broke off'],
     ['is refused', refused, 'it cannot be reached'],
-  ] as const)('reopens the breaker for longer when the probe %s', (_, outcome, why) => {
+  ] as const)('a probe reopens the breaker for longer when the probe %s', (_, outcome, why) => {
     const upstream = probing();
     upstream.ends('probe', outcome);
     expect(upstream.take()[0]).toBe(`ejected a1: ${why}`);
@@ -140,7 +140,7 @@ describe('probe', () => {
     expect(probeAtMs - upstream.nowMs).toBeLessThanOrEqual(2.5 * limits.ejectionBaseMs);
   });
 
-  it('reopens the breaker when it times out, and the call moves to another instance', () => {
+  it('a probe reopens the breaker when it times out, and the call moves to another instance', () => {
     const upstream = probing();
     upstream.pass('probe');
     expect(upstream.take()).toEqual([
@@ -149,7 +149,7 @@ describe('probe', () => {
     ]);
   });
 
-  it('is retried even when the retry budget is exhausted', () => {
+  it('a probe is retried even when the retry budget is exhausted', () => {
     const upstream = probing();
     while (upstream.core.budget.spend(upstream.nowMs));
     upstream.ends('probe', failed);
@@ -161,7 +161,7 @@ describe('probe', () => {
     expect(late.take().at(-1)).toMatch(/^send probe to a[23] attempt 2$/);
   });
 
-  it('is followed by another probe after a pause if it is cancelled or invalid', () => {
+  it('a probe is followed by another probe after a pause if it is cancelled or invalid', () => {
     const cancelled = probing();
     cancelled.cancel('probe');
     expect(isDueAgain(cancelled)).toBe(false);
@@ -173,7 +173,7 @@ describe('probe', () => {
     expect(isDueAgain(wrong)).toBe(true);
   });
 
-  it('counts as failed when its caller cancels after a long wait', () => {
+  it('a probe counts as failed when its caller cancels after a long wait', () => {
     const upstream = probing();
     upstream.nowMs += 900;
     upstream.cancel('probe');
@@ -182,7 +182,7 @@ describe('probe', () => {
     expect(isDueAgain(upstream)).toBe(false);
   });
 
-  it('restores the instance despite failing if the other instances fail too', () => {
+  it('a probe restores the instance despite failing if the other instances fail too', () => {
     const upstream = due();
     upstream.serve(20, { a2: failed, a3: failed });
     upstream.nowMs = Math.max(upstream.nowMs, upstream.endpoint('a1').breaker.probeAtMs);
@@ -191,7 +191,7 @@ describe('probe', () => {
     expect(upstream.take()).toContain('restored a1: the others fail as well');
   });
 
-  it('is skipped when only streams arrive, and the instance is restored after a wait', () => {
+  it('a probe is skipped when only streams arrive, and the instance is restored after a wait', () => {
     const upstream = due();
     const stream = { isStream: true, timeoutMs: 3_600_000 };
     upstream.call('early', stream);
@@ -202,7 +202,7 @@ describe('probe', () => {
     expect(upstream.take()[0]).toBe('restored a1: no call came that could be its probe');
   });
 
-  it('is aborted and frees the probe slot when a hedged attempt responds first', () => {
+  it('a probe is aborted and frees the probe slot when a hedged attempt responds first', () => {
     const upstream = due();
     upstream.call('probe', { ...idempotent, hedge: true });
     expect(upstream.at('probe')).toBe('a1');
@@ -215,7 +215,7 @@ describe('probe', () => {
     expect(isDueAgain(upstream)).toBe(true);
   });
 
-  it('is never the second attempt of a hedged call', () => {
+  it('a probe is never the second attempt of a hedged call', () => {
     const upstream = due();
     upstream.nowMs -= 1;
     upstream.call('x', { ...idempotent, hedge: true });
@@ -225,7 +225,7 @@ describe('probe', () => {
     expect(upstream.take().join()).not.toContain('a1');
   });
 
-  it('is ignored when a new incarnation has replaced its instance', () => {
+  it('a probe is ignored when a new incarnation has replaced its instance', () => {
     const upstream = probing();
     upstream.know([{ ...instance('a1'), incarnation: 'i2' }, instance('a2'), instance('a3')]);
     upstream.ends('probe', failed);
@@ -234,7 +234,7 @@ describe('probe', () => {
     expect(upstream.take()).toEqual(['backing-off probe']);
   });
 
-  it('closes the breaker even if the instance has begun to drain', () => {
+  it('a probe closes the breaker even if the instance has begun to drain', () => {
     const upstream = probing();
     upstream.know([instance('a1', 'draining'), instance('a2'), instance('a3')]);
     upstream.ends('probe', ok);
@@ -242,7 +242,7 @@ describe('probe', () => {
     expect(new Set(upstream.serve(20))).toEqual(new Set(['a2', 'a3']));
   });
 
-  it('is sent once to each of several ejected instances', () => {
+  it('a probe is sent once to each of several ejected instances', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3', 'a4'));
     upstream.eject('a1');
     upstream.eject('a2');

@@ -22,7 +22,7 @@ function full(ids: readonly string[], options: UnderTest = {}): Upstream {
 }
 
 describe('in-flight limit', () => {
-  it('applies per instance and exempts streams', () => {
+  it('the in-flight limit applies per instance and exempts streams', () => {
     const upstream = new Upstream(instances('a1', 'a2'), { balance: 'p2c', inFlightMax: 3 });
     for (let index = 0; index < 10; index++) upstream.call(`x${index}`);
     expect([upstream.inFlight('a1'), upstream.inFlight('a2')]).toEqual([3, 3]);
@@ -59,7 +59,7 @@ describe('in-flight limit', () => {
     expect([upstream.inFlight('a1'), upstream.endpoint('a1').streams]).toEqual([1, 0]);
   });
 
-  it('is 256 by default, as is the length of the queue', () => {
+  it('the in-flight limit is 256 by default, as is the length of the queue', () => {
     const upstream = new Upstream(instances('a1'));
     for (let index = 0; index < 256 + 256; index++) upstream.call(`x${index}`);
     expect([upstream.inFlight('a1'), upstream.core.queued]).toEqual([256, 256]);
@@ -215,7 +215,7 @@ describe('queue', () => {
     ]);
   });
 
-  it('is not blocked by a retry that only some instances may take', () => {
+  it('the queue is not blocked by a retry that only some instances may take', () => {
     const upstream = full(['a1', 'a2']);
     upstream.ends('a1', failed);
     upstream.call('in between', { timeoutMs: 60_000 });

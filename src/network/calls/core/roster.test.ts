@@ -16,7 +16,7 @@ it('skips an instance that an operator ejected while another is ready', () => {
 });
 
 describe('an instance that briefly disappears from the list', () => {
-  it('keeps its in-flight count and limit', () => {
+  it('a briefly unlisted instance keeps its in-flight count and limit', () => {
     const upstream = new Upstream(instances('a1'), { balance: 'p2c', inFlightMax: 2, queueLengthMax: 0 });
     upstream.call('x');
     upstream.call('y');
@@ -30,7 +30,7 @@ describe('an instance that briefly disappears from the list', () => {
     expect(upstream.inFlight('a1')).toBe(1);
   });
 
-  it('stays ejected unless it returns as a new incarnation', () => {
+  it('a briefly unlisted instance stays ejected unless it returns as a new incarnation', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.eject('a1');
     upstream.know(instances('a2', 'a3'));
@@ -40,7 +40,7 @@ describe('an instance that briefly disappears from the list', () => {
     expect(upstream.endpoint('a1').isEjected).toBe(false);
   });
 
-  it('is probed again if it disappeared during a probe', () => {
+  it('a briefly unlisted instance is probed again if it disappeared during a probe', () => {
     const upstream = new Upstream(instances('a1', 'a2', 'a3'));
     upstream.eject('a1');
     upstream.nowMs = upstream.endpoint('a1').breaker.probeAtMs;
@@ -55,7 +55,7 @@ describe('an instance that briefly disappears from the list', () => {
     expect(upstream.attempt('another').isProbe).toBe(true);
   });
 
-  it('is forgotten once departedKept other instances have left', () => {
+  it('a briefly unlisted instance is forgotten once departedKept other instances have left', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     upstream.eject('a1');
     upstream.know(instances('a2'));

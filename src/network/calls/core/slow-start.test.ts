@@ -45,7 +45,7 @@ describe('slow start', () => {
     },
   );
 
-  it('does not apply when no instance is warm', () => {
+  it('slow start does not apply when no instance is warm', () => {
     const upstream = new Upstream(instances('a1', 'a2'));
     expect([appetite(upstream, 'a1'), appetite(upstream, 'a2')]).toEqual([1, 1]);
     const swapped = new Upstream(instances('a1'));
@@ -53,7 +53,7 @@ describe('slow start', () => {
     expect([appetite(swapped, 'b1'), appetite(swapped, 'b2')]).toEqual([1, 1]);
   });
 
-  it('does not apply to instances that appear one by one at startup', () => {
+  it('slow start does not apply to instances that appear one by one at startup', () => {
     const upstream = new Upstream(instances('a1'));
     upstream.nowMs = limits.slowStartMs - 1;
     upstream.know(instances('a1', 'a2'));
@@ -75,7 +75,7 @@ describe('slow start', () => {
       instances('a1', 'late'),
       [instance('a1'), { ...instance('late'), incarnation: 'i2' }],
     ],
-  ] as const)('begins when an instance %s', (_, before, after) => {
+  ] as const)('slow start begins when an instance %s', (_, before, after) => {
     const upstream = new Upstream(before);
     upstream.nowMs = 60_000;
     upstream.know(after);
@@ -83,14 +83,14 @@ describe('slow start', () => {
     expect(appetite(upstream, 'a1')).toBe(1);
   });
 
-  it('does not restart when another instance joins the list', () => {
+  it('slow start does not restart when another instance joins the list', () => {
     const upstream = joined();
     upstream.nowMs = joinedAtMs + 2_500;
     upstream.know(instances(...warm, 'new', 'newer'));
     expect([appetite(upstream, 'new'), appetite(upstream, 'newer')]).toEqual([0.5, 0.1]);
   });
 
-  it('begins for an instance that is restored', () => {
+  it('slow start begins for an instance that is restored', () => {
     const upstream = new Upstream(instances(...warm));
     upstream.eject('a1');
     upstream.nowMs = upstream.endpoint('a1').breaker.probeAtMs;

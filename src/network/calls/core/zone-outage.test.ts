@@ -30,7 +30,7 @@ function lostOf(upstream: Upstream, calls: number, idempotent: boolean): number 
 }
 
 describe('an outage of the whole local zone', () => {
-  it('loses almost no idempotent calls, because they are retried in another zone', () => {
+  it('a local zone outage loses almost no idempotent calls, which retry in another zone', () => {
     for (const count of [2, 3, 5]) {
       expect(lostOf(zoned(count), 2_000, true), `${count} and ${count}`).toBeLessThan(20);
     }

@@ -85,7 +85,7 @@ async function settled(count: () => number): Promise<void> {
 }
 
 describe('a stream', () => {
-  it('is cancelled when its reader stops iterating', async () => {
+  it('a stream is cancelled when its reader stops iterating', async () => {
     list = async function* (request, { signal }) {
       yield request;
       await once(signal, 'abort');
@@ -103,7 +103,7 @@ describe('a stream', () => {
     await idle();
   });
 
-  it('ends at the deadline of the request it belongs to', async () => {
+  it('a stream ends at the deadline of the request it belongs to', async () => {
     let deadlineMs: number | undefined;
     list = async function* (request, call) {
       deadlineMs = call.deadlineMs;
@@ -182,7 +182,7 @@ describe('a stream', () => {
     expect(error).toMatchObject({ code: 'internal' });
   });
 
-  it('causes no listener leak warning when 30 share a connection', async () => {
+  it('a stream causes no listener leak warning when 30 share a connection', async () => {
     const warnings: Error[] = [];
     const note = (warning: Error): number => warnings.push(warning);
     process.on('warning', note);
@@ -197,7 +197,7 @@ describe('a stream', () => {
     expect(warnings).toEqual([]);
   });
 
-  it.each(['ends', 'fails'])('is committed at its first message, even if it %s much later', async (how) => {
+  it.each(['ends', 'fails'])('a stream commits at its first message, even if it %s later', async (how) => {
     list = async function* (request, { signal }) {
       yield request;
       await after(host.clock, 400);
@@ -240,7 +240,7 @@ describe('a stream', () => {
 describe('gRPC connections', () => {
   const noSink = { message: () => {}, ended: () => {} };
 
-  it('close after their last call when the instance is removed', async () => {
+  it('connections close after their last call when the instance is removed', async () => {
     const release = Promise.withResolvers<void>();
     list = async function* (request) {
       await release.promise;
@@ -263,7 +263,7 @@ describe('gRPC connections', () => {
     connections.close();
   });
 
-  it('include replaced connections when all are closed', async () => {
+  it('connections include replaced connections when all are closed', async () => {
     list = async function* (request, { signal }) {
       await once(signal, 'abort');
       yield request;
@@ -280,7 +280,7 @@ describe('gRPC connections', () => {
     await idle();
   });
 
-  it('do not inherit the async context of the request that opened them', async () => {
+  it('connections do not inherit the async context of the request that opened them', async () => {
     const storage = new AsyncLocalStorage<string>();
     const connections = new GrpcConnections();
     const connection = storage.run('a request', () => connections.to(instance));

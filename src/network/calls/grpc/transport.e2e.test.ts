@@ -91,7 +91,7 @@ async function freePort(): Promise<number> {
 }
 
 describe('typed gRPC clients', () => {
-  it('round-trip empty, Unicode and large strings unchanged', async () => {
+  it('clients round-trip empty, Unicode and large strings unchanged', async () => {
     const { port } = await serve((msg) => msg);
     const { client } = callsTo(port);
     for (const text of ['', 'a b&c=%', '🎈 größer', 'x'.repeat(8_192), 'y'.repeat(1_000_000)]) {
@@ -99,7 +99,7 @@ describe('typed gRPC clients', () => {
     }
   });
 
-  it('use one connection until it is busy, and four at most', async () => {
+  it('clients use one connection until it is busy, and four at most', async () => {
     const { port, server } = await serve((msg) => msg);
     let sessions = 0;
     server.on('session', () => sessions++);
@@ -115,7 +115,7 @@ describe('typed gRPC clients', () => {
     expect(sessions).toBe(4);
   });
 
-  it('interoperate with a grpc-js server', async () => {
+  it('clients interoperate with a grpc-js server', async () => {
     const server = new grpcJs.Server();
     const same = (bytes: Buffer): Buffer => bytes;
     const definition = {
@@ -154,7 +154,7 @@ describe('typed gRPC clients', () => {
     expect([error.code, error.message]).toEqual(['not_found', 'größe 404 %']);
   });
 
-  it('pass response trailers to onTrailer', async () => {
+  it('clients pass response trailers to onTrailer', async () => {
     const { port, server } = await serve((msg) => msg);
     server.removeAllListeners('stream');
     server.on('stream', (stream: http2.ServerHttp2Stream) => {
@@ -170,7 +170,7 @@ describe('typed gRPC clients', () => {
     expect(own).toBe('yes');
   });
 
-  it('send deadline, trace and their own headers', async () => {
+  it('clients send deadline, trace and their own headers', async () => {
     let heard: http2.IncomingHttpHeaders = {};
     const { port } = await serve((msg, headers) => {
       heard = headers;
@@ -191,7 +191,7 @@ describe('typed gRPC clients', () => {
     expect(heard['x-own']).toBe('yes');
   });
 
-  it('fail at the deadline and cancel the call on the server', async () => {
+  it('clients fail at the deadline and cancel the call on the server', async () => {
     const { port, grpc } = await serve(() => new Promise<string>(() => {}));
     const { client } = callsTo(port);
     const error = await failure(client.say({ text: 'x' }, { timeoutMs: 100 }));
@@ -200,7 +200,7 @@ describe('typed gRPC clients', () => {
     await new Promise<void>((resolve) => grpc.whenIdle(resolve));
   });
 
-  it('fail over on a refused connection, and report it when all refuse', async () => {
+  it('clients fail over on a refused connection, and report it when all refuse', async () => {
     const { port } = await serve((msg) => msg);
     const dead = await freePort();
     const { client } = callsTo(dead, port);
@@ -210,7 +210,7 @@ describe('typed gRPC clients', () => {
     expect(error.message).toContain('ECONNREFUSED');
   });
 
-  it('retry only idempotent methods when the connection breaks mid-call', async () => {
+  it('clients retry only idempotent methods when the connection breaks mid-call', async () => {
     const broken = await serve(() => {
       for (const socket of sockets) socket.destroy();
       return new Promise<string>(() => {});
@@ -228,7 +228,7 @@ describe('typed gRPC clients', () => {
   });
 
   it.each(['aborted', 'resource_exhausted', 'deadline_exceeded'] as const)(
-    'do not retry a non-idempotent method after status %s',
+    'clients do not retry a non-idempotent method after status %s',
     async (code) => {
       let runs = 0;
       const echo = async (): Promise<string> => {
@@ -250,7 +250,7 @@ describe('typed gRPC clients', () => {
     },
   );
 
-  it('make a new connection after the server came back', async () => {
+  it('clients make a new connection after the server came back', async () => {
     const first = await serve((msg) => `1${msg}`);
     const { client } = callsTo(first.port);
     expect((await client.say({ text: 'x' })).text).toBe('1x');
@@ -268,7 +268,7 @@ describe('typed gRPC clients', () => {
     expect((await client.say({ text: 'x' })).text).toBe('2');
   });
 
-  it('finish calls in flight after GOAWAY, and reconnect for the next call', async () => {
+  it('clients finish calls in flight after GOAWAY, and reconnect for the next call', async () => {
     const finish = Promise.withResolvers<string>();
     const { port, server } = await serve((msg) => (msg === 'slow' ? finish.promise : msg));
     const { client } = callsTo(port);
@@ -345,7 +345,7 @@ describe('typed gRPC clients', () => {
       'internal',
       'not a holdfast.testing.Saying',
     ],
-  ])('report a clear error for a response with %s', async (_, answer, code, words) => {
+  ])('clients report a clear error for a response with %s', async (_, answer, code, words) => {
     const { port, server } = await serve((msg) => msg);
     server.removeAllListeners('stream');
     server.on('stream', (stream: http2.ServerHttp2Stream) => {
@@ -357,7 +357,7 @@ describe('typed gRPC clients', () => {
     expect(error.message).toContain(words);
   });
 
-  it('fail with unavailable when the server does not speak HTTP/2', async () => {
+  it('clients fail with unavailable when the server does not speak HTTP/2', async () => {
     const server = createServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')).listen(
       0,
       '127.0.0.1',
@@ -371,7 +371,7 @@ describe('typed gRPC clients', () => {
 });
 
 describe('streams', () => {
-  it('deliver messages in order, and end on the server when the caller aborts', async () => {
+  it('streams deliver messages in order, and end on the server when the caller aborts', async () => {
     const { port, grpc } = await serve((msg) => msg);
     const { calls } = callsTo(port);
     const reflection = createClient(ServerReflection, calls.transport('a'));
@@ -396,7 +396,7 @@ describe('streams', () => {
     await new Promise<void>((resolve) => grpc.whenIdle(resolve));
   });
 
-  it('fail over before anything is sent, and throw to the reader if all refuse', async () => {
+  it('streams fail over before anything is sent, and throw to the reader if all refuse', async () => {
     const { port } = await serve((msg) => msg);
     const dead = await freePort();
     for (let index = 0; index < 10; index++) {

@@ -99,7 +99,7 @@ describe("undici's own functions on the dispatcher", () => {
     expect(megabyte.equals(Buffer.concat(back))).toBe(true);
   });
 
-  it('is a Dispatcher: interceptors can be composed onto it', async () => {
+  it('interceptors can be composed onto the dispatcher', async () => {
     const port = await stage.http((request, response) => {
       if (request.url === '/old') response.writeHead(307, { location: '/new' }).end();
       else echo(request, response);
@@ -139,7 +139,7 @@ describe("undici's own functions on the dispatcher", () => {
 });
 
 describe('a streamed response', () => {
-  it('reaches the caller before it ends, with backpressure from the reader', async () => {
+  it('a streamed response reaches the caller before it ends, with backpressure from the reader', async () => {
     let written = 0;
     const stuck = Promise.withResolvers<void>();
     const port = await stage.http((request, response) => {
@@ -171,7 +171,7 @@ describe('a streamed response', () => {
     expect(bytes).toBe(64 * megabyte.length);
   });
 
-  it('counts as one call whose latency is the time to the headers', async () => {
+  it('a streamed response counts as one call whose latency is the time to the headers', async () => {
     const finish = Promise.withResolvers<void>();
     const port = await stage.http(async (_, response) => {
       response.write('head');
@@ -193,7 +193,7 @@ describe('a streamed response', () => {
     expect(calls.events.map(({ type }) => type)).toEqual(['attempt-ended', 'call-ended']);
   });
 
-  it('fails its reader without a retry and counts as a failure if it breaks off', async () => {
+  it('a response that breaks off fails its reader, is not retried, and counts as a failure', async () => {
     let seen = 0;
     const port = await stage.raw((socket) =>
       socket.once('data', () => {

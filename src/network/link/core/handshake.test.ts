@@ -170,7 +170,7 @@ describe('a handshake is refused', () => {
     });
   }
 
-  it('when any byte of a hello is changed in transit', () => {
+  it('refuses a handshake when any byte of a hello is changed in transit', () => {
     const flip = (bytes: Uint8Array, at: number): Uint8Array => {
       const flipped = bytes.slice();
       flipped[at] = (flipped[at] ?? 0) ^ 1;
@@ -197,13 +197,13 @@ describe('a handshake is refused', () => {
     }
   });
 
-  it('when the adoption number of a proof is changed in transit', () => {
+  it('refuses a handshake when the adoption number of a proof is changed in transit', () => {
     const tamper: Side['tamper'] = (sent) => (sent.frame === frameType.proof ? { ...sent, id: 9 } : sent);
     expect(shake({ key }, { key, tamper }).a).toEqual(['refuses: key-wrong']);
     expect(shake({ key, tamper }, { key }).b).toEqual(['refuses: key-wrong']);
   });
 
-  it('when the proof is missing, truncated or reflected', () => {
+  it('refuses a handshake when the proof is missing, truncated or reflected', () => {
     for (const length of [0, 31]) {
       const tamper: Side['tamper'] = (sent) =>
         sent.frame === frameType.proof
@@ -225,7 +225,7 @@ describe('a handshake is refused', () => {
     expect(frame(frameType.proof, payload).at(-1)).toMatchObject({ refusal: { reason: 'key-wrong' } });
   });
 
-  it('when an unexpected frame arrives', () => {
+  it('refuses a handshake when an unexpected frame arrives', () => {
     const all = Object.values(frameType).filter((type) => type !== frameType.refuse);
     for (const role of ['dialler', 'acceptor'] as const) {
       for (const type of all) {
@@ -244,7 +244,7 @@ describe('a handshake is refused', () => {
     }
   });
 
-  it('with a sanitised, truncated reason when the peer sends control characters', () => {
+  it('sanitises and truncates a refusal reason that has control characters', () => {
     const handshake = new Handshake({ role: 'dialler', own: helloOf('a'), mac: undefined, seen: () => 0 });
     handshake.step({ type: 'start' });
     const payload = new TextEncoder().encode(`\u001b[31mred${'x'.repeat(1000)}`);
@@ -259,7 +259,7 @@ describe('a handshake is refused', () => {
 });
 
 describe('a transcript', () => {
-  it('changes with the role, version, adoption number and boundary between hellos', () => {
+  it('a transcript changes with the role, version, adoption number and boundary between hellos', () => {
     const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
     const of = {
       role: 'dialler',

@@ -205,7 +205,7 @@ class World {
 }
 
 describe('a view and a registry under random faults', () => {
-  it('never lose a live instance, and converge once the faults are healed', () => {
+  it('a view never loses a live instance under faults, and converges once they are healed', () => {
     fc.assert(
       fc.property(fc.array(happening, { maxLength: 60, size: 'max' }), (happenings) => {
         const world = new World();

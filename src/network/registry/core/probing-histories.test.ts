@@ -230,16 +230,19 @@ describe('random histories of probing', () => {
     return history;
   };
 
-  it.each(seeds)('satisfy all invariants and replay deterministically (seed %i)', (seed) => {
-    const history = historyOf(seed);
-    expect(history.figures.probes).toBeGreaterThan(100);
-    expect(history.figures.puts).toBeGreaterThan(50);
-    const again = new History(seed);
-    again.play(400);
-    expect(again.trace).toEqual(history.trace);
-  });
+  it.each(seeds)(
+    'random histories satisfy all invariants and replay deterministically (seed %i)',
+    (seed) => {
+      const history = historyOf(seed);
+      expect(history.figures.probes).toBeGreaterThan(100);
+      expect(history.figures.puts).toBeGreaterThan(50);
+      const again = new History(seed);
+      again.play(400);
+      expect(again.trace).toEqual(history.trace);
+    },
+  );
 
-  it('cover unlisting, holds, releases and the probe concurrency limit', () => {
+  it('random histories cover unlisting, holds, releases and the probe concurrency limit', () => {
     const figures = seeds.map((seed) => historyOf(seed).figures);
     const sum = (count: (one: History['figures']) => number) =>
       figures.reduce((total, one) => total + count(one), 0);

@@ -246,7 +246,7 @@ describe('a mass failure of probes', () => {
     }
   }
 
-  it('keeps the instances listed for a limited time, and reports count and time left', () => {
+  it('a mass probe failure keeps instances listed for a time, and reports count and time left', () => {
     const fleet = new Fleet(five);
     for (const id of ['a', 'b', 'c', 'd']) fleet.failing.add(id);
     fleet.pass(5_000);
@@ -289,7 +289,7 @@ describe('a mass failure of probes', () => {
     }
   });
 
-  it('ends when all instances recover, without having unlisted any', () => {
+  it('a mass failure ends when all instances recover, without having unlisted any', () => {
     const fleet = new Fleet(five);
     for (const id of five) fleet.failing.add(id);
     fleet.pass(20_000);
@@ -330,7 +330,7 @@ describe('a mass failure of probes', () => {
     expect(fleet.told()).toEqual(failing.map((id) => `unlist ${id} after 2: refused`));
   });
 
-  it('is judged among listed instances only, ignoring those unlisted earlier', () => {
+  it('a mass failure is judged among listed instances only, ignoring those unlisted earlier', () => {
     const fleet = new Fleet([...five, 'f', 'g', 'h', 'i', 'j', 'k']);
     for (const gone of ['f', 'g', 'h', 'i', 'j', 'k']) {
       fleet.failing.add(gone);

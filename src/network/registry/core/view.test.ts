@@ -224,7 +224,7 @@ describe('a view', () => {
 });
 
 describe('the last known good list', () => {
-  it('is kept while the registry is down', () => {
+  it('the last known list is kept while the registry is down', () => {
     const view = knowing();
     expect(view.failed()).toEqual(['report watch-lost r1']);
     for (let attempt = 0; attempt < 20; attempt++) {
@@ -261,7 +261,7 @@ describe('the last known good list', () => {
     expect(view.remove('e-9', 'a-2', 'withdrawn')).toEqual(['[]']);
   });
 
-  it('only grows while a restarted registry warms, then drops unconfirmed instances', () => {
+  it('the list only grows while a restarted registry warms, then drops unconfirmed instances', () => {
     const view = knowing();
     view.failed();
     view.pass(100);
@@ -311,7 +311,7 @@ describe('the last known good list', () => {
     expect(view.put('f-2', instance('a-1', late))).toEqual([`[a-1!${late}]`]);
   });
 
-  it('survives failover to a registry that does not list all instances yet', () => {
+  it('the list survives failover to a registry that does not list all instances yet', () => {
     const view = knowing('r1', 'r2');
     expect(view.failed()).toEqual(['report watch-lost r1', 'connect r2 from e-5']);
     view.opened();
@@ -319,7 +319,7 @@ describe('the last known good list', () => {
     expect(view.beats(5, 'x-9')).toEqual(['[a-2]']);
   });
 
-  it('is kept while the view reconnects after a change from an unknown epoch', () => {
+  it('the last known list is kept while the view reconnects after a change from an unknown epoch', () => {
     const view = knowing();
     expect(view.put('f-9', instance('a-3'))).toEqual(['disconnect', 'report watch-lost r1']);
     expect(view.pass(100)).toEqual(['75 connect r1']);

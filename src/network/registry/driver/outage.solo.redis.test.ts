@@ -86,7 +86,7 @@ describe('while Redis is down', { timeout: 60_000 }, () => {
   });
 
   it.each(['kill', 'pause'] as const)(
-    'after a %s, fails requests in time and ends watches',
+    'after a %s of Redis, requests fail in time and watches end',
     async (how) => {
       const server = await startServer();
       const session = await openSession(server.url);
@@ -104,7 +104,7 @@ describe('while Redis is down', { timeout: 60_000 }, () => {
     },
   );
 
-  it('expires no lease, and lets a watcher resume from its position', async () => {
+  it('a Redis outage expires no lease, and lets a watcher resume from its position', async () => {
     const server = await startServer();
     const session = await openSession(server.url, 3_000);
     await session.put('a-1', 'i1');
@@ -139,7 +139,7 @@ describe('while Redis is down', { timeout: 60_000 }, () => {
 });
 
 describe('when Redis comes back', { timeout: 60_000 }, () => {
-  it('without its data, starts a new warming epoch in which instances re-register', async () => {
+  it('a Redis restart without data starts a warming epoch in which instances re-register', async () => {
     const server = await startServer();
     const session = await openSession(server.url);
     await session.put('a-1', 'i1');
@@ -159,7 +159,7 @@ describe('when Redis comes back', { timeout: 60_000 }, () => {
     );
   });
 
-  it('with its data, keeps the list but starts a new epoch in case changes were lost', async () => {
+  it('a Redis restart with data keeps the list but starts a new epoch', async () => {
     const server = await startServer('--appendonly', 'yes', '--appendfsync', 'always');
     const session = await openSession(server.url);
     await session.put('a-1', 'i1');
@@ -196,7 +196,7 @@ describe('a Redis that rejects writes', { timeout: 60_000 }, () => {
   it.each([
     ['is full', ['CONFIG', 'SET', 'maxmemory', '1'], /is full: give it more maxmemory/],
     ['is a replica', ['REPLICAOF', '127.0.0.1', '1'], /is a read-only replica: name the primary/],
-  ])('is reported with a remedy when it %s', async (_, command, why) => {
+  ])('a Redis that rejects writes is reported with a remedy when it %s', async (_, command, why) => {
     const server = await startServer();
     const session = await openSession(server.url);
     await session.put('a-1', 'i1');
@@ -207,7 +207,7 @@ describe('a Redis that rejects writes', { timeout: 60_000 }, () => {
     expect(session.stage.events.filter(({ type }) => type === 'store-lost')).toHaveLength(1);
   });
 
-  it('is reported when the password is wrong, without revealing the password', async () => {
+  it('a wrong Redis password is reported without being revealed', async () => {
     const server = await startServer('--requirepass', 'right-one');
     const wrong = await openSession(`redis://:wrong-one@127.0.0.1:${server.port}`);
     await expectUnavailable(wrong, /refuses the user or the password in REDIS_URL/);

@@ -173,7 +173,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
 
   describe(`RegistryStore, ${name}: leases`, waiting, () => {
     it(
-      'expire without renewal, after which the same incarnation can register again',
+      'leases expire without renewal, after which the same incarnation can register again',
       on(shortMs, settled, async (session) => {
         await session.put('a-1', 'i1');
         const watch = session.watch();
@@ -184,7 +184,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'do not expire while they are renewed',
+      'leases do not expire while they are renewed',
       on(shortMs, settled, async (session) => {
         await session.answerToPut('a-2', 'i1', {}, undefined, 2 * shortMs);
         await session.keep(['a-1'], 3 * shortMs);
@@ -194,7 +194,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'let a superseded incarnation return once its successor has expired',
+      'leases let a superseded incarnation return once its successor has expired',
       on(shortMs, settled, async (session) => {
         const living = '0mb2zzzzy-ffffffff';
         const dead = '0mb2zzzzz-00000002';
@@ -208,7 +208,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'do not count the time for which the store was paused',
+      'leases do not count the time for which the store was paused',
       on(2 * shortMs, settled, async (session) => {
         await session.put('a-1', 'i1');
         await session.stage.stall(3 * shortMs);
@@ -220,7 +220,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'are held for a limited time, and reported, when most expire together',
+      'leases are held for a limited time, and reported, when most expire together',
       on(shortMs, settled, async (session) => {
         const { stage } = session;
         const dying = ['a-1', 'a-2', 'a-3', 'a-4', 'a-5'];
@@ -245,7 +245,7 @@ export function storeAcceptance(name: string, make: MakeStoreStage): void {
     );
 
     it(
-      'are held for a grace period once most instances have renewed again',
+      'leases are held for a grace period once most instances have renewed again',
       on(shortMs, settled, async (session) => {
         const { stage } = session;
         const back = ['a-1', 'a-2', 'a-3', 'a-4', 'a-5'];

@@ -42,7 +42,7 @@ function bring(network: CoreNetwork, incoming: Incoming): boolean {
 const originOf = (network: CoreNetwork): string => network.replica(here).ledger.own.origin;
 
 describe('a joining replica', () => {
-  it('takes a new origin when it receives the full snapshot that it requested', () => {
+  it('a joiner takes a new origin when it receives the full snapshot that it requested', () => {
     const network = joining();
     const before = originOf(network);
     expect(bring(network, { from: there, epoch: 1, isWhole: true })).toBe(true);
@@ -53,7 +53,7 @@ describe('a joining replica', () => {
     ['is incremental, despite a matching epoch', { from: there, epoch: 1, isWhole: false }],
     ['has an epoch it never requested', { from: there, epoch: 2, isWhole: true }],
     ['comes from a peer it did not ask', { from: 'c:1', epoch: 1, isWhole: true }],
-  ])('rejects a snapshot that %s', (_, incoming) => {
+  ])('a joiner rejects a snapshot that %s', (_, incoming) => {
     expect(bring(joining(), incoming)).toBe(false);
   });
 });
@@ -154,11 +154,11 @@ describe('a join request from an unknown node', () => {
     const isIn = joinedBy(network, stranger);
     return { isIn, refusals: network.reports.filter(({ type }) => type === 'join-refused') };
   }
-  it('is admitted below the member limit', () => {
+  it('an unknown node is admitted below the member limit', () => {
     expect(asked(limits.membersMax - 1)).toEqual({ isIn: true, refusals: [] });
   });
 
-  it('is refused and reported at the member limit', () => {
+  it('an unknown node is refused and reported at the member limit', () => {
     const { membersMax } = limits;
     const refusals = [{ type: 'join-refused', at: here, peer: stranger, membersMax }];
     expect(asked(membersMax)).toEqual({ isIn: false, refusals });

@@ -47,7 +47,7 @@ describe('Claims.covered', () => {
 });
 
 describe('the stable vector', () => {
-  it('advances after two rounds: all claim a record, then all claim those claims', () => {
+  it('the stable vector advances after two rounds: all claim a record, then all claim those claims', () => {
     const some = claims('a1: a1', 'a2: b5 c1', 'b6: a2 c1', 'c2: a2 b6');
     // Every member has b5, but a does not yet know that b and c do.
     some.settle(members);
@@ -63,7 +63,7 @@ describe('the stable vector', () => {
     expect(some.stable.get(id('a'))).toBeGreaterThanOrEqual(1);
   });
 
-  it('is blocked by one member without claims until that member is removed', () => {
+  it('the stable vector is blocked by one member without claims until that member is removed', () => {
     const some = claims('a1: b5', 'b6: a1', 'a2: b6', 'b7: a2');
     expect(some.settle(members)).toBe(false);
     expect(some.stable.size).toBe(0);
@@ -71,7 +71,7 @@ describe('the stable vector', () => {
     expect(some.stable.get(id('b'))).toBe(6);
   });
 
-  it('never decreases when a member is added or a vector is restored', () => {
+  it('the stable vector never decreases when a member is added or a vector is restored', () => {
     const some = claims('a1: b5', 'b6: a1', 'a2: b6', 'b7: a2');
     some.settle([id('a'), id('b')]);
     some.settle(members);
@@ -80,7 +80,7 @@ describe('the stable vector', () => {
     expect(some.stable.get(id('c'))).toBe(9);
   });
 
-  it('does not advance without members', () => {
+  it('the stable vector does not advance without members', () => {
     expect(claims('a1: b5').settle([])).toBe(false);
   });
 });

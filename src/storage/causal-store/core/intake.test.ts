@@ -29,7 +29,7 @@ class Taking {
 }
 
 describe('a record from a peer', () => {
-  it('is accepted exactly once, after its dependencies', () => {
+  it('a record is accepted exactly once, after its dependencies', () => {
     const taking = new Taking();
     expect(taking.write('a2')).toBe('held');
     expect(taking.write('b1', 'a2')).toBe('held');
@@ -44,7 +44,7 @@ describe('a record from a peer', () => {
     expect(taking.accepted).toHaveLength(3);
   });
 
-  it('is applied only once it is durable', () => {
+  it('a record is applied only once it is durable', () => {
     const taking = new Taking();
     taking.write('a1');
     taking.write('b1', 'a1');
@@ -57,7 +57,7 @@ describe('a record from a peer', () => {
     expect([...taking.intake.waiting()].map(({ record }) => record.origin)).toEqual([id('b')]);
   });
 
-  it('is accepted in causal order regardless of arrival order', () => {
+  it('a record is accepted in causal order regardless of arrival order', () => {
     const words = ['a1', 'a2|b1', 'b1', 'b2|a2', 'c1|b2', 'a3|c1', 'c2', 'c3|a3'];
     forSeeds(100, (prng) => {
       const taking = new Taking();
@@ -74,7 +74,7 @@ describe('a record from a peer', () => {
     });
   });
 
-  it('stops waiting for an abandoned incarnation once its writes are resubmitted', () => {
+  it('a record stops waiting for an abandoned incarnation once its writes are resubmitted', () => {
     const taking = new Taking();
     expect(taking.write('b1', 'a7')).toBe('held');
     taking.take(encoded(opening('c1', { abandons: [id('a')], handsIn: 1 })));
@@ -87,7 +87,7 @@ describe('a record from a peer', () => {
 });
 
 describe('the buffer of records with missing dependencies', () => {
-  it('is bounded in records', () => {
+  it('the buffer of waiting records is bounded in records', () => {
     const taking = new Taking();
     for (let sequence = 2; sequence < limits.heldRecordsMax + 2; sequence++) {
       expect(taking.write(`a${sequence}`)).toBe('held');
@@ -97,7 +97,7 @@ describe('the buffer of records with missing dependencies', () => {
     expect(taking.accepted).toHaveLength(limits.heldRecordsMax + 1);
   });
 
-  it('is bounded in bytes', () => {
+  it('the buffer of waiting records is bounded in bytes', () => {
     const taking = new Taking();
     const value = 'x'.repeat(1_000_000);
     const fit = Math.floor(limits.heldBytesMax / encoded(write('a99', { value })).bytes.byteLength);

@@ -106,20 +106,20 @@ describe('a node that greets from a new address', () => {
   const elsewhere = stateOf([opening('a1', { address: y })], [y]);
   const moved = greetingOf({ origin: id('d'), start: 2, applied: vector('a1 d1') });
 
-  it('is accepted when its old address is not connected', () => {
+  it('a moved node is accepted when its old address is not connected', () => {
     expect(judged(elsewhere, moved)).toBe('open');
   });
 
-  it('must rejoin when its old address is still connected, since one disk is a copy', () => {
+  it('a moved node must rejoin when its old address is still connected, since one disk is a copy', () => {
     expect(judged(elsewhere, moved, [y])).toBe('rejoin');
   });
 
-  it('is judged restored from a backup when it lacks what it claimed', () => {
+  it('a moved node is judged restored from a backup when it lacks what it claimed', () => {
     const claimed = stateOf([opening('a1', { address: y }), claim('a2', 'b1')], [y]);
     expect(judged(claimed, moved)).toBe('restored');
   });
 
-  it('is fenced when it was removed at the new address', () => {
+  it('a moved node is fenced when it was removed at the new address', () => {
     const out = member('b2', { address: x, present: false, who: id('d'), stamp: 50 });
     expect(judged(stateOf([opening('a1', { address: y }), out], [y]), moved)).toBe('fenced');
   });
@@ -209,7 +209,7 @@ describe('a verdict', () => {
     expect(mustRejoin(state, own, y, said, isLost)).toBe(follows);
   });
 
-  it('includes the membership versions that it was based on', () => {
+  it('a verdict includes the membership versions that it was based on', () => {
     const state = stateOf([letIn]);
     const { presence, binding } = state.members.get(x) ?? {};
     expect(verdictOn(state, peerAt(x, 'open'))).toEqual({

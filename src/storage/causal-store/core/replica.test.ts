@@ -39,7 +39,7 @@ function say(network: CoreNetwork, from: string, to: string, records: readonly S
 }
 
 describe('a write', () => {
-  it('is acknowledged, visible and replicated only once it is durable', () => {
+  it('a write is acknowledged, visible and replicated only once it is durable', () => {
     const network = linked();
     put(network, a, '1');
     expect(network.answers.has('1')).toBe(false);
@@ -51,7 +51,7 @@ describe('a write', () => {
     expect(network.pump(a, b)).toBeDefined();
   });
 
-  it('with two copies is sent at once and confirmed when both disks have it', () => {
+  it('a write with two copies is sent at once and confirmed when both disks have it', () => {
     const network = linked();
     put(network, a, '1', 2);
     const message = network.pump(a, b);
@@ -65,7 +65,7 @@ describe('a write', () => {
     expect(network.answers.get('1')).toMatchObject({ kind: 'created', isReplicated: true });
   });
 
-  it('is confirmed only when it is durable on the peer, not when it is received', () => {
+  it('a write is confirmed only when it is durable on the peer, not when it is received', () => {
     const network = linked();
     for (const value of ['1', '2']) {
       put(network, a, value, 2);
@@ -80,7 +80,7 @@ describe('a write', () => {
     expect(network.answers.has('2')).toBe(false);
   });
 
-  it('is reported as unreplicated when no peer confirms it before the timeout', () => {
+  it('a write is reported as unreplicated when no peer confirms it before the timeout', () => {
     const network = new CoreNetwork([a, b]);
     put(network, a, '1', 2);
     network.sync(a);
@@ -90,7 +90,7 @@ describe('a write', () => {
     expect(network.answers.get('1')).toMatchObject({ kind: 'created', isReplicated: false });
   });
 
-  it('is refused while the disk is full, but reads succeed', () => {
+  it('a write is refused while the disk is full, but reads succeed', () => {
     const network = linked();
     network.do(a, { type: 'disk', refusing: 'full' });
     put(network, a, '1');
@@ -176,7 +176,7 @@ describe('a write during snapshot publication', () => {
     return network;
   }
 
-  it('waits for the publication beyond the causal wait timeout', () => {
+  it('a write waits for a snapshot publication beyond the causal wait timeout', () => {
     const network = leaping();
     network.wait(limits.durableWaitMs - 1);
     expect(network.answers.has('1')).toBe(false);
@@ -185,7 +185,7 @@ describe('a write during snapshot publication', () => {
     expect(network.answers.get('1')).toMatchObject({ kind: 'created' });
   });
 
-  it('is refused as busy when the disk is too slow', () => {
+  it('a write during snapshot publication is refused as busy when the disk is too slow', () => {
     const network = leaping();
     network.wait(limits.durableWaitMs);
     expect(network.answers.get('1')).toEqual({ kind: 'refused', why: 'busy' });
@@ -193,7 +193,7 @@ describe('a write during snapshot publication', () => {
 });
 
 describe('a network partition', () => {
-  it('ends the epoch: late records are ignored and pulled again after the healing delay', () => {
+  it('a partition ends the epoch: late records are ignored and pulled again after the healing delay', () => {
     const network = linked();
     put(network, a, '1');
     network.sync(a);
@@ -215,7 +215,7 @@ describe('a network partition', () => {
     expect(valueAt(network, b)).toBe('1');
   });
 
-  it('causes no healing delay when the peer returns as a new incarnation', () => {
+  it('a partition causes no healing delay when the peer returns as a new incarnation', () => {
     const network = linked();
     network.do(b, { type: 'peer-down', address: a });
     network.wait(10_000);
@@ -231,7 +231,7 @@ describe('a network partition', () => {
 });
 
 describe('a message from a peer', () => {
-  it('is accepted only in the epoch of the latest pull', () => {
+  it('a peer message is accepted only in the epoch of the latest pull', () => {
     const network = linked();
     const { epoch } = network.replica(b).exchange.known(a);
     const record = encoded(write('c1')).bytes;
@@ -247,7 +247,7 @@ describe('a message from a peer', () => {
     }
   });
 
-  it('has no effect when it is delivered again', () => {
+  it('a peer message has no effect when it is delivered again', () => {
     const network = linked();
     const records = [write('c1'), write('c2', { value: '"two"' })];
     say(network, a, b, records);
@@ -260,7 +260,7 @@ describe('a message from a peer', () => {
     expect(applied).toEqual(before);
   });
 
-  it('is applied only once its dependencies have arrived and are durable', () => {
+  it('a peer message is applied only once its dependencies have arrived and are durable', () => {
     const network = linked();
     say(network, a, b, [write('d1', { after: 'c1', key: 'late' })]);
     network.sync(b);
@@ -274,7 +274,7 @@ describe('a message from a peer', () => {
   it.each([
     ['a record of another group', [write('c1', { group: 3 })]],
     ['of an unknown kind', []],
-  ])('disconnects the peer when it is %s', (_, records) => {
+  ])('a peer message disconnects the peer when it is %s', (_, records) => {
     const network = linked();
     if (records.length > 0) say(network, a, b, records);
     else network.deliver({ from: a, to: b, kind: 99, payload: Buffer.alloc(0) });
@@ -282,7 +282,7 @@ describe('a message from a peer', () => {
     expect(network.reports.at(-1)).toMatchObject({ type: 'peer-garbage', peer: a });
   });
 
-  it('is refused with a rate-limited warning when its stamp is far in the future', () => {
+  it('a peer message is refused with a rate-limited warning when its stamp is far in the future', () => {
     const network = linked();
     const stampMax = network.replica(b).ledger.state.stampMax;
     say(network, a, b, [write('c1', { stamp: 2 ** 52 })]);
@@ -297,7 +297,7 @@ describe('a message from a peer', () => {
     expect(network.replica(b).ledger.state.stampMax).toBe(stampMax);
   });
 
-  it('that pulls receives the missing records in a single batch', () => {
+  it('a peer that pulls receives the missing records in a single batch', () => {
     const network = linked();
     say(network, b, a, [write('c1'), write('d1', { after: 'c1' })]);
     network.sync(a);

@@ -8,16 +8,16 @@ import { advance, gather } from './tokens.ts';
 import { coversAll, dotsOf, raise, sequenceOf, type Vector } from './vector.ts';
 
 describe('advancing a token by a record', () => {
-  it('keeps the entries that the record does not dominate', () => {
+  it('advancing a token keeps the entries that the record does not dominate', () => {
     expect(advance(new Claims(), dots('a3 b2'), dot('c1'), [])).toEqual(dots('c1 a3 b2'));
   });
 
-  it('drops the entries that the record depends on', () => {
+  it('advancing a token drops the entries that the record depends on', () => {
     expect(advance(new Claims(), dots('a3 b2'), dot('c1'), dots('a3'))).toEqual(dots('c1 b2'));
     expect(advance(new Claims(), dots('a3'), dot('c1'), dots('a2'))).toEqual(dots('c1 a3'));
   });
 
-  it("drops entries that the record's origin claimed before the record, but not after it", () => {
+  it("a token drops entries that a record's origin claimed before the record, not after it", () => {
     const claims = new Claims();
     claims.add(dot('c2'), dots('a3'));
     claims.add(dot('c9'), dots('b2'));
@@ -25,7 +25,7 @@ describe('advancing a token by a record', () => {
     expect(advance(claims, dots('a4'), dot('c5'), [])).toEqual(dots('c5 a4'));
   });
 
-  it('replaces an older entry of the same origin and ignores a record already covered', () => {
+  it('a token replaces an older entry of the same origin and ignores a covered record', () => {
     const claims = new Claims();
     claims.add(dot('a7'), dots('c5'));
     expect(advance(claims, dots('c3'), dot('c5'), [])).toEqual(dots('c5'));
@@ -94,7 +94,7 @@ class History {
   }
 }
 
-it('covers the token before it, and the record, in every causally closed history', () => {
+it('an advanced token covers the old token and the record in every causally closed history', () => {
   forSeeds(150, (prng) => {
     const history = new History();
     let token: readonly Dot[] = [];
@@ -125,7 +125,7 @@ it('covers the token before it, and the record, in every causally closed history
 });
 
 describe('compacting a token with gather', () => {
-  it('preserves coverage with fewer entries and adds only entries that all replicas have', () => {
+  it('gather shortens a token with equal coverage, adding only entries all replicas have', () => {
     let gathers = 0;
     forSeeds(50, (prng) => {
       const history = new History();
@@ -165,14 +165,14 @@ describe('compacting a token with gather', () => {
     return claims;
   }
 
-  it('replaces entries with the earliest claim that dominates them', () => {
+  it('gather replaces entries with the earliest claim that dominates them', () => {
     expect(gather(settled(), id('a'), dots('c2 d4'))).toEqual(dots('a5'));
     expect(gather(settled(), id('a'), dots('c2 d4 b9'))).toEqual(dots('a5 b9'));
     expect(gather(settled(), id('a'), dots('a7 c2 d4'))).toEqual(dots('a7'));
     expect(gather(settled(), id('a'), dots('a2 c2'))).toEqual(dots('a5'));
   });
 
-  it('returns the token unchanged when the result would be no shorter or not yet stable', () => {
+  it('gather returns the token unchanged when the result would be no shorter or not yet stable', () => {
     for (const token of ['c2', 'c2 b9', 'c2 e1', 'c9 d9'].map(dots)) {
       expect(gather(settled(), id('a'), token)).toBe(token);
     }

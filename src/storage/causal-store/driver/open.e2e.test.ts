@@ -57,14 +57,14 @@ function opened(starts: number) {
 }
 
 describe('a store near its limit of starts', () => {
-  it('opens with a warning when few starts remain', () => {
+  it('opens with a warning when the store is near its limit of starts', () => {
     expect(opened(limits.startsWarn - 2)).toMatchObject({ outcome: { ok: true }, events: [] });
     const { outcome, events } = opened(limits.startsWarn);
     expect(outcome).toMatchObject({ ok: true });
     expect(events).toMatchObject([{ starts: limits.startsWarn, startsMax: limits.startsMax }]);
   });
 
-  it('refuses to open at the limit and explains how to recover', () => {
+  it('refuses to open at the limit of starts and explains how to recover', () => {
     const { outcome } = opened(limits.startsMax);
     expect(outcome).toMatchObject({ ok: false, message: expect.stringMatching(/copy its keys/) });
   });

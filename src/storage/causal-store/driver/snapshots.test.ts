@@ -79,7 +79,7 @@ function largeState(): State {
 }
 
 describe('a snapshot transfer', () => {
-  it('delivers the whole state in chunks, including writes made during the transfer', () => {
+  it('a transfer delivers the whole state in chunks, including writes made during the transfer', () => {
     const { simulation, sender, receiver, from } = linked();
     const state = largeState();
     from.sendSnapshot('b:1', beyond, new Scan(state));
@@ -97,7 +97,7 @@ describe('a snapshot transfer', () => {
     expect(receiver.lines).toEqual(['up a:1', 'begins a:1 5', 'lost a:1 5']);
   });
 
-  it('notifies both sides when a partition interrupts it', () => {
+  it('a transfer notifies both sides when a partition interrupts it', () => {
     const { simulation, sender, receiver, from } = linked();
     from.sendSnapshot('b:1', beyond, new Scan(largeState()));
     simulation.runUntil(() => receiver.chunks.length > 2, 5_000);
@@ -107,7 +107,7 @@ describe('a snapshot transfer', () => {
     expect(receiver.lines.toSorted()).toEqual(['begins a:1 5', 'down a:1', 'lost a:1 5', 'up a:1']);
   });
 
-  it("applies backpressure while the receiver's disk is busy", () => {
+  it("a transfer applies backpressure while the receiver's disk is busy", () => {
     const { simulation, sender, receiver, from, to } = linked();
     receiver.room = false;
     from.sendSnapshot('b:1', beyond, new Scan(largeState()));
@@ -121,7 +121,7 @@ describe('a snapshot transfer', () => {
     expect(receiver.chunks.length).toBeGreaterThan(waiting);
   });
 
-  it("times out when the sender stalls, but not while the receiver's disk is busy", () => {
+  it("a transfer times out when the sender stalls, but not while the receiver's disk is busy", () => {
     const { simulation, receiver, to } = linked();
     const reasons: string[] = [];
     const stream = streamTo(simulation, '0501', (why) => reasons.push(why));
@@ -139,7 +139,7 @@ describe('a snapshot transfer', () => {
     expect(receiver.lines.at(-1)).toBe('lost x:1 5');
   });
 
-  it('is aborted when the receiver stalls, since it blocks tombstone collection', () => {
+  it('a transfer is aborted when the receiver stalls, since it blocks tombstone collection', () => {
     const { simulation, sender, receiver, from } = linked();
     receiver.room = false;
     from.sendSnapshot('b:1', beyond, new Scan(largeState()));
@@ -150,7 +150,7 @@ describe('a snapshot transfer', () => {
     expect(receiver.lines.at(-1)).toBe('lost a:1 5');
   });
 
-  it('delivers no chunks when the receiver declines it', () => {
+  it('a transfer delivers no chunks when the receiver declines it', () => {
     const { simulation, sender, receiver, from } = linked();
     receiver.wants = false;
     from.sendSnapshot('b:1', beyond, new Scan(largeState()));
@@ -159,7 +159,7 @@ describe('a snapshot transfer', () => {
     expect([receiver.chunks, receiver.lines]).toEqual([[], ['up a:1', 'begins a:1 5']]);
   });
 
-  it('ends at once when the peer is not connected', () => {
+  it('a transfer ends at once when the peer is not connected', () => {
     const { simulation, sender, from } = linked();
     from.sendSnapshot('c:1', beyond, new Scan(new State()));
     simulation.runFor(1);
@@ -194,7 +194,7 @@ function streamTo(
 }
 
 describe('a malformed snapshot stream', () => {
-  it('is closed when a chunk exceeds the size limit', () => {
+  it('a snapshot stream is closed when a chunk exceeds the size limit', () => {
     const { simulation, receiver } = linked();
     let reason: string | undefined;
     const stream = streamTo(simulation, '0500', (why) => {
@@ -208,7 +208,7 @@ describe('a malformed snapshot stream', () => {
     expect(receiver.chunks).toEqual([]);
   });
 
-  it('is refused when its header is invalid', () => {
+  it('a snapshot stream is refused when its header is invalid', () => {
     const { simulation, receiver } = linked();
     let reason: string | undefined;
     streamTo(simulation, '80', (why) => {

@@ -18,18 +18,21 @@ async function behindProxy() {
 }
 
 describe('a lost connection', () => {
-  it.each(['request', 'response'] as const)('at the %s of COMMIT stores the change once', async (what) => {
-    const { proxy, db } = await behindProxy();
-    await add(db, 'a');
-    const increment = (on: Pick<typeof db, 'updateTable'>) =>
-      on.updateTable('notes').set({ count: sql`count + 1` }).returning('count').execute();
-    const [alone] = await Promise.all([increment(db), proxy.loseNextCommit(what)]);
-    const [within] = await Promise.all([db.transaction().execute(increment), proxy.loseNextCommit(what)]);
-    expect([alone, within]).toEqual([[{ count: 1 }], [{ count: 2 }]]);
-    expect(await db.selectFrom('notes').select('count').execute()).toEqual([{ count: 2 }]);
-  });
+  it.each(['request', 'response'] as const)(
+    'a connection lost at the %s of COMMIT stores the change once',
+    async (what) => {
+      const { proxy, db } = await behindProxy();
+      await add(db, 'a');
+      const increment = (on: Pick<typeof db, 'updateTable'>) =>
+        on.updateTable('notes').set({ count: sql`count + 1` }).returning('count').execute();
+      const [alone] = await Promise.all([increment(db), proxy.loseNextCommit(what)]);
+      const [within] = await Promise.all([db.transaction().execute(increment), proxy.loseNextCommit(what)]);
+      expect([alone, within]).toEqual([[{ count: 1 }], [{ count: 2 }]]);
+      expect(await db.selectFrom('notes').select('count').execute()).toEqual([{ count: 2 }]);
+    },
+  );
 
-  it('during a read repeats the read', async () => {
+  it('a read is repeated when its connection is lost', async () => {
     const { proxy, db } = await behindProxy();
     await sql`CREATE SEQUENCE runs`.execute(db);
     const slowAtFirst = sql`SELECT run FROM nextval('runs') run, pg_sleep(CASE run WHEN 1 THEN 4 ELSE 0 END)`;
@@ -41,7 +44,7 @@ describe('a lost connection', () => {
     expect((await read).rows).toEqual([{ run: 2 }]);
   });
 
-  it('before or during a transaction costs a retry', async () => {
+  it('a connection lost before or during a transaction causes a retry', async () => {
     const { proxy, db } = await behindProxy();
     proxy.cut();
     expect(await textsIn(db)).toEqual([]);
@@ -198,7 +201,7 @@ it('the statement timeout ends a slow query, but not a migration', async () => {
 it.each([
   ['with default settings', []],
   ['in transaction mode', ['pool_mode = transaction']],
-])('it works behind PgBouncer %s', async (_, settings) => {
+])('the engine works behind PgBouncer %s', async (_, settings) => {
   const { url } = (await removing(newPostgres())).place;
   const { place } = await removing(startPgBouncer(url, settings));
   const [first, second] = await Promise.all([openNotes(place), openNotes(place)]);

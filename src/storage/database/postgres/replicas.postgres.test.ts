@@ -102,7 +102,7 @@ it('waiting reads share one request to the primary, and reads that may be stale 
   expect(requests).toHaveBeenCalledTimes(1);
 });
 
-it('a replica that hangs or dies costs no read', async () => {
+it('no read fails when a replica hangs or dies', async () => {
   const proxy = await FaultyProxy.start(one.url);
   onTestFinished(() => proxy.close());
   const db = await openNotes({ url: cluster.place.url.replace(one.name, proxy.name) });

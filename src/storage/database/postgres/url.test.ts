@@ -22,7 +22,7 @@ it.each([
   ],
   ['options=endpoint%3Dep-1', 'options=endpoint%3Dep-1', { ignored: [] }],
   ['target_session_attrs=standby', '', { ignored: ['target_session_attrs'] }],
-])('?%s is passed on as ?%s', (query, passed, settings) => {
+])('the URL parameter ?%s is passed to the driver as ?%s', (query, passed, settings) => {
   const connectionString = passed === '' ? base : `${base}?${passed}`;
   expect(settingsOf(`${base}?${query}`)).toMatchObject({ connectionString, ...settings });
 });
@@ -37,7 +37,7 @@ it.each([
   'sslidentity=a.p12',
   'gssencmode=require',
   'connection_limit=0',
-])('?%s is named as unsupported', (query) => {
+])('the URL parameter ?%s is reported as unsupported', (query) => {
   expect(settingsOf(`${base}?${query}`)).toMatchObject({
     ignored: [query.split('=')[0]],
     poolSize: undefined,

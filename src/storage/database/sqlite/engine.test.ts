@@ -49,7 +49,7 @@ it('a database in memory shows no uncommitted row', async () => {
 });
 
 describe('a commit', () => {
-  it('is acknowledged after its flush, which blocks no writer and is shared', async () => {
+  it('a commit is acknowledged after its flush, which blocks no writer and is shared', async () => {
     const { writer, reader } = await stage();
     const disk = Promise.withResolvers<void>();
     const flushes = await flushesWith(() => disk.promise);
@@ -66,7 +66,7 @@ describe('a commit', () => {
     expect(flushes).toHaveBeenCalledTimes(3);
   });
 
-  it('waits while another process recovers the log', async () => {
+  it('a commit waits while another process recovers the log', async () => {
     const { writer, reader } = await stage();
     const failsOnceWith = (errcode: number) =>
       vi.spyOn(StatementSync.prototype, 'get').mockImplementationOnce(() => {
@@ -79,7 +79,7 @@ describe('a commit', () => {
     await expect(reader.settled()).rejects.toMatchObject({ code: 'unavailable' });
   });
 
-  it('whose flush fails has an unknown outcome, and is written again with the next', async () => {
+  it('a commit whose flush fails has an unknown outcome, and is rewritten with the next', async () => {
     const { file, writer } = await stage();
     const flushes = await flushesWith(() => Promise.reject(new Error('EIO: i/o error, fdatasync')));
     await expect(add(writer, 'a')).rejects.toSatisfy(isOutcomeUnknown);

@@ -12,7 +12,7 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
   const open = async () => openNotes(await place());
 
   describe(`${name}: statements`, () => {
-    it('keep any text and large numbers, and never reuse an id', async () => {
+    it('statements keep any text and large numbers, and never reuse an id', async () => {
       const db = await open();
       const texts = ["'; DROP TABLE notes; --", '🎈 größe', '$1', '?', '\\'];
       const count = Number.MAX_SAFE_INTEGER;
@@ -27,7 +27,7 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
       await expect(db.selectFrom('notes').selectAll().execute()).rejects.toThrow('too large');
     });
 
-    it('are refused where they would misbehave', async () => {
+    it('refuses statements where they would misbehave', async () => {
       const db = await open();
       await expect(sql`SELECT nothing FROM notes`.execute(db)).rejects.toThrow(/nothing/);
       await expect(sql`SELECT 1; DELETE FROM notes`.execute(db)).rejects.toThrow('multiple commands');
@@ -43,7 +43,7 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
       await expect(textsIn(db)).rejects.toThrow();
     });
 
-    it('are named by their errors, without their parameters', async () => {
+    it('an error names the failed statement, without its parameters', async () => {
       const db = await open();
       await add(db, 'secret');
       const error = await add(db, 'secret').catch((thrown: unknown) => thrown);
@@ -52,7 +52,7 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
       expect(error).toHaveProperty('code');
     });
 
-    it('pass through plugins', async () => {
+    it('statements pass through plugins', async () => {
       const db = await openNotes(await place(), { plugins: [new CamelCasePlugin()] });
       const select = sql`SELECT 1 AS first_one`;
       expect((await db.exclusively((tx) => select.execute(tx))).rows).toEqual([{ firstOne: 1 }]);
@@ -70,7 +70,7 @@ type NewPlace = () => Promise<TestPlace['place']>;
 function transactions(place: NewPlace): void {
   const open = async () => openNotes(await place());
 
-  it('take effect whole or not at all, even if the error is caught', async () => {
+  it('transactions take effect whole or not at all, even if the error is caught', async () => {
     const db = await open();
     const run = (work: (tx: Transaction<Tables>) => Promise<unknown>) =>
       db.transaction().execute((tx) => add(tx, 'a').then(() => work(tx)));
@@ -86,7 +86,7 @@ function transactions(place: NewPlace): void {
     expect(await readOnly.execute(textsIn)).toEqual(['a']);
   });
 
-  it('continue after a rollback to a savepoint', async () => {
+  it('transactions continue after a rollback to a savepoint', async () => {
     const db = await open();
     const tx = await db.startTransaction().execute();
     await add(tx, 'a');
@@ -98,25 +98,28 @@ function transactions(place: NewPlace): void {
     expect(await textsIn(db)).toEqual(['a', 'b']);
   });
 
-  it.each(['transaction', 'exclusively'])('lose no update across instances: %s', async (how) => {
-    const shared = await place();
-    const [first, second] = [await openNotes(shared), await openNotes(shared)];
-    await add(first, 'a');
-    const increment = async (tx: Transaction<Tables>) => {
-      const { count } = await tx.selectFrom('notes').select('count').executeTakeFirstOrThrow();
-      await tx
-        .updateTable('notes')
-        .set({ count: count + 1 })
-        .execute();
-    };
-    const all = Array.from({ length: 20 }, (_, index) => (index % 2 === 0 ? first : second));
-    await Promise.all(
-      all.map((db) =>
-        how === 'exclusively' ? db.exclusively(increment) : db.transaction().execute(increment),
-      ),
-    );
-    expect(await first.selectFrom('notes').select('count').execute()).toEqual([{ count: 20 }]);
-  });
+  it.each(['transaction', 'exclusively'])(
+    'transactions lose no update across instances: %s',
+    async (how) => {
+      const shared = await place();
+      const [first, second] = [await openNotes(shared), await openNotes(shared)];
+      await add(first, 'a');
+      const increment = async (tx: Transaction<Tables>) => {
+        const { count } = await tx.selectFrom('notes').select('count').executeTakeFirstOrThrow();
+        await tx
+          .updateTable('notes')
+          .set({ count: count + 1 })
+          .execute();
+      };
+      const all = Array.from({ length: 20 }, (_, index) => (index % 2 === 0 ? first : second));
+      await Promise.all(
+        all.map((db) =>
+          how === 'exclusively' ? db.exclusively(increment) : db.transaction().execute(increment),
+        ),
+      );
+      expect(await first.selectFrom('notes').select('count').execute()).toEqual([{ count: 20 }]);
+    },
+  );
 }
 
 function isolation(place: NewPlace): void {
@@ -152,7 +155,7 @@ function migrating(place: NewPlace): void {
     (tx) => add(tx, 'b'),
   ];
 
-  it('run once when instances start together, and leave older instances working', async () => {
+  it('migrations run once when instances start together, and leave older instances working', async () => {
     const shared = await place();
     const startAll = (list: Migrations<Tables>) =>
       Promise.all(
@@ -164,7 +167,7 @@ function migrating(place: NewPlace): void {
     expect(await textsIn(await openNotes(shared))).toEqual(['a', 'b']);
   });
 
-  it('roll back only the one that fails, and have a version for each owner', async () => {
+  it('only the failed migration is rolled back, and each owner has its own version', async () => {
     const db = await openNotes(await place());
     const failing = db.migrate('test', [...later, ['DELETE FROM notes', 'CREATE TABEL x']]);
     await expect(failing).rejects.toThrow(/^Migration 4 of test failed.*syntax error/);

@@ -19,7 +19,7 @@ function kindsOf(parcels: readonly Parcel[]): (Message['kind'] | undefined)[] {
 }
 
 describe('a term', () => {
-  it("won by another candidate does not commit the loser's uncommitted entries", () => {
+  it('a candidate that loses an election does not commit its uncommitted entries', () => {
     const five = [...three, 'r4', 'r5'];
     const network = CoreNetwork.ready(five, { buffers: { batchBytesMax: 1 } });
     network.elect('r5');
@@ -50,7 +50,7 @@ describe('a term', () => {
     expect([network.texts('r2'), network.texts('r1')]).toEqual([['a'], ['a']]);
   });
 
-  it('that is newer makes the old leader step down and report its proposals as unknown', () => {
+  it('a newer term makes the old leader step down and report its proposals as unknown', () => {
     const network = led();
     network.isolate('r3');
     network.elect('r2');
@@ -67,7 +67,7 @@ describe('a term', () => {
 });
 
 describe('a vote', () => {
-  it('is sent only once it is durable', () => {
+  it('a vote is sent only once it is durable', () => {
     const network = CoreNetwork.ready(three);
     network.stand('r3');
     while (kindsOf(network.parcels)[0] !== undefined) {
@@ -88,7 +88,7 @@ describe('a vote', () => {
 });
 
 describe('a follower with a live leader', () => {
-  it('ignores candidates, so that the leader keeps its term', () => {
+  it('a follower with a live leader ignores candidates, so the leader keeps its term', () => {
     const network = led();
     network.cut('r1', 'r3');
     network.stand('r1');
@@ -99,7 +99,7 @@ describe('a follower with a live leader', () => {
     expect([network.replica('r3').role, network.replica('r3').state.term]).toEqual(['leader', 1]);
   });
 
-  it('starts an election soon after the link to the leader closes, highest id first', () => {
+  it("followers start an election soon after the leader's link closes, highest id first", () => {
     const network = led();
     const { nowMs } = network;
     network.crash('r3');
@@ -112,7 +112,7 @@ describe('a follower with a live leader', () => {
 });
 
 describe('a leader', () => {
-  it('steps down without a quorum and reports pending proposals as unknown', () => {
+  it('a leader steps down without a quorum and reports pending proposals as unknown', () => {
     const network = led();
     network.isolate('r3');
     network.propose('r3', 'x');
@@ -125,7 +125,7 @@ describe('a leader', () => {
     expect(network.answers.get('y')).toMatchObject({ kind: 'not-leader' });
   });
 
-  it('steps down after a process pause as long as the election timeout', () => {
+  it('a leader steps down after a process pause as long as the election timeout', () => {
     const network = led();
     network.do('r3', { type: 'paused', pausedMs: limits.electionMs - 1 });
     expect(network.replica('r3').role).toBe('leader');
@@ -133,7 +133,7 @@ describe('a leader', () => {
     expect(network.replica('r3').role).toBe('follower');
   });
 
-  it('commits alone in a single-replica cluster', () => {
+  it('a leader commits alone in a single-replica cluster', () => {
     const network = CoreNetwork.ready(['r1']);
     network.elect('r1');
     network.propose('r1', 'x');
@@ -156,7 +156,7 @@ describe('a snapshot from the leader', () => {
     return network;
   }
 
-  it('replaces the log, and later entries are appended after it', () => {
+  it("a leader's snapshot replaces the log, and later entries are appended after it", () => {
     const network = lagging();
     network.link('r1', 'r3');
     network.propose('r3', 'd');
@@ -168,7 +168,7 @@ describe('a snapshot from the leader', () => {
     expect(network.texts('r1')).toEqual(['a', 'b', 'c']);
   });
 
-  it('blocks appends until it is durable', () => {
+  it("a leader's snapshot blocks appends until it is durable", () => {
     const network = lagging();
     network.link('r1', 'r3');
     const [snapshot] = network.take('r3', 'r1') as [Parcel];
@@ -184,7 +184,7 @@ describe('a snapshot from the leader', () => {
   });
 
   /** The follower may have acknowledged them, and a quorum may depend on that (Raft, figure 13, step 6). */
-  it("keeps the later entries that the follower's log already has", () => {
+  it("a leader's snapshot keeps the later entries that the follower's log already has", () => {
     const network = led();
     network.isolate('r2');
     for (const text of ['a', 'b']) network.propose('r3', text);

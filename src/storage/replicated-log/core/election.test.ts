@@ -15,7 +15,7 @@ function electionOf(id: number, { log = '', seed = 1 } = {}) {
 const { candidaciesAtOnce, candidacyDoublingsMax, electionMs, electionStepMs, lostLeaderStepMs } = limits;
 
 describe('an election', () => {
-  it('times out in a separate window for each replica, highest id first', () => {
+  it('an election times out in a separate window for each replica, highest id first', () => {
     forSeeds(50, (prng) => {
       for (const [rank, id] of [3, 2, 1].entries()) {
         const { election } = electionOf(id, { seed: prng.u32() });
@@ -29,7 +29,7 @@ describe('an election', () => {
     });
   });
 
-  it('is never delayed by hasten, and is cancelled by stop', () => {
+  it('an election is never delayed by hasten, and is cancelled by stop', () => {
     const { election } = electionOf(1);
     election.postpone(0);
     const { atMs } = election;
@@ -39,7 +39,7 @@ describe('an election', () => {
     expect(election.atMs).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('backs off after failed candidacies until a leader is elected', () => {
+  it('an election backs off after failed candidacies until a leader is elected', () => {
     const { election } = electionOf(3);
     const waits = (): number => {
       election.postpone(0);
@@ -77,7 +77,7 @@ describe('an election', () => {
     });
   });
 
-  it('is won by a majority of distinct voters in the current election only', () => {
+  it('an election is won by a majority of distinct voters in the current election only', () => {
     const { election } = electionOf(1);
     election.stand(false, false);
     election.count(1);
@@ -91,7 +91,7 @@ describe('an election', () => {
 });
 
 describe('a vote', () => {
-  it('is granted only to a log that is at least as up to date, by term and then index', () => {
+  it('a vote is granted only to a log that is at least as up to date, by term and then index', () => {
     const { election } = electionOf(1, { log: '1 2 2' });
     const isUpToDate = (term: number, index: number): boolean =>
       election.isUpToDate({ term, index }, undefined);
@@ -99,14 +99,14 @@ describe('a vote', () => {
     expect([isUpToDate(2, 2), isUpToDate(1, 9)]).toEqual([false, false]);
   });
 
-  it('is denied to a log below the recovery floor', () => {
+  it('a vote is denied to a log below the recovery floor', () => {
     const { election } = electionOf(1, { log: '1' });
     const floor = { term: 2, index: 4 };
     expect(election.isUpToDate({ term: 2, index: 3 }, floor)).toBe(false);
     expect(election.isUpToDate({ term: 2, index: 4 }, floor)).toBe(true);
   });
 
-  it('is given once in a term', () => {
+  it('a vote is given once in a term', () => {
     const { election, state } = electionOf(1);
     expect([election.isFreeFor(2), election.isFreeFor(3)]).toEqual([true, true]);
     state.vote({ term: 1, vote: 2 });

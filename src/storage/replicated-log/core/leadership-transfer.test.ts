@@ -24,7 +24,7 @@ function untilBegun(network: CoreNetwork): void {
 }
 
 describe('leadership', () => {
-  it('moves once, to the highest id, after that replica has kept up for long enough', () => {
+  it('leadership moves once, to the highest id, after that replica has kept up for long enough', () => {
     const network = led();
     network.pass(limits.steadyMs - 100);
     expect(isUnderWay(network)).toBe(false);
@@ -36,14 +36,14 @@ describe('leadership', () => {
     ]);
   });
 
-  it('moves to the second-highest id when the highest is down', () => {
+  it('leadership moves to the second-highest id when the highest is down', () => {
     const network = led();
     network.crash('r3');
     network.pass(limits.steadyMs + limits.preferenceEveryMs);
     expect(network.replica('r2').role).toBe('leader');
   });
 
-  it("moves to a lower id when the leader's disk is full", () => {
+  it("leadership moves to a lower id when the leader's disk is full", () => {
     const network = CoreNetwork.ready(['r1', 'r2', 'r3']);
     network.elect('r3');
     network.pass(limits.steadyMs);
@@ -54,7 +54,7 @@ describe('leadership', () => {
     expect(network.replica('r2').role).toBe('leader');
   });
 
-  it("moves to a third replica when the chosen successor's disk is also full", () => {
+  it("leadership moves to a third replica when the chosen successor's disk is also full", () => {
     const network = led(5);
     network.pass(1_000);
     for (const address of ['r1', 'r5']) network.do(address, { type: 'disk', refusing: 'full' });
@@ -64,7 +64,7 @@ describe('leadership', () => {
 });
 
 describe('a proposal during a leadership transfer', () => {
-  it('waits, then fails with not-leader without being appended', () => {
+  it('a proposal during a transfer waits, then fails with not-leader without being appended', () => {
     const network = led();
     untilBegun(network);
     network.propose('r1', 'x');
@@ -75,7 +75,7 @@ describe('a proposal during a leadership transfer', () => {
     expect(network.replica('r3').state.log.lastIndex).toBe(2);
   });
 
-  it('is applied when the transfer fails, without needing a later proposal', () => {
+  it('a waiting proposal is applied when the transfer fails, without needing a later proposal', () => {
     const network = led();
     untilBegun(network);
     network.propose('r1', 'x');
@@ -85,7 +85,7 @@ describe('a proposal during a leadership transfer', () => {
     expect(network.answers.get('x')).toMatchObject({ kind: 'applied' });
   });
 
-  it('is refused as busy beyond the byte limit of waiting proposals', () => {
+  it('a waiting proposal is refused as busy beyond the byte limit of waiting proposals', () => {
     const network = led();
     untilBegun(network);
     const propose = (bytes: number, asker: string): void => {

@@ -27,7 +27,7 @@ describe('a leader', () => {
     expect(network.answers.get('x')).toEqual({ kind: 'applied', index: 2, result: Buffer.from('0') });
   });
 
-  it('does not need its own disk when a majority of others has it', () => {
+  it("commits without the leader's own disk when a majority of followers has the entry", () => {
     const network = led();
     network.propose('r3', 'x');
     for (const other of ['r1', 'r2']) {
@@ -121,7 +121,7 @@ describe('a leader', () => {
 });
 
 describe('a read', () => {
-  it('waits for a majority to acknowledge a heartbeat sent after the read arrived', () => {
+  it('a read waits for a majority to acknowledge a heartbeat sent after the read arrived', () => {
     const network = led();
     network.wake('r3');
     network.wake('r3');
@@ -135,7 +135,7 @@ describe('a read', () => {
     expect(network.answers.get('read')).toBe('ready');
   });
 
-  it('waits until a new leader has applied the entries committed in earlier terms', () => {
+  it('a read waits until a new leader has applied the entries committed in earlier terms', () => {
     const network = led();
     network.propose('r3', 'x');
     deliverAll(network, 'r3', 'r2');
@@ -155,7 +155,7 @@ describe('a read', () => {
     expect([network.answers.get('read'), network.texts('r2')]).toEqual(['ready', ['x']]);
   });
 
-  it('is refused as busy beyond the limit of pending reads', () => {
+  it('a read is refused as busy beyond the limit of pending reads', () => {
     const network = led();
     for (let at = 0; at <= limits.readsMax; at++) network.do('r3', { type: 'read', asker: at });
     expect([...network.answers]).toEqual([[limits.readsMax, 'busy']]);

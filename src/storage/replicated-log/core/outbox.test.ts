@@ -24,13 +24,13 @@ function fresh() {
 const message = { kind: 'appended', term: 1, match: 4 } as const;
 
 describe('an outgoing message', () => {
-  it('is dropped when the peer is not connected', () => {
+  it('a message is dropped when the peer is not connected', () => {
     const { outbox, sent } = fresh();
     outbox.send('r3', message);
     expect(sent()).toEqual([]);
   });
 
-  it("carries the sender's id and its count of durable promises", () => {
+  it("a message carries the sender's id and its count of durable promises", () => {
     const { outbox, state, sent } = fresh();
     state.vote({ term: 1, vote: 1 });
     outbox.send('r1', message);
@@ -42,7 +42,7 @@ describe('an outgoing message', () => {
     ]);
   });
 
-  it('is held until the state is durable when it is a promise', () => {
+  it('a message is held until the state is durable when it is a promise', () => {
     const { outbox, state, sent } = fresh();
     state.vote({ term: 1, vote: 1 });
     outbox.promise(r1, message);
@@ -51,7 +51,7 @@ describe('an outgoing message', () => {
     expect(sent()).toEqual([{ sender: { id: 2, mark: 1 }, message }]);
   });
 
-  it('is dropped beyond the queue limit on a stalled disk, unless it acknowledges entries', () => {
+  it('a message is dropped beyond the queue limit on a stalled disk, unless it acknowledges entries', () => {
     const { outbox, state, sent } = fresh();
     state.vote({ term: 1, vote: 1 });
     for (let round = 1; round <= limits.promisesMax + 10; round++) {
@@ -63,7 +63,7 @@ describe('an outgoing message', () => {
     expect(sent().at(-1)?.message).toEqual(message);
   });
 
-  it('is dropped when its term ends before it becomes durable', () => {
+  it('a message is dropped when its term ends before it becomes durable', () => {
     const { outbox, state, sent } = fresh();
     state.vote({ term: 1, vote: 1 });
     outbox.promise(r1, message);

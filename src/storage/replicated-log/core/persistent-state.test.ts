@@ -30,7 +30,7 @@ function shown(record: LogRecord | undefined): string {
 }
 
 describe('PersistentState', () => {
-  it('is restored exactly by replaying its journal', () => {
+  it('the state is restored exactly by replaying its journal', () => {
     forSeeds(100, (prng) => {
       const { state, records } = fresh(1 + prng.below(50));
       state.begin();
@@ -116,7 +116,7 @@ describe('PersistentState', () => {
     expect([state.mark, replayed(records).mark, records.length]).toEqual([10, 10, 2]);
   });
 
-  it('is blank until the first vote or entry', () => {
+  it('the state is blank until the first vote or entry', () => {
     const { state } = fresh();
     state.begin();
     expect(state.isBlank).toBe(true);
@@ -129,7 +129,7 @@ describe('PersistentState', () => {
 });
 
 describe('a snapshot of the persistent state', () => {
-  it('describes the state at an index and counts promises that are not yet durable', () => {
+  it('a snapshot describes the state at an index and counts promises that are not yet durable', () => {
     const { state } = fresh();
     add(state, '1 1x');
     state.add(membersEntry(1, seats(1, 2)));
@@ -147,7 +147,7 @@ describe('a snapshot of the persistent state', () => {
     expect(state.head(3).seats).toEqual(seats(1, 2));
   });
 
-  it('makes replay skip the records that it covers', () => {
+  it('a snapshot makes replay skip the records that it covers', () => {
     const { state, records } = fresh();
     add(state, '1a 1b 1c');
     state.write();
@@ -157,12 +157,12 @@ describe('a snapshot of the persistent state', () => {
     expect([again.log.base, wordsOf(again.log)]).toEqual([{ term: 1, index: 2 }, '1c']);
   });
 
-  it('rejects a gap before the replayed entries', () => {
+  it('a snapshot rejects a gap before the replayed entries', () => {
     const state = replayed([]);
     expect(() => state.replayEntries(2, entries('1b'))).toThrow(MalformedBytes);
   });
 
-  it('from another replica replaces the log and the members but not the ballot', () => {
+  it('a snapshot from another replica replaces the log and the members but not the ballot', () => {
     const { state, records } = fresh();
     state.vote({ term: 3, vote: 2 });
     add(state, '1a 1b');
@@ -178,7 +178,7 @@ describe('a snapshot of the persistent state', () => {
    * A full disk delays records while a snapshot frees space for them. They follow the snapshot in the journal
    * although they describe an earlier state.
    */
-  it('tolerates older records that a full disk delayed until after it', () => {
+  it('a snapshot tolerates older records that a full disk delayed until after it', () => {
     const { state, records } = fresh(1);
     add(state, '1 2a');
     state.write();

@@ -21,7 +21,7 @@ function add(network: CoreNetwork, id: number): void {
 }
 
 describe('a new member', () => {
-  it('joins as a learner and is promoted to voter in an idle cluster', () => {
+  it('a new member joins as a learner and is promoted to voter in an idle cluster', () => {
     for (const size of [1, 2, 3]) {
       const network = led(size);
       add(network, size + 1);
@@ -33,7 +33,7 @@ describe('a new member', () => {
     }
   });
 
-  it('is promoted by the next leader when the first one crashes', () => {
+  it('a new member is promoted by the next leader when the first one crashes', () => {
     const network = led();
     network.start('r4');
     network.settle();
@@ -46,7 +46,7 @@ describe('a new member', () => {
     expect(network.answers.has('add r4')).toBe(false);
   });
 
-  it('is followed as leader by a replica that missed its addition', () => {
+  it('a new member is followed as leader by a replica that missed its addition', () => {
     const network = led();
     network.start('r4');
     network.settle();
@@ -60,7 +60,7 @@ describe('a new member', () => {
     expect([network.texts('r1'), idsAt(network, 'r1')]).toEqual([['x'], '1, 2, 3, 4']);
   });
 
-  it('can be removed when it never starts', () => {
+  it('a new member can be removed when it never starts', () => {
     const network = led();
     network.change('r3', { kind: 'add', id: 4, address: 'r4' });
     network.pass(5_000);
@@ -72,7 +72,7 @@ describe('a new member', () => {
 });
 
 describe('a removed member', () => {
-  it('no longer counts towards the quorum', () => {
+  it('a removed member no longer counts towards the quorum', () => {
     const network = led();
     network.crash('r1');
     network.change('r3', { kind: 'remove', id: 1 });
@@ -80,14 +80,14 @@ describe('a removed member', () => {
     expect([network.answers.get('remove r1'), idsAt(network, 'r2')]).toEqual([{ kind: 'changed' }, '2, 3']);
   });
 
-  it('does not disrupt the leader', () => {
+  it('a removed member does not disrupt the leader', () => {
     const network = led();
     network.change('r3', { kind: 'remove', id: 1 });
     network.pass(20_000);
     expect([network.replica('r3').role, network.replica('r3').state.term]).toEqual(['leader', 1]);
   });
 
-  it('keeps leading until its removal is committed, then steps down', () => {
+  it('a removed leader keeps leading until its removal is committed, then steps down', () => {
     const network = led();
     network.change('r3', { kind: 'remove', id: 3 });
     expect(network.replica('r3').role).toBe('leader');
@@ -100,14 +100,14 @@ describe('a removed member', () => {
 });
 
 describe('a membership change', () => {
-  it('is refused while another is in progress', () => {
+  it('a membership change is refused while another is in progress', () => {
     const network = led();
     network.change('r3', { kind: 'remove', id: 1 });
     network.change('r3', { kind: 'remove', id: 2 });
     expect(network.answers.get('remove r2')).toMatchObject({ kind: 'refused' });
   });
 
-  it('is refused until an entry of the current term is committed', () => {
+  it('a membership change is refused until an entry of the current term is committed', () => {
     const network = led();
     network.crash('r3');
     network.elect('r2');
@@ -115,7 +115,7 @@ describe('a membership change', () => {
     expect(network.answers.get('remove r3')).toMatchObject({ kind: 'refused' });
   });
 
-  it('is reverted when its uncommitted entry is truncated', () => {
+  it('a membership change is reverted when its uncommitted entry is truncated', () => {
     const network = led();
     network.isolate('r3');
     network.change('r3', { kind: 'remove', id: 1 });
@@ -132,19 +132,19 @@ describe('a membership change', () => {
     [{ kind: 'add', id: 3, address: 'r9' }, 'Member 3 at r3 is there already.'],
     [{ kind: 'add', id: 9, address: 'r2' }, 'Member 2 at r2 is there already.'],
     [{ kind: 'remove', id: 9 }, 'There is no member 9.'],
-  ] as const)('%j is refused', (change, why) => {
+  ] as const)('the membership change %j is refused', (change, why) => {
     const network = led();
     network.change('r3', change);
     expect([...network.answers.values()]).toEqual([{ kind: 'refused', why }]);
   });
 
-  it.each([0, -1, 1.5, Number.NaN, 2 ** 60])('is refused for the invalid member id %d', (id) => {
+  it.each([0, -1, 1.5, Number.NaN, 2 ** 60])('refuses to add the invalid member id %d', (id) => {
     const network = led();
     network.change('r3', { kind: 'add', id, address: 'r9' });
     expect([...network.answers.values()]).toMatchObject([{ kind: 'refused' }]);
   });
 
-  it('is refused when it would remove the last voter', () => {
+  it('a membership change is refused when it would remove the last voter', () => {
     const network = led(1);
     network.change('r1', { kind: 'remove', id: 1 });
     expect([...network.answers.values()]).toMatchObject([{ why: 'The last voter cannot be removed.' }]);

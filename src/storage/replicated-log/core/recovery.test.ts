@@ -25,7 +25,7 @@ function isBack(network: CoreNetwork, address: string): boolean {
 }
 
 describe('a replica with an undamaged disk', () => {
-  it('participates as soon as all peers have responded', () => {
+  it('an undamaged replica participates as soon as all peers have responded', () => {
     const network = begun();
     network.crash('r1');
     network.start('r1');
@@ -46,7 +46,7 @@ describe('a replica with an undamaged disk', () => {
     expect(network.replica('r2').role).toBe('leader');
   });
 
-  it('learns from its peers that the disk is an old copy, and catches up', () => {
+  it('a replica learns from its peers that its disk is an old copy, and catches up', () => {
     const network = begun();
     network.crash('r1');
     const disk = network.disk('r1');
@@ -67,7 +67,7 @@ describe('a replica with an undamaged disk', () => {
 });
 
 describe('a replica that has lost its data', () => {
-  it('persists a recovery marker that survives a crash', () => {
+  it('a replica without its data persists a recovery marker that survives a crash', () => {
     const network = begun();
     network.crash('r1');
     network.crash('r2');
@@ -80,7 +80,7 @@ describe('a replica that has lost its data', () => {
     expect(doubtsOf(network, 'r1')).toEqual(['blank', 'damaged']);
   });
 
-  it('waits for every other voter, and votes in later terms only', () => {
+  it('a replica without its data waits for every other voter, and votes in later terms only', () => {
     const network = begun();
     network.crash('r2');
     network.crash('r1');
@@ -96,7 +96,7 @@ describe('a replica that has lost its data', () => {
     expect(network.texts('r1')).toEqual(['x']);
   });
 
-  it('does not help elect a candidate that lacks a committed entry', () => {
+  it('a replica without its data does not help elect a candidate that lacks a committed entry', () => {
     const network = begun();
     network.isolate('r2');
     network.propose('r3', 'y');
@@ -120,7 +120,7 @@ describe('a replica that has lost its data', () => {
     ]);
   });
 
-  it('does not wait for a voter that has been removed meanwhile', () => {
+  it('a replica without its data does not wait for a voter that has been removed meanwhile', () => {
     const network = begun([...three, 'r4', 'r5']);
     network.crash('r5');
     network.crash('r4');
@@ -160,13 +160,13 @@ it('a replica absent while its peers started a new log stays out until they adop
 });
 
 describe('a new group', () => {
-  it('starts as soon as all replicas report empty disks', () => {
+  it('a new group starts as soon as all replicas report empty disks', () => {
     const network = CoreNetwork.ready(three);
     expect(network.reports.map(({ type }) => type)).toEqual(['recollected', 'recollected', 'recollected']);
     expect(network.nowMs).toBe(0);
   });
 
-  it('starts with only a majority after the first-start timeout', () => {
+  it('a new group starts with only a majority after the first-start timeout', () => {
     const network = CoreNetwork.ready(three, {}, ['r1', 'r2']);
     network.pass(limits.firstStartPatienceMs - 1);
     expect(network.reports).toEqual([]);
@@ -174,7 +174,7 @@ describe('a new group', () => {
     expect(network.replica('r2').role).toBe('leader');
   });
 
-  it('does not start or busy-loop without a majority', () => {
+  it('a new group does not start or busy-loop without a majority', () => {
     const network = CoreNetwork.ready(three, {}, ['r1']);
     // This fails if the replica keeps asking to be woken immediately.
     network.pass(2 * limits.firstStartPatienceMs);

@@ -151,7 +151,7 @@ describe('a member list', () => {
       'with too many members',
       Array.from({ length: limits.membersMax + 1 }, (_, index) => member(index + 1)),
     ],
-  ])('%s is rejected synchronously', (_, members) => {
+  ])('a member list %s is rejected synchronously', (_, members) => {
     const host: SimulatedHost = createSimulation({ seed: 1 }).host('n1');
     const options = {
       host,

@@ -97,7 +97,7 @@ describe('a replicated log', () => {
 });
 
 describe('an in-memory log', () => {
-  it('recovers its state from its peers after a restart', () => {
+  it('an in-memory log recovers its state from its peers after a restart', () => {
     const cluster = Cluster.ready(3, { log: { folder: undefined } });
     cluster.propose('n3', 'x');
     cluster.restart('n1');
@@ -105,7 +105,7 @@ describe('an in-memory log', () => {
     expect(cluster.texts('n1')).toEqual(['x']);
   });
 
-  it('discards old entries', () => {
+  it('an in-memory log discards old entries', () => {
     const log = { folder: undefined, buffers: { trailingEntriesMax: 10 } };
     const cluster = Cluster.ready(1, { log });
     for (let at = 0; at < 30; at++) cluster.propose('n1', 'x');
@@ -127,7 +127,7 @@ describe('a follower that lags', () => {
     return cluster;
   }
 
-  it('catches up from a snapshot, persists it and resumes replication', () => {
+  it('a lagging follower catches up from a snapshot, persists it and resumes replication', () => {
     const cluster = lagging();
     cluster.restart('n1');
     cluster.until(() => cluster.texts('n1').length === 60, 'it has caught up');
@@ -140,7 +140,7 @@ describe('a follower that lags', () => {
     cluster.until(() => cluster.texts('n1').length >= 60, 'its journal has all of it', 1_000);
   });
 
-  it('receives another snapshot when the first transfer is interrupted', () => {
+  it('a follower receives another snapshot when the first transfer is interrupted', () => {
     const cluster = lagging('x'.repeat(10_000));
     cluster.restart('n1');
     cluster.until(() => {
@@ -169,7 +169,7 @@ describe('a full disk', () => {
     return 'applied';
   }
 
-  it('makes the leader refuse commands and hand over until space is freed', () => {
+  it('a full disk makes the leader refuse commands and hand over until space is freed', () => {
     const cluster = Cluster.ready(3, { profile });
     cluster.simulation.runFor(limits.steadyMs);
     cluster.host('n3').setDiskFull(true);
@@ -183,7 +183,7 @@ describe('a full disk', () => {
     expect(cluster.texts('n3')).toContain('meanwhile');
   });
 
-  it('on a follower does not block commits, and the follower catches up later', () => {
+  it('a full disk on a follower does not block commits, and the follower catches up later', () => {
     const cluster = Cluster.ready(3, { profile });
     cluster.host('n1').setDiskFull(true);
     expect(fill(cluster, 'n3')).toBe('applied');
@@ -193,7 +193,7 @@ describe('a full disk', () => {
     cluster.untilEqual();
   });
 
-  it('makes a single replica refuse commands until space is freed', () => {
+  it('a full disk makes a single replica refuse commands until space is freed', () => {
     const cluster = Cluster.ready(1, { profile });
     cluster.host('n1').setDiskFull(true);
     const answers: string[] = [];
@@ -211,7 +211,7 @@ describe('a full disk', () => {
 });
 
 describe('membership', () => {
-  it('changes at the leader while the log keeps accepting commands', () => {
+  it('the leader changes the membership while the log keeps accepting commands', () => {
     const cluster = Cluster.ready(3);
     cluster.propose('n3', 'x');
     expect(cluster.change('n1', { kind: 'remove', id: 2 })).toMatchObject({ kind: 'not-leader' });
@@ -230,7 +230,7 @@ describe('membership', () => {
     ).toEqual([2, 3, 4]);
   });
 
-  it('is restored from the log rather than from the startup options', () => {
+  it('membership is restored from the log rather than from the startup options', () => {
     const cluster = Cluster.ready(2);
     cluster.change('n2', { kind: 'remove', id: 1 });
     cluster.restart('n2');
@@ -239,7 +239,7 @@ describe('membership', () => {
 });
 
 describe('closing a log', () => {
-  it('releases the folder for reopening despite a pending proposal', () => {
+  it('closing a log releases the folder for reopening despite a pending proposal', () => {
     const cluster = Cluster.ready(1);
     cluster.log('n1').propose(Buffer.from('x'), () => {});
     cluster.simulation.runFor(0);
@@ -252,7 +252,7 @@ describe('closing a log', () => {
     cluster.until(() => cluster.isLeading('n1'), 'it is opened again');
   });
 
-  it('lets the other replicas elect a leader within 500 ms', () => {
+  it('closing a log lets the other replicas elect a leader within 500 ms', () => {
     const cluster = Cluster.ready(3);
     cluster.log('n3').close(() => {});
     cluster.until(() => cluster.isLeading('n2'), 'n2 leads', 500);

@@ -7,7 +7,7 @@ const seeds = 10_000;
 const longerSeeds = 500;
 
 describe('the causal checker and the reference definition', () => {
-  it('agree on small consistent and inconsistent histories', () => {
+  it('the checker and the reference agree on small consistent and inconsistent histories', () => {
     const wrong = { found: 0, missed: 0 };
     for (let seed = 0; seed < seeds; seed++) {
       const history = randomHistory(seed);
@@ -24,7 +24,7 @@ describe('the causal checker and the reference definition', () => {
     expect(wrong.missed).toBeLessThan(wrong.found / 100);
   }, 120_000);
 
-  it('agree on histories of up to 70 operations', () => {
+  it('the checker and the reference agree on histories of up to 70 operations', () => {
     let wrong = 0;
     for (let seed = 0; seed < longerSeeds; seed++) {
       const history = randomHistory(seed, 70);

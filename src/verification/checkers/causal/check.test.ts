@@ -11,11 +11,11 @@ const seed = 7;
 describe('a history of 100,000 operations in 50 sessions', () => {
   const operations = longHistory();
 
-  it('is consistent as the model store produced it', () => {
+  it('accepts a history of 100,000 operations from the model store', () => {
     expect(checkCausal(historyOf(operations)), `longHistory of seed ${seed}`).toEqual({ ok: true });
   });
 
-  it('gets a five-line explanation when one session misses its own write', () => {
+  it('explains in five lines a missed own write among 100,000 operations', () => {
     const verdict = checkCausal(historyOf(withLostWrite(operations)));
     const lines = verdict.ok ? [] : verdict.violation.lines;
     expect(lines[0]).toBe('read-your-writes: A session did not see its own write.');

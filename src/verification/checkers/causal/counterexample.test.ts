@@ -8,7 +8,7 @@ import { isWrong, smallestWrong, type Way } from './testing/smallest.ts';
 const seeds = 1_500;
 
 describe('a counter-example', () => {
-  it('is inconsistent on its own, and is minimal', () => {
+  it('a counter-example is inconsistent on its own, and is minimal', () => {
     let wrong = 0;
     for (let seed = 0; seed < seeds; seed++) {
       const operations = changedHistory(seed);

@@ -12,9 +12,9 @@ const seeds = 10_000;
 describe('the linearizability checker agrees with the reference definition', () => {
   it('on histories of a register', () => agree('registerOf', models.register, models.register, registerOf));
   it('on a store split by key', () => agree('storeOf', models.store, wholeStoreModel, storeOf));
-  it('on histories of an unpartitioned key-value store', () =>
+  it('agrees with the reference on histories of an unpartitioned key-value store', () =>
     agree('storeOf', wholeStoreModel, wholeStoreModel, storeOf));
-  it('on histories of a ticket counter', () =>
+  it('agrees with the reference on histories of a ticket counter', () =>
     agree('ticketsOf', models.tickets, models.tickets, ticketsOf));
 });
 

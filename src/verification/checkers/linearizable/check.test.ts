@@ -13,11 +13,11 @@ const large = { seed: 7, clients: 10, operations: 100_000, lostShare: 0.01, take
 describe('a history of 100,000 operations by ten clients', () => {
   const history = simulate(new AtomicStore(100), large);
 
-  it('is linearizable for an atomic store of 100 keys', () => {
+  it('a large history is linearizable for an atomic store of 100 keys', () => {
     expect(checkLinearizable(keyValueModel, history), 'seed 7').toEqual({ type: 'linearizable' });
   });
 
-  it('gets a three-operation counter-example when one get returns a stale value', () => {
+  it('a large history gets a three-operation counter-example when one get returns a stale value', () => {
     const index = history.findIndex(({ input }, at) => at > 60_000 && input.type === 'get');
     const get = history[index];
     const put = history.find(({ input }) => input.type === 'put' && input.key === get?.input.key);
@@ -29,7 +29,7 @@ describe('a history of 100,000 operations by ten clients', () => {
     expect(verdict.counterExample.stuck.answer).toBe(answer);
   });
 
-  it('is linearizable for an atomic register and an atomic counter', () => {
+  it('a large history is linearizable for an atomic register and an atomic counter', () => {
     const register = simulate(new AtomicRegister(50), { ...large, lostShare: 0 });
     expect(checkLinearizable(registerModel(), register), 'seed 7').toEqual({ type: 'linearizable' });
     const tickets = simulate(new AtomicTickets(150_000), large);
@@ -44,12 +44,12 @@ describe('the step budget', () => {
   const right = drawn([row('a', 'write 0'), ...swaps].join('\n'), ofRegister);
   const wrong = [...right, ...drawn('b:                         |read 5|', ofRegister)];
 
-  it('makes the verdict undecided when it is exhausted', () => {
+  it('the step budget makes the verdict undecided when it is exhausted', () => {
     const verdict = checkLinearizable(registerModel(), wrong, { stepsMax: 5 });
     expect(verdict).toEqual({ type: 'undecided', steps: expect.any(Number) });
   });
 
-  it('never causes a wrong verdict, whatever its size', () => {
+  it('the step budget never causes a wrong verdict, whatever its size', () => {
     for (const [history, type] of [
       [right, 'linearizable'],
       [wrong, 'not-linearizable'],
@@ -62,7 +62,7 @@ describe('the step budget', () => {
     }
   });
 
-  it('is shared between partitions, so an undecided one does not hide a violation', () => {
+  it('the step budget is shared between partitions, so an undecided one does not hide a violation', () => {
     const undecided = ofKey('x', right);
     const stale = ofKey('y', drawn('z: |read 4|', ofRegister));
     expect(checkLinearizable(keyValueModel, undecided, { stepsMax: 6 }).type).toBe('undecided');
@@ -76,7 +76,7 @@ describe('invalid operation times', () => {
     ['a return before the call', 3, 2],
     ['a NaN call time', Number.NaN, 2],
     ['a NaN return time', 3, Number.NaN],
-  ])('are rejected: %s', (_, callMs, returnMs) => {
+  ])('invalid operation times are rejected: %s', (_, callMs, returnMs) => {
     const history = [
       { client: 'a', callMs, input: { type: 'read' } as const, answer: { returnMs, output: null } },
     ];

@@ -14,15 +14,15 @@ const seedsMax = 10_000;
 const wanted = 200;
 
 describe.each(registerMutations)('a register: $name', (mutation) => {
-  it('is detected', () => isFound(mutation, models.register, models.register, registerOf));
+  it('the mutation is detected', () => isFound(mutation, models.register, models.register, registerOf));
 });
 
 describe.each(storeMutations)('a store: $name', (mutation) => {
-  it('is detected', () => isFound(mutation, models.store, wholeStoreModel, storeOf));
+  it('the mutation is detected', () => isFound(mutation, models.store, wholeStoreModel, storeOf));
 });
 
 describe.each(ticketMutations)('tickets: $name', (mutation) => {
-  it('is detected', () => isFound(mutation, models.tickets, models.tickets, ticketsOf));
+  it('the mutation is detected', () => isFound(mutation, models.tickets, models.tickets, ticketsOf));
 });
 
 it('accepts unmutated histories of a register, a store and a counter', () => {

@@ -92,14 +92,14 @@ describe('log violations', () => {
 describe('an append without a response', () => {
   const finals = [holding('1', 'Tux', 'Tux')];
 
-  it('may appear in the log once or not at all', () => {
+  it('an unacknowledged append may appear in the log once or not at all', () => {
     const appends = [append('a', 0, 'Tux', 0), append('b', 0, 'Tux')];
     expect(told({ appends, finals })).toEqual([]);
     expect(told({ appends, finals: [holding('1', 'Tux')] })).toEqual([]);
     expect(told({ appends, finals: [holding('1', 'Tux', 'Tux', 'Tux')] })[0]).toMatch(/^Number 2 is "Tux"/);
   });
 
-  it('cannot explain an entry that existed before it was called', () => {
+  it('an unacknowledged append cannot explain an entry that existed before it was called', () => {
     const appends = [append('a', 0, 'Tux', 1), append('b', 6, 'Tux')];
     expect(told({ appends, finals })[0]).toMatch(/^Number 0 is "Tux", which no request explains/);
     const earlier = [append('a', 0, 'Tux', 1), append('b', 5, 'Tux')];

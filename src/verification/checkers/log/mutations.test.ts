@@ -10,7 +10,7 @@ const seedsMax = 20_000;
 const wanted = 300;
 
 describe.each(mutations)('$name', ({ changed, kinds }) => {
-  it('is detected with an expected violation kind', () => {
+  it('the mutation is detected with an expected violation kind', () => {
     let wrong = 0;
     for (let seed = 0; seed < seedsMax && wrong < wanted; seed++) {
       const history = changed(shortHistory(seed), new Prng(seed));

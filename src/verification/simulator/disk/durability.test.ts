@@ -48,7 +48,7 @@ function runs(bytes: Uint8Array | undefined): string {
 }
 
 describe('a power cut', () => {
-  it('keeps a file whose data and directory entry were synced', () => {
+  it('a power cut keeps a file whose data and directory entry were synced', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 5000), 'both');
       powerCycle(at);
@@ -57,7 +57,7 @@ describe('a power cut', () => {
     expect([...seen.keys()]).toEqual(['a 5000']);
   });
 
-  it('may lose a synced file whose directory was not synced', () => {
+  it('a power cut may lose a synced file whose directory was not synced', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 100), 'file');
       powerCycle(at);
@@ -66,7 +66,7 @@ describe('a power cut', () => {
     expect([...seen.keys()].sort()).toEqual(['a', 'missing']);
   });
 
-  it('keeps all, none or torn parts of an unsynced write', () => {
+  it('a power cut keeps all, none or torn parts of an unsynced write', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 4096), 'both');
       const file = open(at, '/file');
@@ -79,7 +79,7 @@ describe('a power cut', () => {
     expect([...seen.keys()].filter((each) => each.length > 1).length).toBeGreaterThan(5);
   });
 
-  it('occasionally tears a write within a sector', () => {
+  it('a power cut occasionally tears a write within a sector', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 512), 'both');
       const file = open(at, '/file');
@@ -91,7 +91,7 @@ describe('a power cut', () => {
     expect(seen.get('ba')).toBeLessThan(30);
   });
 
-  it('may keep a later unsynced write and lose an earlier one', () => {
+  it('a power cut may keep a later unsynced write and lose an earlier one', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('-', 2), 'both');
       const file = open(at, '/file');
@@ -103,7 +103,7 @@ describe('a power cut', () => {
     expect([...seen.keys()].sort()).toEqual(['-', '-b', 'a-', 'ab']);
   });
 
-  it('may leave zeros where the file length was persisted but the data was not', () => {
+  it('a power cut may leave zeros where the file length was persisted but the data was not', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 100), 'both');
       const file = open(at, '/file');
@@ -115,7 +115,7 @@ describe('a power cut', () => {
     expect([...seen.keys()].every((each) => each.startsWith('a'))).toBe(true);
   });
 
-  it('may lose a write that had not completed when a sync began', () => {
+  it('a power cut may lose a write that had not completed when a sync began', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('-', 2), 'both');
       const file = open(at, '/file');
@@ -132,7 +132,7 @@ describe('a power cut', () => {
     expect([...seen.keys()].sort()).toEqual(['a-', 'ab']);
   });
 
-  it('may or may not apply a write that is in flight', () => {
+  it('a power cut may or may not apply a write that is in flight', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('-', 1), 'both');
       const file = open(at, '/file');
@@ -148,7 +148,7 @@ describe('a write-through write', () => {
   const openThrough = ({ host, ok }: Stage, path: string): DiskFile =>
     ok<DiskFile>((done) => host.disk.open(path, { create: true, writeThrough: true }, done));
 
-  it('survives a power cut intact once it has completed', () => {
+  it('a write-through write survives a power cut intact once it has completed', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 5000), 'both');
       const file = openThrough(at, '/file');
@@ -159,7 +159,7 @@ describe('a write-through write', () => {
     expect([...seen.keys()]).toEqual(['ab 9000']);
   });
 
-  it('does not make other unsynced writes durable', () => {
+  it('a write-through write does not make other unsynced writes durable', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('-', 4), 'both');
       const file = open(at, '/file');
@@ -172,7 +172,7 @@ describe('a write-through write', () => {
     expect([...seen.keys()].sort()).toEqual(['-b-', '-bc', 'ab-', 'abc']);
   });
 
-  it('may be readable after it fails, and still be lost in a power cut', () => {
+  it('a write-through write may be readable after it fails, and still be lost in a power cut', () => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 300; seed++) {
       const at = stage(seed, { writeFailureChance: 0.3 });
@@ -191,7 +191,7 @@ describe('a write-through write', () => {
     expect(seen).toContain('a');
   });
 
-  it('does not keep a later sync from persisting other writes when it fails', () => {
+  it('a write-through write does not keep a later sync from persisting other writes when it fails', () => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 300; seed++) {
       const at = stage(seed, { writeFailureChance: 0.3 });
@@ -210,7 +210,7 @@ describe('a write-through write', () => {
     expect([...seen].sort()).toEqual(['a', 'aba']);
   });
 
-  it('can be torn by a power cut while it is in flight', () => {
+  it('a write-through write can be torn by a power cut while it is in flight', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 4096), 'both');
       openThrough(at, '/file').write(0, letters('b', 4096), () => expect.unreachable());
@@ -223,7 +223,7 @@ describe('a write-through write', () => {
 });
 
 describe('a lock', () => {
-  it('is released by a process crash or a power cut', () => {
+  it('a lock is released by a process crash or a power cut', () => {
     for (const kind of ['process', 'power'] as const) {
       const at = stage(1);
       const lock = (): DiskOutcome<DiskLock> => at.do<DiskLock>((done) => at.host.disk.lock('/lock', done));
@@ -235,7 +235,7 @@ describe('a lock', () => {
     }
   });
 
-  it('is released even if the release reports a disk error', () => {
+  it('a lock is released even if the release reports a disk error', () => {
     let failed = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const at = stage(seed, { readFailureChance: 0.5 });
@@ -250,7 +250,7 @@ describe('a lock', () => {
     expect(failed).toBeGreaterThan(0);
   });
 
-  it('is held until the pending operations of a crashed holder complete', () => {
+  it('a lock is held until the pending operations of a crashed holder complete', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('-', 1), 'both');
       const file = open(at, '/file');
@@ -266,7 +266,7 @@ describe('a lock', () => {
 });
 
 describe('a rename', () => {
-  it('leaves the old file or the new one after a power cut', () => {
+  it('a rename leaves the old file or the new one after a power cut', () => {
     const seen = outcomes((at) => {
       write(at, '/current', letters('a', 1000), 'both');
       write(at, '/new', letters('b', 2000), 'both');
@@ -277,7 +277,7 @@ describe('a rename', () => {
     expect([...seen.keys()].sort()).toEqual(['a b', 'b missing']);
   });
 
-  it('is durable once the folder is synced', () => {
+  it('a rename is durable once the folder is synced', () => {
     const seen = outcomes((at) => {
       write(at, '/current', letters('a', 1000), 'both');
       write(at, '/new', letters('b', 2000), 'both');
@@ -289,7 +289,7 @@ describe('a rename', () => {
     expect([...seen.keys()]).toEqual(['b missing']);
   });
 
-  it('may install an empty file if the new contents were never synced', () => {
+  it('a rename may install an empty file if the new contents were never synced', () => {
     const seen = outcomes((at) => {
       write(at, '/current', letters('a', 1000), 'both');
       write(at, '/new', letters('b', 2000), 'nothing');
@@ -302,7 +302,7 @@ describe('a rename', () => {
     expect([...seen.keys()].some((each) => each.includes('a'))).toBe(false);
   });
 
-  it('never loses a file that it moves between two folders', () => {
+  it('a rename never loses a file that it moves between two folders', () => {
     const seen = outcomes((at) => {
       const { disk } = at.host;
       for (const folder of ['/left', '/right']) at.ok<void>((done) => disk.makeDirectory(folder, done));
@@ -318,7 +318,7 @@ describe('a rename', () => {
 });
 
 describe('a process crash without a power cut', () => {
-  it('keeps unsynced writes', () => {
+  it('a process crash keeps unsynced writes', () => {
     const seen = outcomes((at) => {
       write(at, '/file', letters('a', 5000), 'nothing');
       at.host.crash('process');
@@ -328,7 +328,7 @@ describe('a process crash without a power cut', () => {
     expect([...seen.keys()]).toEqual(['a']);
   });
 
-  it('lets a write in flight complete', () => {
+  it('a process crash lets a write in flight complete', () => {
     const at = stage(1);
     const file = open(at, '/file');
     file.write(0, letters('a', 10), () => expect.unreachable());

@@ -56,7 +56,7 @@ describe('a disk with limited capacity', () => {
 });
 
 describe('a full disk', () => {
-  it('allows overwrites but no writes past the end of a file', () => {
+  it('a full disk allows overwrites but no writes past the end of a file', () => {
     const at = stage();
     at.write(0, 2 * blockBytes + 100);
     at.full(true);
@@ -69,7 +69,7 @@ describe('a full disk', () => {
     expect(at.write(2 * blockBytes + 99, 2)).toBe('ok');
   });
 
-  it('rejects writes into holes left by an extension or a gap', () => {
+  it('a full disk rejects writes into holes left by an extension or a gap', () => {
     const at = stage();
     at.write(0, 10);
     at.do<void>((done) => at.file.truncate(3 * blockBytes, done));
@@ -82,7 +82,7 @@ describe('a full disk', () => {
     expect(at.write(4 * blockBytes, 10)).toBe('ok');
   });
 
-  it('rejects writes to a range that was truncated and extended again', () => {
+  it('a full disk rejects writes to a range that was truncated and extended again', () => {
     const at = stage();
     at.write(0, 2 * blockBytes);
     at.full(true);
@@ -93,7 +93,7 @@ describe('a full disk', () => {
     expect(at.write(0, blockBytes)).toBe('ok');
   });
 
-  it('applies at most the part of a failed write that fits', () => {
+  it('a full disk applies at most the part of a failed write that fits', () => {
     const lengths = new Set<number>();
     for (let seed = 1; seed <= 50; seed++) {
       const at = stage({}, seed);
@@ -109,7 +109,7 @@ describe('a full disk', () => {
     expect(lengths.size).toBeGreaterThan(5);
   });
 
-  it('rejects even overwrites on a copy-on-write file system', () => {
+  it('a full disk rejects even overwrites on a copy-on-write file system', () => {
     const at = stage({ copiesOnWrite: true });
     at.write(0, 100);
     at.full(true);

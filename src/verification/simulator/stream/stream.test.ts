@@ -59,7 +59,7 @@ function silence(profile: FaultProfile, silenceMsMax: number): FaultProfile {
 }
 
 describe('streams', () => {
-  it('are only delayed by a short partition', () => {
+  it('streams are only delayed by a short partition', () => {
     const { simulation, client, accepted } = stage();
     const partition = simulation.partition(['client'], ['server']);
     client.connection?.write(new Uint8Array(500_000));
@@ -71,7 +71,7 @@ describe('streams', () => {
     expect([client.events, accepted[0]?.events]).toEqual([['opened'], []]);
   });
 
-  it('time out in a long partition, but only on the side that awaits an acknowledgement', () => {
+  it('streams time out in a long partition, but only on the side that awaits an acknowledgement', () => {
     const { simulation, client, accepted } = stage(silence(calm, 5000));
     simulation.partition(['client'], ['server']);
     client.connection?.write(new Uint8Array(10));
@@ -88,7 +88,7 @@ describe('streams', () => {
     expect(accepted[0]?.events).toEqual(['reset']);
   });
 
-  it('survive a long partition while idle', () => {
+  it('streams survive a long partition while idle', () => {
     const { simulation, client, accepted } = stage();
     const partition = simulation.partition(['client'], ['server']);
     simulation.runFor(3_600_000);
@@ -98,7 +98,7 @@ describe('streams', () => {
     expect(accepted[0]?.bytes).toBe(7);
   });
 
-  it('time out when connecting to a partitioned or powered-off host', () => {
+  it('streams time out when connecting to a partitioned or powered-off host', () => {
     const { simulation } = stage(silence(calm, 2000));
     simulation.partition(['client'], ['server'], { oneWay: true });
     const cut = connect(simulation);
@@ -111,7 +111,7 @@ describe('streams', () => {
     expect(dark.events).toEqual(['timeout']);
   });
 
-  it('connect to a paused host, whose program accepts them when it resumes', () => {
+  it('streams connect to a paused host, whose program accepts them when it resumes', () => {
     const { simulation, accepted } = stage();
     simulation.host('server').pause();
     const client = connect(simulation);
@@ -124,7 +124,7 @@ describe('streams', () => {
     expect(accepted[1]?.bytes).toBe(1000);
   });
 
-  it('apply backpressure without timing out while the reader is paused', () => {
+  it('streams apply backpressure without timing out while the reader is paused', () => {
     const { simulation, client, accepted } = stage();
     simulation.host('server').pause();
     let written = 0;
@@ -140,7 +140,7 @@ describe('streams', () => {
 });
 
 describe('streams and crashes', () => {
-  it('end or reset when the peer process dies, and new ones are refused', () => {
+  it('streams end or reset when the peer process dies, and new ones are refused', () => {
     const seen = new Set<string>();
     for (let round = 0; round < 20; round++) {
       const { simulation, client } = stage(calm, round);
@@ -154,7 +154,7 @@ describe('streams and crashes', () => {
     expect([...seen].sort()).toEqual(['opened ended', 'opened reset']);
   });
 
-  it('deliver what a process had written before it died, unless they are reset', () => {
+  it('streams deliver what a process had written before it died, unless they are reset', () => {
     const seen = new Set<string>();
     for (let round = 0; round < 20; round++) {
       const { simulation, client, accepted } = stage(calm, round);
@@ -168,7 +168,7 @@ describe('streams and crashes', () => {
     expect([...seen].some((each) => each.endsWith('reset'))).toBe(true);
   });
 
-  it('fall silent when the power is cut, and reset once the host is back', () => {
+  it('streams fall silent when the power is cut, and reset once the host is back', () => {
     const { simulation, client } = stage();
     simulation.host('server').crash('power');
     simulation.runFor(60_000);
@@ -184,7 +184,7 @@ describe('streams and crashes', () => {
     expect(again.events).toEqual(['opened']);
   });
 
-  it('are not delivered to the next incarnation of the process', () => {
+  it('streams are not delivered to the next incarnation of the process', () => {
     const { simulation, client, accepted } = stage();
     client.connection?.write(new Uint8Array(200_000));
     simulation.host('server').crash('process');
@@ -209,7 +209,7 @@ describe('streams over a lossy link', () => {
     },
   };
 
-  it('accept each connection once, however often its packets are replayed', () => {
+  it('streams accept each connection once, however often its packets are replayed', () => {
     const { simulation, accepted } = stage(bad);
     const clients = Array.from({ length: 50 }, () => connect(simulation));
     for (const client of clients) client.connection?.write(new Uint8Array(100));
@@ -222,7 +222,7 @@ describe('streams over a lossy link', () => {
     expect(accepted.filter((end) => end.bytes > 100)).toEqual([]);
   });
 
-  it('close cleanly on both sides although the last acknowledgement may be lost', () => {
+  it('streams close cleanly on both sides although the last acknowledgement may be lost', () => {
     const { simulation, client, accepted } = stage(bad);
     const clients = [client, ...Array.from({ length: 50 }, () => connect(simulation))];
     expect(simulation.runUntil(() => accepted.length === 51, 30_000)).toBe(true);
@@ -232,7 +232,7 @@ describe('streams over a lossy link', () => {
     expect(new Set(accepted.map((end) => end.events.join()))).toEqual(new Set(['ended,closed']));
   });
 
-  it('recover from packet loss quickly, without a timeout for each packet', () => {
+  it('streams recover from packet loss quickly, without a timeout for each packet', () => {
     const { simulation, client, accepted } = stage({
       ...calm,
       network: { ...calm.network, lossChance: 0.02 },

@@ -51,7 +51,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
   }
 
   describe(`on ${name} a user who is deleted`, () => {
-    it('has all chats deleted and their connections closed', async () => {
+    it('a deleted user has all chats deleted and their connections closed', async () => {
       const all = await stage();
       await all.chat.startChat(await all.chat.authen.join('carl'), all.ben);
       const members = await talk(all);
@@ -61,7 +61,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
       expect(await all.left()).toEqual([1, 0, 0]);
     });
 
-    it('has all chats deleted even if chat was down at the time', async () => {
+    it('a deleted user has all chats deleted even if chat was down at the time', async () => {
       const all = await stage();
       await talk(all);
       await all.chat.withoutServices(async () => {
@@ -71,7 +71,7 @@ export function userChangesAcceptance(name: string, newPlace: () => Promise<Test
       await expect.poll(all.left).toEqual([0, 0, 0]);
     });
 
-    it('cannot start a chat, even right after a successful user lookup', async () => {
+    it('a deleted user cannot start a chat, even right after a successful user lookup', async () => {
       const all = await stage();
       const chats = new Chats(all.database, host.random);
       expect(await chats.start(all.anna.id, all.ben.id)).toBeDefined();

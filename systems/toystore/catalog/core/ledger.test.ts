@@ -85,7 +85,7 @@ describe('a request', () => {
     return decision;
   };
 
-  it('stays refused on retry even when stock has become available', () => {
+  it('a request stays refused on retry even when stock has become available', () => {
     const ledger = opened();
     expect(take(ledger, 1, 15)).toBe('15 Tux');
     expect(take(ledger, 2, 15)).toBe('not-enough-stock');
@@ -94,20 +94,20 @@ describe('a request', () => {
     expect(take(ledger, 3, 15)).toBe('15 Tux');
   });
 
-  it('gets its first result on retry even with a different quantity', () => {
+  it('a request gets its first result on retry even with a different quantity', () => {
     const ledger = opened();
     expect([take(ledger, 1, 2), take(ledger, 1, 5)]).toEqual(['2 Tux', '2 Tux']);
     expect(left(ledger)).toEqual([18, 15, 0]);
   });
 
-  it('takes no stock when its release arrives first', () => {
+  it('a request takes no stock when its release arrives first', () => {
     const ledger = opened();
     expect(release(ledger, 7).verdict).toEqual({ kind: 'released', isBack: false });
     expect(take(ledger, 7, 1)).toBe('released');
     expect(left(ledger)).toEqual([20, 15, 0]);
   });
 
-  it('returns its stock once when it is released twice', () => {
+  it('a request returns its stock once when it is released twice', () => {
     const ledger = opened();
     take(ledger, 'a', 4);
     const answers = [release(ledger, 'a'), release(ledger, 'a')].map(({ verdict }) => verdict);
@@ -118,7 +118,7 @@ describe('a request', () => {
     expect(left(ledger)).toEqual([20, 15, 0]);
   });
 
-  it('is forgotten and refused when its numeric id is below the settled mark', () => {
+  it('a request is forgotten and refused when its numeric id is below the settled mark', () => {
     const ledger = opened();
     for (const id of [1, 2, 'text', 3]) take(ledger, id, 1);
     expect(take(ledger, 9, 1, 3)).toBe('1 Tux');
@@ -133,7 +133,7 @@ describe('a request', () => {
     expect(left(ledger)).toEqual([14, 15, 0]);
   });
 
-  it('is evicted oldest first when too many remain unsettled', {
+  it('a request is evicted oldest first when too many remain unsettled', {
     timeout: 60_000,
   }, () => {
     const ledger = opened();

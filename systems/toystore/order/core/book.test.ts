@@ -121,7 +121,7 @@ describe('the order book', () => {
 });
 
 describe('a snapshot', () => {
-  it('captures the book at its start despite concurrent commands', () => {
+  it('a snapshot captures the book at its start despite concurrent commands', () => {
     const reader = new Reader();
     for (let key = 1; key <= limits.pageOrders + 10; key++) reader.accept(key, `toy ${key % 150}`, key);
     for (let key = 10_001; key <= 10_250; key++) reader.intent(key, 'Uno');
@@ -150,7 +150,7 @@ describe('a snapshot', () => {
     expect([...copy.open]).toEqual([]);
   });
 
-  it('matches the golden encoding', () => {
+  it('a snapshot matches the golden encoding', () => {
     const reader = new Reader();
     reader.accept(1, 'Tux', 2);
     reader.do({ kind: 'abandoned', request: reader.intent(2, 'Uno', 3) });

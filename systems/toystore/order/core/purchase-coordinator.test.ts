@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 
 describe('a purchase', () => {
-  it('logs its intent, takes stock, logs its outcome and then responds', () => {
+  it('a purchase logs its intent, takes stock, logs its outcome and then responds', () => {
     scene.order(1, 'a');
     expect(scene.news()).toBe('propose intent');
     scene.commit();
@@ -23,7 +23,7 @@ describe('a purchase', () => {
     expect(scene.coordinator.isIdle).toBe(true);
   });
 
-  it('is refused when the catalog has too little stock', () => {
+  it('a purchase is refused when the catalog has too little stock', () => {
     scene.order(1, 'a');
     scene.commit();
     scene.answer('refused');
@@ -31,7 +31,7 @@ describe('a purchase', () => {
     expect(scene.news()).toContain('tell 1 refused not-enough-stock');
   });
 
-  it('is shared by all requests with its key, at any stage', () => {
+  it('a purchase is shared by all requests with its key, at any stage', () => {
     scene.order(1, 'a');
     scene.order(2, 'a');
     scene.commit();
@@ -46,7 +46,7 @@ describe('a purchase', () => {
     );
   });
 
-  it('is not accepted after its client disconnects, until a retry arrives', () => {
+  it('a purchase is not accepted after its client disconnects, until a retry arrives', () => {
     scene.order(1, 'a');
     scene.commit();
     scene.step({ type: 'left', ticket: 1 });
@@ -59,7 +59,7 @@ describe('a purchase', () => {
     expect(scene.news()).toBe('propose accepted, tell 2 accepted 0');
   });
 
-  it('is redirected when leadership is lost, even midway', () => {
+  it('a purchase is redirected when leadership is lost, even midway', () => {
     scene.order(1, 'a');
     scene.commit();
     scene.news();
@@ -69,7 +69,7 @@ describe('a purchase', () => {
     expect(scene.news()).toBe('tell 1 elsewhere, tell 2 elsewhere');
   });
 
-  it('has an unknown outcome when leadership is lost after its acceptance is proposed', () => {
+  it('a purchase has an unknown outcome when leadership is lost after its acceptance is proposed', () => {
     scene.order(1, 'a');
     scene.commit();
     scene.answer('taken');
@@ -87,7 +87,7 @@ describe('a purchase that times out', () => {
     scene.news();
   });
 
-  it('fails once its abandonment is committed, and retries the release until it is confirmed', () => {
+  it('a timed-out purchase fails once its abandonment commits, and retries the release', () => {
     scene.tick(999);
     expect(scene.news()).toBe('');
     scene.tick(1);
@@ -105,7 +105,7 @@ describe('a purchase that times out', () => {
     expect(scene.coordinator.isIdle).toBe(true);
   });
 
-  it('is not revived by a late catalog response', () => {
+  it('a purchase is not revived by a late catalog response', () => {
     scene.tick(1_000);
     scene.answer('taken');
     scene.commit();
@@ -126,7 +126,7 @@ describe('a new leader', () => {
     scene.step({ type: 'leading' });
   });
 
-  it('resumes the purchases that a client retries and abandons the others', () => {
+  it('a new leader resumes the purchases that a client retries and abandons the others', () => {
     scene.tick(limits.orphanMs - 1);
     expect(scene.news()).toBe('');
     scene.order(3, 'b');
@@ -139,14 +139,14 @@ describe('a new leader', () => {
 });
 
 describe('a proposal that the log refuses', () => {
-  it('fails the purchase without side effects when it is the intent', () => {
+  it('a purchase fails without side effects when the log refuses its intent', () => {
     scene.order(1, 'a');
     scene.refuse('full');
     expect(scene.news()).toBe('propose intent, tell 1 failed full');
     expect(scene.coordinator.isIdle).toBe(true);
   });
 
-  it('is retried when it is the outcome', () => {
+  it('the outcome of a purchase is proposed again when the log refuses it', () => {
     scene.order(1, 'a');
     scene.commit();
     scene.answer('taken');

@@ -160,7 +160,7 @@ async function ticks(both: Both): Promise<void> {
 }
 
 describe('leases in Redis', { timeout: 60_000 }, () => {
-  it('make the same decisions as the in-memory core on random histories', async () => {
+  it('Redis leases make the same decisions as the in-memory core on random histories', async () => {
     const first = seedOf(import.meta.url);
     for (let seed = first; seed < first + 3; seed++) {
       await playHistory(seed).catch((error) => {
@@ -169,7 +169,7 @@ describe('leases in Redis', { timeout: 60_000 }, () => {
     }
   });
 
-  it('ignore backward and large forward jumps of the Redis clock', async () => {
+  it('Redis leases ignore backward and large forward jumps of the Redis clock', async () => {
     await removeKeys(address);
     const both = new Both();
     await both.pass(0);
@@ -198,7 +198,7 @@ describe('leases in Redis', { timeout: 60_000 }, () => {
     expect((await leases.load(connection, 'run')).outcome.instances).toHaveLength(0);
   });
 
-  it('start a new epoch when Redis restarts (keeping instances) or loses keys', async () => {
+  it('Redis leases start a new epoch when Redis restarts (keeping instances) or loses keys', async () => {
     await removeKeys(address);
     const lives = ['e1', 'e2', 'e3'];
     const { prefix } = address;

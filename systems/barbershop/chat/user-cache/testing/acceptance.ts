@@ -88,7 +88,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
   });
 
   describe(`the cache of users on ${name}`, () => {
-    it('is shared by all instances and logs its hits and writes', async () => {
+    it('the cache is shared by all instances and logs its hits and writes', async () => {
       const [first, second] = [peopleAt(0), peopleAt(1)];
       await expect
         .poll(() => first.people.ask(7).then(() => logged.join('')))
@@ -101,7 +101,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       expect(await first.people.find(999)).toBeUndefined();
     });
 
-    it('invalidates a user who changes or is deleted', async () => {
+    it('the cache invalidates a user who changes or is deleted', async () => {
       const { people, asked, findAll } = peopleAt(0);
       await findAll();
       await change([3]);
@@ -113,7 +113,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       expect(await people.inSession(3, 0)).toBeUndefined();
     });
 
-    it('ignores an entry that was fetched before a change but stored after it', async () => {
+    it('the cache ignores an entry that was fetched before a change but stored after it', async () => {
       const { people, asked } = peopleAt(0);
       const before = await people.ask(5);
       await change([5]);
@@ -123,7 +123,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       expect(asked).toEqual([5]);
     });
 
-    it('misses while a shard is down and ignores its stale entries when it returns', async () => {
+    it('the cache misses while a shard is down and ignores its stale entries when it returns', async () => {
       const { asked, findAll } = peopleAt(0);
       await expect.poll(() => findAll().then(() => asked)).toEqual([]);
       await nodes.takeAway();
@@ -148,7 +148,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       await expect.poll(() => findAll().then(() => asked), { timeout: 5_000 }).toEqual([]);
     }, 30_000);
 
-    it('serves every user while a shard is unresponsive', async () => {
+    it('the cache serves every user while a shard is unresponsive', async () => {
       const { asked, findAll } = peopleAt(0);
       await expect.poll(() => findAll().then(() => asked)).toEqual([]);
       nodes.silence();
