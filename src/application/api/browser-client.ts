@@ -64,7 +64,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
   return methodsOf(api, { send, pause, urlCheck }) as FetchClient<A>;
 }
 
-/** The text of a URL is clear if the schema names just the type of the value. */
+/** The text in a URL is unambiguous if the schema names only the type of the value. */
 const urlCheck: Judge['urlCheck'] = (schema) => {
   const { properties } = jsonSchemaOf(schema, 'input') ?? {};
   const isClear = (value: unknown, { type, items }: JsonSchema = {}): boolean =>

@@ -5,7 +5,7 @@ import type { ApiError } from './errors.ts';
 /** The options of a call that every client has. */
 export interface FetchCallOptions {
   readonly signal?: AbortSignal | undefined;
-  /** The timeout of the call. That of a stream or a download ends when its response begins. */
+  /** The timeout of the call. For a stream or a download, the timeout ends when the response begins. */
   readonly timeoutMs?: number | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** For `idempotencyKey: 'header'`. The default is a new random key for each call. */
@@ -39,7 +39,7 @@ type Texts<Fields> = { readonly [Name in keyof Fields]: string };
 /** A successful response, or a redirect. */
 export interface Responded<Op extends Operation> {
   readonly status: number;
-  /** Names are in lower case. */
+  /** The response headers, with lower-case names. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>> &
     (Op extends { readonly responseHeaders: infer S } ? Texts<OutputOf<S>> : unknown);
   readonly value: ValueOf<Op>;

@@ -84,13 +84,16 @@ async function sendWithFetch(
   return receivedOf(response);
 }
 
-/** The schema may not read the fields that JSON cannot represent. */
+/** Whether the schema accepts the JSON form of an input: it may not read the fields that JSON loses. */
 async function acceptsLossy(schema: Schema, input: unknown, json: unknown): Promise<boolean> {
   const [meant, read] = await Promise.all([validateJson(schema, input), validateJson(schema, json)]);
   return !(meant.problems || read.problems || differenceOf(meant.value, read.value, false));
 }
 
-/** Reads the URL back as the service will, so that an older service sees no new parameter without need. */
+/**
+ * Parses the URL as the service will, so that the extra query parameter, which an older service does not
+ * know, is sent only when needed.
+ */
 const urlCheck: Judge['urlCheck'] = (schema, isPartial) => {
   const read = urlReader(schema, isPartial);
   return (fields, texts) => read(texts).every((each) => differenceOf(fields, each, false) === undefined);

@@ -6,14 +6,14 @@ import type { OperationRequest, OperationResponse, ResponseHeaders } from './exc
 import type { Download, Upload } from './transfers.ts';
 import type { User } from './wire.ts';
 
-/** `Then` if the operation has the option. */
+/** Resolves to `Then` if the operation has the option. */
 type With<Op, Option extends string, Then> = Op extends {
   readonly [Name in Option]: object | string | true;
 }
   ? Then
   : unknown;
 
-/** The fields that a schema yields replace the text of the same names. */
+/** The fields that a schema yields replace the raw text values of the same names. */
 type Declared<Texts, S> = [S] extends [object] ? OutputOf<S> & Readonly<Record<string, unknown>> : Texts;
 
 type RequestOf<Op extends Operation> = Omit<OperationRequest, 'headers' | 'cookies'> & {
@@ -44,7 +44,10 @@ export type OperationContext<Op extends Operation, Tables = AnyTables, Who = Use
   'idempotencyKey',
   {
     readonly tx: Transaction<Tables>;
-    /** The same for every repetition of this request, and for no other: pass it to the services it calls. */
+    /**
+     * A key that is the same for every retry of this request, and for no other request. Pass it to the
+     * services that the handler calls.
+     */
     readonly idempotencyKey: string;
   }
 > &
@@ -83,7 +86,7 @@ export type Authorizers<A extends Api, Who> = {
   ) => Awaitable<boolean>;
 };
 
-/** `Hidden` are the names in `uses`, which win over those of an operation's context. */
+/** `Hidden` are the names in `uses`, which take precedence over the members of an operation's context. */
 export type Handlers<A extends Api, Context, Tables = AnyTables, Who = User, Hidden = never> = {
   readonly [Name in keyof A['operations']]: (
     input: OutputOf<A['operations'][Name]['input']>,
@@ -96,7 +99,7 @@ export type Without<T, Hidden> = [keyof T & Hidden] extends [never] ? T : Omit<T
 /** The response of the handler, or of its declared failure. Middleware must return it. */
 export interface Outcome<Added = unknown> {
   readonly status: number;
-  /** Never set: it carries the type of what the middleware has added. */
+  /** Never set at run time. The field only carries the type of what the middleware has added. */
   readonly added?: Added;
 }
 
@@ -130,7 +133,7 @@ export type Middleware<Context = MiddlewareContext, Added = unknown> = (
   next: Next,
 ) => Promise<Outcome<Added>>;
 
-/** The types follow what the first four add to the context. */
+/** A list of middleware. The types track what the first four entries add to the context. */
 export type MiddlewareChain<Context, A1, A2, A3, A4> = readonly [
   Middleware<Context, A1>?,
   Middleware<Context & NoInfer<A1>, A2>?,

@@ -48,7 +48,10 @@ export interface Operation {
   readonly cursor?: ((item: never) => string | number) | undefined;
   /** The request's body is a file, and the input is in the URL. */
   readonly upload?: FileTerms | undefined;
-  /** The response's body is a file. Beside `output`, it is one if the handler returns a `Blob`. */
+  /**
+   * The response body is a file. If `output` is also set, the body is a file only when the handler returns a
+   * `Blob`.
+   */
   readonly download?: FileTerms | undefined;
   /** Gives the handler a `signal` that is aborted when the client leaves. */
   readonly abortable?: boolean | undefined;
@@ -179,6 +182,8 @@ export const statusesOf = ({ status, output, stream, download }: Operation): rea
 /** @internal */
 export const isRedirect = (status: number): boolean => status >= 300 && status < 400;
 
-/** @internal Whether a body is not one JSON value or can be abandoned, which only HTTP can carry. */
+/**
+ * @internal Whether a body is not one JSON value or the call can be aborted. Only HTTP carries such calls.
+ */
 export const hasOwnBody = ({ stream, upload, download, rawBody, abortable }: Operation): boolean =>
   Boolean(stream || upload || download || rawBody || abortable);

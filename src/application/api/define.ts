@@ -137,7 +137,7 @@ function statusProblem(operation: Operation): string | undefined {
 function bodyProblem({ method, operation }: Binding): string | undefined {
   const { output, stream, cursor, upload, download, rawBody, idempotencyKey } = operation;
   if (stream && (output || download)) return 'can have only one of output, stream and download';
-  // A client tells the two apart by the media type.
+  // A client tells a JSON output from a download by the media type.
   if (output && download && (download.types ?? ['*/*']).some((type) => /\/(\*|json)$/.test(type))) {
     return 'can have only one of output and download, unless the download lists its types, without JSON';
   }

@@ -6,10 +6,10 @@ import { isRedirect, type Operation } from './contract.ts';
 /** What a handler may know of a request besides its input. */
 export interface OperationRequest {
   readonly method: string;
-  /** Names are in lower case. */
+  /** The request headers, with lower-case names. */
   readonly headers: IncomingHttpHeaders;
   readonly cookies: Readonly<Record<string, string | undefined>>;
-  /** The two ends, as for `gateways.clientOf(request)`. A call over a link has no addresses. */
+  /** The connection's addresses, as for `gateways.clientOf(request)`. A call over a link has none. */
   readonly socket: {
     readonly remoteAddress: string | undefined;
     readonly localAddress?: string | undefined;
@@ -52,13 +52,13 @@ export function requestOf(method: string, { headers, socket }: EndpointRequest):
   return { method, headers, cookies, socket: { remoteAddress, localAddress, localPort } };
 }
 
-/** The server writes these itself. */
+/** Headers that the server writes itself. */
 const reservedHeaders = /^(content-(length|type|encoding)|transfer-encoding|connection|x-holdfast-.*)$/;
 
 /** Collects the status and headers of a response. A mistake throws, which is a server error. */
 export class ResponseBuilder implements OperationResponse {
   chosenStatus: number | undefined;
-  /** The values as they were given, for the schema. */
+  /** The header values as they were given, for validation against the schema. */
   given: Record<string, unknown> | undefined;
   headers: Record<string, string | string[]> | undefined;
   readonly #statuses: readonly number[];

@@ -29,7 +29,7 @@ export async function declaredFailure(binding: Binding, error: unknown): Promise
   const isUpstream401 =
     error instanceof HoldfastError && error.answered && error.code === 'unauthenticated';
   if (!(error instanceof InvalidInput || isUpstream401)) throw error;
-  // The caller of this operation is not at fault, so it must not get the 400 or the 401.
+  // This operation's caller is not at fault, so it must not get the 400 or 401 of a downstream call.
   throw new Error(`A call made by ${name} was rejected`, { cause: error });
 }
 

@@ -78,7 +78,7 @@ async function disrupt(world, cluster, startShop) {
   losses[1].endMs = Date.now();
   for (const name of ['a', 'b']) await services.start(participant(name));
   await startShop(2);
-  // The producer overtakes its consumer before that returns.
+  // The producer passes its consumer's position before the consumer is started again.
   await sleep(6_000);
   await services.start(books);
 }

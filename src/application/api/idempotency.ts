@@ -73,7 +73,9 @@ export class IdempotencyStore {
     );
   }
 
-  /** The same, except that the key is optional, and the transaction begins when `work` first uses it. */
+  /**
+   * Like `byInput`, except that the key is optional, and the transaction begins when `work` first uses it.
+   */
   async byHeader(request: KeyedRequest, work: Work, failed: Failed): Promise<EndpointResponse> {
     const database = this.#database;
     if (request.key === undefined) {
@@ -132,7 +134,7 @@ export class IdempotencyStore {
   }
 
   async #store(tx: Tx, entry: Entry, response: EndpointResponse): Promise<EndpointResponse> {
-    // A cookie may be a session, which must not go to whoever else knows the key.
+    // A cookie may hold a session, which must not be replayed to another client that knows the key.
     const { 'set-cookie': _cookies, ...headers } = response.headers ?? {};
     const kept = entry.user === undefined && response.headers ? { ...response, headers } : response;
     // Unlike an UPDATE, this takes no predicate lock that other keys could conflict with.

@@ -16,7 +16,7 @@ export interface ValidRequest {
   readonly input: unknown;
   /** What identifies the request for an idempotency key, as JSON. */
   readonly sent: unknown;
-  /** Its declared headers and cookies are what their schemas yield. */
+  /** The request, with its declared headers and cookies replaced by the output of their schemas. */
   readonly request: OperationRequest;
   readonly problems?: undefined;
 }
@@ -53,7 +53,7 @@ export function requestReader(
 
 type Texts = Readonly<Record<string, string | readonly string[] | undefined>>;
 
-/** The schema sees only the fields that it names, because every request has others. */
+/** The schema sees only the headers or cookies that it names, because every request has others too. */
 function partReader(schema: Schema, ignoresCase: boolean) {
   const root = jsonSchemaOf(schema, 'input');
   const names = root && choicesOf(root, root).flatMap(({ properties = {} }) => Object.keys(properties));
@@ -97,7 +97,7 @@ function exactFieldsOf({ query, params }: Request): object | undefined {
   }
 }
 
-/** Returns the first reading that the schema accepts, or else the one with the fewest problems. */
+/** Returns the first candidate input that the schema accepts, or else the one with the fewest problems. */
 async function acceptedInput(
   schema: Schema | undefined,
   readings: readonly unknown[],

@@ -5,17 +5,20 @@ export const limits = {
   anonymousKeyLengthMin: 20,
   /** How long the result for an idempotency key is kept, by default. */
   idempotencyRetentionMs: 7 * 24 * 3_600_000,
-  /** Expired results are deleted at this interval, this many a statement. */
+  /** Expired results are deleted at this interval, in batches of the size below. */
   sweepMs: 60_000,
   sweepRowsMax: 1_000,
-  /** A typed call that neither states nor inherits a deadline. It is below the gateway's default of 6 s. */
+  /**
+   * The timeout of a typed call that neither states nor inherits a deadline. It is below the gateway's
+   * default of 6 s.
+   */
   callTimeoutMs: 5_000,
   /** The longest timeout that the gateway accepts for a route. */
   timeoutMsMax: 3_600_000,
   /** How long a closing service waits for the `finally` of its streams: half of `closeTimeoutMs`. */
   streamEndMs: 1_000,
   topicLengthMax: 200,
-  /** Topics that wait to be sent to one instance. */
+  /** The most notification topics that may wait to be sent to one instance. */
   topicsMax: 1_000,
   notificationTimeoutMs: 2_000,
   /** A watcher wakes after this long without a notification, in case one was lost. */
@@ -24,9 +27,15 @@ export const limits = {
 
 /** Bounds of streams, apart from the others because a browser loads them. */
 export const streamLimits = {
-  /** A failure within this time is an HTTP status. Then the response begins, before a caller gives up. */
+  /**
+   * A failure within this time is reported as an HTTP status. After it the response begins, so that the
+   * caller does not time out.
+   */
   firstItemMs: 50,
-  /** A comment is sent after this long without an item. A client gives a connection up after three. */
+  /**
+   * A heartbeat comment is sent after this long without an item. A client drops the connection after three
+   * missed heartbeats.
+   */
   heartbeatMs: 15_000,
   /** Reconnections in a row without an item, after pauses that double: 25 s in all. */
   reconnectsMax: 8,

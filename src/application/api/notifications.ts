@@ -24,8 +24,9 @@ interface Peer {
 }
 
 /**
- * Sends notifications to each instance of the service. One is lost if its sender dies, does not know the
- * receiver yet, or cannot reach it. So watchers also wake when the instances change, and at an interval.
+ * Sends notifications to each instance of the service. A notification is lost if its sender dies, does not
+ * know the receiver yet, or cannot reach it. So watchers also wake when the instances change, and at an
+ * interval.
  */
 export class Notifier {
   readonly notifications: Notifications = {
@@ -146,7 +147,7 @@ export class Notifier {
     if (isBusy) return;
     const { name, env, host } = this.#context;
     const headers = env.clusterKey === undefined ? undefined : { [keyHeader]: env.clusterKey };
-    // The deadline of the request that has notified does not apply.
+    // The deadline of the request that called `notify` does not apply.
     while (peer.unsent.size > 0) {
       const json = [...peer.unsent];
       peer.unsent.clear();

@@ -202,7 +202,10 @@ class ServedOperation {
     return 'database' in made ? made : Object.defineProperty(made, 'database', this.#noDatabase);
   }
 
-  /** The context's getter throws a clear error. One shared getter gives all contexts the same shape. */
+  /**
+   * Without a database, the context's getter throws a clear error. One shared getter gives all contexts the
+   * same object shape.
+   */
   readonly #noDatabase = { get: (): unknown => this.#parts.context.database };
 
   readonly #fail = (reason: string, data: unknown, message?: string): ApiError =>

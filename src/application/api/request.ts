@@ -11,7 +11,9 @@ interface Encoded {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** How a client judges values. That of a browser is smaller, and errs on the safe side. */
+/**
+ * Decides whether a value survives transport. The browser's version is smaller, and errs on the safe side.
+ */
 export interface Judge {
   /** Whether `json` may stand for an input that JSON cannot represent in full. */
   acceptsLossy?(schema: Schema, input: unknown, json: unknown): Promise<boolean>;

@@ -6,8 +6,9 @@ import { errorOf } from './errors.ts';
 import { streamLimits } from './limits.ts';
 
 /**
- * Reads the events that stream-writer.ts writes, and nothing else of the format. A stream that breaks off is
- * continued after its last item if its operation has a cursor. Nothing is read before the consumer asks.
+ * Reads the server-sent events that stream-writer.ts writes, and no other part of that format. A stream that
+ * breaks off is continued after its last item if its operation has a cursor. Nothing is read before the
+ * consumer asks.
  */
 export async function* readStream(
   api: Api,

@@ -16,10 +16,10 @@ import { streamHeaders, writeStream } from './stream-writer.ts';
 export interface Upload {
   /** The media type that the client claims, in lower case and without parameters. */
   readonly type: string;
-  /** Undefined if the client has not announced it. */
+  /** The size in bytes, or undefined if the client has not declared it. */
   readonly size: number | undefined;
   readonly body: AsyncIterable<Uint8Array>;
-  /** Reads all of it into memory. */
+  /** Reads the whole body into memory. */
   bytes(): Promise<Buffer>;
 }
 
@@ -177,7 +177,7 @@ async function downloadOf(
     source instanceof ReadableStream
       ? Readable.fromWeb(source as NodeStream, { objectMode: true, highWaterMark: 1 })
       : source;
-  // Reading reports an error. One that comes without a reader must not end the process.
+  // Errors are reported to the reader. An error without a reader must not end the process.
   if (body instanceof Readable) body.on('error', ignore);
   const isWhole = typeof body === 'string' || body instanceof Uint8Array;
   let isClosed = false;

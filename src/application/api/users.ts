@@ -21,8 +21,8 @@ export interface Users {
 export type Authenticate = (request: OperationRequest, binding: Binding) => unknown;
 
 /**
- * Identifies callers by the word of a service that has the cluster key; otherwise by `authenticate`, or
- * without that by a gateway's signature.
+ * Identifies a caller by the user that a service with the cluster key passes on; otherwise by `authenticate`,
+ * or without that by a gateway's signature.
  */
 export async function openUsers(
   service: string,
@@ -103,8 +103,9 @@ export function challengeOf(api: Api, { isOwn }: Users): EndpointResponse {
 }
 
 /**
- * Throws `permission_denied` if a page of another origin makes a browser change state, where cookies count.
- * With a session cookie in the contract that includes requests without it, which could sign the user in.
+ * Guards against cross-site request forgery: throws `permission_denied` if a page of another origin makes a
+ * browser change state where cookies are credentials. If the contract has a session cookie, requests without
+ * the cookie are refused too, because they could sign the user in.
  */
 export function refuseForgery(
   api: Api,
@@ -117,7 +118,7 @@ export function refuseForgery(
   const hasSession = [credentials ?? []].flat().some((each) => 'cookie' in each);
   // Where the contract names only headers as credentials, a cookie is no proof of anything.
   const mayRead = hasSession || operation.cookies !== undefined || (users?.isOwn && !credentials);
-  // A browser also adds a password that it has asked for to the requests of any page.
+  // A browser also adds a cached Basic password to the requests of any page.
   const isAmbient =
     (headers.cookie !== undefined && mayRead) ||
     (isBasic(headers.authorization) && schemesOf(api).some(isBasic));

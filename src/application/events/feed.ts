@@ -8,10 +8,10 @@ import { type EventsStatus, eventsPath, feedPath, type Page, type Pull } from '.
 
 /** A position in a producer's events. The beginning is `{ stream: '', position: 0 }`. */
 export interface FeedCursor {
-  /** It changes when the producer's database is created anew. */
+  /** Identifies the producer's log. It changes when the producer's database is created anew. */
   readonly stream: string;
   readonly position: number;
-  /** Store it too: it tells the producer where to continue after it has lost events. */
+  /** Store the mark with the position: it tells the producer where to continue after it has lost events. */
   readonly mark?: string | undefined;
 }
 

@@ -21,7 +21,7 @@ export const limits = {
   pullIntervalMs: 10,
   /** While consumers wait, an instance looks this often for events that other instances have committed. */
   pollMs: 10,
-  /** The interval after `idleAfterMs` without an event. */
+  /** The polling interval after `idleAfterMs` without an event. */
   idlePollMs: 100,
   idleAfterMs: 2_000,
   /** How often a producer records a consumer's position: when it has moved, and when it has not. */
@@ -41,7 +41,7 @@ export const limits = {
   /** An instance that has not renewed its membership for `memberLeaseMs` loses its partitions. */
   heartbeatMs: 1_000,
   memberLeaseMs: 3_500,
-  /** The pause after the producer or the database has failed. It is logged if it lasts `outageMs`. */
+  /** The pause after the producer or the database has failed. An outage that lasts `outageMs` is logged. */
   recoverMs: 250,
   outageMs: 5_000,
   errorLengthMax: 1_000,

@@ -16,7 +16,7 @@ export interface Tables {
     created: number;
     /** The event's id. An event from a release without this column has `<stream>-<position>`. */
     uid: string | null;
-    /** When it got its position: see `Mark`. Stamps never decrease with the position. */
+    /** When the event got its position: see `Mark`. Stamps never decrease with the position. */
     stamp: number | null;
   };
   holdfast_event_logs: {
@@ -82,7 +82,10 @@ export async function migrate<T>(database: Database<T>): Promise<void> {
   await database.migrate('holdfast/events/marks', additions);
 }
 
-/** These have their own owner, because earlier releases refuse a higher version of `holdfast/events`. */
+/**
+ * These migrations are recorded under a separate owner, because earlier releases refuse a higher version of
+ * `holdfast/events`.
+ */
 const additions: Migrations = [
   [
     'ALTER TABLE holdfast_events ADD COLUMN uid TEXT',

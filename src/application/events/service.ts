@@ -35,7 +35,9 @@ export function withEvents<Ons, Tables = AnyTables>(
   };
 }
 
-/** Lets a script or a test call `tx.publish` on a service's database. The running service delivers them. */
+/**
+ * Lets a script or a test call `tx.publish` on a service's database. The running service delivers the events.
+ */
 export async function enablePublishing<Tables>(
   database: Database<Tables>,
   publishes: readonly EventType[],

@@ -17,10 +17,10 @@ export interface Pull {
   readonly names: readonly string[];
   readonly part: number;
   readonly parts: number;
-  /** The log that `after` is a position of. It is empty at first. */
+  /** The name of the log in which `after` is a position. It is empty in the first request. */
   readonly stream: string;
   readonly after: number;
-  /** That of the page that `after` came from. */
+  /** The mark of the page that `after` came from. */
   readonly mark?: Mark | undefined;
   /** Everything up to here is committed at the consumer. It is `after` unless the consumer reads ahead. */
   readonly committed?: number | undefined;
@@ -33,14 +33,16 @@ export interface Page {
   readonly events: readonly StoredEvent[];
   /** There are no other events for this partition up to this position. */
   readonly next: number;
-  /** Positions after the consumer's that were deleted. It is 0 unless an operator has forgotten it. */
+  /**
+   * How many positions after the consumer's were deleted: 0 unless an operator had the consumer forgotten.
+   */
   readonly missed: number;
   readonly mark?: Mark | undefined;
   /** Positions that the consumer has read and the log has lost. The page starts where the loss began. */
   readonly lost?: number | undefined;
 }
 
-/** It is also the format of a parked event. */
+/** An event in a page. Parked events are stored in the same format. */
 export interface StoredEvent {
   readonly id: string;
   readonly position: number;
@@ -76,9 +78,11 @@ export interface LogStatus {
 export interface ConsumerStatus {
   readonly name: string;
   readonly source: string;
-  /** That of its slowest partition. */
+  /** The position of the consumer's slowest partition. */
   readonly position: number;
-  /** How many events it has read that a restore or a failover has since removed from the producer. */
+  /**
+   * How many events the consumer has read that a restore or a failover has since removed from the producer.
+   */
   readonly lost?: number | undefined;
   readonly retrying: number;
   /** Events behind a failed one with the same key. */

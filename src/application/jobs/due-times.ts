@@ -4,7 +4,7 @@ import { refuse } from './errors.ts';
 import type { Timing } from './options.ts';
 
 export interface DueTimes {
-  /** Changes whenever the due times do. */
+  /** A description of the schedule, which changes whenever the due times change. */
   readonly text: string;
   /** The first due time after `atMs`. */
   after(atMs: number): number;
@@ -36,7 +36,9 @@ export function dueTimesOf(
   }
 }
 
-/** The last due time from `firstMs`, which is one, up to `endMs`. It bisects, as there may be millions. */
+/**
+ * The last due time from `firstMs`, itself a due time, up to `endMs`. It bisects, as there may be millions.
+ */
 export function lastDueTime(times: DueTimes, firstMs: number, endMs: number): number {
   let [last, boundMs] = [firstMs, endMs];
   while (last < boundMs) {

@@ -21,7 +21,7 @@ interface Parts {
 
 type Body = Readonly<Record<string, unknown>>;
 
-/** What `holdfast jobs`, the console and the test helper use. */
+/** The endpoints that `holdfast jobs`, the console and the test helper use. */
 export function jobEndpoints(parts: Parts): Endpoint[] {
   const { store, context } = parts;
   const internal = (method: string, path: string, handle: (body: Body) => Promise<unknown>): Endpoint => ({

@@ -12,7 +12,7 @@ import type { Query, Store } from './store.ts';
 
 type Within = Parameters<JobTable['cancel']>[2];
 
-/** Stands behind `enqueue`, `enqueueAll` and `cancelJob`. */
+/** Implements `enqueue`, `enqueueAll` and `cancelJob`. */
 export class Enqueuer implements JobTable {
   /** Called after jobs have committed. */
   onCommit: (name: string, dueMs: number) => void = () => {};
@@ -100,7 +100,7 @@ export class Enqueuer implements JobTable {
     return within === undefined ? this.#store.transaction(work) : work(this.#store.within(within.tx));
   }
 
-  /** Stores all or none. Without `query`, it commits them. */
+  /** Stores all of the jobs or none. Without `query`, it commits them itself. */
   async #insert(jobs: readonly NewJob[], query?: Query): Promise<void> {
     const store = this.#store;
     const portions = portionsOf(jobs);

@@ -9,7 +9,10 @@ export const limits = {
   batchLengthMax: 4 * 1024 * 1024,
   /** Calls with up to this many jobs share a commit with others. */
   sharedCommitMax: 200,
-  /** From this many outcomes on, a queue without a shared concurrency stores them beside its next claim. */
+  /**
+   * With at least this many outcomes, a queue without a shared concurrency limit stores them in parallel with
+   * its next claim.
+   */
   parallelOutcomesMin: 100,
   /** Groups that one claim takes jobs from. */
   claimedGroupsMax: 50,
@@ -26,18 +29,21 @@ export const limits = {
 
   /** How often an instance looks for work that no commit of its own has announced. */
   pollMs: 500,
-  /** The same while no instance holds a lease. */
+  /** The polling interval while no instance holds a lease. */
   idlePollMs: 1_000,
   /** A poll that takes this long has met an outage of the database. */
   outageMs: 2_000,
   heartbeatMs: 1_000,
   /** An instance aborts its attempts this long after it sent the last heartbeat that succeeded. */
   leaseMs: 5_000,
-  /** Another instance takes them over when it has seen no heartbeat for this long. */
+  /** Another instance takes over an instance's jobs when it has seen no heartbeat for this long. */
   takeoverMs: 6_000,
   /** An instance without attempts gives up its lease after this long, and then writes nothing. */
   idleMs: 10_000,
-  /** After this many lost leases in a row a job is a suspect, of which an instance runs one at a time. */
+  /**
+   * After this many lost leases in a row, a job is suspected of crashing its process. An instance runs one
+   * suspect at a time.
+   */
   suspectAfter: 2,
   interruptionsMax: 4,
   /** A stopping instance lets its attempts finish for this long, and then waits for them to abort. */

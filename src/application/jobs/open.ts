@@ -11,7 +11,7 @@ import { Worker } from './worker/worker.ts';
 
 export interface OpenedJobs {
   readonly endpoints: readonly Endpoint[];
-  /** Jobs can be enqueued before this, and run only after it, when the rest of the service is open. */
+  /** Starts running jobs, once the rest of the service is open. Jobs can be enqueued earlier. */
   start(): void;
   close(): Promise<void>;
 }

@@ -31,7 +31,7 @@ export interface JobHandler<On, Context, Tables = AnyTables> extends Work<Job<On
   readonly on: On;
   /** Attempts at once, in all instances together. There is no limit by default. */
   readonly concurrency?: number | undefined;
-  /** The same for each `group` of the job type. */
+  /** Like `concurrency`, but for each `group` of the job type. */
   readonly groupConcurrency?: number | undefined;
   /** Attempts at once in one instance, up to 1,000. The default is `concurrency`, or 100. */
   readonly instanceConcurrency?: number | undefined;
@@ -71,7 +71,7 @@ export type AnyJobOptions = JobOptions<Record<string, JobType>, never>;
 export interface QueuePlan
   extends Pick<JobHandler<never, never>, 'concurrency' | 'groupConcurrency' | 'rate'> {
   readonly name: string;
-  /** Exactly one of these two is set. */
+  /** Exactly one of `type` and `timing` is set. */
   readonly type?: JobType;
   readonly timing?: Timing;
   readonly isTransactional: boolean;

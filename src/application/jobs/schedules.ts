@@ -56,7 +56,7 @@ export class Schedules {
     return Math.min(...this.#entries.map(({ checkAtMs }) => checkAtMs));
   }
 
-  /** Stores this release's due times. Instances that have others stop firing them. */
+  /** Stores this release's due times. Instances with a different schedule stop firing theirs. */
   async adopt(): Promise<void> {
     for (const entry of this.#entries) {
       entry.checkAtMs = await this.#store.transaction(async (query) => {
@@ -66,7 +66,7 @@ export class Schedules {
     }
   }
 
-  /** Makes `fire` clear the marks on these rows. Each is the name and the text of a schedule. */
+  /** Makes `fire` clear the `contested` mark of these schedules, each given as its name and its text. */
   defend(contested: ReadonlySet<string>): void {
     for (const entry of this.#entries)
       if (contested.has(`${entry.name} ${entry.times.text}`))
@@ -119,7 +119,10 @@ export class Schedules {
     return { checkAtMs: dueMs > nowMs ? dueMs : nowMs + limits.pollMs, runCount: runs.length, warning };
   }
 
-  /** Returns nothing once no instance has defended the row for long enough. */
+  /**
+   * Marks a row that stores another schedule as contested. Returns undefined once the mark has stayed
+   * uncleared for long enough.
+   */
   async #contest(query: Query, entry: Entry, { contested }: QueueRow): Promise<Fired | undefined> {
     const { name, times, contest } = entry;
     const [nowMs, steadyMs] = [this.#nowMs(), this.#context.host.clock.nowMs()];
@@ -143,7 +146,7 @@ export class Schedules {
     return entry.times.after(Math.max(firedMs, Math.min(fromMs, next ?? Infinity) - 1));
   }
 
-  /** How many runs may be added. One that waits for a retry holds up no other. */
+  /** How many runs may be added. A run that waits for a retry does not block others. */
   async #room(query: Query, { name, overlap }: Entry): Promise<number> {
     const counts = ['ready', 'suspect', 'running'].map(
       (state) => `(SELECT count(*) FROM ${inState(state)})`,

@@ -13,7 +13,9 @@ export interface JobRow {
   readonly rank: number;
   readonly due: number;
   readonly key: string | null;
-  /** Empty while the job waits with its key, and otherwise its id, which lets another job take the key. */
+  /**
+   * Empty while the job waits with its key. Otherwise it is the job's id, so another job can take the key.
+   */
   readonly slot: string;
   readonly payload: string;
   readonly trace: string | null;

@@ -5,7 +5,7 @@ import type { JobRow } from './schema.ts';
 import { inState, type Store } from './store.ts';
 import type { JobDetails, QueueStatus } from './wire.ts';
 
-/** The order of each state's index, which makes the planner take it. */
+/** The sort order of each state's index, so that the query planner uses the index. */
 const orders = {
   dead: 'id',
   running: 'name',

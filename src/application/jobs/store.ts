@@ -12,11 +12,11 @@ export type Query = <Row>(
 export class Store {
   readonly isSqlite: boolean;
   readonly database: Database<AnyTables>;
-  /** Outside a transaction. */
+  /** Runs a statement outside a transaction. */
   readonly query: Query;
   /** Ends a `SELECT` of rows that are about to be changed, and leaves out those that others are changing. */
   readonly skipLocked: string;
-  /** Where a row is stored, which finds it again in the same statement without an index. */
+  /** The SQL for a row's physical location, by which a statement finds the row again without an index. */
   readonly place: string;
   readonly #service: string;
 
@@ -106,7 +106,7 @@ export interface QueueRow {
   readonly next: number | null;
   /** The latest due time that has become a run. */
   readonly fired: number | null;
-  /** Set by an instance that has other due times, and cleared by any that has these. */
+  /** Set by an instance with a different schedule, and cleared by any instance with the stored one. */
   readonly contested: number | null;
 }
 

@@ -177,9 +177,12 @@ describe('a request line', () => {
     expect((await connection.send('PUT', 'http://t/echo').answer()).headers.allow).toBe('GET, HEAD, POST');
   });
 
-  it.each(['ftp://test/echo', 'http://user@test/echo'])('gets 400 for the target %s', async (target) => {
-    expectError(await connection.send('GET', target).answer(), 400, 'invalid_argument', /begins with \//);
-  });
+  it.each(['ftp://test/echo', 'http://user@test/echo'])(
+    'a request line gets 400 for the target %s',
+    async (target) => {
+      expectError(await connection.send('GET', target).answer(), 400, 'invalid_argument', /begins with \//);
+    },
+  );
 
   it('a request line gets 405 for CONNECT', async () => {
     connection.send('CONNECT', 'example.org:443');

@@ -7,7 +7,10 @@ export const limits = {
   awaitedLeaseMs: 1_200,
   /** How often a coordinator looks for due timers, retries and expired leases. */
   pollMs: 500,
-  /** How soon it looks after a change inside a caller's transaction, whose commit it cannot observe. */
+  /**
+   * How soon a coordinator polls after a change inside a caller's transaction, whose commit it cannot
+   * observe.
+   */
   pollAfterCallerMs: 20,
   /** Rows in one statement. */
   batchLengthMax: 128,
@@ -23,7 +26,7 @@ export const limits = {
   attemptsMax: 10,
   /** A transaction is stuck after this many consecutive failures, about 70 s. */
   stuckAfterFailures: 20,
-  /** A step is not attempted again once this many attempts in a row have ended with their coordinator. */
+  /** A step is not attempted again once its coordinator has stopped during this many attempts in a row. */
   interruptionsMax: 5,
   backoffMsMin: 100,
   backoffMsMax: 5_000,

@@ -119,17 +119,20 @@ describe('a pivot that refuses', () => {
   it.each([
     ['abort', 'aborted', ['hold', 'free']],
     ['skip', 'committed', ['hold']],
-  ])('after an unknown outcome is retried until an operator chooses %s', async (action, state, left) => {
-    const shop = await shopWith({ saga: held.step('pay', { run: inTurn(fail, refuse), pivot: true }) });
-    const id = await shop.saga.start();
-    await poll(async () => (await shop.saga.status(id)).steps[1].error).toMatch(/may have taken effect/);
-    expect(await notes(shop, 't')).toEqual(['hold']);
-    const body = { step: 'pay', reason: 'Asked the bank.' };
-    await poll(async () => (await shop.operate(id, action, body)).status).toBe(200);
-    await poll(() => shop.saga.status(id)).toMatchObject({ state, resolutions: [{ action, ...body }] });
-    expect(await notes(shop, 't')).toEqual(left);
-    expect(shop.warnings).toContainEqual(expect.objectContaining({ action, ...body }));
-  });
+  ])(
+    'a pivot that refuses after an unknown outcome is retried until an operator chooses %s',
+    async (action, state, left) => {
+      const shop = await shopWith({ saga: held.step('pay', { run: inTurn(fail, refuse), pivot: true }) });
+      const id = await shop.saga.start();
+      await poll(async () => (await shop.saga.status(id)).steps[1].error).toMatch(/may have taken effect/);
+      expect(await notes(shop, 't')).toEqual(['hold']);
+      const body = { step: 'pay', reason: 'Asked the bank.' };
+      await poll(async () => (await shop.operate(id, action, body)).status).toBe(200);
+      await poll(() => shop.saga.status(id)).toMatchObject({ state, resolutions: [{ action, ...body }] });
+      expect(await notes(shop, 't')).toEqual(left);
+      expect(shop.warnings).toContainEqual(expect.objectContaining({ action, ...body }));
+    },
+  );
 });
 
 it('compensates a step that ran before a deployment gave it a false condition', async () => {

@@ -25,8 +25,8 @@ export async function storable(schema: Schema | undefined, value: unknown, what:
 export type StoredResult = Pick<StepRecord, 'result' | 'lost'>;
 
 /**
- * Never rejects, because the step has had its effect and often returns a value only in passing. What cannot
- * be stored is listed, so that `defineResult` refuses it to whatever reads it.
+ * Never rejects, because the step has had its effect and its return value is often incidental. Fields that
+ * cannot be stored are listed, so that `defineResult` makes reading them throw.
  */
 export async function storableResult(schema: Schema | undefined, value: unknown): Promise<StoredResult> {
   try {

@@ -32,7 +32,7 @@ export interface DialectOptions extends Pick<BeginOptions, 'kind'> {
   readonly loadCatalog: () => Promise<void>;
   /** The caller reads the catalog itself once it has changed the schema. */
   readonly skipsCatalog?: boolean | undefined;
-  /** Only on SQLite. */
+  /** Warns of differences from PostgreSQL. Set only on SQLite. */
   readonly differences: Differences | undefined;
   readonly warn: Warn;
   /** If set, only reads are accepted, and they may go to replicas. */

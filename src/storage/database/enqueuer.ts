@@ -19,7 +19,7 @@ export interface EnqueueOptions {
   readonly replace?: boolean | undefined;
 }
 
-/** In a transaction, each of these takes effect if and when it commits. */
+/** In a transaction, each of these methods takes effect if and when the transaction commits. */
 export interface Enqueuer {
   /** Stores a job of `holdfast/jobs`. Returns its id, or that of the job that is waiting with its key. */
   enqueue<Payload>(
@@ -39,7 +39,7 @@ export interface Enqueuer {
 
 interface Within {
   readonly tx: { withoutPlugins(): unknown };
-  /** These are called once the transaction has committed. */
+  /** Callbacks that run once the transaction has committed. */
   readonly onCommit: (() => void)[];
 }
 

@@ -2,7 +2,7 @@
 export const limits = {
   /** How long an operation is retried when the request that it serves has no deadline. */
   retryMs: 5_000,
-  /** The same for a request with a distant deadline. */
+  /** The longest that an operation is retried for a request with a distant deadline. */
   retryMsMax: 30_000,
   /** Retries end this long before the request's deadline, so that the caller still receives the 503. */
   deadlineMarginMs: 50,
@@ -44,7 +44,7 @@ export const limits = {
   responseGraceMs: 1_000,
   /** How often a connection checks whether a response is overdue. */
   watchdogMs: 100,
-  /** Between health checks of a server, with and without a writable primary. */
+  /** The interval between health checks of a server, with and without a writable primary. */
   probeMs: 500,
   probeWithoutPrimaryMs: 100,
   /** How long a read waits for replicas to catch up before it goes to the primary. */

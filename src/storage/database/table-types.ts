@@ -10,9 +10,9 @@ interface Column {
   readonly name: string;
   readonly type: string;
   readonly isNullable: number;
-  /** An insert may leave it out. */
+  /** An insert may omit the column. */
   readonly hasDefault: number;
-  /** It is declared `GENERATED ALWAYS AS`, and cannot be written. */
+  /** The column is declared `GENERATED ALWAYS AS`, and cannot be written. */
   readonly isComputed: number;
 }
 

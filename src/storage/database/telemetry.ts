@@ -25,7 +25,7 @@ export interface DatabaseStatus {
 export interface ServerStatus extends ServerState {
   /** Reads outside transactions that this instance has sent to the server. */
   readonly reads: number;
-  /** Their share of this instance's reads, from 0 to 1. */
+  /** The server's share of this instance's reads, from 0 to 1. */
   readonly readShare: number;
 }
 

@@ -65,7 +65,7 @@ export class TestServices {
   #aheadMs = 0;
   readonly #host = shifted(nodeHost({ faultsAllowed: false }), () => this.#aheadMs);
   readonly #calls: Calls;
-  /** Calls to these wait until they have started. */
+  /** Calls to these services wait until the services have started. */
   readonly #expected: Set<string>;
   readonly #places = new Map<string, TestPlace>();
   readonly #watchers = new Set<() => void>();
@@ -134,7 +134,7 @@ export class TestServices {
   async runJobs(timeoutMs = 10_000): Promise<void> {
     const { clock } = this.#host;
     const [startMs, endMs] = [clock.wallMs(), clock.nowMs() + timeoutMs];
-    // A job may have enqueued one in a service that was read before it, so two rounds must agree.
+    // A job may have enqueued another in a service that was already polled, so two rounds must agree.
     for (let quiet = 0, round = 0; quiet < 2; await after(clock, Math.min(5 * round++, 250))) {
       await Promise.all(this.#started.map((each) => this.#internal(each, `${jobsPath}/poll`, 'POST')));
       const names = new Set(this.#started.map(({ service }) => service.name));

@@ -12,7 +12,7 @@ export async function consumerStatus(
   { database }: ServiceContext,
 ): Promise<ConsumerStatus> {
   const tables = ownTables(database);
-  // The cursor is read first: an event that it has passed is then either handled or counted below.
+  // The cursor is read first, so an event before the cursor is either handled or counted below.
   const { position, lost } = await tables
     .selectFrom('holdfast_event_cursors')
     .select(({ fn }) => [fn.min('position').as('position'), fn.max('lost').as('lost')])
@@ -48,7 +48,7 @@ export function resolveDeadLetters(
   return inTransaction(context.database, async (tx) => {
     const dead = tx.selectFrom('holdfast_event_parked').where((eb) => eb.and({ service, state: 'dead' }));
     const chosen = id === 'all' ? dead : dead.where('id', '=', id);
-    // This locks the partitions, and stops a worker that is about to park an event behind these.
+    // This locks the partitions, and stops a worker that is about to park an event behind these dead letters.
     await tx
       .updateTable('holdfast_event_cursors')
       .set({ version: nextVersion })

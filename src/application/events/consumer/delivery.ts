@@ -10,7 +10,7 @@ import { StaleCursor } from './store.ts';
 /** Records that the first `count` events have been handled. */
 export type Commit = (tx: Kysely<Tables>, count: number) => Promise<void>;
 
-/** The first `count` events are committed. `failure`, if set, is that of the next one. */
+/** The first `count` events are committed. `failure`, if set, is the error of the next event. */
 export interface Delivered {
   readonly count: number;
   readonly failure?: { readonly error: unknown } | undefined;
@@ -36,7 +36,10 @@ export class Delivery {
     return delivered;
   }
 
-  /** A failure rolls back the whole batch, so it is narrowed down until the first event is to blame. */
+  /**
+   * A failure rolls back the whole batch, so the batch is shortened until its first event is the one that
+   * fails.
+   */
   async #inTransaction(events: readonly StoredEvent[], commit: Commit): Promise<Delivered> {
     let last: Delivered | undefined;
     try {

@@ -6,8 +6,9 @@ import { ownTables } from '../schema.ts';
 import { PartitionWorker, type WorkerParts } from './worker.ts';
 
 /**
- * Shares the partitions of a service's consumers among its instances. Each instance renews a row, and derives
- * the same assignment from the rows that are alive. Safety does not depend on it: the cursor's version does.
+ * Shares the partitions of a service's consumers among its instances. Each instance renews a membership row,
+ * and derives the same assignment from the unexpired rows. Safety comes from the cursor's version, not from
+ * the assignment.
  */
 export async function joinGroup(plans: readonly ConsumerPlan[], parts: WorkerParts): Promise<Task> {
   const { service, scope } = parts;

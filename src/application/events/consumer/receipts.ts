@@ -1,6 +1,7 @@
 /**
- * A producer that is restored can keep an event and lose its position, and then delivers it under a new one.
- * So a consumer records the ids that it takes, in one row for each batch, and reads them only after a loss.
+ * A producer that is restored can keep an event but lose its position, and then delivers the event at a new
+ * position. So a consumer records the ids of the events that it takes, in one row for each batch, and reads
+ * them only after such a loss.
  */
 import type { Kysely } from 'kysely';
 import type { ServiceContext } from '../../service/index.ts';
@@ -43,7 +44,7 @@ export async function withoutReceived(
   const received = new Map(
     rows.flatMap((row) => row.ids.split(' ').map((id) => [id, row.newest] as const)),
   );
-  // An earlier release gives a later event the id of a lost one.
+  // An earlier release reuses the id of a lost event for a later event.
   return events.filter(({ id, created }) => created > (received.get(id) ?? Number.NEGATIVE_INFINITY));
 }
 

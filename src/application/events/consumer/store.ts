@@ -28,7 +28,7 @@ export class StaleCursor extends Error {}
 
 const waiting: Failed = { state: 'waiting', attempts: 0, due: null, error: '' };
 
-/** The cursor and the parked events of one partition. */
+/** The cursor of one partition, and its parked events: those that failed or wait behind a failed one. */
 export class PartitionStore {
   readonly #partition: Partition;
   readonly #tables: Kysely<Tables>;
@@ -108,7 +108,7 @@ export class PartitionStore {
     return rows.map((row) => ({ ...row, event: JSON.parse(row.event) as StoredEvent }));
   }
 
-  /** Removes the events of `key` up to `id`, and makes its next one due. */
+  /** Removes the events of `key` up to `id`, and makes the key's next event due. */
   async release(tx: Kysely<Tables>, key: string, id: number, nowMs: number): Promise<void> {
     const ofKey = { ...this.#partition, key };
     await tx

@@ -13,17 +13,19 @@ import type { Page, Pull, StoredEvent } from '../wire.ts';
  * transaction then delays only its own events.
  */
 export class EventLog {
-  /** The last values read. Other instances may have moved them on, or a failover back. */
+  /**
+   * The last values read. Other instances may have advanced them since, or a failover may have set them back.
+   */
   stream = '';
   head = 0;
   trimmed = 0;
   mark = '';
-  /** The highest stamp seen, which may have been lost since. */
+  /** The highest stamp seen (see `Mark`). The database may have lost that stamp since. */
   #stampMax = 0;
   readonly #service: string;
   readonly #context: ServiceContext;
   readonly #tables: Kysely<Tables>;
-  /** It is polled, so it is compiled once. */
+  /** This query is polled, so it is compiled once. */
   readonly #selectBounds: CompiledQuery<Bounds>;
 
   constructor(service: string, context: ServiceContext) {
@@ -112,7 +114,9 @@ export class EventLog {
     return shared?.position ?? Math.min(end, this.trimmed);
   }
 
-  /** Moves the head up to a consumer that is ahead of it, and has no mark that says where it diverged. */
+  /**
+   * Advances the head to the position of a consumer that is ahead and has no mark to show where it diverged.
+   */
   async skipTo(position: number): Promise<boolean> {
     const { numUpdatedRows } = await this.#tables
       .updateTable('holdfast_event_logs')

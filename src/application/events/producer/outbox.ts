@@ -60,7 +60,7 @@ async function encode(type: EventType, given: unknown): Promise<{ key: string; p
   if (type.key === undefined) return { key: '', payload };
   const key = type.key(value as never);
   const isKey = Number.isFinite(key) || (typeof key === 'string' && !key.includes('\0'));
-  // The prefix keeps these apart from the empty key of an independent event.
+  // The prefix distinguishes every real key from the empty key of an independent event.
   if (isKey && String(key).length <= limits.keyLengthMax) return { key: `=${key}`, payload };
   throw misuse(
     `The key of ${type.name} must be a number or a text of up to ${limits.keyLengthMax} characters.`,

@@ -70,7 +70,7 @@ export class Producer {
         continue;
       }
       const page = await log.read(pull, after, head);
-      // The events belong to the mark only if no failover has come between them.
+      // The page matches the mark only if no failover happened between reading the mark and the page.
       const isNews = page.next !== pull.after || mark !== pull.mark;
       if (!isNews || (await log.has(mark))) {
         return { stream, mark, lost, missed: pull.stream === stream ? after - start : 0, ...page };
@@ -155,7 +155,9 @@ export class Producer {
     });
   }
 
-  /** One loop serves all waiters. A local commit wakes it, and it polls for those of other instances. */
+  /**
+   * One loop serves all waiters. It wakes on a local commit, and polls for the commits of other instances.
+   */
   async #watch(): Promise<void> {
     const log = this.#log;
     const { clock } = this.#context.host;

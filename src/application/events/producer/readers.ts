@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 import { ownTables, type Tables } from '../schema.ts';
 import type { Pull } from '../wire.ts';
 
-/** A producer's record of how far its consumers have read. It may be behind, which only delays deletion. */
+/** A producer's record of how far its consumers have read. The record may lag, which only delays deletion. */
 export class Readers {
   readonly #service: string;
   readonly #tables: Kysely<Tables>;

@@ -45,7 +45,7 @@ export class Attempt {
           <T>(settle: (result: T) => void) =>
           (result: T) => {
             timer.cancel();
-            // A handle may have begun again since this call was aborted.
+            // A `handle` may have been called again since this call was aborted.
             if (this.#abort === abort) this.#abort = undefined;
             settle(result);
           };

@@ -13,7 +13,7 @@ import { release } from './outcomes.ts';
 const ownRow = 'service = :service AND member = :member';
 
 export class Lease {
-  /** Its name, which is never used again once it is lost. */
+  /** The name of the lease holder. A name is never used again once its lease is lost. */
   member: string | undefined;
   readonly #store: Store;
   readonly #context: ServiceContext;
@@ -28,7 +28,7 @@ export class Lease {
     this.#onLoss = onLoss;
   }
 
-  /** After a pause of the process, this knows before the timer does. */
+  /** Whether the lease is still valid. After a process pause, this notices expiry before the timer fires. */
   isHeldBy(member: string): boolean {
     return member === this.member && this.#context.host.clock.nowMs() < this.#endMs;
   }

@@ -1,11 +1,13 @@
-/** The ways out of the state `running`. Each names the owner, which fences a stale attempt. */
+/**
+ * The transitions out of the state `running`. Each statement names the owner, which fences a stale attempt.
+ */
 import { limits } from '../limits.ts';
 import type { JobRow } from '../schema.ts';
 import type { Query, Store } from '../store.ts';
 
 export type Outcome =
   | { readonly type: 'done' }
-  /** Without a due time it is a dead letter. */
+  /** A failure without a due time makes the job a dead letter. */
   | {
       readonly type: 'failed';
       readonly error: unknown;

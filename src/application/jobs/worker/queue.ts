@@ -23,7 +23,7 @@ export class Queue {
   readonly plan: QueuePlan;
   /** By id: the attempts whose jobs this instance owns, until their outcome is stored. */
   readonly held = new Map<string, Attempt>();
-  /** These are hints. The poll corrects any that is missing. */
+  /** The next three fields are hints. The poll corrects any hint that was missed. */
   hasReady = false;
   hasSuspect = false;
   dueMs = Number.POSITIVE_INFINITY;
@@ -67,11 +67,12 @@ export class Queue {
     const wants = count > 0 && (this.hasReady || isDue || takesSuspect || outcomes.length > 0);
     if (!wants && !isDue && outcomes.length === 0) return [];
     const owner = wants ? await lease.acquire() : undefined;
-    // These are reset first, so that a commit during the round is not missed.
+    // The hints are reset first, so that a commit during the round is not missed.
     if (wants) this.hasReady = false;
     if (isDue) this.dueMs = Number.POSITIVE_INFINITY;
     const [recorded, { nextMs, taken }] = await this.#recordAnd(outcomes, async (query) => {
-      // Also without room, so that priorities and groups count from the moment that there is some.
+      // Jobs are promoted even without free capacity, so that priorities and groups apply as soon as there is
+      // some.
       const nextMs = isDue ? await promote(store, query, plan.name, wallMs()) : Infinity;
       if (owner === undefined) return { nextMs };
       const request = { plan, owner, count, takesSuspect, afterGroup: this.#lastGroup, wallMs };
@@ -87,7 +88,9 @@ export class Queue {
     return this.#hold(taken, owner);
   }
 
-  /** Many successes get a transaction of their own, unless the claim has to see the room that they leave. */
+  /**
+   * Many successes get a transaction of their own, unless the claim has to see the capacity that they free.
+   */
   async #recordAnd<T>(outcomes: Outcomes, work: (query: Query) => Promise<T>): Promise<[Outcomes, T]> {
     const { store } = this.#parts;
     const isParallel =
@@ -98,7 +101,7 @@ export class Queue {
     const record = (query: Query) => this.#record(query, outcomes);
     if (!isParallel) return store.transaction(async (query) => [await record(query), await work(query)]);
     const both = [store.transaction(record), store.transaction(work)] as const;
-    // The next poll must not overlap either, and hands back a claim that is dropped here.
+    // Both must end before the next poll, which hands back any claim that is dropped here.
     await Promise.allSettled(both);
     return Promise.all(both);
   }
@@ -121,7 +124,7 @@ export class Queue {
   /** Returns the outcomes that are worth reporting. */
   async #record(query: Query, outcomes: Outcomes): Promise<Outcomes> {
     const { store } = this.#parts;
-    // These are of one owner, because a lost lease makes the queue forget its attempts.
+    // All outcomes have one owner, because a lost lease makes the queue forget its attempts.
     const owner = outcomes[0]?.[0].owner ?? '';
     const of = (type: Outcome['type']) => outcomes.filter(([, outcome]) => outcome.type === type);
     const idsOf = (type: Outcome['type']): string[] => of(type).map(([{ job }]) => job.id);

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 
-/** A sliding window of starts. Each counts until the end of its slot has left it. */
+/** A sliding window of job starts. A start counts until the end of its time slot has left the window. */
 export class RateWindow {
   readonly #rate: { readonly count: number; readonly perMs: number };
   readonly #nowMs: number;

@@ -1,7 +1,7 @@
 import { inState, type Store } from '../store.ts';
 
 export interface Survey {
-  /** For each state of each queue that has jobs in it. `atMs` is the first due time of the delayed ones. */
+  /** One entry for each non-empty state of each queue. `atMs` is the first due time of the delayed jobs. */
   readonly waiting: readonly { readonly state: string; readonly name: string; readonly atMs: number }[];
   readonly beats: ReadonlyMap<string, number | undefined>;
   /** The ids of the jobs that `member` owns. */

@@ -20,7 +20,7 @@ export class Transactions {
   readonly #clock: Clock;
   readonly #ended: Ended;
   readonly #pending: Attempt[] = [];
-  /** What is left of transactions that have failed. These batches take no further jobs. */
+  /** The remaining attempts of failed transactions, to be repeated. These batches take no further jobs. */
   readonly #repeats: Attempt[][] = [];
   readonly #windows = new Map<QueuePlan, number>();
   /** On SQLite, the batch whose transaction is open. */
@@ -103,7 +103,10 @@ export class Transactions {
     for (const attempt of batch) this.#ended(attempt, 'committed');
   }
 
-  /** The whole batch has rolled back. A job that may not be to blame is repeated alone to find out. */
+  /**
+   * The whole batch has rolled back. A job that may not have caused the failure is repeated alone to find
+   * out.
+   */
   #failed(batch: readonly Attempt[], thrower: Attempt | undefined, error: unknown): void {
     const blamed = batch.length === 1 ? batch[0] : isFromDatabase(error) ? undefined : thrower;
     const others = batch.filter((attempt) => attempt !== blamed);

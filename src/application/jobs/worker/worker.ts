@@ -167,7 +167,8 @@ export class Worker {
       throw error;
     });
     if (clock.nowMs() - sentMs > limits.outageMs) this.#takeover.excuse();
-    // No instance is at work, so none can die. `poll` may have asked for another survey meanwhile.
+    // No instance holds a lease, so none needs a takeover. `poll` may have requested another survey
+    // meanwhile.
     if (beats.size === 0 && this.#surveyAtMs > 0) this.#surveyAtMs = sentMs + limits.idlePollMs;
     schedules?.defend(contested);
     for (const { state, name, atMs } of waiting) {
@@ -179,7 +180,7 @@ export class Worker {
     const strays = new Set(owned);
     for (const attempt of this.#attempts())
       if (!strays.delete(attempt.job.id)) this.#drop(attempt, 'The job was cancelled or taken over.');
-    // These are from a claim whose commit was not confirmed.
+    // These stray jobs come from a claim whose commit was not confirmed.
     if (member !== undefined && member === this.#lease.member && strays.size > 0) {
       const jobs = { ids: [...strays], owner: member, isInterrupted: false };
       await store.transaction((query) => release(store, query, jobs));
@@ -188,7 +189,7 @@ export class Worker {
   }
 
   #drop(attempt: Attempt, why: string): void {
-    // Such a transaction has kept the heartbeats out itself, and keeps out a takeover as well.
+    // A transaction that holds the write lock has itself blocked the heartbeats, and blocks a takeover too.
     if (this.#transactions.holdsWriteLock(attempt) && !this.#lease.isHeldBy(attempt.owner)) return;
     attempt.revoke(why);
     this.#queueOf(attempt).forget(attempt);

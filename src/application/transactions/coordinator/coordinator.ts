@@ -31,7 +31,7 @@ export interface WithinOptions {
 export interface StartOptions extends WithinOptions {
   /** A repeated call with this key refers to the first transaction. Another input is `already_exists`. */
   readonly key?: string | undefined;
-  /** The user on whose behalf it runs. */
+  /** The user on whose behalf the transaction runs. */
   readonly startedBy?: string | undefined;
 }
 
@@ -50,7 +50,9 @@ export interface TransactionClient<Input, Results, Signals = unknown> {
     payload: Results[Name] | (Name extends keyof Signals ? Signals[Name] : never),
     options?: WithinOptions,
   ): Promise<boolean>;
-  /** Has the transaction compensated. Returns false if its pivot or a final step has begun. */
+  /**
+   * Cancels the transaction, which is then compensated. Returns false if its pivot or a final step has begun.
+   */
   cancel(id: string, options?: WithinOptions): Promise<boolean>;
   status(id: string): Promise<TransactionDetails>;
 }

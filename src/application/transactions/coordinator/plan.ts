@@ -1,4 +1,4 @@
-/** Applies to a record what only the definition in this program knows. */
+/** Updates a transaction record with what only this program's definition of the transaction knows. */
 import { decodeOutput } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
@@ -13,8 +13,9 @@ export const stepNamed = (
 ): StepDefinition | undefined => definition?.steps.find((step) => step.name === name);
 
 /**
- * Marks the steps at the end that have no compensation. Their authors expect nothing to fail after them, so
- * a cancellation must not either. A last remote step counts too, because only its participant knows.
+ * Marks the steps at the end that have no compensation. Their authors expect no rollback after them, so a
+ * cancellation must not cause one. A last remote step counts too, because only its participant knows whether
+ * it has a compensation.
  */
 export function markFinalSteps(
   draft: TransactionRecord,

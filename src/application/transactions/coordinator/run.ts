@@ -264,7 +264,7 @@ export class Run {
     const { epoch, version } = this.#record;
     return (draft, nowMs) => {
       if (draft.epoch !== epoch) throw new Fenced();
-      // A failover has taken the log back, so the outcome is that of a step which it has not reached.
+      // A failover has rolled the log back, so this outcome belongs to a step that the log has not reached.
       if (draft.version <= version) throw new Fenced();
       change(draft, nowMs);
     };

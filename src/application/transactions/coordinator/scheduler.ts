@@ -19,7 +19,10 @@ export interface SchedulerOptions extends Pick<RunParts, 'context' | 'log'> {
 
 const isDue = ({ dueMs }: TransactionRecord, nowMs: number): boolean => dueMs !== null && dueMs <= nowMs;
 
-/** Not for a two-phase commit, which a takeover aborts. */
+/**
+ * Whether a saga's owner has missed its lease renewals. Never true of a two-phase commit, which a takeover
+ * aborts.
+ */
 const isOwnerSilent: typeof isDue = (record, nowMs) =>
   record.kind === 'saga' &&
   record.isLeased &&
@@ -90,7 +93,7 @@ export class Scheduler {
     const { context, definitions } = this.#options;
     const { id, name, traceparent } = record;
     const run = new Run(this.#parts, definitions.get(name), record);
-    // It keeps the trace of the request that started it, but not its deadline.
+    // The run keeps the trace of the request that started it, but not the request's deadline.
     const running = runInContext(new CallContext({ random: context.host.random, traceparent }), () =>
       run.execute().catch((error: unknown) => {
         if (error instanceof AssertionFailure) throw error;

@@ -30,7 +30,7 @@ export interface TransactionDetails extends TransactionStatus {
     readonly error?: string | undefined;
   })[];
   readonly decision?: 'commit' | 'abort' | undefined;
-  /** Why it was aborted. */
+  /** Why the transaction was aborted. */
   readonly cause?: string | undefined;
   readonly startedBy?: string | undefined;
   readonly traceId?: string | undefined;

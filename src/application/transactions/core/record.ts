@@ -18,7 +18,10 @@ export interface TransactionRecord {
   readonly createdMs: number;
   updatedMs: number;
   version: number;
-  /** The fencing token. Every claim raises it, and an owner writes only while it is the one it claimed. */
+  /**
+   * The fencing token. Every claim increments it, and an owner writes only while it has the value of that
+   * owner's claim.
+   */
   epoch: number;
   /** Whether an owner is executing an attempt. Its lease then ends at `dueMs`. */
   isLeased: boolean;
@@ -28,7 +31,7 @@ export interface TransactionRecord {
   dueMs: number | null;
   /** Written once, except as `mayStillCommit` says. A saga is compensated after `abort`. */
   decision?: 'commit' | 'abort';
-  /** Why it was aborted. */
+  /** Why the transaction was aborted. */
   cause?: Failure;
   isCancelled?: boolean;
   /** Consecutive failed attempts. */
@@ -154,7 +157,10 @@ export function wake(record: TransactionRecord, nowMs: number): void {
 export const isPastPivot = ({ steps }: TransactionRecord): boolean =>
   steps.some(({ isPivot, attempts }) => isPivot === true && attempts > 0);
 
-/** Whether the step may have had an effect that nothing compensates. A participant knows that of its own. */
+/**
+ * Whether the step may have had an effect that nothing compensates. For a remote step, the participant knows
+ * this.
+ */
 export const hasLastingEffect = ({ isFinal, kind, hasEffect }: StepRecord): boolean =>
   isFinal === true && kind !== 'remote' && hasEffect === true;
 
@@ -172,7 +178,7 @@ export const mayCancel = (record: TransactionRecord): boolean =>
 
 export const cancellation: Failure = { code: 'aborted', message: 'The transaction was cancelled.' };
 
-/** Returns false if it is too late. */
+/** Cancels the transaction. Returns false if it is too late to cancel. */
 export function cancel(record: TransactionRecord, nowMs: number): boolean {
   if (record.decision !== undefined) return record.decision === 'abort';
   if (record.isCancelled !== true && !mayCancel(record)) return false;

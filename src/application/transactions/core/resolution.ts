@@ -1,4 +1,4 @@
-/** An operator's ways out of a saga that cannot end by itself. Each is recorded in the saga. */
+/** How an operator resolves a saga that cannot end by itself. Each resolution is recorded in the saga. */
 import { mayCancel, park, type Resolution, type TransactionRecord } from './record.ts';
 import { abort, currentStep, hasEffectForGood } from './saga.ts';
 
@@ -6,7 +6,7 @@ import { abort, currentStep, hasEffectForGood } from './saga.ts';
 export const maySkip = (record: TransactionRecord): boolean =>
   record.kind === 'saga' && record.failures > 0 && !mayCancel(record);
 
-/** Whether the saga fails at a step that it could be compensated from, if that had no effect. */
+/** Whether the saga is failing at a step from which it could be compensated, if the step had no effect. */
 export function mayAbort(record: TransactionRecord): boolean {
   const step = currentStep(record);
   if (!maySkip(record) || record.decision !== undefined || step === undefined) return false;

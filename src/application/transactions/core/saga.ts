@@ -28,7 +28,10 @@ export type Outcome =
   | ({ readonly type: 'kept' } & Pick<StepRecord, 'result' | 'lost'>)
   | { readonly type: 'skipped' }
   | { readonly type: 'wait'; readonly untilMs: number | null }
-  /** The step declined, and this attempt had no effect. If that is conclusive, no earlier one had either. */
+  /**
+   * The step refused, and this attempt had no effect. If the refusal is conclusive, no earlier attempt had
+   * one either.
+   */
   | { readonly type: 'refused'; readonly failure: Failure; readonly isConclusive?: boolean | undefined }
   /** The attempt may have had an effect. */
   | {
@@ -44,7 +47,9 @@ export type Outcome =
 
 const interruption = 'The coordinator stopped during the attempt.';
 
-/** Whether the step's code has been called, so that a condition that a deployment adds comes too late. */
+/**
+ * Whether the step's code has been called. If so, a condition that a later deployment adds does not apply.
+ */
 export const hasBegun = ({ hasEffect, error }: StepRecord): boolean =>
   hasEffect === true && error !== interruption;
 
@@ -77,7 +82,7 @@ function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | und
   const { interruptions = 0 } = record;
   const isLimited = record.decision === undefined && !isPastPivot(record) && Number.isFinite(attemptsMax);
   if (interruptions < limits.interruptionsMax && !(isLimited && step.attempts >= attemptsMax)) {
-    // The sagas that shared the process come back at different times, so that they do not die together.
+    // The sagas that shared the process resume at different times, so that they do not crash together again.
     park(record, nowMs + (Number.parseInt(record.id.slice(0, 6), 16) % limits.backoffMsMax));
   } else if (isLimited && mayGiveUp(record, step)) {
     giveUp(record, step);
@@ -219,7 +224,7 @@ function complete(
 ): void {
   record.failures = 0;
   if (outcome.type === 'skipped') {
-    // It keeps `hasEffect`: an interrupted attempt may have run under another condition.
+    // The step keeps `hasEffect`: an interrupted attempt may have run under another condition.
     step.state = 'skipped';
     return;
   }
@@ -239,7 +244,7 @@ function fail(record: TransactionRecord, error: string, reach?: Reach): void {
   step.error = error;
   record.failures += 1;
   if (reach === 'unsent') return;
-  // A local step commits together with its outcome, so only the others can have an unknown one.
+  // A local step commits together with its outcome, so only other steps can have an unknown outcome.
   if (step.kind === 'step' || step.kind === 'remote') step.hasEffect = true;
   if (step.hasEffect === true && reach === 'cut off' && record.decision === undefined)
     step.isInDoubt = true;

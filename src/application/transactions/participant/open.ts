@@ -31,7 +31,7 @@ interface ServedParticipant {
   close(): Promise<void>;
 }
 
-/** @internal The guard comes first, because what the actions use may need it. */
+/** @internal Creates the guard before the actions, because their dependencies may need it. */
 export async function prepareParticipant(
   context: ServiceContext,
 ): Promise<{ readonly guard: Guard; serve(actions: Record<string, Action>): ServedParticipant }> {

@@ -116,7 +116,9 @@ export class Participant {
     });
   }
 
-  /** Has the prepared steps that are due follow their decisions. Returns whether more may be due. */
+  /**
+   * Queries and applies the decisions of the prepared steps that are due. Returns whether more may be due.
+   */
   inquire(): Promise<boolean> {
     return this.#forDue('=', async (records, decisions) => {
       for (const record of records) {
@@ -136,7 +138,7 @@ export class Participant {
     });
   }
 
-  /** Ends a transaction's locks on an operator's word, unless its coordinator disagrees. */
+  /** Releases a transaction's locks at an operator's request, unless its coordinator disagrees. */
   async release(id: string, { outcome, reason, skipHandler = false }: LockRelease): Promise<HeldLocks[]> {
     const held = await this.#locks.list(id);
     if (held.length === 0)
@@ -206,7 +208,7 @@ export class Participant {
     return rows.length === limits.batchLengthMax;
   }
 
-  /** The records must be of one log. */
+  /** The records must all belong to one coordinator log. */
   #ask(records: readonly Participation[]): Promise<InquiryResponse> {
     const { coordinator, log } = records[0] as Participation;
     const json = { log, ids: records.map(({ id }) => id) };

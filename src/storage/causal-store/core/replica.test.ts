@@ -274,7 +274,7 @@ describe('a message from a peer', () => {
   it.each([
     ['a record of another group', [write('c1', { group: 3 })]],
     ['of an unknown kind', []],
-  ])('a peer message disconnects the peer when it is %s', (_, records) => {
+  ])('disconnects a peer whose message is %s', (_, records) => {
     const network = linked();
     if (records.length > 0) say(network, a, b, records);
     else network.deliver({ from: a, to: b, kind: 99, payload: Buffer.alloc(0) });

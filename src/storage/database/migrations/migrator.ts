@@ -45,7 +45,7 @@ export class Migrator {
 
   /** Returns the `total` of the history if there was nothing to apply. */
   async migrate(): Promise<number | undefined> {
-    // The usual start finds nothing to do, and takes no lock.
+    // Most starts have no migration to apply, and take no lock.
     const history = await this.check();
     if (unrecorded(history, this.#steps).length > 0) await this.#adopt();
     for (const step of this.#steps.slice(history.version)) {
@@ -78,7 +78,10 @@ export class Migrator {
       });
   }
 
-  /** A statement that waits for a lock blocks all that queue behind it, so it gives up early and pauses. */
+  /**
+   * A statement that waits for a lock blocks all statements queued behind it, so the migration gives up
+   * early, pauses and retries.
+   */
   async #whenFree(step: Step, attempt: () => Promise<unknown>): Promise<void> {
     const { host, warn } = this.#options;
     const endMs = host.clock.nowMs() + limits.migrationMsMax;
@@ -150,7 +153,7 @@ export class Migrator {
     }
   }
 
-  /** Only the queries of a function depend on the catalog, which is costly to read after each change. */
+  /** Only a migration written as a function needs the catalog, which is costly to read after each change. */
   #db(kind?: DialectOptions['kind'], usesCatalog = false): Kysely<AnyTables> {
     return new Kysely({ dialect: dialectOf({ ...this.#options, kind, skipsCatalog: !usesCatalog }) });
   }

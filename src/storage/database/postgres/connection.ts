@@ -59,7 +59,7 @@ export class PostgresConnection {
     return (Array.isArray(result) ? result.at(-1) : result).rows[0];
   }
 
-  /** A pooler or a proxy gives the client a process id of its own. */
+  /** Detects a pooler or a proxy, which gives the client a process id other than the server's. */
   async isProxied(): Promise<boolean> {
     const { pid } = await this.command<{ pid: number }>('SELECT pg_backend_pid() AS pid');
     return pid !== (this.#client as { processID?: number }).processID;

@@ -94,7 +94,7 @@ class PostgresEngine implements Engine {
     } catch (error) {
       const failure = failureOf(error);
       connection.release(failure === 'connection');
-      // A conflict on a replica is one with recovery, which would cancel the retry as well.
+      // On a replica, a conflict is with WAL recovery, which would cancel a retry there as well.
       const isServerAtFault = failure === 'connection' || failure === 'conflict';
       if (replica !== undefined && isServerAtFault) this.#replicas.skip(server, 'failure');
       throw server.translate(error, { isWrite: false });

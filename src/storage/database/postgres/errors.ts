@@ -10,7 +10,7 @@ export type Failure = 'conflict' | 'read-only' | 'connection' | 'refused' | 'sta
 
 export function failureOf(error: unknown): Failure {
   if (!(error instanceof Error)) return 'statement';
-  // The form of the code is no evidence: EPIPE has five letters too.
+  // A five-letter code does not prove that the error has a SQLSTATE: EPIPE has five letters too.
   if (!('severity' in error && 'code' in error)) return isNetworkError(error) ? 'connection' : 'statement';
   const code = String(error.code);
   if (code === '40001' || code === '40P01') return 'conflict';

@@ -1,17 +1,17 @@
 import type { Engine } from '../engine.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 
-/** Whose tables are looked for. Without a name, any service's count. */
+/** The service whose tables are looked for. Without a name, the tables of any service count. */
 export interface Tenant {
   readonly service?: string | undefined;
-  /** Such a service has only the platform's tables, some of which are not recorded under its name. */
+  /** A service without migrations has only the platform's tables, some not recorded under its name. */
   readonly hasNoMigrations?: boolean | undefined;
 }
 
 /**
  * Whether a release that ignored `schema` in the URL created the service's tables, so that they are in the
- * default schema, which `engine` uses. Such a release recorded no checksums. Since they are recorded next,
- * the finding is stored.
+ * default schema, which `engine` uses. Such a release recorded no checksums. This release records them next,
+ * which erases that evidence, so the finding is stored.
  */
 export async function wasSchemaIgnored(engine: Engine, schema: string, tenant: Tenant): Promise<boolean> {
   const { service, hasNoMigrations } = tenant;
@@ -31,7 +31,8 @@ export async function wasSchemaIgnored(engine: Engine, schema: string, tenant: T
   const owners = await ownersIn('schema_versions');
   if (owners.length === 0) return false;
   if ((await ownersIn(`${quoteIdentifier(schema)}.schema_versions`)).length > 0) return false;
-  // In this order, because an instance that starts at the same time writes them in the other.
+  // The two tables are read in this order, because an instance that starts concurrently writes them in the
+  // opposite order.
   const adopted = await ownersIn('holdfast_migrations');
   if ((await ownersIn('holdfast_ignored_schemas', 'WHERE name = $1', schema)).length > 0) return true;
   const named = owners.filter((owner) => !owner.startsWith('holdfast/'));

@@ -78,7 +78,7 @@ export class Replicas {
     const skipped = this.#skipped.get(server);
     if (skipped === undefined) return true;
     if (this.#clock.nowMs() >= skipped.retryAtMs) {
-      // No read waits for this attempt, so a replica that stays behind costs reads nothing.
+      // No read waits for this attempt, so a replica that stays behind does not delay reads.
       this.skip(server, skipped.reason);
       void this.#currentPosition()
         .then((current) => this.#reach(server, current, this.#clock.nowMs() + limits.replicaWaitMs))

@@ -11,7 +11,7 @@ import { epochSql, type Server } from './server.ts';
 
 /** The advisory lock of exclusive transactions. It must not change: earlier releases take it too. */
 const exclusiveLock = 4_023_985_117;
-/** The advisory lock of migrations, which one outside a transaction holds without blocking other work. */
+/** The advisory lock of migrations. A non-transactional migration holds it without blocking other work. */
 const migrationLock = 4_023_985_118;
 
 export async function begin(cluster: Cluster, clock: Clock, options: BeginOptions): Promise<Session> {

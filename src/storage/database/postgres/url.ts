@@ -93,7 +93,7 @@ function translateTls(
   // Unlike libpq, Holdfast verifies in these modes. Saying so keeps that true when `pg` changes its default.
   const isLikeLibpq = kept.get('uselibpqcompat') === 'true' && kept.has('sslmode');
   if (!isLikeLibpq) kept.set('sslmode', 'verify-full');
-  // Across a network, an attacker could avoid the verification by claiming that there is no TLS.
+  // Across a network, an attacker could bypass certificate verification by claiming that there is no TLS.
   const isLocal = /^(localhost|127(\.\d+){3}|\[?::1\]?|(\/|%2f).*|)$/i.test(host);
   return (mode === 'prefer' || mode === 'allow') && (isLikeLibpq || isLocal);
 }

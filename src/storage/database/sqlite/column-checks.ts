@@ -7,7 +7,7 @@ import type { Warn } from '../warnings.ts';
 /** A condition on the stored value `$`, and what the column holds. */
 type Rule = readonly [condition: string, expected: string];
 
-/** A value that breaks one of these is refused. */
+/** A value that breaks one of these rules is refused. */
 const portableRules: Readonly<Record<string, Rule>> = {
   [placeholders.timestamp.sqlite]: [
     "$ IS strftime('%Y-%m-%dT%H:%M:%fZ', $, '+0 days')",

@@ -9,7 +9,7 @@ export class Rebuild {
   readonly #orphansBefore: ReadonlyMap<string, number>;
   readonly #sequences: readonly Record<string, unknown>[];
 
-  /** The transaction has begun. */
+  /** The caller must have begun the transaction. */
   constructor(native: DatabaseSync) {
     this.#native = native;
     this.#orphansBefore = this.#orphans();

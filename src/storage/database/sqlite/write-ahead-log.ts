@@ -11,7 +11,7 @@ const dropped = new FinalizationRegistry<FileHandle>((file) => void file.close()
  */
 export class WriteAheadLog {
   readonly #file: FileHandle;
-  /** Its result grows with the commits of all other connections. */
+  /** Reads `data_version`, which grows with the commits of all other connections. */
   readonly #version: StatementSync;
   readonly #checkpoint: StatementSync;
   #flushedVersion = -1;

@@ -19,7 +19,9 @@ export const sqliteColumnsSql = `SELECT t.name AS "table", c.name, lower(c.type)
   WHERE t.type = 'table' AND t.rootpage > 0 AND t.name NOT GLOB 'sqlite_*' AND t.name NOT GLOB 'holdfast_*'
     AND t.name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')`;
 
-/** The table that marks a SQLite file from a release without checksums, once it has them. */
+/**
+ * The table that marks a SQLite file as coming from a release without checksums, after checksums are added.
+ */
 export const floatMarker = 'holdfast_float_parameters';
 
 const sqliteCatalogSql = `${sqliteColumnsSql}

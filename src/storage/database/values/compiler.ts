@@ -99,7 +99,7 @@ function differenceOf(
   { bindsFloats }: Catalog,
 ): string | undefined {
   if (isGenerated) return 'is an {id}, for which PostgreSQL refuses a value: leave it out.';
-  // SQLite converts these before its triggers see them.
+  // SQLite converts such numbers to text before the column-check triggers see them.
   if (
     typeof value === 'number' &&
     (bindsFloats || !Number.isSafeInteger(value)) &&

@@ -56,7 +56,7 @@ function forSqlite(value: unknown): unknown {
   // `node:sqlite` binds every number as a float: 5 would be stored as the text '5.0', and 5 / 2 would be 2.5.
   if (typeof value === 'boolean' || Number.isSafeInteger(value)) return BigInt(value as number);
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
-  // It would also take a leading object for named parameters, and shift the others.
+  // `node:sqlite` would also take a leading object for named parameters, and shift the other values.
   return isDate(value) ? value.toISOString() : JSON.stringify(value);
 }
 

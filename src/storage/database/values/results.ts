@@ -26,7 +26,8 @@ export function convertComputed(
   // `SELECT *` in a UNION does not name its columns.
   const columns = catalog.namedIn(`${outline} ${computed.join(' ').toLowerCase()}`);
   if (system === 'postgresql') {
-    // Only these turn integers into NUMERIC. Any other, such as the result of a function, is a decimal.
+    // Only sum, avg, round and decimal literals turn integers into NUMERIC. Any other NUMERIC, such as the
+    // result of a function, is a decimal.
     if (!/\b(sum|avg|round) ?\(|\.\d/.test(outline)) return;
     // Arithmetic on decimals is exact, and stays text so that it is not rounded.
     const isExact = /\b(numeric|decimal)\b/.test(outline) || columns.some(({ type }) => type === 'numeric');

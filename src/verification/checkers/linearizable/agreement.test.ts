@@ -10,8 +10,10 @@ import { wholeStoreModel } from './testing/whole-store.ts';
 const seeds = 10_000;
 
 describe('the linearizability checker agrees with the reference definition', () => {
-  it('on histories of a register', () => agree('registerOf', models.register, models.register, registerOf));
-  it('on a store split by key', () => agree('storeOf', models.store, wholeStoreModel, storeOf));
+  it('agrees with the reference on histories of a register', () =>
+    agree('registerOf', models.register, models.register, registerOf));
+  it('agrees with the reference on a store split by key', () =>
+    agree('storeOf', models.store, wholeStoreModel, storeOf));
   it('agrees with the reference on histories of an unpartitioned key-value store', () =>
     agree('storeOf', wholeStoreModel, wholeStoreModel, storeOf));
   it('agrees with the reference on histories of a ticket counter', () =>
