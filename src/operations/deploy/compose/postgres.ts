@@ -5,8 +5,8 @@ const nodes = ['postgres-1', 'postgres-2', 'postgres-3'];
 const hosts = nodes.map((name) => `${name}:5432`).join();
 
 /**
- * A node is set up beside its data folder and renamed, so that an interrupted first start is redone. The
- * first creates the cluster only if the others' volumes are empty too: one that is down may be the primary.
+ * A data folder is built under a temporary name, so that an interrupted first start is redone. postgres-1
+ * creates the cluster only if the other volumes are empty too: a node that is down may be the primary.
  */
 const start = `
 export PGPASSWORD=$(cat /secrets/postgres-password)

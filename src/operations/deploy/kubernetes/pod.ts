@@ -81,7 +81,7 @@ function containerOf(workload: Workload, options: PodOptions): object {
   const { cpu = defaults.cpu, memoryMiB = defaults.memoryMiB } = spec.deploy ?? {};
   const probe = (path: string | undefined): object =>
     path === undefined ? { tcpSocket: { port } } : { httpGet: { path, port } };
-  // With mutual TLS a command serves nothing to a probe, which has no certificate.
+  // A `command` service with mutual TLS refuses an HTTP probe, which has no certificate.
   const ready = probe(spec.program?.command !== undefined && options.tlsSecret ? undefined : readyPath);
   // Readiness also fails while a database is down, which a restart would not help.
   const alive = probe(spec.program?.command === undefined ? '/health' : undefined);

@@ -42,7 +42,7 @@ export class Shipper {
   readonly #destination: Destination;
   readonly #send: Send;
   readonly #running: Promise<void>;
-  /** Everything that was stored before this time is shipped, unless it has not caught up since the start. */
+  /** When the shipper last had shipped all stored logs; at first, its start time. */
   #caughtUpMs: number;
   #rejectionLoggedMs = Number.NEGATIVE_INFINITY;
   #failures = 0;
