@@ -253,7 +253,10 @@ describe('Supervisor', () => {
       fc.constantFrom(...commands, 'ready' as const, 'draining' as const),
       fc.constantFrom('exited' as const, 'timer' as const),
     );
-    fc.assert(fc.property(fc.array(event, { maxLength: 60 }), (kinds) => keepsInvariants(kinds)));
+    const probation = ['start', 'ready', 'exited', 'timer', 'ready'];
+    fc.assert(fc.property(fc.array(event, { maxLength: 60 }), keepsInvariants), {
+      examples: [[probation]],
+    });
   });
 });
 
@@ -273,9 +276,10 @@ function keepsInvariants(kinds: readonly string[]): void {
       else if (effect.kind === 'set-timer') armed = true;
       else if (effect.kind === 'cancel-timer') armed = false;
     }
-    const { state } = supervisor.view();
+    const { state, failures } = supervisor.view();
+    const mayBeOnProbation = failures > 0 && (state === 'starting' || state === 'paused');
     expect(alive).toBe(state !== 'stopped' && state !== 'backing-off');
-    expect(armed).toBe(state === 'backing-off' || (state === 'draining' && armed));
+    expect(armed).toBe(state === 'backing-off' || ((state === 'draining' || mayBeOnProbation) && armed));
     waiting.forEach(give);
   };
   for (const kind of kinds) {
