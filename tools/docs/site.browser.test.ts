@@ -11,7 +11,7 @@ import { expect, it, onTestFinished } from 'vitest';
 it('builds a site with navigation, search, an API reference and llms.txt', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-site-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  await promisify(execFile)(process.execPath, [path.join(import.meta.dirname, 'main.ts'), folder]);
+  await promisify(execFile)(process.execPath, [path.join(import.meta.dirname, '../site/main.ts'), folder]);
   expect(readFileSync(path.join(folder, 'llms.txt'), 'utf8')).toContain('[Jobs and schedules](');
 
   const server = express().use(express.static(folder)).listen(0, '127.0.0.1');
