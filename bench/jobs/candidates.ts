@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { startServices } from 'holdfast/api/testing';
 import { sql } from 'holdfast/database';
 import { newPostgres } from 'holdfast/database/testing/postgres';
@@ -126,6 +127,8 @@ async function graphileWorker(run: Run, size: number): Promise<Candidate> {
         : utils.addJobs(payloads.map((payload) => ({ identifier: 'work', payload }))),
     async stop() {
       await Promise.all([runner.stop(), utils.release()]);
+      // Its connections are still closing, and nothing listens for their errors any more.
+      await setTimeout(300);
       await remove();
     },
   };
