@@ -197,9 +197,9 @@ describe('a journal on a nearly full disk', () => {
     await opened.close();
   });
 
-  it('loses nothing that was durable, whenever the host crashes', () => {
+  it.each([1, 6, 11])('loses no durable record whenever the host crashes, in 5 seeds from %i', (first) => {
     let snapshots = 0;
-    for (let seed = 1; seed <= 15; seed++) {
+    for (let seed = first; seed < first + 5; seed++) {
       // The disk holds a few segments, and a little more for snapshots.
       const roomBytes = (15 + 8 * (seed % 4)) * blockBytes;
       const profile = { ...calm, disk: { ...calm.disk, roomBytes, latencyMsMax: 2 } };
@@ -235,6 +235,6 @@ describe('a journal on a nearly full disk', () => {
       const goesOn = simulation.runUntil(() => subject.history.durable === lengthMax, 60_000);
       expect(goesOn || seed % 3 === 0, `seed ${seed}`).toBe(true);
     }
-    expect(snapshots).toBeGreaterThan(30);
+    expect(snapshots).toBeGreaterThan(10);
   });
 });
