@@ -43,7 +43,7 @@ export interface Invocation {
   readonly err: Output;
 }
 
-/** What the file of a command exports. Resolves to the exit code. */
+/** What the file of a command exports. Resolves to the exit code. A HoldfastError is printed, and exits 1. */
 export type RunCommand = (invocation: Invocation) => Promise<number>;
 
 export const exitCodes = {

@@ -1,7 +1,8 @@
 import { Command, Help, Option } from 'commander';
+import { HoldfastError } from '../foundation/std/index.ts';
 import { type Builtin, builtins } from './builtins.ts';
 import { loadEnvFile } from './env-file.ts';
-import type { Invocation } from './invocation.ts';
+import { exitCodes, type Invocation } from './invocation.ts';
 import type { LoadedSystems } from './systems.ts';
 import type { Output } from './terminal/output.ts';
 import type { WorkspaceOptions } from './workspace.ts';
@@ -72,7 +73,13 @@ function addBuiltin(
     const options = command.optsWithGlobals<Invocation['options']>();
     loadEnvFile(options, surroundings.folder);
     const run = await load();
-    finish(await run({ ...surroundings, args: command.args, options }));
+    try {
+      finish(await run({ ...surroundings, args: command.args, options }));
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error;
+      surroundings.err.line(error.message);
+      finish(exitCodes.failed);
+    }
   });
 }
 

@@ -1,7 +1,8 @@
 import { type EventsStatus, eventsPath } from '../../application/events/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
-import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
-import { gather, type Request, reachServices, section } from './services.ts';
+import { exitCodes, type RunCommand } from '../invocation.ts';
+import type { Output } from '../terminal/output.ts';
+import { listStatuses, reachServices, section } from './services.ts';
 
 const usage = 'Use: events ls [service...], retry|skip <service> <id|all>, or forget <service> <consumer>';
 const pastTense: Readonly<Record<string, string>> = {
@@ -25,7 +26,7 @@ export const run: RunCommand = async (invocation) => {
   const reached = await reachServices(invocation, action === 'ls' ? rest : [service]);
   if (typeof reached === 'number') return reached;
   const { services, request } = reached;
-  if (action === 'ls') return list(rest.length > 0 ? rest : services, request, invocation);
+  if (action === 'ls') return listStatuses(rest.length > 0 ? rest : services, request, listing, invocation);
   try {
     const { count } = await request<{ count: number }>(service, `${eventsPath}/${action}`, { id });
     const what = action === 'forget' ? target : `${count} dead letter${count === 1 ? '' : 's'}`;
@@ -37,27 +38,14 @@ export const run: RunCommand = async (invocation) => {
   }
 };
 
-async function list(
-  services: readonly string[],
-  request: Request,
-  invocation: Invocation,
-): Promise<number> {
-  const { out, options } = invocation;
-  const { statuses, hasFailed } = await gather<EventsStatus>(
-    services,
-    request,
-    eventsPath,
-    'consumers',
-    invocation,
-  );
-  const lines = statusLines(statuses, invocation);
-  if (options.json === true) out.exact(JSON.stringify(statuses, undefined, 2));
-  else if (lines.length === 0 && !hasFailed) out.line('No service publishes or consumes events.');
-  else for (const line of lines.slice(1)) out.line(line);
-  return hasFailed ? exitCodes.failed : exitCodes.fine;
-}
+const listing = {
+  path: eventsPath,
+  field: 'consumers',
+  linesOf,
+  none: 'No service publishes or consumes events.',
+} as const;
 
-function statusLines(statuses: readonly Status[], { out }: Invocation): string[] {
+function linesOf(statuses: readonly Status[], out: Output): string[] {
   const feeds = statuses.flatMap(({ service, log }) => {
     const readers =
       log?.subscribers.map(({ consumer, lag, lagMs }) => [consumer, lag, `${lagMs} ms`]) ?? [];

@@ -21,19 +21,13 @@ import { explainUpstreams } from './explained.ts';
 export const run: RunCommand = async (invocation) => {
   const { args, err, out } = invocation;
   const [what, subject, ...rest] = args;
-  try {
-    if (what === 'schema' && subject === undefined) {
-      out.exact(JSON.stringify(gatewayJsonSchema(), undefined, 2));
-      return exitCodes.fine;
-    }
-    if (what === 'validate' && rest.length === 0) return await validate(subject, invocation);
-    if (what === 'explain' && subject !== undefined && rest.length === 0) {
-      return await explain(subject, invocation);
-    }
-  } catch (error) {
-    if (!(error instanceof HoldfastError)) throw error;
-    err.line(error.message);
-    return exitCodes.failed;
+  if (what === 'schema' && subject === undefined) {
+    out.exact(JSON.stringify(gatewayJsonSchema(), undefined, 2));
+    return exitCodes.fine;
+  }
+  if (what === 'validate' && rest.length === 0) return validate(subject, invocation);
+  if (what === 'explain' && subject !== undefined && rest.length === 0) {
+    return explain(subject, invocation);
   }
   err.line('Name a subcommand: validate [file], explain <url> or schema. See: npx holdfast gateway --help');
   return exitCodes.usage;

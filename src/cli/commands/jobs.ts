@@ -1,7 +1,8 @@
 import { type JobDetails, type JobsStatus, jobsPath } from '../../application/jobs/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
-import { gather, type Request, reachServices, section } from './services.ts';
+import type { Output } from '../terminal/output.ts';
+import { listStatuses, printable, type Request, reachServices, section, timeOf } from './services.ts';
 
 const usage =
   'Use: jobs ls [service [name]], show <service> <id>, retry|cancel <service> <id|all> [name], ' +
@@ -23,9 +24,10 @@ export const run: RunCommand = async (invocation) => {
   }
   const reached = await reachServices(invocation, rest.slice(0, 1));
   if (typeof reached === 'number') return reached;
-  if (rest.length < 2) return list(rest.length > 0 ? rest : reached.services, reached.request, invocation);
+  const { services, request } = reached;
+  if (rest.length < 2) return listStatuses(rest.length > 0 ? rest : services, request, listing, invocation);
   try {
-    const [result, lines] = await act(reached.request, invocation);
+    const [result, lines] = await act(request, invocation);
     if (options.json === true) out.exact(JSON.stringify(result, undefined, 2));
     else for (const line of lines) out.line(line);
     return exitCodes.fine;
@@ -65,7 +67,7 @@ async function act(request: Request, { args, out }: Invocation): Promise<[unknow
       payload: JSON.stringify(payload),
     });
     const known = facts.filter(([, value]) => value !== undefined);
-    return [job, known.map(([label, value]) => `${label.padEnd(9)} ${value}`.replaceAll(/\p{C}/gu, ' '))];
+    return [job, known.map(([label, value]) => printable(`${label.padEnd(9)} ${value}`))];
   }
   if (action === 'run') {
     const result = await post<{ id: string }>('run', { name: target, payload: payloadIn(detail) });
@@ -88,19 +90,14 @@ function payloadIn(text: string | undefined): unknown {
   }
 }
 
-async function list(
-  services: readonly string[],
-  request: Request,
-  invocation: Invocation,
-): Promise<number> {
-  const { out, options } = invocation;
-  const { statuses, hasFailed } = await gather<JobsStatus>(
-    services,
-    request,
-    jobsPath,
-    'queues',
-    invocation,
-  );
+const listing = {
+  path: jobsPath,
+  field: 'queues',
+  linesOf,
+  none: 'No service has jobs or schedules.',
+} as const;
+
+function linesOf(statuses: readonly (JobsStatus & { service: string })[], out: Output): string[] {
   const queues = statuses.flatMap(({ service, queues }) => queues.map((queue) => ({ service, ...queue })));
   const counts = queues.map(
     ({ service, name, hasHandler, delayed, due, running, retrying, dead, ageMs }) => [
@@ -114,15 +111,9 @@ async function list(
   const dead = statuses.flatMap(({ service, deadLetters }) =>
     deadLetters.map(({ id, name, attempts, error = '-' }) => [service, id, name, attempts, error]),
   );
-  const lines = [
+  return [
     ...section(out, 'SERVICE,NAME,DELAYED,DUE,RUNNING,RETRYING,DEAD,AGE', counts),
     ...section(out, 'SERVICE,SCHEDULE,TIMES,NEXT RUN', schedules),
     ...section(out, 'SERVICE,DEAD LETTER,NAME,FAILURES,ERROR', dead),
   ];
-  if (options.json === true) out.exact(JSON.stringify(statuses, undefined, 2));
-  else if (lines.length === 0 && !hasFailed) out.line('No service has jobs or schedules.');
-  else for (const line of lines.slice(1)) out.line(line);
-  return hasFailed ? exitCodes.failed : exitCodes.fine;
 }
-
-const timeOf = (atMs: number): string => new Date(atMs).toJSON()?.replace(/\.\d+Z$/, 'Z') ?? 'never';

@@ -1,7 +1,9 @@
 /** How `events` and `jobs` reach the running services. Any instance of a service can respond for all. */
+
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { ask } from '../../operations/control/index.ts';
 import { exitCodes, type Invocation } from '../invocation.ts';
+import type { Output } from '../terminal/output.ts';
 import { tableLines } from '../terminal/table.ts';
 import { findCluster } from './cluster.ts';
 
@@ -32,14 +34,22 @@ export async function reachServices(
   return { services, request };
 }
 
-/** Fetches `path` from each service, keeps the responses with a list under `field`, and prints failures. */
-export async function gather<Status>(
+interface Listing<Status> {
+  readonly path: string;
+  /** A response counts only if it has a list under this key. */
+  readonly field: keyof Status;
+  readonly linesOf: (statuses: readonly (Status & { service: string })[], out: Output) => string[];
+  /** The message for when there are no lines. */
+  readonly none: string;
+}
+
+/** `ls`: fetches each service's status, and prints them and any failures. Resolves to the exit code. */
+export async function listStatuses<Status>(
   services: readonly string[],
   request: Request,
-  path: string,
-  field: keyof Status,
-  { err }: Invocation,
-): Promise<{ statuses: (Status & { service: string })[]; hasFailed: boolean }> {
+  { path, field, linesOf, none }: Listing<Status>,
+  { options, out, err }: Invocation,
+): Promise<number> {
   const statuses: (Status & { service: string })[] = [];
   let hasFailed = false;
   for (const service of services) {
@@ -47,25 +57,31 @@ export async function gather<Status>(
       const status = await request<Status>(service, path);
       if (Array.isArray(status[field])) statuses.push({ service, ...status });
     } catch (error) {
-      // A service without the path responds 404, which another program may send in any format.
-      const isWithout =
-        error instanceof HoldfastError
-          ? ['not_found', 'unknown'].includes(error.code)
-          : error instanceof SyntaxError;
-      if (!isWithout) err.line(`${service}: ${describeError(error)}`);
-      hasFailed ||= !isWithout;
+      if (isNoSuchPath(error)) continue;
+      err.line(`${service}: ${describeError(error)}`);
+      hasFailed = true;
     }
   }
-  return { statuses, hasFailed };
+  const lines = linesOf(statuses, out);
+  if (options.json === true) out.exact(JSON.stringify(statuses, undefined, 2));
+  else if (lines.length === 0 && !hasFailed) out.line(none);
+  else for (const line of lines.slice(1)) out.line(line);
+  return hasFailed ? exitCodes.failed : exitCodes.fine;
 }
 
+/** A service without the path responds 404, which another program may send in any format. */
+export const isNoSuchPath = (error: unknown): boolean =>
+  error instanceof HoldfastError
+    ? ['not_found', 'unknown'].includes(error.code)
+    : error instanceof SyntaxError;
+
 /** An empty line and a table, or nothing without rows. `titles` are separated by commas. */
-export function section(
-  out: Invocation['out'],
-  titles: string,
-  rows: readonly (string | number)[][],
-): string[] {
-  const cells = rows.map((row) => row.map((value) => ({ text: String(value).replaceAll(/\p{C}/gu, ' ') })));
+export function section(out: Output, titles: string, rows: readonly (string | number)[][]): string[] {
+  const cells = rows.map((row) => row.map((value) => ({ text: printable(String(value)) })));
   const columns = titles.split(',').map((title) => ({ title }));
   return rows.length === 0 ? [] : ['', ...tableLines(out, columns, cells)];
 }
+
+export const printable = (text: string): string => text.replaceAll(/\p{C}/gu, ' ');
+
+export const timeOf = (atMs: number): string => new Date(atMs).toJSON()?.replace(/\.\d+Z$/, 'Z') ?? 'never';

@@ -8,8 +8,8 @@ import {
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { ask, type ProcessRow } from '../../operations/control/index.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
-import { tableLines } from '../terminal/table.ts';
 import { findCluster } from './cluster.ts';
+import { isNoSuchPath, printable, section, timeOf } from './services.ts';
 
 const usage =
   `Use: transactions ls [${transactionStates.join('|')}], locks, show|retry|cancel <id>, ` +
@@ -109,12 +109,7 @@ async function askAll(
         else if ('keyCount' in Object(each)) locks.push({ service, ...(each as HeldLocks) });
       }
     } catch (error) {
-      // A service without a log responds 404, which another program may send in any format.
-      const isWithout =
-        error instanceof HoldfastError
-          ? /^(not_found|unknown)$/.test(error.code)
-          : error instanceof SyntaxError;
-      if (!isWithout) problems.push(`${service}: ${describeError(error)}`);
+      if (!isNoSuchPath(error)) problems.push(`${service}: ${describeError(error)}`);
     }
   }
   return { found, locks, problems };
@@ -132,7 +127,7 @@ function list(found: readonly Found[], invocation: Invocation): void {
   });
   if (options.json === true) out.exact(JSON.stringify(sorted, undefined, 2));
   else if (rows.length === 0) out.line('There are no such transactions.');
-  else table(invocation, ['ID', 'COORDINATOR', 'NAME', 'STATE', 'STARTED', 'STEP'], rows);
+  else table(invocation, 'ID,COORDINATOR,NAME,STATE,STARTED,STEP', rows);
 }
 
 function listLocks(locks: readonly Held[], invocation: Invocation): void {
@@ -145,7 +140,7 @@ function listLocks(locks: readonly Held[], invocation: Invocation): void {
   ]);
   if (options.json === true) out.exact(JSON.stringify(locks, undefined, 2));
   else if (rows.length === 0) out.line('No keys are locked.');
-  else table(invocation, ['ID', 'PARTICIPANT', 'KEYS', 'SINCE'], rows);
+  else table(invocation, 'ID,PARTICIPANT,KEYS,SINCE', rows);
 }
 
 function show(found: Found, invocation: Invocation): void {
@@ -175,19 +170,9 @@ function show(found: Found, invocation: Invocation): void {
       step.error ?? '-',
     ];
   });
-  table(invocation, ['STEP', 'STATE', 'ATTEMPTS', 'COMPENSATIONS', 'LAST ERROR'], rows);
+  table(invocation, 'STEP,STATE,ATTEMPTS,COMPENSATIONS,LAST ERROR', rows);
 }
 
-function table({ out }: Invocation, titles: readonly string[], rows: readonly string[][]): void {
-  const cells = rows.map((row) => row.map((value) => ({ text: printable(value) })));
-  for (const line of tableLines(
-    out,
-    titles.map((title) => ({ title })),
-    cells,
-  ))
-    out.line(line);
+function table({ out }: Invocation, titles: string, rows: readonly string[][]): void {
+  for (const line of section(out, titles, rows).slice(1)) out.line(line);
 }
-
-const printable = (text: string): string => text.replaceAll(/\p{C}/gu, ' ');
-
-const timeOf = (atMs: number): string => new Date(atMs).toJSON()?.replace(/\.\d+Z$/, 'Z') ?? 'never';

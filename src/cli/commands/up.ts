@@ -1,5 +1,4 @@
 import { breakages, builtInBugs } from '../../foundation/host/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
 import { loadTopology } from '../../operations/topology/index.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
 import { up } from '../up/up.ts';
@@ -27,16 +26,10 @@ export const run: RunCommand = async ({ args, options, folder, environment, out,
     err.line(`${workspace.config} has no services: add a service, or a system to its list of systems.`);
     return exitCodes.failed;
   }
-  try {
-    const { topology } = loaded;
-    const { config, dataFolder } = workspace;
-    const demo = options.demo !== false && !topology.production;
-    const given = { topology, demo, watch: options.watch, broken, config, configFile, dataFolder };
-    const { engines, inspect, verbose } = options;
-    return await up({ ...given, systems: args, engines, inspect, verbose, out, err, environment });
-  } catch (error) {
-    if (!(error instanceof HoldfastError)) throw error;
-    err.line(error.message);
-    return exitCodes.failed;
-  }
+  const { topology } = loaded;
+  const { config, dataFolder } = workspace;
+  const demo = options.demo !== false && !topology.production;
+  const given = { topology, demo, watch: options.watch, broken, config, configFile, dataFolder };
+  const { engines, inspect, verbose } = options;
+  return up({ ...given, systems: args, engines, inspect, verbose, out, err, environment });
 };

@@ -1,4 +1,5 @@
-import { request } from 'node:http';
+import { type IncomingMessage, request } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { type ErrorCode, errorCodes, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
 
 /** A request to one of Holdfast's own processes. */
@@ -14,39 +15,26 @@ export interface ControlRequest {
   readonly waitMs: number;
 }
 
+/** Resolves to the JSON body of the response. Rejects as `openResponse` does. */
+export async function ask<Body>({ waitMs, ...rest }: ControlRequest): Promise<Body> {
+  return (await json(await openResponse(rest, AbortSignal.timeout(waitMs)))) as Body;
+}
+
 /**
- * Sends a request. Rejects with the server's HoldfastError, or with the node:http error if no response
- * arrives.
+ * Sends a request, and resolves once a successful response begins. Rejects with the server's HoldfastError, or
+ * with the node:http error if no response arrives.
  */
-export function ask<Body>(asking: ControlRequest): Promise<Body> {
-  const { host = '127.0.0.1', port, key, path, method, body, waitMs } = asking;
-  return new Promise((resolve, reject) => {
-    const sent = request({
-      host,
-      port,
-      path,
-      method: method ?? (body === undefined ? 'GET' : 'POST'),
-      headers: { [keyHeader]: key },
-      signal: AbortSignal.timeout(waitMs),
-      agent: false,
-    });
-    sent.on('error', reject);
-    sent.on('response', (response) => {
-      const chunks: Buffer[] = [];
-      response.on('data', (chunk: Buffer) => chunks.push(chunk));
-      response.on('error', reject);
-      response.on('end', () => {
-        try {
-          const value = JSON.parse(Buffer.concat(chunks).toString('utf8')) as Body & WireError;
-          if ((response.statusCode ?? 0) < 300) resolve(value);
-          else reject(failureOf(value));
-        } catch (error) {
-          reject(error);
-        }
-      });
-    });
-    sent.end(body === undefined ? undefined : JSON.stringify(body));
+export async function openResponse(
+  { host = '127.0.0.1', port, key, path, body, ...given }: Omit<ControlRequest, 'waitMs'>,
+  signal?: AbortSignal,
+): Promise<IncomingMessage> {
+  const method = given.method ?? (body === undefined ? 'GET' : 'POST');
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const options = { host, port, path, method, headers: { [keyHeader]: key }, signal, agent: false };
+    request(options, resolve).on('error', reject).end(JSON.stringify(body));
   });
+  if ((response.statusCode ?? 0) < 300) return response;
+  throw failureOf((await json(response)) as WireError);
 }
 
 export interface WireError {

@@ -1,4 +1,4 @@
-export { ask, failureOf, isRefused, type WireError } from './ask.ts';
+export { ask, failureOf, isRefused, openResponse, type WireError } from './ask.ts';
 export type { ClientSample, DrillEvent, DrillReport, Phase, Step } from './drill-events.ts';
 export { type ClusterPlace, consoleTokenOf, registeredProcesses } from './registered.ts';
 export {

@@ -1,5 +1,3 @@
-import { request } from 'node:http';
-import { keyHeader } from '../../../foundation/std/index.ts';
 import {
   type ActRequest,
   type ActResponse,
@@ -7,11 +5,10 @@ import {
   type DrillEvent,
   type DrillRequest,
   type FaultPlan,
-  failureOf,
   type HealResponse,
+  openResponse,
   paths,
   type StopResponse,
-  type WireError,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { actWaitMs } from './act-wait.ts';
@@ -47,33 +44,9 @@ export function drillClient(port: number, key: string): DrillClient {
   };
 }
 
-function hold(port: number, key: string, body: DrillRequest): Promise<AbortSignal> {
-  return new Promise((resolve, reject) => {
-    const lost = new AbortController();
-    const sent = request({
-      host: '127.0.0.1',
-      port,
-      path: paths.drill,
-      method: 'POST',
-      headers: { [keyHeader]: key },
-      agent: false,
-    });
-    sent.on('error', (error) => {
-      reject(error);
-      lost.abort();
-    });
-    sent.on('response', (response) => {
-      response.on('error', () => {});
-      if (response.statusCode === 200) {
-        response.on('close', () => lost.abort());
-        response.resume();
-        resolve(lost.signal);
-        return;
-      }
-      response.toArray().then((chunks: Buffer[]) => {
-        reject(failureOf(JSON.parse(Buffer.concat(chunks).toString()) as WireError));
-      }, reject);
-    });
-    sent.end(JSON.stringify(body));
-  });
+async function hold(port: number, key: string, body: DrillRequest): Promise<AbortSignal> {
+  const response = await openResponse({ port, key, path: paths.drill, body });
+  const lost = new AbortController();
+  response.on('close', () => lost.abort()).resume();
+  return lost.signal;
 }
