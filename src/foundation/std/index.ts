@@ -25,6 +25,7 @@ export {
   userHeader,
 } from './headers.ts';
 export { Heap } from './heap.ts';
+export { jsonOrUndefined } from './json.ts';
 export { didYouMean, nearest } from './nearest.ts';
 export { ignore, type Observe, toAll } from './observe.ts';
 export { eventsPath, jobsPath, locksPath, operationsPath, transactionsPath } from './paths.ts';

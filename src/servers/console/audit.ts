@@ -1,5 +1,6 @@
 import { appendFileSync, mkdirSync, renameSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { describeError } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { limits } from './limits.ts';
 
@@ -22,6 +23,18 @@ export class Audit {
     this.#file = folder === undefined ? undefined : path.join(folder, 'actions.log');
     this.#log = log;
     this.#wallMs = wallMs;
+  }
+
+  /** Records the outcome of `work`, or why it was refused, and passes its result on. */
+  async record<Body>(
+    action: string,
+    from: string,
+    work: Promise<Body>,
+    outcomeOf: (body: Body) => string = () => 'accepted',
+  ): Promise<Body> {
+    const outcome = await work.then(outcomeOf, (error: unknown) => `refused: ${describeError(error)}`);
+    this.write({ action, outcome, from });
+    return work;
   }
 
   write(entry: AuditEntry): void {

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { JobsStatus } from '../../application/jobs/index.ts';
 import { describeError, jobsPath } from '../../foundation/std/index.ts';
-import { type OperatingParts, operatorOf } from './operating.ts';
+import { type OperatingParts, senderOf } from './operating.ts';
 
 export interface JobList {
   readonly services: readonly (JobsStatus & { readonly service: string })[];
@@ -10,7 +10,7 @@ export interface JobList {
 }
 
 export function addJobs(app: FastifyInstance, parts: OperatingParts): void {
-  const { send, audited } = operatorOf(parts);
+  const send = senderOf(parts);
   app.get('/api/jobs', async (): Promise<JobList> => {
     const problems: string[] = [];
     const statuses = [...parts.servicesWith('jobs.')].map((service) =>
@@ -25,7 +25,7 @@ export function addJobs(app: FastifyInstance, parts: OperatingParts): void {
     app.post<{ Params: { service: string; target: string } }>(
       `/api/jobs/:service/:target/${action}`,
       ({ params: { service, target }, ip }) =>
-        audited(
+        parts.audit.record(
           `jobs ${action} ${service} ${target}`,
           ip,
           send(service, `${jobsPath}/${action}`, { [field]: target }),

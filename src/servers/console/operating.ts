@@ -1,4 +1,4 @@
-import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import { ask, type ProcessRow } from '../../operations/control/index.ts';
 import type { Audit } from './audit.ts';
 import { readOnlyText } from './deployed.ts';
@@ -14,25 +14,11 @@ export interface OperatingParts {
 }
 
 /** Reaches the state that all instances of a service share, through any one that is ready. */
-export function operatorOf(parts: OperatingParts) {
-  const { processesOf, clusterKey: key = '', audit } = parts;
-  const send = async <Response>(service: string, path: string, body?: unknown): Promise<Response> => {
-    if (body !== undefined && parts.isReadOnly) throw new HoldfastError('permission_denied', readOnlyText);
+export function senderOf({ processesOf, clusterKey: key = '', isReadOnly }: OperatingParts) {
+  return async <Response>(service: string, path: string, body?: unknown): Promise<Response> => {
+    if (body !== undefined && isReadOnly) throw new HoldfastError('permission_denied', readOnlyText);
     const { host, port } = processesOf(service).find(({ state }) => state === 'ready') ?? {};
     if (port === undefined) throw new HoldfastError('unavailable', `No instance of ${service} is ready.`);
     return ask({ host, port, key, path, body, waitMs: limits.lookTimeoutMs });
   };
-  const audited = async <Response>(
-    action: string,
-    from: string,
-    sent: Promise<Response>,
-  ): Promise<Response> => {
-    const outcome = await sent.then(
-      () => 'accepted',
-      (error: unknown) => `refused: ${describeError(error)}`,
-    );
-    audit.write({ action, outcome, from });
-    return sent;
-  };
-  return { send, audited };
 }

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
-import { keyHeader } from '../../foundation/std/index.ts';
+import { jsonOrUndefined, keyHeader } from '../../foundation/std/index.ts';
 import type { UpstreamState } from '../../network/calls/index.ts';
 import {
   type DrillEvent,
@@ -234,10 +234,6 @@ export class Poller {
 
 /** Returns none for a third-party program's catch-all response, such as its page or its own JSON. */
 function upstreamsIn(text = ''): readonly UpstreamState[] {
-  try {
-    const { upstreams } = JSON.parse(text) as { readonly upstreams?: readonly UpstreamState[] };
-    return Array.isArray(upstreams) ? upstreams : [];
-  } catch {
-    return [];
-  }
+  const { upstreams } = Object(jsonOrUndefined(text));
+  return Array.isArray(upstreams) ? upstreams : [];
 }

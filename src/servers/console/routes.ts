@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import { actions } from '../../operations/control/index.ts';
 import type { Audit } from './audit.ts';
 import type { DrillFeed } from './drill-feed.ts';
@@ -45,28 +45,12 @@ export function addReads(app: FastifyInstance, parts: RouteParts): void {
 
 /** Registers the routes that change state. Each request is audited, even if it is rejected. */
 export function addActions(app: FastifyInstance, { platform, audit }: RouteParts): void {
-  const act = async <Body>(
-    { ip }: FastifyRequest,
-    action: string,
-    work: Promise<Body>,
-    outcomeOf: (answer: Body) => string,
-  ): Promise<Body> => {
-    try {
-      const answer = await work;
-      audit.write({ action, outcome: outcomeOf(answer), from: ip });
-      return answer;
-    } catch (error) {
-      audit.write({ action, outcome: `refused: ${describeError(error)}`, from: ip });
-      throw error;
-    }
-  };
-
   app.post('/api/act', (request) => {
     const { action, names } = fieldsOf(request);
     const known = actions.find((each) => each === action);
     if (known === undefined || !isNames(names)) throw wrong('{"action":"kill","names":["echo-a-1"]}');
     const text = `${known} ${names.join(' ')}`;
-    return act(request, text, platform.act({ action: known, names }), ({ results }) =>
+    return audit.record(text, request.ip, platform.act({ action: known, names }), ({ results }) =>
       results.map((each) => each.text).join(' '),
     );
   });
@@ -75,11 +59,16 @@ export function addActions(app: FastifyInstance, { platform, audit }: RouteParts
     const { drill, system } = fieldsOf(request);
     if (typeof drill !== 'string' || typeof system !== 'string')
       throw wrong('{"drill":"kill","system":"kvs"}');
-    return act(request, `drill ${drill} ${system}`, platform.startDrill({ drill, system }), () => 'begun');
+    return audit.record(
+      `drill ${drill} ${system}`,
+      request.ip,
+      platform.startDrill({ drill, system }),
+      () => 'begun',
+    );
   });
 
   app.post('/api/drill/stop', (request) =>
-    act(request, 'drill stop', platform.stopDrill(), ({ stopped }) =>
+    audit.record('drill stop', request.ip, platform.stopDrill(), ({ stopped }) =>
       stopped === null ? 'none ran' : `stopped ${stopped.drill} of ${stopped.system}`,
     ),
   );

@@ -15,7 +15,7 @@ import { ask, type ProcessRow } from '../../operations/control/index.ts';
 import type { ServiceContract } from './contracts.ts';
 import { readOnlyText } from './deployed.ts';
 import { limits } from './limits.ts';
-import { type OperatingParts, operatorOf } from './operating.ts';
+import type { OperatingParts } from './operating.ts';
 
 /** What the APIs screen asks the console to send. */
 export interface FormRequest {
@@ -38,11 +38,10 @@ export interface FormResponse {
 
 /** The page names a service and an operation. The address, method and path never come from the page. */
 export function addSending(app: FastifyInstance, parts: OperatingParts): void {
-  const { audited } = operatorOf(parts);
   app.post<{ Params: { service: string; name: string } }>(
     '/api/contracts/:service/:name',
     ({ params: { service, name }, body, ip }) =>
-      audited(`request ${service}.${name}`, ip, sendOperation(parts, service, name, body)),
+      parts.audit.record(`request ${service}.${name}`, ip, sendOperation(parts, service, name, body)),
   );
 }
 

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { HeldLocks, TransactionDetails } from '../../application/transactions/index.ts';
 import { describeError, locksPath, transactionsPath } from '../../foundation/std/index.ts';
-import { type OperatingParts, operatorOf } from './operating.ts';
+import { type OperatingParts, senderOf } from './operating.ts';
 
 export type ListedTransaction = TransactionDetails & { readonly service: string };
 
@@ -14,7 +14,7 @@ export interface TransactionList {
 
 export function addTransactions(app: FastifyInstance, parts: OperatingParts): void {
   const { servicesWith } = parts;
-  const { send, audited } = operatorOf(parts);
+  const send = senderOf(parts);
   app.get<{ Querystring: { state?: string } }>('/api/transactions', async ({ query: { state } }) => {
     const problems: string[] = [];
     const gather = async <Item>(metric: string, path: string): Promise<(Item & { service: string })[]> => {
@@ -45,7 +45,7 @@ export function addTransactions(app: FastifyInstance, parts: OperatingParts): vo
         `${action === 'release' ? locksPath : transactionsPath}/${id}/${action}`,
         body ?? {},
       );
-      return audited(`transactions ${action} ${id}`, ip, sent);
+      return parts.audit.record(`transactions ${action} ${id}`, ip, sent);
     });
   }
 }

@@ -1,20 +1,16 @@
 import { type Agent, get } from 'node:http';
+import { text } from 'node:stream/consumers';
 
 /** Has B pass a message to A. Returns the error, or undefined if the message came back unchanged. */
 export function ask(url: string, agent: Agent, msg: string): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const sent = get(`${url}?msg=${msg}`, { agent }, (answer) => {
-      let text = '';
-      answer.setEncoding('utf8');
-      answer.on('data', (chunk: string) => {
-        text += chunk;
-      });
-      answer.on('error', (error) => resolve(String(error)));
-      answer.on('end', () => {
-        const isRight = answer.statusCode === 200 && text.includes(`{"echo":"${msg}"}`);
-        resolve(isRight ? undefined : `${answer.statusCode} ${text}`);
-      });
+    const fail = (error: unknown): void => resolve(String(error));
+    const sent = get(`${url}?msg=${msg}`, { agent }, (response) => {
+      text(response).then((body) => {
+        const isRight = response.statusCode === 200 && body.includes(`{"echo":"${msg}"}`);
+        resolve(isRight ? undefined : `${response.statusCode} ${body}`);
+      }, fail);
     });
-    sent.on('error', (error) => resolve(String(error)));
+    sent.on('error', fail);
   });
 }

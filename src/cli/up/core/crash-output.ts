@@ -1,3 +1,4 @@
+import { jsonOrUndefined } from '../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 import { safeLine } from '../../terminal/safe-line.ts';
 
@@ -45,11 +46,7 @@ const namesAnError = new RegExp(
 /** The message of a JSON log line; any other line as it is. */
 function messageOf(line: string): string {
   if (!line.startsWith('{')) return line;
-  try {
-    const entry = JSON.parse(line) as { readonly msg?: unknown; readonly message?: unknown };
-    const message = entry.msg ?? entry.message;
-    return typeof message === 'string' && message !== '' ? message : line;
-  } catch {
-    return line;
-  }
+  const entry = Object(jsonOrUndefined(line));
+  const message: unknown = entry.msg ?? entry.message;
+  return typeof message === 'string' && message !== '' ? message : line;
 }

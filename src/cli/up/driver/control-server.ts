@@ -1,7 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
+import { HoldfastError, jsonOrUndefined, keyHeader } from '../../../foundation/std/index.ts';
 import {
   type ActRequest,
   type ActResponse,
@@ -131,12 +131,8 @@ async function bodyOf(request: IncomingMessage): Promise<JsonObject> {
       throw new HoldfastError('out_of_range', 'The body is too long.');
     chunks.push(chunk);
   }
-  try {
-    const value: unknown = JSON.parse(Buffer.concat(chunks).toString('utf8'));
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as JsonObject;
-  } catch {
-    // Invalid JSON is treated like any other invalid body.
-  }
+  const value = jsonOrUndefined(Buffer.concat(chunks).toString('utf8'));
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as JsonObject;
   throw wrong('a JSON object');
 }
 

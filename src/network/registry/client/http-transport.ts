@@ -1,4 +1,4 @@
-import { describeError, keyHeader } from '../../../foundation/std/index.ts';
+import { describeError, jsonOrUndefined, keyHeader } from '../../../foundation/std/index.ts';
 import { memberAgent } from '../../../foundation/tls/index.ts';
 import type { RegistrationResponse } from '../core/announcer-events.ts';
 import { limits } from '../limits.ts';
@@ -110,7 +110,7 @@ type ReadReply = (body: Readonly<Record<string, unknown>>) => RegistrationRespon
 
 /** Converts an HTTP response of the registry for the announcer. */
 function interpret(status: number, text: string, read: ReadReply): RegistrationResponse {
-  const body = Object(parsed(text));
+  const body = Object(jsonOrUndefined(text));
   const why: string =
     typeof body.error?.message === 'string' ? body.error.message : `it responded with ${status}`;
   if (status === 401 || status === 403) return { result: 'key-refused' };
@@ -118,12 +118,4 @@ function interpret(status: number, text: string, read: ReadReply): RegistrationR
   if (status === 429 || status >= 500) return { result: 'failed', why };
   if (status !== 200) return { result: 'rejected', why };
   return read(body) ?? { result: 'rejected', why: 'it does not respond like a registry' };
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,10 @@
-import { create, type DescMessage, type MessageShape, toBinary, toJsonString } from '@bufbuild/protobuf';
+import {
+  create,
+  type DescMessage,
+  type MessageInitShape,
+  toBinary,
+  toJsonString,
+} from '@bufbuild/protobuf';
 import type { Stored } from '../store/thread.ts';
 import type { Signal } from './decode.ts';
 import {
@@ -17,29 +23,24 @@ export function successOf(signal: Signal, isJson: boolean, { refused, message }:
   const partly = <Some extends object>(some: Some) =>
     rejected === 0n ? {} : { partialSuccess: { ...some, errorMessage: message } };
   switch (signal) {
-    case 'logs': {
-      const answer = create(ExportLogsServiceResponseSchema, partly({ rejectedLogRecords: rejected }));
-      return encode(ExportLogsServiceResponseSchema, answer, isJson);
-    }
-    case 'traces': {
-      const answer = create(ExportTraceServiceResponseSchema, partly({ rejectedSpans: rejected }));
-      return encode(ExportTraceServiceResponseSchema, answer, isJson);
-    }
-    case 'metrics': {
-      const answer = create(ExportMetricsServiceResponseSchema, partly({ rejectedDataPoints: rejected }));
-      return encode(ExportMetricsServiceResponseSchema, answer, isJson);
-    }
+    case 'logs':
+      return encode(ExportLogsServiceResponseSchema, partly({ rejectedLogRecords: rejected }), isJson);
+    case 'traces':
+      return encode(ExportTraceServiceResponseSchema, partly({ rejectedSpans: rejected }), isJson);
+    case 'metrics':
+      return encode(ExportMetricsServiceResponseSchema, partly({ rejectedDataPoints: rejected }), isJson);
   }
 }
 
 export function failureOf(message: string, isJson: boolean): string | Buffer {
-  return encode(FailureSchema, create(FailureSchema, { message }), isJson);
+  return encode(FailureSchema, { message }, isJson);
 }
 
 function encode<Schema extends DescMessage>(
   schema: Schema,
-  message: MessageShape<Schema>,
+  fields: MessageInitShape<Schema>,
   isJson: boolean,
 ): string | Buffer {
+  const message = create(schema, fields);
   return isJson ? toJsonString(schema, message) : Buffer.from(toBinary(schema, message));
 }

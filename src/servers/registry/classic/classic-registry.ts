@@ -1,5 +1,5 @@
 import type { Host, Timer } from '../../../foundation/host/index.ts';
-import { describeError } from '../../../foundation/std/index.ts';
+import { authorityOf, describeError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import {
   newIncarnation,
@@ -142,7 +142,7 @@ export class ClassicRegistry {
     }
     this.#enrolled.set(id, enrolled);
     this.#probing.start(id, { host, port }, true);
-    const address = addressOf(enrolment);
+    const address = authorityOf(enrolment);
     this.#log.info('registered', { of: service, instance: id, address, incarnation: enrolled.incarnation });
     return { result: 'registered' };
   }
@@ -331,8 +331,4 @@ function adopt(enrolled: Enrolled, outcome: PutOutcome): boolean {
   if (!isProbed(outcome.by, enrolled.enrolment)) return false;
   enrolled.incarnation = outcome.by.incarnation;
   return true;
-}
-
-function addressOf({ host, port }: Enrolment): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
+import { jsonOrUndefined } from '../../../foundation/std/index.ts';
 import {
   incarnation,
   instanceId,
@@ -39,16 +40,8 @@ export function encodeEnrolments(enrolments: readonly Enrolment[]): string {
 
 /** Undefined for anything that `encodeEnrolments` did not write. */
 export function decodeEnrolments(text: string): readonly Enrolment[] | undefined {
-  const parsed = shape.safeParse(parseJson(text));
+  const parsed = shape.safeParse(jsonOrUndefined(text));
   if (!parsed.success) return undefined;
   const { enrolments } = parsed.data;
   return encodeEnrolments(enrolments) === text ? enrolments : undefined;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

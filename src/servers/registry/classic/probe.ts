@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import type { Client } from 'undici';
-import { describeError } from '../../../foundation/std/index.ts';
+import { authorityOf, describeError } from '../../../foundation/std/index.ts';
 import { connector } from '../../../foundation/tls/index.ts';
 import { type ProbeOutcome, limits as registryLimits } from '../../../network/registry/index.ts';
 import { limits } from './limits.ts';
@@ -18,7 +18,7 @@ export function probe(
 ): () => void {
   // Loaded here, because most registries never probe.
   const undici: typeof import('undici') = createRequire(import.meta.url)('undici');
-  const client = new undici.Client(`http://${host.includes(':') ? `[${host}]` : host}:${port}`, {
+  const client = new undici.Client(`http://${authorityOf({ host, port })}`, {
     pipelining: 1,
     allowH2: false,
     maxHeaderSize: limits.probeHeadBytesMax,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { jsonOrUndefined } from '../../../foundation/std/index.ts';
 import {
   explain,
   type RedisScript,
@@ -114,19 +115,11 @@ function decode(answer: unknown): readonly Enrolment[] | string {
   if (!texts.success) return explain(texts.error);
   const enrolments: Enrolment[] = [];
   for (const text of texts.data.filter((value) => value !== '')) {
-    const parsed = enrolmentShape.safeParse(parseJson(text));
+    const parsed = enrolmentShape.safeParse(jsonOrUndefined(text));
     if (!parsed.success) return explain(parsed.error);
     enrolments.push(parsed.data);
   }
   return enrolments;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function failure(outcome: Extract<ScriptOutcome, { result: 'failed' }>): StorageFailure {

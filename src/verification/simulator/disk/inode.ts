@@ -46,10 +46,6 @@ export class FileNode {
     return this.#lastOrder;
   }
 
-  get unsynced(): number {
-    return this.#pending.length;
-  }
-
   /** Returns the order of the change, for `settle` and `tear`. */
   write(position: number, bytes: Uint8Array): number {
     this.cached.write(position, bytes);
