@@ -42,6 +42,10 @@ export const limits = {
   watchersDelayMaxMs: 5000,
   /** How long ports held by the orphans of a killed `up` are waited for. */
   orphansWaitMaxMs: 3000,
+  /** How much of the end of another program's standard error a message quotes. */
+  quotedErrorLengthMax: 2000,
+  /** The maximum size of the manifest, and of the checksums, in a backup. */
+  manifestBytesMax: 1 << 20,
   portPollMs: 50,
   /** How long the last output of a dead process is waited for before its end is reported. */
   lastOutputWaitMs: 50,
