@@ -33,7 +33,7 @@ export const limits = {
   /** How long a restarted instance waits to be listed by the registry. */
   listedWaitMaxMs: 5000,
   /** Time for a registry change to reach its watchers, before the next instance is stopped. */
-  watchersHearMs: 200,
+  watchPropagationMs: 200,
   /** How long a command waits for the instances it restarts, all together. */
   restartAllMaxMs: 30 * 60_000,
   /** How long the other processes wait for the registry at startup. */
@@ -73,7 +73,7 @@ export const limits = {
   lastColumnMin: 18,
 
   /** Timeout of a request to the control server, unless the request waits for processes. */
-  controlAnswerMaxMs: 3000,
+  controlTimeoutMs: 3000,
   /** The largest body is a drill's verdict, with several minutes of samples. */
   controlBodyBytesMax: 512 * 1024,
   controlConnectionsMax: 256,
@@ -89,9 +89,9 @@ export const limits = {
   recordHealMaxMs: 2500,
 
   /** Timeout for an instance to acknowledge its ejection. */
-  ejectionAnswerMaxMs: 5000,
+  ejectionTimeoutMs: 5000,
   /** Timeout for an instance to acknowledge a fault. */
-  faultAnswerMaxMs: 3000,
+  faultTimeoutMs: 3000,
   /** Timeout for all instances to be ready again after a drill. */
   healMaxMs: 30_000,
   /** A drill that is silent for this long counts as hung, and is ended. */

@@ -15,20 +15,20 @@ export const admin: SystemCommand = {
     const address = addressOf('authen');
     const url = `${address}/_holdfast/admins/${encodeURIComponent(username)}`;
     const headers = clusterKey === undefined ? {} : { [keyHeader]: clusterKey };
-    let answer: Response;
+    let response: Response;
     try {
-      answer = await fetch(url, { method: 'PUT', headers, signal: AbortSignal.timeout(10_000) });
+      response = await fetch(url, { method: 'PUT', headers, signal: AbortSignal.timeout(10_000) });
     } catch (cause) {
       const hint = running ? '' : ' Nothing runs: start it with `npx holdfast up`.';
       complain(`${address} cannot be reached (${(cause as Error).message}).${hint}`);
       return 1;
     }
-    if (answer.ok) {
+    if (response.ok) {
       print(`${username} is an admin now, and has to sign in again.`);
       return 0;
     }
-    const { detail } = (await answer.json()) as { detail: string };
-    complain(answer.status === 404 ? `${username} has not signed up yet: do that first.` : detail);
+    const { detail } = (await response.json()) as { detail: string };
+    complain(response.status === 404 ? `${username} has not signed up yet: do that first.` : detail);
     return 1;
   },
 };

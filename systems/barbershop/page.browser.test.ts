@@ -1,9 +1,9 @@
 import { openBrowser } from 'holdfast/service/testing/browser';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { ask } from './demo/ask.ts';
 import { demo } from './demo/demo.ts';
 import { Guest, type Person } from './demo/guest.ts';
+import { send } from './demo/request.ts';
 import { Barbershop } from './testing/barbershop.ts';
 import { Visitor } from './testing/visitor.ts';
 
@@ -185,7 +185,7 @@ it('signing out ends the session in all tabs and revokes the token', async () =>
   const token = await other.evaluate<string>(
     "JSON.parse(localStorage.getItem('barbershop.session')).token",
   );
-  const overview = () => ask(gateway, 'GET', '/chat/chats/overview', undefined, token);
+  const overview = () => send(gateway, 'GET', '/chat/chats/overview', undefined, token);
   expect(await overview()).toEqual([]);
   await carla.page.getByRole('button', { name: 'Sign out' }).click();
   for (const page of [carla.page, other]) await page.getByRole('heading', { name: 'Come in' }).waitFor();
@@ -293,7 +293,7 @@ it('a user signs up by keyboard, rates a barber, changes the password and delete
   await page.getByRole('button', { name: 'Delete it' }).click();
   await page.getByText('Your account is deleted').waitFor();
   const again = { username: 'eva', password: 'another secret' };
-  await expect(ask(gateway, 'POST', '/authen/authen/signin', again)).rejects.toThrow(
+  await expect(send(gateway, 'POST', '/authen/authen/signin', again)).rejects.toThrow(
     'Invalid credentials.',
   );
   await eva.context.close();

@@ -79,28 +79,28 @@ export class Shop {
 
   /** Sends `count` messages, and resolves to all received messages once there are `messageCount`. */
   async talk(user: User, identifier: string, count: number): Promise<string[]> {
-    const heard: { readonly seq?: number; readonly id?: string }[] = [];
-    const said = (): string[] => heard.flatMap(({ id }) => id ?? []);
-    for (let attempt = 1; new Set(said()).size < messageCount; attempt++) {
-      assert.ok(attempt < attemptsMax, `User ${user.id} heard only ${said().length} messages.`);
-      const url = `${this.#gateway}/chat/chat/${identifier}?after=${heard.at(-1)?.seq ?? 0}`;
+    const received: { readonly seq?: number; readonly id?: string }[] = [];
+    const ids = (): string[] => received.flatMap(({ id }) => id ?? []);
+    for (let attempt = 1; new Set(ids()).size < messageCount; attempt++) {
+      assert.ok(attempt < attemptsMax, `User ${user.id} heard only ${ids().length} messages.`);
+      const url = `${this.#gateway}/chat/chat/${identifier}?after=${received.at(-1)?.seq ?? 0}`;
       const chatter = new Chatter(url, { authorization: `Bearer ${user.token}` });
       const converse = async (): Promise<void> => {
         await chatter.hears('has joined');
         for (let index = 0; index < count; index++) {
           const id = `${user.id}-${index}.`;
-          if (said().includes(id)) continue;
+          if (ids().includes(id)) continue;
           chatter.say(id, id);
           await chatter.hears(id);
         }
-        while (new Set([...said(), ...chatter.messages.flatMap(({ id }) => id ?? [])]).size < messageCount)
-          await chatter.reaches(Math.max(chatter.lastSeq, heard.at(-1)?.seq ?? 0) + 1);
+        while (new Set([...ids(), ...chatter.messages.flatMap(({ id }) => id ?? [])]).size < messageCount)
+          await chatter.reaches(Math.max(chatter.lastSeq, received.at(-1)?.seq ?? 0) + 1);
       };
       await converse().catch(() => sleep(500));
       chatter.socket.terminate();
-      heard.push(...chatter.messages);
+      received.push(...chatter.messages);
     }
-    return said();
+    return ids();
   }
 }
 

@@ -1,6 +1,6 @@
 import type { CommandContext, SystemCommand } from 'holdfast/topology';
 
-/** `holdfast echo call hello`: the whole path, B to A, from the command line. */
+/** `holdfast echo call hello`: sends a message through B to A. */
 export const call: SystemCommand = {
   name: 'call',
   summary: 'have echo-b pass a message on to echo-a, and show what comes back',

@@ -10,7 +10,7 @@ export const toys: SystemCommand = {
   async run(context) {
     const [name, ...rest] = context.args;
     if (rest.length > 0) return misused(context, 'toys [name]');
-    const data = await ask(
+    const data = await call(
       context,
       name === undefined ? '/products' : `/products/${encodeURIComponent(name)}`,
     );
@@ -40,7 +40,7 @@ export const buy: SystemCommand = {
     if (name === undefined || !/^\d{1,9}$/.test(quantity) || rest.length > 0) {
       return misused(context, 'buy <name> [quantity]');
     }
-    const data = await ask(context, '/orders', { name, quantity: Number(quantity) });
+    const data = await call(context, '/orders', { name, quantity: Number(quantity) });
     if (data === undefined) return 1;
     const { order_number: number } = data as { order_number: number };
     context.print(
@@ -58,7 +58,7 @@ export const order: SystemCommand = {
   async run(context) {
     const [number = '', ...rest] = context.args;
     if (!/^\d{1,15}$/.test(number) || rest.length > 0) return misused(context, 'order <number>');
-    const data = await ask(context, `/orders/${number}`);
+    const data = await call(context, `/orders/${number}`);
     if (data === undefined) return 1;
     const { name, quantity } = data as { name: string; quantity: number };
     context.print(`Order ${number}: ${quantity} ${name}`);
@@ -79,7 +79,7 @@ function misused(context: CommandContext, usage: string): number {
 }
 
 /** Returns the front end's response. On an error it prints the reason and returns undefined. */
-async function ask(context: CommandContext, path: string, body?: unknown): Promise<unknown> {
+async function call(context: CommandContext, path: string, body?: unknown): Promise<unknown> {
   const address = context.addressOf('toystore');
   // The idempotency key makes every retry the same order.
   const headers = { 'idempotency-key': randomUUID() };

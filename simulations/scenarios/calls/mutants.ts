@@ -136,8 +136,8 @@ export const mutants: readonly Mutant[] = [
     'answer-lost',
     'a successful response that comes while a hedge is in flight is not delivered',
     'upstream.ts',
-    "if (isAnswer && outcome.verdict === 'ok')",
-    "if (isAnswer && outcome.verdict === 'ok' && call.first === undefined)",
+    "if (isResponse && outcome.verdict === 'ok')",
+    "if (isResponse && outcome.verdict === 'ok' && call.first === undefined)",
   ),
   mutant(
     'ending',

@@ -101,7 +101,7 @@ export const mutants: readonly Mutant[] = [
     to: `    ledger.write(write);
     this.#writing.delete(sequence);
     const dot = { origin: own.origin, sequence };
-    this.#answer(request.id, { kind: 'created', token: [dot], isReplicated: false });`,
+    this.#respond(request.id, { kind: 'created', token: [dot], isReplicated: false });`,
   },
   {
     name: 'durable-too-early',

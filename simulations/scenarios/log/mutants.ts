@@ -43,8 +43,8 @@ export const mutants: readonly Mutant[] = [
     bug: 'a replica whose disk was wiped or put back votes as if it had never voted',
     foundBy: 'any',
     file: 'core/recovery.ts',
-    from: "if (this.#condition !== 'doubted' && this.#hasForgotten(answers)) {",
-    to: 'if (answers.length < 0) {',
+    from: "if (this.#condition !== 'doubted' && this.#hasForgotten(responses)) {",
+    to: 'if (responses.length < 0) {',
   },
   {
     name: 'old-term-committed',

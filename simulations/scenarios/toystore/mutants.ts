@@ -72,8 +72,8 @@ const catalogMutants: readonly Mutant[] = [
     service: 'catalog',
     foundBy: 'coherence',
     file: 'catalog.ts',
-    from: 'publish([...changed], () => {\n      for (const { done, answer } of told) done(answer);\n    });',
-    to: 'publish([...changed], () => {});\n    for (const { done, answer } of told) done(answer);',
+    from: 'publish([...changed], () => {\n      for (const { done, result } of ready) done(result);\n    });',
+    to: 'publish([...changed], () => {});\n    for (const { done, result } of ready) done(result);',
   },
 ];
 
@@ -122,7 +122,7 @@ const orderMutants: readonly Mutant[] = [
     file: 'core/purchase-coordinator.ts',
     from: "this.#propose(purchase, 'deciding', { kind: 'abandoned', request });\n    } else if (waiting",
     to:
-      "this.#tellAll(purchase, { kind: 'failed', why: 'late' });\n" +
+      "this.#notifyAll(purchase, { kind: 'failed', why: 'late' });\n" +
       "      this.#propose(purchase, 'deciding', { kind: 'abandoned', request });\n    } else if (waiting",
   },
 ];

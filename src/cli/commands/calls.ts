@@ -19,9 +19,9 @@ export const run: RunCommand = async (invocation) => {
   const service = serviceOf(name, processes);
   if (service !== name) err.line(`${name} is an instance of ${service}, and that is explained.`);
   const live = processes.filter(isRunning);
-  const answers = await Promise.all(live.map((row) => explainUpstreams(row, service, key, invocation)));
-  const callers = answers.flatMap((answer) => (answer?.upstreams.length ? [answer] : []));
-  const silent = answers.filter((answer) => answer === undefined).length;
+  const responses = await Promise.all(live.map((row) => explainUpstreams(row, service, key, invocation)));
+  const callers = responses.flatMap((response) => (response?.upstreams.length ? [response] : []));
+  const silent = responses.filter((response) => response === undefined).length;
   const isKnown = processes.some((row) => row.service === service);
   // An instance that was started manually is not in the process list of `up`.
   const places = isKnown || callers.length > 0 ? [] : await registeredAt(service, processes, key);

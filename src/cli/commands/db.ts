@@ -55,17 +55,17 @@ export const run: RunCommand = async (invocation) => {
   const chosen = [...services.values()].filter(
     ({ service }) => names.length === 0 || names.includes(service),
   );
-  const ask = (spec: ProcessSpec): Promise<DatabaseReport> =>
+  const query = (spec: ProcessSpec): Promise<DatabaseReport> =>
     askDatabase(spec, command, { ...invocation, folder: dirname(configFile) }, dataFolder);
-  if (command === 'types') return writeTypes(chosen, ask, dirname(configFile), invocation);
-  return showDatabases(chosen, ask, invocation);
+  if (command === 'types') return writeTypes(chosen, query, dirname(configFile), invocation);
+  return showDatabases(chosen, query, invocation);
 };
 
-type Ask = (spec: ProcessSpec) => Promise<DatabaseReport>;
+type Query = (spec: ProcessSpec) => Promise<DatabaseReport>;
 
 async function writeTypes(
   specs: readonly ProcessSpec[],
-  ask: Ask,
+  query: Query,
   configFolder: string,
   invocation: Invocation,
 ): Promise<number> {
@@ -73,7 +73,7 @@ async function writeTypes(
   const outcomes: boolean[] = [];
   for (const spec of specs) {
     const file = typesFileOf(spec, configFolder);
-    const report = file === undefined ? undefined : await ask(spec);
+    const report = file === undefined ? undefined : await query(spec);
     if (file !== undefined && report?.kind === 'types')
       outcomes.push(saveTypes(file, report.source, invocation));
     else if (report?.kind === 'failed' || args.length > 1) {
@@ -88,7 +88,7 @@ async function writeTypes(
 
 async function showDatabases(
   specs: readonly ProcessSpec[],
-  ask: Ask,
+  query: Query,
   invocation: Invocation,
 ): Promise<number> {
   const { args, options, out, err } = invocation;
@@ -97,7 +97,7 @@ async function showDatabases(
   let hasFailed = false;
   for (const spec of specs) {
     const { service } = spec;
-    const report = await ask(spec);
+    const report = await query(spec);
     if (report.kind === 'found') found.push({ service, ...report });
     else if (report.kind === 'failed' || names.length > 0) {
       err.line(

@@ -24,7 +24,7 @@ export async function explainUpstreams(
   }
   try {
     const path = `/_holdfast/calls?service=${encodeURIComponent(service)}`;
-    const { upstreams } = (await ask(row, path, key)) as Omit<Explained, 'caller'>;
+    const { upstreams } = (await getJson(row, path, key)) as Omit<Explained, 'caller'>;
     return { caller: instance, upstreams };
   } catch (error) {
     err.line(`${instance} does not report its upstreams (${describeError(error)}).`);
@@ -42,7 +42,7 @@ export async function registeredAt(
   if (registry === undefined) return [];
   try {
     const path = `/v1/services/${encodeURIComponent(service)}`;
-    const { instances } = (await ask(registry, path, key)) as {
+    const { instances } = (await getJson(registry, path, key)) as {
       readonly instances: readonly { readonly host: string; readonly port: number }[];
     };
     return instances.map(({ host, port }) => `${host}:${port}`);
@@ -52,7 +52,7 @@ export async function registeredAt(
 }
 
 /** Rejects if the response is missing, late or an error. */
-async function ask(row: ProcessRow, path: string, key: string | undefined): Promise<unknown> {
+async function getJson(row: ProcessRow, path: string, key: string | undefined): Promise<unknown> {
   const response = await fetch(urlOf(row) + path, {
     signal: AbortSignal.timeout(limits.explainTimeoutMs),
     headers: key === undefined ? {} : { [keyHeader]: key },

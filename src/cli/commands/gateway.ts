@@ -63,8 +63,8 @@ async function showInstances(service: string, invocation: Invocation): Promise<v
     err.line('The gateway does not run here: the instances cannot be listed.');
     return;
   }
-  const answer = await explainUpstreams(gateway, service, readClusterKey(dataFolder), invocation);
-  for (const upstream of answer?.upstreams ?? []) {
+  const response = await explainUpstreams(gateway, service, readClusterKey(dataFolder), invocation);
+  for (const upstream of response?.upstreams ?? []) {
     for (const line of upstreamLines(out, gateway.instance, upstream)) out.line(line);
   }
 }

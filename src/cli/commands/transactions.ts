@@ -61,7 +61,7 @@ export const run: RunCommand = async (invocation) => {
   }
   const cluster = await findCluster(invocation);
   if (cluster === undefined) return exitCodes.failed;
-  const { found, locks, problems } = await askAll(cluster.processes, { key: cluster.key, ...request });
+  const { found, locks, problems } = await queryAll(cluster.processes, { key: cluster.key, ...request });
   for (const problem of problems) err.line(problem);
   const code = problems.length > 0 ? exitCodes.failed : exitCodes.fine;
   if (action === 'ls') list(found, invocation);
@@ -86,7 +86,7 @@ export const run: RunCommand = async (invocation) => {
   return exitCodes.fine;
 };
 
-async function askAll(
+async function queryAll(
   processes: readonly ProcessRow[],
   request: { readonly key: string; readonly path: string; readonly body?: unknown },
 ): Promise<{ found: Found[]; locks: Held[]; problems: string[] }> {

@@ -131,7 +131,7 @@ export interface Caller {
   /** Starts a call; it fails with `failed_precondition` after `close`. */
   start(service: string, exchange: Exchange, options: CallOptions): void;
   /** Returns the requested timeout, capped by the deadline of the current request. */
-  timeoutMs(asked: number | undefined, context: CallContext | undefined, defaultMs?: number): number;
+  timeoutMs(requestedMs: number | undefined, context: CallContext | undefined, defaultMs?: number): number;
   /** Combines the caller's options, the service's policy and the request context. */
   terms(
     service: string,

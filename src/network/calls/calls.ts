@@ -219,13 +219,14 @@ class ProcessCalls implements Calls, Caller {
     this.#grpc.retain(new Set(all.map(({ host, port }) => `${host} ${port}`)));
   }
 
-  timeoutMs(asked: number | undefined, context: CallContext | undefined, defaultMs?: number): number {
-    if (asked !== undefined && !(asked > 0)) {
-      throw new HoldfastError('invalid_argument', `timeoutMs must be more than 0, not ${asked}.`);
+  timeoutMs(requestedMs: number | undefined, context: CallContext | undefined, defaultMs?: number): number {
+    if (requestedMs !== undefined && !(requestedMs > 0)) {
+      throw new HoldfastError('invalid_argument', `timeoutMs must be more than 0, not ${requestedMs}.`);
     }
-    const wanted = Math.min(asked ?? Number.POSITIVE_INFINITY, limits.callTimeoutMsMax);
+    const wanted = Math.min(requestedMs ?? Number.POSITIVE_INFINITY, limits.callTimeoutMsMax);
     const deadlineMs = context?.deadlineMs;
-    if (deadlineMs === undefined) return asked === undefined ? (defaultMs ?? limits.callTimeoutMs) : wanted;
+    if (deadlineMs === undefined)
+      return requestedMs === undefined ? (defaultMs ?? limits.callTimeoutMs) : wanted;
     return Math.min(wanted, Math.max(0, deadlineMs - this.#options.host.clock.nowMs()));
   }
 

@@ -117,10 +117,14 @@ function badRedirect({ origin, pathname }: URL, why: string): HoldfastError {
 }
 
 /** Buffers the request body before the call begins, so that it can be resent. The call timeout applies. */
-async function bodyOf(request: Request, caller: Caller, asked: number | undefined): Promise<Uint8Array> {
+async function bodyOf(
+  request: Request,
+  caller: Caller,
+  requestedMs: number | undefined,
+): Promise<Uint8Array> {
   request.signal.throwIfAborted();
   // An inherited deadline that has expired is reported by the call itself.
-  const timeoutMs = caller.timeoutMs(asked, currentContext()) || limits.callTimeoutMs;
+  const timeoutMs = caller.timeoutMs(requestedMs, currentContext()) || limits.callTimeoutMs;
   const late = Promise.withResolvers<never>();
   const timer = caller.clock.setTimer(timeoutMs, () => {
     const text = `The body of the request was not there within ${Math.ceil(timeoutMs)} ms.`;

@@ -19,13 +19,13 @@ export class HealthSwitch {
   set(serving: boolean): void {
     if (serving === this.#serving) return;
     this.#serving = serving;
-    this.#tell();
+    this.#notify();
   }
 
   /** Ends all watches, so that a drain does not wait for them. */
   close(): void {
     this.#closed = true;
-    this.#tell();
+    this.#notify();
   }
 
   /** Resolves after the next change, or when `signal` is aborted. */
@@ -42,7 +42,7 @@ export class HealthSwitch {
     });
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const listener of this.#listeners) listener();
   }
 }

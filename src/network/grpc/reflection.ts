@@ -9,10 +9,10 @@ import { type GrpcService, grpcService } from './service.ts';
 /** @internal Both versions of the protocol: current tools still use the older one. */
 export function reflectionServices(services: readonly DescService[]): readonly GrpcService[] {
   const described = [...services, ReflectionV1, ReflectionV1Alpha];
-  const answers = new Reflector(described);
+  const reflector = new Reflector(described);
   const made = [
-    grpcService(ReflectionV1, { serverReflectionInfo: (requests) => answers.to(requests) }),
-    grpcService(ReflectionV1Alpha, { serverReflectionInfo: (requests) => answers.to(requests) }),
+    grpcService(ReflectionV1, { serverReflectionInfo: (requests) => reflector.to(requests) }),
+    grpcService(ReflectionV1Alpha, { serverReflectionInfo: (requests) => reflector.to(requests) }),
   ];
   return made.map((service) => ({ ...service, isExempt: true }));
 }
@@ -39,12 +39,12 @@ class Reflector {
       yield {
         validHost: request.host,
         originalRequest: request as never,
-        messageResponse: this.#answer(request.messageRequest),
+        messageResponse: this.#respond(request.messageRequest),
       };
     }
   }
 
-  #answer({ case: kind, value }: ReflectionRequest['messageRequest']) {
+  #respond({ case: kind, value }: ReflectionRequest['messageRequest']) {
     if (kind === 'listServices') {
       const service = this.#services.map(({ typeName }) => ({ name: typeName }));
       return { case: 'listServicesResponse' as const, value: { service } };

@@ -157,9 +157,9 @@ export class ServerCall implements GrpcCall {
     if (!known && !this.#isFarewell(error)) {
       this.#terms.observe?.({ type: 'handler-threw', procedure: this.procedure, error });
     }
-    const answer = known ? error : new HoldfastError('internal', 'The service failed to respond.');
+    const failure = known ? error : new HoldfastError('internal', 'The service failed to respond.');
     this.headersSent = true;
-    this.endWith({ ...(this.stream.headersSent ? {} : acceptEncoding), ...statusFields(answer) });
+    this.endWith({ ...(this.stream.headersSent ? {} : acceptEncoding), ...statusFields(failure) });
   }
 
   /**

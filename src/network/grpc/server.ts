@@ -5,8 +5,8 @@ import { HeldBytes } from './held-bytes.ts';
 import { limits } from './limits.ts';
 import { type CallTerms, ServerCall } from './server-call.ts';
 import type { GrpcService } from './service.ts';
-import { answerStream, type StreamHandler } from './streaming.ts';
-import { answerOne, readOne, type UnaryHandler } from './unary.ts';
+import { type StreamHandler, serveStream } from './streaming.ts';
+import { readOne, serveUnary, type UnaryHandler } from './unary.ts';
 
 /** @internal */
 export interface GrpcServerOptions extends CallTerms {
@@ -124,13 +124,13 @@ export class GrpcServer {
     if (method.methodKind === 'unary') {
       readOne(call, (message) => {
         this.#around(call, () =>
-          answerOne(method as DescMethodUnary, handler as UnaryHandler, message, call),
+          serveUnary(method as DescMethodUnary, handler as UnaryHandler, message, call),
         );
       });
       return;
     }
     this.#around(call, () => {
-      answerStream(method, handler as StreamHandler, call).catch((error) => call.fail(error));
+      serveStream(method, handler as StreamHandler, call).catch((error) => call.fail(error));
     });
   }
 

@@ -11,7 +11,7 @@ import { compressedFrameOf, FrameReader } from './wire.ts';
 export type StreamHandler = (input: unknown, call: GrpcCall) => AsyncIterable<object> | Promise<object>;
 
 /** Serves a client-streaming, server-streaming or bidirectional call. Rejects with its handler's error. */
-export async function answerStream(
+export async function serveStream(
   method: DescMethod,
   handler: StreamHandler,
   call: ServerCall,
@@ -20,13 +20,13 @@ export async function answerStream(
   const input = method.methodKind === 'server_streaming' ? await onlyOne(requests, call) : requests;
   if (call.ended) return;
   const result = handler(input, call);
-  const answers = Symbol.asyncIterator in result ? result : one(result);
+  const responses = Symbol.asyncIterator in result ? result : one(result);
   const { stream } = call;
-  for await (const answer of answers) {
+  for await (const response of responses) {
     if (call.ended || stream.destroyed) return;
     call.begin();
     const frame = compressedFrameOf(
-      toBinary(method.output, create(method.output, answer as Record<string, unknown>)),
+      toBinary(method.output, create(method.output, response as Record<string, unknown>)),
       call.compression,
     );
     if (!stream.write(frame)) await whenWritable(stream);

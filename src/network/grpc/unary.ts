@@ -37,7 +37,7 @@ export function readOne(call: ServerCall, take: (message: Buffer) => void): void
   });
 }
 
-export function answerOne(
+export function serveUnary(
   method: DescMethodUnary,
   handler: UnaryHandler,
   bytes: Buffer,

@@ -21,8 +21,8 @@ export async function ask<Body>({ waitMs, ...rest }: ControlRequest): Promise<Bo
 }
 
 /**
- * Sends a request, and resolves once a successful response begins. Rejects with the server's HoldfastError, or
- * with the node:http error if no response arrives.
+ * Sends a request, and resolves once a successful response begins. Rejects with the server's HoldfastError,
+ * or with the node:http error if no response arrives.
  */
 export async function openResponse(
   { host = '127.0.0.1', port, key, path, body, ...given }: Omit<ControlRequest, 'waitMs'>,

@@ -45,7 +45,7 @@ export class Intake {
   readonly #forwarder: Forwarder | undefined;
   readonly #bytesMax: number;
   /** Results by a hash of signal, key and body. A sender retries a request whose response was lost. */
-  readonly #answers = new Map<string, Promise<Stored>>();
+  readonly #results = new Map<string, Promise<Stored>>();
   #bytes = 0;
 
   constructor({ store, clock, forwarder, waitingBytesMax = limits.waitingBytesMax }: IntakeOptions) {
@@ -93,14 +93,14 @@ export class Intake {
       .update(`${parcel.signal}\n${key}\n`)
       .update(parcel.body)
       .digest('hex');
-    const known = this.#answers.get(hash);
+    const known = this.#results.get(hash);
     if (known !== undefined) return known;
-    const answer = this.#pass(parcel, hash.slice(0, 32));
-    this.#answers.set(hash, answer);
-    answer.catch(() => this.#answers.delete(hash));
-    const [oldest] = this.#answers.keys();
-    if (this.#answers.size > limits.keysKnownMax && oldest !== undefined) this.#answers.delete(oldest);
-    return answer;
+    const result = this.#pass(parcel, hash.slice(0, 32));
+    this.#results.set(hash, result);
+    result.catch(() => this.#results.delete(hash));
+    const [oldest] = this.#results.keys();
+    if (this.#results.size > limits.keysKnownMax && oldest !== undefined) this.#results.delete(oldest);
+    return result;
   }
 
   async #pass(parcel: RawRequest, key?: string): Promise<Stored> {

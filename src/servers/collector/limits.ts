@@ -75,7 +75,7 @@ export const limits = {
   /** A metric that is reported this rarely still has a rate and a last value. */
   pointGapMs: 150_000,
 
-  /** Live tails at the same time, and records that each gets of one transaction. */
+  /** Concurrent live tails, and the records that each receives from one transaction. */
   tailsMax: 64,
   tailBurstMax: 200,
   /** A tail that leaves more than this unread is ended. */

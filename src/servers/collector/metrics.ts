@@ -23,32 +23,36 @@ export function measureCollector(meter: Meter, { intake, status, forwarder, ship
   meter.total(
     about('records', '{record}', 'Records received, by outcome: stored, or the reason for rejection.'),
     ['holdfast.signal', 'holdfast.outcome'],
-    (tell) => {
+    (report) => {
       for (const signal of signals) {
         const { stored, refused } = intake.tallies[signal];
-        tell(stored, signal, 'stored');
-        for (const [reason, count] of Object.entries(refused)) tell(count, signal, reason);
+        report(stored, signal, 'stored');
+        for (const [reason, count] of Object.entries(refused)) report(count, signal, reason);
       }
     },
   );
   meter.total(
     about('requests.refused', '{request}', 'Rejected requests: invalid ones, and those shed under load.'),
     ['holdfast.signal', 'holdfast.outcome'],
-    (tell) => {
+    (report) => {
       for (const signal of signals) {
         const { badRequests, busyRequests } = intake.tallies[signal];
-        tell(badRequests, signal, 'bad');
-        tell(busyRequests, signal, 'busy');
+        report(badRequests, signal, 'bad');
+        report(busyRequests, signal, 'busy');
       }
     },
   );
-  meter.total(about('received', 'By', 'Bodies of requests, as they came.'), ['holdfast.signal'], (tell) => {
-    for (const signal of signals) tell(intake.tallies[signal].bytes, signal);
-  });
-  meter.gauge(about('queue', 'By', 'Requests that are not stored yet.'), [], (tell) =>
-    tell(intake.waitingBytes),
+  meter.total(
+    about('received', 'By', 'Bodies of requests, as they came.'),
+    ['holdfast.signal'],
+    (report) => {
+      for (const signal of signals) report(intake.tallies[signal].bytes, signal);
+    },
   );
-  meter.gauge(about('disk', 'By', 'What is held, indexes included.'), [], (tell) => tell(status.bytes));
+  meter.gauge(about('queue', 'By', 'Requests that are not stored yet.'), [], (report) =>
+    report(intake.waitingBytes),
+  );
+  meter.gauge(about('disk', 'By', 'What is held, indexes included.'), [], (report) => report(status.bytes));
   meter.total(
     about(
       'files.dropped',
@@ -56,8 +60,8 @@ export function measureCollector(meter: Meter, { intake, status, forwarder, ship
       'Files of telemetry that were removed to free disk space, or given up.',
     ),
     ['holdfast.outcome'],
-    (tell) => {
-      for (const [reason, count] of Object.entries(status.lost)) tell(count, reason);
+    (report) => {
+      for (const [reason, count] of Object.entries(status.lost)) report(count, reason);
     },
   );
   if (shippers.length > 0) measureShipping(meter, shippers);
@@ -65,8 +69,8 @@ export function measureCollector(meter: Meter, { intake, status, forwarder, ship
   meter.total(
     about('forwarded', '{request}', 'Requests forwarded to the OTLP backend, by outcome.'),
     ['holdfast.outcome'],
-    (tell) => {
-      for (const [outcome, count] of Object.entries(forwarder.tally)) tell(count, outcome);
+    (report) => {
+      for (const [outcome, count] of Object.entries(forwarder.tally)) report(count, outcome);
     },
   );
 }

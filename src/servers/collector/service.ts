@@ -55,7 +55,7 @@ export function collectorService({
         { folder, bytesMax, ageMaxMs, nowMs: clock.wallMs() } satisfies StoreOptions,
         (news) => {
           if (news.type === 'tail') {
-            tails.tell(news);
+            tails.deliver(news);
             return;
           }
           status.note(news);

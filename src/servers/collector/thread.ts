@@ -38,7 +38,7 @@ export class Thread<Input, Notice = never> {
   readonly #worker: Worker;
   readonly #waiting = new Map<number, Waiting>();
   readonly #ended: Promise<void>;
-  #questions = 0;
+  #lastId = 0;
 
   constructor(
     main: URL,
@@ -64,11 +64,11 @@ export class Thread<Input, Notice = never> {
 
   /** `give` lists buffers that are transferred to the thread instead of copied. */
   ask<Value>(ask: Input, give: ArrayBuffer[] = []): Promise<Value> {
-    this.#questions += 1;
-    const question: ThreadRequest<Input> = { id: this.#questions, ask };
-    this.#worker.postMessage(question, give);
+    this.#lastId += 1;
+    const request: ThreadRequest<Input> = { id: this.#lastId, ask };
+    this.#worker.postMessage(request, give);
     return new Promise((resolve, reject) => {
-      this.#waiting.set(question.id, { resolve: resolve as (value: unknown) => void, reject });
+      this.#waiting.set(request.id, { resolve: resolve as (value: unknown) => void, reject });
     });
   }
 
@@ -78,11 +78,11 @@ export class Thread<Input, Notice = never> {
     await this.#ended;
   }
 
-  #settle(answer: ThreadReply): void {
-    const waiting = this.#waiting.get(answer.id);
-    this.#waiting.delete(answer.id);
-    if ('value' in answer) waiting?.resolve(answer.value);
-    else waiting?.reject(thrown(answer.failure));
+  #settle(reply: ThreadReply): void {
+    const waiting = this.#waiting.get(reply.id);
+    this.#waiting.delete(reply.id);
+    if ('value' in reply) waiting?.resolve(reply.value);
+    else waiting?.reject(thrown(reply.failure));
   }
 }
 

@@ -10,10 +10,10 @@ export interface ServiceContract {
   readonly events?: EventsStatus | undefined;
 }
 
-export function addContracts(app: FastifyInstance, asking: InstanceClient): void {
+export function addContracts(app: FastifyInstance, instanceClient: InstanceClient): void {
   app.get<{ Params: { service: string } }>('/api/contracts/:service', async ({ params: { service } }) => {
     const first = async <Response>(path: string): Promise<Response | undefined> =>
-      Object.values(await asking.each<Response>(service, path)).find(
+      Object.values(await instanceClient.each<Response>(service, path)).find(
         (each): each is Response => typeof each !== 'string',
       );
     const [api, events] = await Promise.all([

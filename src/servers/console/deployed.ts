@@ -20,7 +20,7 @@ export function deployedPlatform(place: ClusterPlace, clock: Clock): Platform {
   return {
     processes() {
       const atMs = clock.nowMs();
-      if (last === undefined || atMs - last.atMs >= limits.figuresPeriodMs) {
+      if (last === undefined || atMs - last.atMs >= limits.metricsPeriodMs) {
         last = {
           atMs,
           listing: registeredProcesses(place).then((processes) => ({ processes, events: [] })),

@@ -22,7 +22,7 @@ it('the drill feed reconnects after a broken connection, but not after close', a
         return clock.setTimer(0, run);
       },
     },
-    heard: () => {},
+    onEvent: () => {},
   });
   const asked = async (): Promise<ServerResponse> => (await once(server, 'request'))[1] as ServerResponse;
   const first = asked();

@@ -7,7 +7,7 @@ import type { StreamEvents } from './wire.ts';
 export interface DrillFeedOptions {
   readonly platform: Platform;
   readonly clock: Clock;
-  readonly heard: (news: StreamEvents['drill']) => void;
+  readonly onEvent: (news: StreamEvents['drill']) => void;
 }
 
 /** The events of the current or last drill, whichever client started it. */
@@ -49,6 +49,6 @@ export class DrillFeed {
     if (isAll) this.#events = [];
     this.#events.push(event);
     if (this.#events.length > limits.drillEventsMax) this.#events.shift();
-    this.#options.heard({ isAll, events: [event] });
+    this.#options.onEvent({ isAll, events: [event] });
   }
 }

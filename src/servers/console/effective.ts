@@ -10,11 +10,11 @@ export interface EffectiveConfig {
   readonly gateway: GatewayState | null;
 }
 
-export function addEffectiveConfig(app: FastifyInstance, asking: InstanceClient): void {
+export function addEffectiveConfig(app: FastifyInstance, instanceClient: InstanceClient): void {
   app.get<{ Params: { service: string } }>('/api/config/:service', async ({ params: { service } }) => {
-    const instances = await asking.each<Settings>(service, '/_holdfast/settings');
+    const instances = await instanceClient.each<Settings>(service, '/_holdfast/settings');
     const states =
-      service === 'gateway' ? await asking.each<GatewayState>(service, '/_holdfast/gateway') : {};
+      service === 'gateway' ? await instanceClient.each<GatewayState>(service, '/_holdfast/gateway') : {};
     const gateway = Object.values(states).find((state) => typeof state !== 'string');
     return { instances, gateway: gateway ?? null } satisfies EffectiveConfig;
   });

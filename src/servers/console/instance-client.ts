@@ -23,15 +23,15 @@ export class InstanceClient {
     const { processesOf, clusterKey: key = '' } = this.#options;
     const rows = processesOf(service);
     if (rows.length === 0) throw new HoldfastError('not_found', `There is no service ${service}.`);
-    const answers = rows.map(async (row) => {
+    const responses = rows.map(async (row) => {
       const { instance, host, port, state } = row;
       if (!isRunning(row)) return [instance, `It is ${state}.`] as const;
-      const answer = ask<Body>({ host, port, key, path, waitMs: limits.lookTimeoutMs });
+      const response = ask<Body>({ host, port, key, path, waitMs: limits.lookTimeoutMs });
       return [
         instance,
-        await answer.catch((error) => `It reports nothing: ${describeError(error)}`),
+        await response.catch((error) => `It reports nothing: ${describeError(error)}`),
       ] as const;
     });
-    return Object.fromEntries(await Promise.all(answers));
+    return Object.fromEntries(await Promise.all(responses));
   }
 }

@@ -3,14 +3,14 @@ export const limits = {
   /** How often `up` is polled for the process list, so that a crash shows within half a second. */
   processesPeriodMs: 250,
   /** How often the metrics of each instance are scraped. */
-  figuresPeriodMs: 1_000,
+  metricsPeriodMs: 1_000,
   /** Caps the scrape rate: with more instances, the period grows. */
   looksPerSMax: 50,
   looksAtOnceMax: 16,
   lookTimeoutMs: 1_500,
   metricsBytesMax: 8 * 1024 * 1024,
   /** Metrics older than this many periods are no longer shown as current. */
-  figuresPeriodsMax: 4,
+  metricsPeriodsMax: 4,
   controlTimeoutMs: 3_000,
   /** The timeout of an action, which is long because restarts are sequential. */
   actTimeoutMs: 120_000,

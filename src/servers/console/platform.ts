@@ -30,58 +30,62 @@ export class UpPlatform {
   }
 
   processes(): Promise<Pick<ProcessList, 'processes' | 'events'>> {
-    return this.#ask(paths.processes);
+    return this.#request(paths.processes);
   }
 
   systems(): Promise<SystemList> {
-    return this.#ask(paths.systems);
+    return this.#request(paths.systems);
   }
 
   act(body: ActRequest): Promise<ActResponse> {
-    return this.#ask(paths.act, body, limits.actTimeoutMs);
+    return this.#request(paths.act, body, limits.actTimeoutMs);
   }
 
   /** Resolves once the drill has started. */
   startDrill(body: DrillRequest): Promise<object> {
-    return this.#ask(paths.drillStart, body, limits.actTimeoutMs);
+    return this.#request(paths.drillStart, body, limits.actTimeoutMs);
   }
 
   stopDrill(): Promise<StopResponse> {
-    return this.#ask(paths.drillStop, {}, limits.drillStopTimeoutMs);
+    return this.#request(paths.drillStop, {}, limits.drillStopTimeoutMs);
   }
 
   /**
    * Subscribes to the events of the current or last drill and all later ones, and reports a lost connection.
    * Returns a function that unsubscribes without such a report.
    */
-  followDrills(heard: (event: DrillEvent) => void, ended: () => void): () => void {
+  followDrills(onEvent: (event: DrillEvent) => void, ended: () => void): () => void {
     const { port, key } = this.#control;
-    const asked = request({
+    const sent = request({
       host: '127.0.0.1',
       port,
       path: paths.drillEvents,
       headers: { [keyHeader]: key },
       agent: false,
     });
-    asked.on('error', () => {});
-    asked.on('close', ended);
-    asked.on('response', (response) => {
+    sent.on('error', () => {});
+    sent.on('close', ended);
+    sent.on('response', (response) => {
       const lines = createInterface({ input: response });
       lines.on('line', (line) => {
-        if (line !== '') heard(JSON.parse(line) as DrillEvent);
+        if (line !== '') onEvent(JSON.parse(line) as DrillEvent);
       });
       // An error also closes the connection, which `ended` reports.
       response.on('error', () => {});
       lines.on('error', () => {});
     });
-    asked.end();
+    sent.end();
     return () => {
-      asked.off('close', ended);
-      asked.destroy();
+      sent.off('close', ended);
+      sent.destroy();
     };
   }
 
-  async #ask<Body>(path: string, body?: unknown, waitMs: number = limits.controlTimeoutMs): Promise<Body> {
+  async #request<Body>(
+    path: string,
+    body?: unknown,
+    waitMs: number = limits.controlTimeoutMs,
+  ): Promise<Body> {
     try {
       return await ask<Body>({ ...this.#control, path, body, waitMs });
     } catch (error) {

@@ -16,7 +16,7 @@ import { limits } from './limits.ts';
 import type { Platform } from './platform.ts';
 import type { Delta, Mark, Past, Tables } from './wire.ts';
 
-export interface GathererOptions {
+export interface PollerOptions {
   readonly platform: Platform;
   readonly clock: Clock;
   /** The key for requests to the services, or undefined if they have none. */
@@ -31,9 +31,9 @@ export interface GathererOptions {
  * a user comes to look.
  */
 export class Poller {
-  readonly #options: GathererOptions;
-  readonly #looks = new Map<string, Scrape>();
-  readonly #looking = new Set<string>();
+  readonly #options: PollerOptions;
+  readonly #scrapes = new Map<string, Scrape>();
+  readonly #scraping = new Set<string>();
   readonly #history = new History();
   readonly #timers = new Map<string, Timer>();
   #processes: readonly ProcessRow[] = [];
@@ -41,10 +41,10 @@ export class Poller {
   /** Keyed by time and text, because some events are reported more than once. */
   #marks = new Map<string, Mark>();
   #isThere = true;
-  #askedAtMs = 0;
+  #polledAtMs = 0;
   #isClosed = false;
 
-  constructor(options: GathererOptions) {
+  constructor(options: PollerOptions) {
     this.#options = options;
   }
 
@@ -52,12 +52,12 @@ export class Poller {
     this.#every(
       'processes',
       () => limits.processesPeriodMs,
-      () => this.#askPlatform(),
+      () => this.#pollPlatform(),
     );
     this.#every(
       'figures',
       () => this.#periodMs,
-      () => this.#askInstances(),
+      () => this.#pollInstances(),
     );
   }
 
@@ -71,8 +71,8 @@ export class Poller {
   }
 
   /** When the tables were last built. */
-  get askedAtMs(): number {
-    return this.#askedAtMs;
+  get polledAtMs(): number {
+    return this.#polledAtMs;
   }
 
   get isPlatformThere(): boolean {
@@ -88,14 +88,14 @@ export class Poller {
     return this.#processes.filter((row) => row.service === service);
   }
 
-  /** The address of the first instance of a service that runs. */
+  /** Returns the address of the first ready instance of a service. */
   addressOf(service: string): string | undefined {
     const row = this.#processes.find((each) => each.service === service && each.state === 'ready');
     return row && urlOf(row);
   }
 
   /** Records a drill's faults as annotations for all charts. */
-  heardOfDrill(event: DrillEvent): void {
+  noteDrill(event: DrillEvent): void {
     if (event.type === 'broken' || event.type === 'healed')
       this.#mark({ atMs: event.atMs, kind: event.type, text: event.text });
   }
@@ -120,10 +120,10 @@ export class Poller {
 
   /** Grows with the number of instances, so that the cost of scraping stays constant. */
   get #periodMs(): number {
-    return Math.max(limits.figuresPeriodMs, (this.#processes.length * 1_000) / limits.looksPerSMax);
+    return Math.max(limits.metricsPeriodMs, (this.#processes.length * 1_000) / limits.looksPerSMax);
   }
 
-  async #askPlatform(): Promise<void> {
+  async #pollPlatform(): Promise<void> {
     let list: Pick<ProcessList, 'processes' | 'events'> | undefined;
     try {
       list = await this.#options.platform.processes();
@@ -140,7 +140,7 @@ export class Poller {
     for (const event of list.events) this.#mark(event);
     const listed = new Set(list.processes.map(({ instance }) => instance));
     // In a deployment, instances leave for good.
-    for (const instance of this.#looks.keys()) if (!listed.has(instance)) this.#looks.delete(instance);
+    for (const instance of this.#scrapes.keys()) if (!listed.has(instance)) this.#scrapes.delete(instance);
     const hasChanged =
       listed.size !== before.size ||
       list.processes.some((row) => {
@@ -149,21 +149,21 @@ export class Poller {
       });
     this.#processes = list.processes;
     // Before the first scrape every instance would look unresponsive.
-    if (this.#looks.size === 0) await this.#askInstances();
+    if (this.#scrapes.size === 0) await this.#pollInstances();
     else if (hasChanged) this.#publish();
   }
 
-  async #askInstances(): Promise<void> {
+  async #pollInstances(): Promise<void> {
     if (this.#processes.length === 0) return;
     const waiting = this.#processes.filter(
       (row) =>
-        isRunning(row) && !['starting', 'paused'].includes(row.state) && !this.#looking.has(row.instance),
+        isRunning(row) && !['starting', 'paused'].includes(row.state) && !this.#scraping.has(row.instance),
     );
-    const ask = async (): Promise<void> => {
-      for (let row = waiting.shift(); row !== undefined; row = waiting.shift()) await this.#look(row);
+    const scrapeWaiting = async (): Promise<void> => {
+      for (let row = waiting.shift(); row !== undefined; row = waiting.shift()) await this.#scrape(row);
     };
     // A hung instance delays the others by at most one period.
-    const done = Promise.all(Array.from({ length: limits.looksAtOnceMax }, ask));
+    const done = Promise.all(Array.from({ length: limits.looksAtOnceMax }, scrapeWaiting));
     await Promise.race([done, this.#pass(this.#periodMs)]);
     this.#publish();
   }
@@ -174,30 +174,30 @@ export class Poller {
     });
   }
 
-  async #look(row: ProcessRow): Promise<void> {
+  async #scrape(row: ProcessRow): Promise<void> {
     const { instance, external } = row;
     const pid = processOf(row);
-    this.#looking.add(instance);
+    this.#scraping.add(instance);
     try {
       const [metrics, calls] = external
         ? []
         : await Promise.all([this.#get(row, '/metrics'), this.#get(row, '/_holdfast/calls')]);
       const { clock } = this.#options;
       const atMs = clock.wallMs();
-      const earlier = this.#looks.get(instance);
+      const earlier = this.#scrapes.get(instance);
       const before = earlier?.pid === pid ? earlier : undefined;
-      const told = metrics === undefined ? undefined : parseSnapshot(metrics, atMs);
-      this.#looks.set(instance, {
+      const snapshot = metrics === undefined ? undefined : parseSnapshot(metrics, atMs);
+      this.#scrapes.set(instance, {
         pid,
         atMs,
-        told,
-        done: told && before?.told && activityBetween(before.told, told),
+        snapshot,
+        done: snapshot && before?.snapshot && activityBetween(before.snapshot, snapshot),
         upstreams: upstreamsIn(calls),
       });
     } catch {
       // The instance hangs or has just died. Its last scrape becomes stale, which the page shows.
     } finally {
-      this.#looking.delete(instance);
+      this.#scraping.delete(instance);
     }
   }
 
@@ -220,13 +220,13 @@ export class Poller {
         .sort(([, a], [, b]) => a.atMs - b.atMs)
         .slice(-limits.marksMax),
     );
-    const oldestMs = atMs - this.#periodMs * limits.figuresPeriodsMax;
-    const picture = tablesOf(this.#processes, this.#looks, oldestMs);
+    const oldestMs = atMs - this.#periodMs * limits.metricsPeriodsMax;
+    const picture = tablesOf(this.#processes, this.#scrapes, oldestMs);
     const tables = { ...picture, marks: Object.fromEntries(this.#marks) };
     const delta = differenceOf(this.#tables, tables, atMs);
     if (!isEmpty(delta)) this.#history.add(atMs, tables);
     this.#tables = tables;
-    this.#askedAtMs = atMs;
+    this.#polledAtMs = atMs;
     // An empty delta serves as a heartbeat.
     this.#options.changed(delta);
   }

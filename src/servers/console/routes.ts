@@ -21,7 +21,7 @@ export function addReads(app: FastifyInstance, parts: RouteParts): void {
   const { platform, poller, viewers, drills, reports } = parts;
   // A HEAD request for a stream would never end.
   app.get('/api/stream', { exposeHeadRoute: false }, (_request, reply) => {
-    const atMs = poller.askedAtMs;
+    const atMs = poller.polledAtMs;
     viewers.add(reply.raw, [
       eventText('tables', { atMs, tables: poller.tables }),
       eventText('drill', { isAll: true, events: drills.events }),

@@ -38,15 +38,15 @@ export function consoleService(): ServiceDefinition {
         platform,
         clock,
         clusterKey,
-        changed: (delta) => viewers.tell('delta', delta),
-        platformThere: (isThere) => viewers.tell('platform', { isThere }),
+        changed: (delta) => viewers.broadcast('delta', delta),
+        platformThere: (isThere) => viewers.broadcast('platform', { isThere }),
       });
       const drills = new DrillFeed({
         platform,
         clock,
-        heard: (news) => {
-          for (const event of news.events) poller.heardOfDrill(event);
-          viewers.tell('drill', news);
+        onEvent: (news) => {
+          for (const event of news.events) poller.noteDrill(event);
+          viewers.broadcast('drill', news);
         },
       });
       const audit = new Audit(env.dataFolder, log, () => clock.wallMs());
@@ -56,10 +56,10 @@ export function consoleService(): ServiceDefinition {
       addActions(app, parts);
       const endTails = addTelemetry(app, { collector: () => poller.addressOf('collector'), clusterKey });
       const processesOf = (service: string) => poller.processesOf(service);
-      const asking = new InstanceClient({ processesOf, clusterKey });
-      addEffectiveConfig(app, asking);
-      addKeyVersions(app, asking);
-      addContracts(app, asking);
+      const instanceClient = new InstanceClient({ processesOf, clusterKey });
+      addEffectiveConfig(app, instanceClient);
+      addKeyVersions(app, instanceClient);
+      addContracts(app, instanceClient);
       const servicesWith = (metric: string): Set<string> => {
         const rows = Object.values(poller.tables.instances);
         const has = (name: string): boolean => name.startsWith(metric);

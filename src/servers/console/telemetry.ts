@@ -11,7 +11,7 @@ export interface TelemetryOptions {
 }
 
 /** The queries that a page may run. The cluster key would allow more. */
-const question = /^(logs|logs\/counts|traces|traces\/[0-9a-f]{32}|metrics|metrics\/[\w.]+)$/;
+const allowedQuery = /^(logs|logs\/counts|traces|traces\/[0-9a-f]{32}|metrics|metrics\/[\w.]+)$/;
 
 /** Returns the query string without the console's token, which the collector does not accept. */
 function queryIn(url: string): string {
@@ -29,7 +29,7 @@ export function addTelemetry(
   { collector, clusterKey }: TelemetryOptions,
 ): () => void {
   const tails = new Set<AbortController>();
-  const ask = async (path: string, signal: AbortSignal): Promise<Response> => {
+  const query = async (path: string, signal: AbortSignal): Promise<Response> => {
     const address = collector();
     if (address === undefined)
       throw new HoldfastError('unavailable', 'No collector runs: there are no logs and traces.');
@@ -43,13 +43,13 @@ export function addTelemetry(
 
   app.get<{ Params: { '*': string } }>('/api/telemetry/*', async ({ params, url }, reply) => {
     const path = params['*'];
-    if (!question.test(path))
+    if (!allowedQuery.test(path))
       throw new HoldfastError('not_found', `The collector is not queried for ${path}.`);
-    const answer = await ask(path + queryIn(url), AbortSignal.timeout(limits.telemetryTimeoutMs));
+    const response = await query(path + queryIn(url), AbortSignal.timeout(limits.telemetryTimeoutMs));
     return reply
-      .code(answer.status)
+      .code(response.status)
       .type('application/json')
-      .send(await answer.text());
+      .send(await response.text());
   });
 
   // A HEAD request for a stream would never end.
@@ -61,13 +61,13 @@ export function addTelemetry(
       tails.delete(ending);
       ending.abort();
     });
-    const answer = await ask(`logs/tail${queryIn(url)}`, ending.signal);
-    if (!answer.ok || answer.body === null)
+    const response = await query(`logs/tail${queryIn(url)}`, ending.signal);
+    if (!response.ok || response.body === null)
       return reply
-        .code(answer.status)
+        .code(response.status)
         .type('application/json')
-        .send(await answer.text());
-    const events = Readable.fromWeb(answer.body as import('node:stream/web').ReadableStream);
+        .send(await response.text());
+    const events = Readable.fromWeb(response.body as import('node:stream/web').ReadableStream);
     events.on('error', () => reply.raw.end());
     reply.hijack();
     // No line is missed from here on, so the page now queries the earlier ones.

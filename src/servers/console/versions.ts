@@ -12,13 +12,13 @@ interface VersionResponse {
   readonly version: KeyVersion | null;
 }
 
-export function addKeyVersions(app: FastifyInstance, asking: InstanceClient): void {
+export function addKeyVersions(app: FastifyInstance, instanceClient: InstanceClient): void {
   app.get<{ Params: { service: string }; Querystring: { key?: unknown } }>(
     '/api/versions/:service',
     async ({ params: { service }, query: { key } }) => {
       if (typeof key !== 'string') throw new HoldfastError('invalid_argument', 'Name one key: ?key=a');
       const path = `/_holdfast/version?key=${encodeURIComponent(key)}`;
-      return { replicas: await asking.each<VersionResponse>(service, path) } satisfies KeyVersions;
+      return { replicas: await instanceClient.each<VersionResponse>(service, path) } satisfies KeyVersions;
     },
   );
 }

@@ -22,7 +22,7 @@ export class Viewers {
     response.end(retry + eventText('full', {}));
   }
 
-  tell<Name extends keyof StreamEvents>(name: Name, data: StreamEvents[Name]): void {
+  broadcast<Name extends keyof StreamEvents>(name: Name, data: StreamEvents[Name]): void {
     if (this.#streams.size > 0) this.#streams.send(eventText(name, data));
   }
 

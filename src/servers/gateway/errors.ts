@@ -13,6 +13,6 @@ class BadGateway extends HoldfastError {
  */
 export function asGatewayError(error: unknown): unknown {
   if (!(error instanceof HoldfastError) || error.answered) return error;
-  const isBadAnswer = error.code === 'resource_exhausted' || error.code === 'internal';
-  return isBadAnswer ? new BadGateway(error.code, error.message, { cause: error.cause }) : error;
+  const isBadResponse = error.code === 'resource_exhausted' || error.code === 'internal';
+  return isBadResponse ? new BadGateway(error.code, error.message, { cause: error.cause }) : error;
 }

@@ -20,31 +20,31 @@ export function originOf(
   isTrusted: boolean,
   prefix: string,
 ): Origin {
-  const said = isTrusted ? (name: string) => valuesOf(reader.head, name) : undefined;
-  const origin = originFrom(address, reader.host, isHttpsClient(socket), said);
-  const whole = (said?.('x-forwarded-prefix')[0]?.replace(/\/$/, '') ?? '') + prefix;
+  const forwardedValues = isTrusted ? (name: string) => valuesOf(reader.head, name) : undefined;
+  const origin = originFrom(address, reader.host, isHttpsClient(socket), forwardedValues);
+  const whole = (forwardedValues?.('x-forwarded-prefix')[0]?.replace(/\/$/, '') ?? '') + prefix;
   return whole === ''
     ? origin
     : { address: origin.address, lines: `${origin.lines}x-forwarded-prefix: ${whole}\r\n` };
 }
 
-/** `said` returns the values of a trusted header. */
+/** `forwardedValues` returns the values of a trusted header. */
 export function originFrom(
   address: string,
   ownHost: string | undefined,
   isSecure: boolean,
-  said?: (name: string) => readonly string[],
+  forwardedValues?: (name: string) => readonly string[],
 ): Origin {
   const host = ownHost === undefined ? '' : `x-forwarded-host: ${ownHost}\r\n`;
   const scheme = isSecure ? 'https' : 'http';
-  if (said === undefined) {
+  if (forwardedValues === undefined) {
     return { address, lines: `x-forwarded-for: ${address}\r\nx-forwarded-proto: ${scheme}\r\n${host}` };
   }
-  const before = said('x-forwarded-for').join(', ');
+  const before = forwardedValues('x-forwarded-for').join(', ');
   const client = before.split(',').at(-1)?.trim();
   const way = before === '' ? address : `${before}, ${address}`;
-  const [protocol = scheme] = said('x-forwarded-proto');
-  const [outerHost] = said('x-forwarded-host');
+  const [protocol = scheme] = forwardedValues('x-forwarded-proto');
+  const [outerHost] = forwardedValues('x-forwarded-host');
   const hostLine = outerHost === undefined ? host : `x-forwarded-host: ${outerHost}\r\n`;
   return {
     address: client || address,

@@ -7,7 +7,7 @@ import type { ActiveConfig } from './active-config.ts';
 import { ClientConnection, type ClientConnections } from './forward/client.ts';
 import type { OwnResponse } from './forward/own-response.ts';
 import { limits } from './limits.ts';
-import { answerOf } from './refusals.ts';
+import { responseOf } from './refusals.ts';
 import { RequestRouter } from './request-router.ts';
 
 export interface FrontOptions {
@@ -53,7 +53,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
       client.refuse(this.refusal({ status: 405, message: `${method} is not possible here.` }));
     } else if (target === '*') {
       // Only OPTIONS can address the gateway as a whole (RFC 9110, 9.3.7).
-      client.answer({ status: 204, body: undefined });
+      client.respond({ status: 204, body: undefined });
     } else if (target === '/status' || isAlwaysAnswered(target)) {
       client.toApp();
     } else {
@@ -64,7 +64,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
   refusal(problem: Problem): OwnResponse {
     const { activeConfig, port } = this.#options;
     port.requests?.refused('', problem.status);
-    return answerOf(problem, 'envelope', newTraceId(activeConfig.options.host.random));
+    return responseOf(problem, 'envelope', newTraceId(activeConfig.options.host.random));
   }
 
   toApp(socket: Socket, bytes: Buffer): void {

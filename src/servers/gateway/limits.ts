@@ -21,7 +21,7 @@ export const limits = {
 
   workersMax: 64,
   /** The timeout for collecting the other workers' metrics. */
-  metricsToldMs: 500,
+  metricsTimeoutMs: 500,
   /** A worker that has failed is started again after this. */
   workerRestartMs: 500,
 
@@ -29,7 +29,7 @@ export const limits = {
   upstreamIdleMs: 4_000,
   connectTimeoutMs: 500,
   /** Interim (1xx) responses before the final one. */
-  interimAnswersMax: 32,
+  interimResponsesMax: 32,
   /** The maximum size of one read from an instance. A connection's buffer grows to this only if needed. */
   readBytes: 64 * 1024,
   /** A response that is complete when its head arrives is sent in one write, up to this size. */

@@ -27,7 +27,7 @@ export class Pages {
   }
 
   /** Responds, or returns why not. Never rejects. */
-  async answer(
+  async serve(
     client: ClientConnection,
     page: PageRules,
     { path, isBare }: Pick<FoundRoute<unknown>, 'path' | 'isBare'>,
@@ -78,7 +78,7 @@ function write(client: ClientConnection, { status, headers, body }: FileResponse
   const lines = linesOf(Object.entries(headers)) + client.connectionLine(true);
   socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${lines}\r\n`, 'latin1');
   if (body === undefined) {
-    client.answered();
+    client.responded();
     return;
   }
   let bytesLeft = Number(headers['content-length']);
@@ -91,7 +91,7 @@ function write(client: ClientConnection, { status, headers, body }: FileResponse
   body.on('end', () => {
     socket.off('close', abandon);
     // If the file changed size meanwhile, only a closed connection tells the client.
-    if (bytesLeft === 0) client.answered();
+    if (bytesLeft === 0) client.responded();
     else client.cutOff();
   });
 }

@@ -22,7 +22,7 @@ import { Forwarding, type ForwardingObserver } from './forward/forwarding.ts';
 import { droppedFromRequests, droppedWithToken } from './forward/headers.ts';
 import { linesOf } from './forward/own-response.ts';
 import { originOf } from './forwarded.ts';
-import { answerOf, badCredentials, callFailed, noCredentials, type Refusal } from './refusals.ts';
+import { badCredentials, callFailed, noCredentials, type Refusal, responseOf } from './refusals.ts';
 import type { ServiceLoad } from './service-load.ts';
 import { bearerToken, dropsToken, type Recognised } from './users.ts';
 
@@ -81,7 +81,7 @@ export class ProxiedRequest implements ForwardingObserver {
   #redirect(): void {
     const location = this.#client.reader.target.replace(/(?=\?|$)/, '/');
     this.#count(302);
-    this.#client.answer({ status: 302, body: undefined, lines: `location: ${location}\r\n` });
+    this.#client.respond({ status: 302, body: undefined, lines: `location: ${location}\r\n` });
   }
 
   #recognise(): void {
@@ -144,7 +144,7 @@ export class ProxiedRequest implements ForwardingObserver {
     return coordinator.headerLine({ target, errors, user, isLab, params, revokedUser: this.#revokedUser });
   }
 
-  #forward(who: Client, lines: string, answerLines: string): void {
+  #forward(who: Client, lines: string, responseLines: string): void {
     const client = this.#client;
     const { reader } = client;
     const { head, method } = reader;
@@ -177,7 +177,7 @@ export class ProxiedRequest implements ForwardingObserver {
           ? head.valueOf('idempotency-key') !== undefined
           : (route.idempotent ?? idempotentMethods.has(method)),
       trace: this.#context.trace,
-      answerLines: answerLines + corsLines,
+      responseLines: responseLines + corsLines,
       hasCors,
     };
     const forwarding = new Forwarding(client, request, this.#activeConfig.options.pool, this);
@@ -206,7 +206,9 @@ export class ProxiedRequest implements ForwardingObserver {
     if (this.#client.isClosed) return;
     const lines = (refused.lines ?? '') + this.#corsLines();
     this.#count(refused.status);
-    this.#client.answer(answerOf({ ...refused, lines }, this.#route.errors, this.#context.trace.traceId));
+    this.#client.respond(
+      responseOf({ ...refused, lines }, this.#route.errors, this.#context.trace.traceId),
+    );
   }
 
   // The ForwardingObserver callbacks.
@@ -242,7 +244,7 @@ export class ProxiedRequest implements ForwardingObserver {
 
   #release(hasResponse: boolean): void {
     const nowMs = this.#nowMs;
-    if (hasResponse) this.#load.answered(nowMs - this.#sinceMs, nowMs);
+    if (hasResponse) this.#load.responded(nowMs - this.#sinceMs, nowMs);
     this.#load.end();
   }
 

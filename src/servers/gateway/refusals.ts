@@ -68,7 +68,7 @@ export function callFailed(error: HoldfastError, { label, instance, wasSent }: F
   return { ...told, detail, retryAfterS: retryAfterS ?? 1 };
 }
 
-export function answerOf(refused: Refusal, style: ErrorStyle, requestId: string): OwnResponse {
+export function responseOf(refused: Refusal, style: ErrorStyle, requestId: string): OwnResponse {
   const { status, message, detail = message, retryAfterS, lines = '' } = refused;
   const { code } = refused.code === undefined ? refusal(status, message) : refused;
   const retry = retryAfterS === undefined ? '' : `retry-after: ${retryAfterS}\r\n`;

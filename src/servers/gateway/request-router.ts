@@ -5,7 +5,7 @@ import { preflightFields } from './core/cors.ts';
 import type { ClientConnection } from './forward/client.ts';
 import { linesOf } from './forward/own-response.ts';
 import { ProxiedRequest } from './proxied-request.ts';
-import { answerOf, type Refusal } from './refusals.ts';
+import { type Refusal, responseOf } from './refusals.ts';
 
 type Found = ReturnType<ActiveConfig['table']['find']>;
 type Unrouted = Exclude<Found, { kind: 'route' }>;
@@ -22,13 +22,13 @@ export class RequestRouter {
 
   receive(client: ClientConnection): void {
     const { method, target } = client.reader;
-    if (method === 'OPTIONS' && this.#answersPreflight(client)) return;
+    if (method === 'OPTIONS' && this.#handlesPreflight(client)) return;
     const found = hidingInternal(this.#activeConfig.table.find(method, target));
     if (leadsToService(found))
       new ProxiedRequest(this.#activeConfig, client, found, this.#requests).begin();
     else if (found.kind !== 'route') this.#refuse(client, astray(client, found));
     else if ('files' in found.route) {
-      void this.#activeConfig.pages.answer(client, found.route, found).then((refused) => {
+      void this.#activeConfig.pages.serve(client, found.route, found).then((refused) => {
         if (refused !== undefined && !client.isClosed) this.#refuse(client, refused);
       });
     }
@@ -36,11 +36,11 @@ export class RequestRouter {
 
   #refuse(client: ClientConnection, refused: Refusal): void {
     this.#requests?.refused(client.reader.method, refused.status);
-    client.answer(answerOf(refused, 'envelope', newTraceId(this.#activeConfig.options.host.random)));
+    client.respond(responseOf(refused, 'envelope', newTraceId(this.#activeConfig.options.host.random)));
   }
 
   /** Responds to a CORS preflight. Returns false if the gateway does not handle this one. */
-  #answersPreflight(client: ClientConnection): boolean {
+  #handlesPreflight(client: ClientConnection): boolean {
     const { head, target } = client.reader;
     const method = head.valueOf('access-control-request-method');
     if (method === undefined) return false;
@@ -48,7 +48,7 @@ export class RequestRouter {
     if (!leadsToService(found) || found.route.cors === undefined) return false;
     const { cors, methods = [method] } = found.route;
     const fields = preflightFields(cors, head.valueOf('origin'), methods);
-    client.answer({ status: 204, body: undefined, lines: linesOf(fields) });
+    client.respond({ status: 204, body: undefined, lines: linesOf(fields) });
     return true;
   }
 }

@@ -46,8 +46,8 @@ export class ServiceLoad {
   }
 
   /** Reports a response's latency to the adaptive limit, before the request ends. */
-  answered(latencyMs: number, nowMs: number): void {
-    this.#limit?.answered(latencyMs, this.#inFlight, nowMs);
+  responded(latencyMs: number, nowMs: number): void {
+    this.#limit?.responded(latencyMs, this.#inFlight, nowMs);
   }
 
   /** Counts a request to an instance. Returns the threshold if it is exceeded, at most once per second. */

@@ -124,16 +124,18 @@ export function dropsToken({ forwardToken }: RouteRules, user: Recognised | unde
 
 async function fetchKeys(at: AuthRules['keysAt'], calls: Calls): Promise<PublicKeys> {
   if ('service' in at) {
-    const answer = await calls.request(at.service, { path: '/.well-known/jwks.json' });
-    if (answer.status === 200) return answer.json() as PublicKeys;
-    throw new HoldfastError('unavailable', `${at.service} responded with status ${answer.status}.`);
+    const response = await calls.request(at.service, { path: '/.well-known/jwks.json' });
+    if (response.status === 200) return response.json() as PublicKeys;
+    throw new HoldfastError('unavailable', `${at.service} responded with status ${response.status}.`);
   }
-  const answer = await fetch(at.url, { signal: AbortSignal.timeout(limits.keysTimeoutMs) });
-  const text = await answer.text();
-  if (!answer.ok) throw new Error(`The response has status ${answer.status}.`);
+  const response = await fetch(at.url, { signal: AbortSignal.timeout(limits.keysTimeoutMs) });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`The response has status ${response.status}.`);
   try {
     return JSON.parse(text) as PublicKeys;
   } catch {
-    throw new Error(`The response is not JSON; its content type is ${answer.headers.get('content-type')}.`);
+    throw new Error(
+      `The response is not JSON; its content type is ${response.headers.get('content-type')}.`,
+    );
   }
 }

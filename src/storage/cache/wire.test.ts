@@ -4,11 +4,11 @@ import { forSeeds } from '../../foundation/std/testing/index.ts';
 import { limits } from './limits.ts';
 import {
   decodeGrant,
+  decodeInvalidation,
   decodeNumber,
-  decodeTold,
   encodeGrant,
+  encodeInvalidation,
   encodeNumber,
-  encodeTold,
   messageKinds,
 } from './wire.ts';
 
@@ -19,8 +19,8 @@ describe('cache invalidation messages', () => {
     expect(messageKinds).toEqual({ ask: 1, grant: 2, told: 3, confirm: 4, leave: 5 });
     expect(hex(encodeNumber(300))).toBe('ac02');
     expect(hex(encodeGrant({ askedMs: 300, leaseMs: 1_000, number: 7 }))).toBe('ac02e80707');
-    expect(hex(encodeTold(7, ['Tux', 'ä']))).toBe('07000354757802c3a4');
-    expect(hex(encodeTold(7, Array(limits.keysToldMax + 1).fill('k')))).toBe('0701');
+    expect(hex(encodeInvalidation(7, ['Tux', 'ä']))).toBe('07000354757802c3a4');
+    expect(hex(encodeInvalidation(7, Array(limits.keysToldMax + 1).fill('k')))).toBe('0701');
   });
 
   it('round-trips each message through encoding and decoding', () => {
@@ -28,22 +28,24 @@ describe('cache invalidation messages', () => {
     const grant = { askedMs: 12, leaseMs: 34, number: 56 };
     expect(decodeGrant(encodeGrant(grant))).toEqual(grant);
     const keys = ['', 'Tux', '😀/"\0'];
-    expect(decodeTold(encodeTold(3, keys))).toEqual({ number: 3, keys });
+    expect(decodeInvalidation(encodeInvalidation(3, keys))).toEqual({ number: 3, keys });
   });
 
   it('invalidates all keys when a message would exceed the size limits', () => {
     const all = { number: 3, keys: 'all' };
-    expect(decodeTold(encodeTold(3, Array(limits.keysToldMax).fill('k'))).keys).toHaveLength(
-      limits.keysToldMax,
+    expect(
+      decodeInvalidation(encodeInvalidation(3, Array(limits.keysToldMax).fill('k'))).keys,
+    ).toHaveLength(limits.keysToldMax);
+    expect(decodeInvalidation(encodeInvalidation(3, Array(limits.keysToldMax + 1).fill('k')))).toEqual(all);
+    expect(decodeInvalidation(encodeInvalidation(3, ['k'.repeat(limits.charactersToldMax + 1)]))).toEqual(
+      all,
     );
-    expect(decodeTold(encodeTold(3, Array(limits.keysToldMax + 1).fill('k')))).toEqual(all);
-    expect(decodeTold(encodeTold(3, ['k'.repeat(limits.charactersToldMax + 1)]))).toEqual(all);
   });
 
   it('either decodes random input or throws MalformedBytes', () => {
     forSeeds(2_000, (prng) => {
       const bytes = prng.bytes(prng.below(12));
-      for (const decode of [decodeNumber, decodeGrant, decodeTold]) {
+      for (const decode of [decodeNumber, decodeGrant, decodeInvalidation]) {
         try {
           decode(bytes);
         } catch (error) {
@@ -52,7 +54,7 @@ describe('cache invalidation messages', () => {
       }
     });
     expect(() => decodeNumber(new Uint8Array([1, 2]))).toThrow(MalformedBytes);
-    expect(() => decodeTold(new Uint8Array([7, 1, 0]))).toThrow(MalformedBytes);
-    expect(() => decodeTold(new Uint8Array([7, 2]))).toThrow(MalformedBytes);
+    expect(() => decodeInvalidation(new Uint8Array([7, 1, 0]))).toThrow(MalformedBytes);
+    expect(() => decodeInvalidation(new Uint8Array([7, 2]))).toThrow(MalformedBytes);
   });
 });

@@ -41,7 +41,7 @@ export function encodeGrant({ askedMs, leaseMs, number }: Grant): Uint8Array {
 }
 
 /** Encodes an invalidation. Too many keys for one message are encoded as `all`. */
-export function encodeTold(number: number, keys: readonly string[]): Uint8Array {
+export function encodeInvalidation(number: number, keys: readonly string[]): Uint8Array {
   const characters = keys.reduce((sum, key) => sum + key.length, 0);
   const isAll = keys.length > limits.keysToldMax || characters > limits.charactersToldMax;
   writer.varint(number);
@@ -65,7 +65,10 @@ export function decodeGrant(payload: Uint8Array): Grant {
   return grant;
 }
 
-export function decodeTold(payload: Uint8Array): { readonly number: number; readonly keys: Changed } {
+export function decodeInvalidation(payload: Uint8Array): {
+  readonly number: number;
+  readonly keys: Changed;
+} {
   const reader = new ByteReader(payload);
   const number = reader.varint();
   const isAll = reader.u8();

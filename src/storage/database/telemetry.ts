@@ -111,9 +111,9 @@ export class DatabaseTelemetry {
       [name, unit, description]: readonly [string, string, string],
       value: (server: ServerStatus) => number | undefined,
     ): void =>
-      meter[kind]({ name: `holdfast.db.${name}`, unit, description }, ['holdfast.db.server'], (tell) => {
+      meter[kind]({ name: `holdfast.db.${name}`, unit, description }, ['holdfast.db.server'], (report) => {
         // A meter omits a value that is not a number.
-        for (const server of this.status().servers) tell(value(server) ?? Number.NaN, server.name);
+        for (const server of this.status().servers) report(value(server) ?? Number.NaN, server.name);
       });
     perServer('total', ['reads', '{read}', 'Reads outside transactions.'], ({ reads }) => reads);
     perServer('gauge', ['read_share', '1', 'Share of reads since the start.'], (each) => each.readShare);
@@ -122,13 +122,13 @@ export class DatabaseTelemetry {
     meter.gauge(
       { name: 'holdfast.db.role', unit: '{server}', description: '1 for the current role of each server.' },
       ['holdfast.db.server', 'holdfast.db.role'],
-      (tell) => {
-        for (const { name, role } of this.#engine.servers()) tell(1, name, role);
+      (report) => {
+        for (const { name, role } of this.#engine.servers()) report(1, name, role);
       },
     );
     const description = 'Operations that were repeated after a conflict or a lost connection.';
-    meter.total({ name: 'holdfast.db.retries', unit: '{retry}', description }, [], (tell) =>
-      tell(this.#retries),
+    meter.total({ name: 'holdfast.db.retries', unit: '{retry}', description }, [], (report) =>
+      report(this.#retries),
     );
   }
 }

@@ -34,7 +34,7 @@ export class AppendQueue {
   append(bytes: Uint8Array): void {
     if (this.#refused.length > 0 || !this.#give(bytes)) {
       this.#refused.push(bytes);
-      this.#tell();
+      this.#notify();
     }
   }
 
@@ -52,7 +52,7 @@ export class AppendQueue {
     let given = 0;
     while (given < this.#refused.length && this.#give(this.#refused[given] as Uint8Array)) given++;
     this.#refused.splice(0, given);
-    this.#tell();
+    this.#notify();
   }
 
   #give(bytes: Uint8Array): boolean {
@@ -71,12 +71,12 @@ export class AppendQueue {
     });
   };
 
-  #tell(): void {
+  #notify(): void {
     const refusing = this.#refused.length === 0 ? undefined : this.#options.journal?.refusing;
     // A stopped journal accepts nothing more, and there is no core left to notify.
-    const told = refusing === 'stopped' ? undefined : refusing;
-    if (told === this.#refusing) return;
-    this.#refusing = told;
+    const reason = refusing === 'stopped' ? undefined : refusing;
+    if (reason === this.#refusing) return;
+    this.#refusing = reason;
     this.#options.clock.setTimer(0, () => this.#options.onRefusing(this.#refusing));
   }
 }

@@ -7,7 +7,7 @@ import type { Past } from './recovery/recover.ts';
 import type { Segment } from './segment.ts';
 import { SegmentPreallocator } from './segment-preallocator.ts';
 import { type SnapshotSource, writeSnapshot } from './snapshot-writer.ts';
-import { ask, attempt, run, StepFailure, type Steps } from './steps.ts';
+import { attempt, perform, run, StepFailure, type Steps } from './steps.ts';
 import { frameBytes } from './wire.ts';
 
 export type Refusal = 'full' | 'busy' | 'stopped';
@@ -77,7 +77,7 @@ export class OpenedJournal implements Journal {
   #refusing: Refusal | undefined;
   /** Where the next record goes, if it fits. Undefined until there was space for the first segment. */
   #segment: Segment | undefined;
-  #snapshotUnderWay = false;
+  #snapshotInProgress = false;
   #snapshotEnded: (() => void) | undefined;
   /** Ends a snapshot's wait for the records before it, if they cannot become durable. */
   #reviewWait: (() => void) | undefined;
@@ -157,8 +157,8 @@ export class OpenedJournal implements Journal {
   }
 
   snapshot(source: SnapshotSource, done: (outcome: SnapshotOutcome) => void): boolean {
-    if (this.#snapshotUnderWay || this.#stopped) return false;
-    this.#snapshotUnderWay = true;
+    if (this.#snapshotInProgress || this.#stopped) return false;
+    this.#snapshotInProgress = true;
     const { observe, clock } = this.#opened;
     const position = this.#position;
     const bytesBefore = this.#bytesSinceSnapshot;
@@ -167,7 +167,7 @@ export class OpenedJournal implements Journal {
     // The snapshot may free the space that the preallocator lacks.
     this.#preallocator.yields = true;
     run(this.#makeSnapshot(position, next), (outcome) => {
-      this.#snapshotUnderWay = false;
+      this.#snapshotInProgress = false;
       this.#preallocator.yields = false;
       if (outcome.ok) {
         this.#bytesSinceSnapshot -= bytesBefore;
@@ -286,7 +286,7 @@ export class OpenedJournal implements Journal {
   }
 
   #whenSnapshotEnded(done: () => void): void {
-    if (this.#snapshotUnderWay) this.#snapshotEnded = done;
+    if (this.#snapshotInProgress) this.#snapshotEnded = done;
     else done();
   }
 
@@ -304,5 +304,5 @@ export class OpenedJournal implements Journal {
 }
 
 function after(wait: (done: () => void) => void): Steps<void> {
-  return ask<void>((done) => wait(() => done({ ok: true, value: undefined })));
+  return perform<void>((done) => wait(() => done({ ok: true, value: undefined })));
 }

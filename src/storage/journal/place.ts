@@ -1,5 +1,5 @@
 import type { Disk, DiskFile } from '../../foundation/host/index.ts';
-import { ask, attempt, type Steps } from './steps.ts';
+import { attempt, perform, type Steps } from './steps.ts';
 
 /** Where a journal's files are. */
 export interface Place {
@@ -10,7 +10,7 @@ export interface Place {
 /** Opens a file of the journal for the duration of some steps. */
 export function* withFile<T>(place: Place, name: string, use: (file: DiskFile) => Steps<T>): Steps<T> {
   const path = `${place.folder}/${name}`;
-  const file = yield* ask<DiskFile>((done) => place.disk.open(path, { create: false }, done));
+  const file = yield* perform<DiskFile>((done) => place.disk.open(path, { create: false }, done));
   try {
     return yield* use(file);
   } finally {

@@ -26,7 +26,7 @@ export class SegmentPreallocator {
   /** The segment being created, whether or not it has been taken. */
   #making: Segment | undefined;
   /** A disk operation is in flight. It is false while waiting to retry on a full disk. */
-  #underWay = false;
+  #isInProgress = false;
   #retry: Timer | undefined;
   #retryMs: number = limits.fullRetryMs;
   #full = false;
@@ -59,7 +59,7 @@ export class SegmentPreallocator {
     this.#yields = yields;
     this.#retry?.cancel();
     this.#retry = undefined;
-    if (yields || this.#underWay || this.#stopped || !this.full) return;
+    if (yields || this.#isInProgress || this.#stopped || !this.full) return;
     if (this.#making === undefined) this.prepare();
     else this.#make(this.#making);
   }
@@ -93,7 +93,7 @@ export class SegmentPreallocator {
 
   /** Calls `done` once, when no segment is being created: either one exists or the disk is full. */
   whenSettled(done: () => void): void {
-    if (this.#underWay) this.#settled.push(done);
+    if (this.#isInProgress) this.#settled.push(done);
     else done();
   }
 
@@ -110,14 +110,14 @@ export class SegmentPreallocator {
 
   #make(segment: Segment): void {
     this.#making = segment;
-    this.#underWay = true;
+    this.#isInProgress = true;
     run(segment.make(this.#options), (outcome) => {
-      this.#underWay = false;
+      this.#isInProgress = false;
       if (outcome.ok) this.#made(segment);
       else if (outcome.failure.kind === 'full' && segment.shrink()) this.#makeShort(segment);
       else if (isShortage(outcome.failure)) this.#makeLater(segment);
       else this.#options.failed(outcome.failure);
-      if (this.#underWay) return;
+      if (this.#isInProgress) return;
       const settled = this.#settled;
       this.#settled = [];
       for (const each of settled) each();

@@ -2,7 +2,7 @@ import type { DiskFile } from '../../foundation/host/index.ts';
 import { must } from '../../foundation/std/index.ts';
 import { segmentName } from './names.ts';
 import type { Place } from './place.ts';
-import { ask, attempt, StepFailure, type Steps } from './steps.ts';
+import { attempt, perform, StepFailure, type Steps } from './steps.ts';
 import { blockBytes, zeros } from './wire.ts';
 
 /**
@@ -65,7 +65,7 @@ export class Segment {
    */
   *make({ disk, folder }: Place): Steps<void> {
     const path = `${folder}/${segmentName(this.number)}`;
-    this.#file ??= yield* ask<DiskFile>((done) =>
+    this.#file ??= yield* perform<DiskFile>((done) =>
       disk.open(path, { create: true, writeThrough: true }, done),
     );
     const toBytes = this.#plannedBytes;
@@ -76,7 +76,7 @@ export class Segment {
       if (error instanceof StepFailure && error.failure.kind === 'full') yield* this.#giveBack(this.#file);
       throw error;
     }
-    if (sizeBytes === 0) yield* ask<void>((done) => disk.syncDirectory(folder, done));
+    if (sizeBytes === 0) yield* perform<void>((done) => disk.syncDirectory(folder, done));
     this.#sizeBytes = toBytes;
   }
 
@@ -91,7 +91,7 @@ export class Segment {
     while (this.#filledBytes < toBytes) {
       const position = this.#filledBytes;
       const part = zeros.subarray(0, toBytes - position);
-      yield* ask<void>((done) => file.write(position, part, done));
+      yield* perform<void>((done) => file.write(position, part, done));
       this.#filledBytes += part.byteLength;
     }
   }

@@ -2,7 +2,7 @@ import type { Disk, DiskFailure, DiskFile } from '../../foundation/host/index.ts
 import { assert } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 import { snapshotName, temporaryName } from './names.ts';
-import { ask, attempt, StepFailure, type Steps } from './steps.ts';
+import { attempt, perform, StepFailure, type Steps } from './steps.ts';
 import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
 
 /**
@@ -31,17 +31,17 @@ export interface SnapshotPlan {
 export function* writeSnapshot(plan: SnapshotPlan): Steps<number> {
   const { disk, folder, position } = plan;
   const temporary = `${folder}/${temporaryName(position)}`;
-  const file = yield* ask<DiskFile>((done) =>
+  const file = yield* perform<DiskFile>((done) =>
     disk.open(temporary, { create: true, writeThrough: true }, done),
   );
   try {
     const bytes = yield* writeAll(plan, file);
-    yield* ask<void>((done) => file.close(done));
+    yield* perform<void>((done) => file.close(done));
     // Otherwise a crash could leave a snapshot that covers more than the records before it, with a gap after
     // them.
-    yield* ask<void>((done) => plan.covered(() => done({ ok: true, value: undefined })));
+    yield* perform<void>((done) => plan.covered(() => done({ ok: true, value: undefined })));
     stopIfGivenUp(plan);
-    yield* ask<void>((done) => disk.rename(temporary, `${folder}/${snapshotName(position)}`, done));
+    yield* perform<void>((done) => disk.rename(temporary, `${folder}/${snapshotName(position)}`, done));
     return bytes;
   } catch (error) {
     yield* attempt<void>((done) => file.close(done));
@@ -52,7 +52,7 @@ export function* writeSnapshot(plan: SnapshotPlan): Steps<number> {
 
 function* writeAll(plan: SnapshotPlan, file: DiskFile): Steps<number> {
   // Discards the remains of an aborted snapshot at the same position.
-  yield* ask<void>((done) => file.truncate(0, done));
+  yield* perform<void>((done) => file.truncate(0, done));
   const part = new SnapshotPart();
   part.header(plan.position);
   let chunks = 0;
@@ -69,7 +69,7 @@ function* writeAll(plan: SnapshotPlan, file: DiskFile): Steps<number> {
     }
     const bytes = part.take();
     const position = written;
-    yield* ask<void>((done) => file.write(position, bytes, done));
+    yield* perform<void>((done) => file.write(position, bytes, done));
     written += bytes.byteLength;
     stopIfGivenUp(plan);
   }

@@ -5,8 +5,8 @@ import type { Cache } from '../cache/index.ts';
 export function watchCache(meter: Meter, name: string, cache: Pick<Cache<unknown>, 'statistics'>): void {
   const attributes = ['holdfast.cache'];
   const total = (what: 'hits' | 'misses' | 'loads' | 'voided' | 'evicted', description: string): void =>
-    meter.total({ name: `holdfast.cache.${what}`, unit: `{${what}}`, description }, attributes, (tell) =>
-      tell(cache.statistics[what], name),
+    meter.total({ name: `holdfast.cache.${what}`, unit: `{${what}}`, description }, attributes, (report) =>
+      report(cache.statistics[what], name),
     );
 
   total('hits', 'Reads that were served from the cache.');
@@ -17,9 +17,9 @@ export function watchCache(meter: Meter, name: string, cache: Pick<Cache<unknown
   meter.gauge(
     { name: 'holdfast.cache.entries', unit: '{entry}', description: 'What is kept now.' },
     attributes,
-    (tell) => {
+    (report) => {
       const { existing, absent } = cache.statistics;
-      tell(existing + absent, name);
+      report(existing + absent, name);
     },
   );
 }

@@ -5,7 +5,7 @@ import type { CausalStore } from '../causal-store/index.ts';
 export function watchCausalStore(meter: Meter, store: CausalStore): void {
   const { replica } = store;
   const gauge = (name: string, unit: string, description: string, read: () => number): void =>
-    meter.gauge({ name: `holdfast.store.${name}`, unit, description }, [], (tell) => tell(read()));
+    meter.gauge({ name: `holdfast.store.${name}`, unit, description }, [], (report) => report(read()));
 
   gauge('members', '{member}', 'Replicas that belong to the store, alive or not.', () => store.members);
   gauge(
@@ -49,11 +49,11 @@ export function watchCausalStore(meter: Meter, store: CausalStore): void {
       description: 'Records that a member has written since its start and that have taken effect here.',
     },
     ['holdfast.peer', 'holdfast.life'],
-    (tell) => {
+    (report) => {
       const { members, nodes, applied } = replica.ledger.state;
       for (const { address, binding } of members.present()) {
         const life = binding.node === undefined ? undefined : nodes.current(binding.node);
-        if (life !== undefined) tell(applied.get(life) ?? 0, address, life);
+        if (life !== undefined) report(applied.get(life) ?? 0, address, life);
       }
     },
   );

@@ -4,7 +4,7 @@ import type { ReplicatedLog } from '../replicated-log/index.ts';
 /** Registers the metrics of a log replica and, while it leads, of its followers. */
 export function watchReplicatedLog(meter: Meter, log: ReplicatedLog): void {
   const gauge = (name: string, unit: string, description: string, read: () => number): void =>
-    meter.gauge({ name: `holdfast.log.${name}`, unit, description }, [], (tell) => tell(read()));
+    meter.gauge({ name: `holdfast.log.${name}`, unit, description }, [], (report) => report(read()));
 
   gauge('leading', '1', '1 for the replica that leads and can respond, 0 for others.', () =>
     log.status().isLeading ? 1 : 0,
@@ -25,11 +25,11 @@ export function watchReplicatedLog(meter: Meter, log: ReplicatedLog): void {
       description: 'Entries that a follower is not known to have. Only the leader reports it.',
     },
     ['holdfast.peer'],
-    (tell) => {
+    (report) => {
       const { id: own, members } = log.status();
       for (const { id } of members) {
         const entries = id === own ? undefined : log.replica.lagOf(id);
-        if (entries !== undefined) tell(entries, id);
+        if (entries !== undefined) report(entries, id);
       }
     },
   );

@@ -20,7 +20,7 @@ export class Directory implements Discovery {
   readonly watch: Discovery['watch'] = (service, listener) => {
     const process = must(currentProcess(), 'a simulated process');
     const listed = this.#instances.get(service);
-    const tell = (): void => {
+    const notify = (): void => {
       // Calls wait for a service that has not started yet.
       const isStarting = listed?.size === 0 && this.#world.faults.length === 0;
       listener(
@@ -29,10 +29,10 @@ export class Directory implements Discovery {
     };
     const watcher = {
       service,
-      notify: () => process.after(1, () => this.#watchers.has(watcher) && tell()),
+      notify: () => process.after(1, () => this.#watchers.has(watcher) && notify()),
     };
     this.#watchers.add(watcher);
-    tell();
+    notify();
     return () => this.#watchers.delete(watcher);
   };
 

@@ -10,7 +10,7 @@ export const infrastructure = { registry: 'registry', postgres: 'postgres' } as 
 export class Traffic {
   readonly #world: World;
   readonly #conversations = new WeakMap<Endpoint, Conversation>();
-  readonly #lastTold = new WeakMap<Endpoint, StoryEvent>();
+  readonly #lastReported = new WeakMap<Endpoint, StoryEvent>();
   /** When the partition of each pair of processes ends. */
   readonly #partitions = new Map<string, number>();
 
@@ -45,10 +45,10 @@ export class Traffic {
     const messages = conversation.read(bytes, from.isClient).filter(({ isBackground }) => !isBackground);
     this.#world.trace(conversation.isRepeatable(bytes) ? bytes : from.process.name);
     for (const { type, text, detail, isContinued } of messages) {
-      const last = isContinued ? this.#lastTold.get(from) : undefined;
+      const last = isContinued ? this.#lastReported.get(from) : undefined;
       if (last !== undefined) last.detail = `${last.detail}${detail}`.slice(0, limits.bodyLengthMax);
       else
-        this.#lastTold.set(
+        this.#lastReported.set(
           from,
           this.#world.tell({ type, from: from.process.name, to: from.peer.process.name, text, detail }),
         );

@@ -137,10 +137,10 @@ export class World {
   }
 
   tell(event: Omit<StoryEvent, 'atMs'>): StoryEvent {
-    const told = { atMs: this.nowMs, ...event };
-    this.story.push(told);
+    const stamped = { atMs: this.nowMs, ...event };
+    this.story.push(stamped);
     if (event.type !== 'note') this.trace(`${event.from} ${event.text}`);
-    return told;
+    return stamped;
   }
 
   trace(data: string | Buffer): void {

@@ -41,15 +41,15 @@ it('backfills data from an earlier release, even if it is erased before the firs
   const [[chatId, , barberId]] = facts.chats;
   const expected = expectedFigures(facts, barberId);
   expect(expected.messages_received).toBeGreaterThan(0);
-  await admin.ask('POST', '/analytics/etl/run');
-  expect(await admin.ask('GET', `/analytics/barbers/${barberId}`)).toMatchObject(expected);
+  await admin.send('POST', '/analytics/etl/run');
+  expect(await admin.send('GET', `/analytics/barbers/${barberId}`)).toMatchObject(expected);
 
   await shop.halt('analytics');
   rmSync(join(shop.dataFolder, 'data/analytics-1'), { recursive: true });
-  await admin.ask('DELETE', `/chat/chats/delete/${chatId}`);
+  await admin.send('DELETE', `/chat/chats/delete/${chatId}`);
   await shop.resume('analytics');
-  await admin.ask('POST', '/analytics/etl/run');
-  expect(await admin.ask('GET', `/analytics/barbers/${barberId}`)).toMatchObject(expected);
+  await admin.send('POST', '/analytics/etl/run');
+  expect(await admin.send('GET', `/analytics/barbers/${barberId}`)).toMatchObject(expected);
 });
 
 it("matches the workload's own record after deletions, kills and a rebuild", async () => {
@@ -62,7 +62,7 @@ it("matches the workload's own record after deletions, kills and a rebuild", asy
 
 it("shows a barber's statistics only to that barber and to admins", async () => {
   const [own, other, customer] = [await newUser('employee'), await newUser('employee'), await newUser()];
-  await admin.ask('POST', '/analytics/etl/run');
+  await admin.send('POST', '/analytics/etl/run');
   const statuses = (method: string, path: string) =>
     Promise.all([own, other, customer, undefined].map(async (by) => (await ask(by, method, path)).status));
   expect(await statuses('GET', `/analytics/barbers/${own.id}`)).toEqual([200, 403, 403, 401]);
@@ -70,7 +70,7 @@ it("shows a barber's statistics only to that barber and to admins", async () => 
   expect(await statuses('POST', '/analytics/etl/run')).toEqual([403, 403, 403, 401]);
   expect(await statuses('GET', '/analytics/_holdfast/export/dim_barber.csv')).not.toContain(200);
   expect(await statuses('GET', '/chat/_holdfast/export/messages')).not.toContain(200);
-  await expect(admin.ask('GET', `/analytics/barbers/${customer.id}`)).rejects.toThrow(/404/);
+  await expect(admin.send('GET', `/analytics/barbers/${customer.id}`)).rejects.toThrow(/404/);
   for (const query of ['from=2027-02-30', 'to=soon', 'from=2027-01-02&to=2027-01-01', 'format=xml'])
     expect((await ask(own, 'GET', `/analytics/barbers/${own.id}?${query}`)).status, query).toBe(400);
 });
@@ -81,7 +81,7 @@ it('keeps a formula as text in CSV, and exports files that another warehouse rea
     first_name: '=1+1',
     last_name: 'a,"b',
   });
-  await admin.ask('POST', '/analytics/etl/run');
+  await admin.send('POST', '/analytics/etl/run');
   const { body } = await ask(undefined, 'POST', '/authen/authen/signin', {
     username: 'chief',
     password: 'secret',
@@ -107,7 +107,7 @@ it('keeps a formula as text in CSV, and exports files that another warehouse rea
 
 it('does not advance as_of while a source is down, but loads the other sources', async () => {
   const first = await newUser('employee');
-  await admin.ask('POST', '/analytics/etl/run');
+  await admin.send('POST', '/analytics/etl/run');
   await shop.halt('booking');
   const stoppedAt = new Date().toISOString();
   const late = await newUser('employee');
@@ -124,9 +124,9 @@ it('does not advance as_of while a source is down, but loads the other sources',
   // It comes back with a new database, in which the ids mean something else.
   rmSync(dirname(shop.databaseOf('booking').file), { recursive: true });
   await shop.resume('booking');
-  await admin.ask('POST', '/analytics/etl/run');
+  await admin.send('POST', '/analytics/etl/run');
   expect((await asOf()) > stoppedAt).toBe(true);
-  const { barbers } = await admin.ask('GET', '/analytics/barbers');
+  const { barbers } = await admin.send('GET', '/analytics/barbers');
   expect(barbers.filter(({ appointments }) => appointments > 0)).toEqual([]);
   expect(shop.log).toMatch(/The old facts are in \S+parquet/);
 });

@@ -12,7 +12,7 @@ export interface DateRange {
 const report = script('report');
 
 /** The statistics of a barber who has no facts. */
-const noFigures = {
+const noMetrics = {
   ...Object.fromEntries(Figures.keyof().options.map((name) => [name, 0])),
   median_response_s: null,
 } as Figures;
@@ -55,7 +55,7 @@ async function totals(connection: DuckDBConnection, range: DateRange, id?: numbe
   const byId = new Map(rows.map((row) => [row.employee_id, row]));
   return {
     as_of: asOf(sources.map(({ service }) => checkpoints.get(service))),
-    barbers: barbers.map((barber) => ({ ...barber, ...noFigures, ...byId.get(barber.employee_id) })),
+    barbers: barbers.map((barber) => ({ ...barber, ...noMetrics, ...byId.get(barber.employee_id) })),
   };
 }
 

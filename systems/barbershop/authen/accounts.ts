@@ -67,32 +67,32 @@ export class Accounts {
     const account = await this.#prove(username, change.from, change.address);
     if (account?.user.id !== id) return false;
     const isChanged = await users.changePassword(account, await passwords.hash(change.to));
-    if (isChanged) await this.#parts.revocations.told();
+    if (isChanged) await this.#parts.revocations.delivered();
     return isChanged;
   }
 
   /** Ends the user's sessions on all devices. */
   async signOut(id: number): Promise<void> {
     await this.#parts.users.endSessions(id);
-    await this.#parts.revocations.told();
+    await this.#parts.revocations.delivered();
   }
 
   /** Deletes a user. Returns false if there is no such user. */
   async remove(id: number): Promise<boolean> {
     const wasThere = await this.#parts.users.remove(id);
-    if (wasThere) await this.#parts.revocations.told();
+    if (wasThere) await this.#parts.revocations.delivered();
     return wasThere;
   }
 
   /** Revokes the tokens of a user whom a transaction has erased. */
   async noteErased(id: number): Promise<void> {
     await this.#parts.users.noteErased(id);
-    await this.#parts.revocations.told();
+    await this.#parts.revocations.delivered();
   }
 
   async makeAdmin(username: string): Promise<User | undefined> {
     const user = await this.#parts.users.makeAdmin(normalized(username));
-    if (user !== undefined) await this.#parts.revocations.told();
+    if (user !== undefined) await this.#parts.revocations.delivered();
     return user;
   }
 

@@ -15,7 +15,7 @@ export function changeRoutes(
   const draining = new AbortController();
   onDrain(() => draining.abort());
 
-  async function* answer(after: number): AsyncGenerator<string> {
+  async function* respond(after: number): AsyncGenerator<string> {
     // Sends the headers at once, because callers estimate this instance's latency from them.
     yield '\n';
     yield JSON.stringify(await changes.next(after, draining.signal));
@@ -30,6 +30,8 @@ export function changeRoutes(
     // This is not thrown, because it is not a failure to log.
     if (draining.signal.aborted)
       return reply.code(503).send({ detail: 'This instance stops: try another.' });
-    return reply.type('application/json').send(Readable.from(answer(Number(after)), { objectMode: false }));
+    return reply
+      .type('application/json')
+      .send(Readable.from(respond(Number(after)), { objectMode: false }));
   });
 }

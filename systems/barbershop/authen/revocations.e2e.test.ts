@@ -69,6 +69,6 @@ it('a past change with a future timestamp does not extend later revocations', as
   await database.destroy();
   await openGateway();
   const revocation = await signOut();
-  const told = heard.find(({ pathname }) => pathname === revocation);
-  expect(Number(told?.searchParams.get('until_ms'))).toBeLessThanOrEqual(Date.now() + 1);
+  const delivered = heard.find(({ pathname }) => pathname === revocation);
+  expect(Number(delivered?.searchParams.get('until_ms'))).toBeLessThanOrEqual(Date.now() + 1);
 });

@@ -30,10 +30,10 @@ export class Revocations {
   }
 
   /** Resolves when every reachable gateway has received all changes so far. */
-  async told(): Promise<void> {
+  async delivered(): Promise<void> {
     if (this.#followers.size === 0) return;
     const last = await this.#changes.last();
-    await Promise.all([...this.#followers.values()].map((follower) => follower.hasHeard(last)));
+    await Promise.all([...this.#followers.values()].map((follower) => follower.hasReceived(last)));
   }
 
   async close(): Promise<void> {
@@ -48,22 +48,22 @@ interface Parts {
 }
 
 function followingOf(gateway: string, { changes, gateways, clock }: Parts): Following {
-  let toldLife: string | undefined;
+  let notifiedIncarnation: string | undefined;
   let life: string | undefined;
   return {
     follower: gateway,
     after: 0,
     async next(after, signal) {
-      life = await gateways.incarnationOf(gateway).catch(() => toldLife);
+      life = await gateways.incarnationOf(gateway).catch(() => notifiedIncarnation);
       // A gateway that has restarted has lost all revocations, so start from the beginning.
-      return changes.next(life === toldLife ? after : 0, signal);
+      return changes.next(life === notifiedIncarnation ? after : 0, signal);
     },
     async take(changed) {
       // Older tokens have expired.
       const sinceMs = clock.wallMs() - limits.tokenLifetimeMs;
       for (const { id, untilMs } of changed)
         if (untilMs > sinceMs) await gateways.revoke(gateway, id, untilMs);
-      toldLife = life;
+      notifiedIncarnation = life;
     },
   };
 }

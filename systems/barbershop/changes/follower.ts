@@ -36,7 +36,7 @@ export class Follower {
   }
 
   /** Resolves when that change has been delivered, or at once while delivery is failing. */
-  async hasHeard(at: number): Promise<void> {
+  async hasReceived(at: number): Promise<void> {
     while (this.#after < at && this.#failures === 0 && !this.#closing.signal.aborted)
       await this.#turn.promise;
   }

@@ -21,7 +21,7 @@ it("the drill's check detects the duplicates injected by HOLDFAST_BREAK=double-m
       connectionsEach: 1,
       restMs: 0,
       receiptMs: 5_000,
-      onSaid() {
+      onSent() {
         said += 1;
         if (said === 60) enough.resolve();
       },

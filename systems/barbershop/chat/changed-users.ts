@@ -26,12 +26,12 @@ export class ChangedUsers {
 
   /** Returns false if the user is known to have changed since this session began. */
   async isCurrent({ id, session }: Pick<Person, 'id' | 'session'>): Promise<boolean> {
-    const heard = await this.#database
+    const change = await this.#database
       .selectFrom('changed_users')
       .select('session')
       .where('user_id', '=', id)
       .executeTakeFirst();
-    return heard === undefined || (heard.session !== null && session >= heard.session);
+    return change === undefined || (change.session !== null && session >= change.session);
   }
 
   /** Stores the changes and removes the chats of deleted users. Returns the ids of those chats. */

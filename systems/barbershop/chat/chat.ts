@@ -38,7 +38,7 @@ export async function openChat(context: Starting, environment: ChatEnvironment) 
   const identities = openIdentities(context, {
     claimed: (id): Promise<Person | undefined> => people.find(id),
     holder: ({ id, session }, isDirect) =>
-      isDirect ? people.askOrFind(id) : people.inSession(id, session),
+      isDirect ? people.fetchOrFind(id) : people.inSession(id, session),
   });
   const chats = new Chats(database, host.random, guard);
   const tickets = new Tickets(database, host);
@@ -48,7 +48,7 @@ export async function openChat(context: Starting, environment: ChatEnvironment) 
   const ownShard = new MemoryShard(host.clock);
   const peers: Peers = new Peers(environment, { rooms, presence, ownShard }, context);
   const readMarks = new ReadMarks(database, ({ chat, userId, seq }) =>
-    peers.tellLive(chat.id, readFrame(userId, seq)),
+    peers.broadcastLive(chat.id, readFrame(userId, seq)),
   );
   const inbox = new Inbox(messages, host.clock, (chatId, stored) => peers.announce(chatId, stored));
   const changedUsers = new ChangedUsers(database);

@@ -62,7 +62,7 @@ export class Conversations {
     });
     rooms.join(chat.id, member);
     presence.changed(chat.id);
-    if (member.isLive) tellReadMarks(speaker);
+    if (member.isLive) sendReadMarks(speaker);
     peers.notice(chat.id, `${speaker.author} has joined the conversation.`);
   }
 
@@ -131,7 +131,7 @@ export class Conversations {
     const nowMs = this.#context.host.clock.nowMs();
     if (nowMs - speaker.typedAtMs < limits.typingMs) return;
     speaker.typedAtMs = nowMs;
-    this.#parts.peers.tellLive(chat.id, typingFrame(member.userId), member.userId);
+    this.#parts.peers.broadcastLive(chat.id, typingFrame(member.userId), member.userId);
   }
 
   #notStored({ chat, member }: Speaker, error: unknown, id: string | undefined): void {
@@ -145,7 +145,7 @@ export class Conversations {
 }
 
 /** Sends the read marks from before the member joined. Later ones arrive as live events. */
-function tellReadMarks({ chat, member }: Speaker): void {
+function sendReadMarks({ chat, member }: Speaker): void {
   if (chat.customerRead > 0) member.say(readFrame(chat.customerId, chat.customerRead));
   if (chat.employeeRead > 0) member.say(readFrame(chat.employeeId, chat.employeeRead));
 }

@@ -23,7 +23,7 @@ export async function authenticate(
 export const handlers: Handlers<typeof ChatApi, Context, unknown, Caller> = {
   async start({ employee_id: id }, { state: { people, chats }, user, request, fail }) {
     // Bypasses the cache, so that no chat is started with a deleted user.
-    const employee = await people.ask(id);
+    const employee = await people.fetch(id);
     if (employee !== undefined && employee.userType !== 'employee')
       throw fail('not_found', undefined, 'This is invalid transaction.');
     const chat = employee && (await chats.start(user.id, id));

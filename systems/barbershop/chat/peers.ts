@@ -76,14 +76,14 @@ export class Peers {
           presence.down(link);
           void rooms.catchUp();
         },
-        message: (link, kind, payload) => this.#heard(link, kind, payload),
+        message: (link, kind, payload) => this.#receive(link, kind, payload),
         request(_link, _kind, payload, reply) {
           if (isShared) void serveShard(ownShard, payload, reply);
           else reply.refuse('Start the instances with CLUSTER_KEY to let them share what they know.');
         },
         drained: (link) => {
           if (this.#behind.delete(link)) this.#send(link, peerKind.missed, peerNews({ chat: 0 }));
-          presence.tell(link);
+          presence.send(link);
         },
       },
       observe: (event) => {
@@ -119,23 +119,23 @@ export class Peers {
   /** Notifies the members on all instances of newly stored messages. */
   announce(chatId: number, stored: readonly Message[]): void {
     this.#rooms.take(chatId, stored);
-    this.#tell(peerKind.news, peerNews({ chat: chatId, trace: currentTraceparent() }));
+    this.#broadcast(peerKind.news, peerNews({ chat: chatId, trace: currentTraceparent() }));
   }
 
   notice(chatId: number, text: string): void {
-    this.#rooms.tell(chatId, noticeFrame(text));
-    this.#tell(peerKind.notice, peerNews({ chat: chatId, text }));
+    this.#rooms.send(chatId, noticeFrame(text));
+    this.#broadcast(peerKind.notice, peerNews({ chat: chatId, text }));
   }
 
   /** Sends a frame to live members, except the user who caused it. */
-  tellLive(chatId: number, frame: Buffer, causeId?: number): void {
-    this.#rooms.tellLive(chatId, frame, causeId);
-    this.#tell(peerKind.live, peerNews({ chat: chatId, text: String(frame), user: causeId }));
+  broadcastLive(chatId: number, frame: Buffer, causeId?: number): void {
+    this.#rooms.broadcastLive(chatId, frame, causeId);
+    this.#broadcast(peerKind.live, peerNews({ chat: chatId, text: String(frame), user: causeId }));
   }
 
   chatDeleted(chatId: number): void {
     this.#rooms.end(chatId);
-    this.#tell(peerKind.deleted, peerNews({ chat: chatId }));
+    this.#broadcast(peerKind.deleted, peerNews({ chat: chatId }));
   }
 
   close(): Promise<void> {
@@ -147,7 +147,7 @@ export class Peers {
     });
   }
 
-  #tell(kind: number, payload: Uint8Array): void {
+  #broadcast(kind: number, payload: Uint8Array): void {
     for (const link of this.#links?.links() ?? []) this.#send(link, kind, payload);
   }
 
@@ -156,7 +156,7 @@ export class Peers {
     if (!link.send(kind, payload) && link.peer !== undefined) this.#behind.add(link);
   }
 
-  #heard(link: Link, kind: number, payload: Uint8Array): void {
+  #receive(link: Link, kind: number, payload: Uint8Array): void {
     const news = peerNewsIn(payload);
     if (news === undefined) return;
     const { chat, text = '', user, users = [], trace: traceparent } = news;
@@ -164,9 +164,9 @@ export class Peers {
       const message = { name: 'chat news', traceparent };
       void this.#context.handleMessage(message, () => this.#rooms.deliver(chat));
     }
-    if (kind === peerKind.notice) this.#rooms.tell(chat, noticeFrame(text));
-    if (kind === peerKind.live) this.#rooms.tellLive(chat, Buffer.from(text), user);
-    if (kind === peerKind.present) this.#presence.heard(link, chat, users);
+    if (kind === peerKind.notice) this.#rooms.send(chat, noticeFrame(text));
+    if (kind === peerKind.live) this.#rooms.broadcastLive(chat, Buffer.from(text), user);
+    if (kind === peerKind.present) this.#presence.receive(link, chat, users);
     if (kind === peerKind.deleted) this.#rooms.end(chat);
     if (kind === peerKind.missed) void this.#rooms.catchUp();
   }

@@ -37,25 +37,25 @@ export class People {
   }
 
   async find(id: number): Promise<Person | undefined> {
-    return (await this.#cache.get(String(id))) ?? this.ask(id);
+    return (await this.#cache.get(String(id))) ?? this.fetch(id);
   }
 
   /** Queries authen. Rejects with `unavailable` if that fails. */
-  async ask(id: number): Promise<Person | undefined> {
+  async fetch(id: number): Promise<Person | undefined> {
     const person = await this.#check(id);
     if (person !== undefined) await this.#cache.set(String(id), person);
     return person;
   }
 
   /** Queries authen, and falls back to the cache while it is down, so that signed-in users can continue. */
-  askOrFind(id: number): Promise<Person | undefined> {
-    return this.ask(id).catch(() => this.find(id));
+  fetchOrFind(id: number): Promise<Person | undefined> {
+    return this.fetch(id).catch(() => this.find(id));
   }
 
   /** Returns the user of a session, or undefined if the session has ended. */
   async inSession(id: number, session: unknown): Promise<Person | undefined> {
     const known = await this.find(id);
-    const person = known?.session === session ? known : await this.ask(id);
+    const person = known?.session === session ? known : await this.fetch(id);
     return person?.session === session ? person : undefined;
   }
 }

@@ -12,7 +12,7 @@ export class Presence {
   /** The users present at each reachable instance, by chat. */
   readonly #elsewhere = new Map<Link, Map<number, readonly number[]>>();
   /** The chats whose presence each link has yet to receive. */
-  readonly #untold = new Map<Link, Set<number>>();
+  readonly #unsent = new Map<Link, Set<number>>();
 
   constructor(rooms: Rooms) {
     this.#rooms = rooms;
@@ -20,9 +20,9 @@ export class Presence {
 
   /** A user has joined or left on this instance. */
   changed(chatId: number): void {
-    for (const [link, untold] of this.#untold) {
-      untold.add(chatId);
-      this.tell(link);
+    for (const [link, unsent] of this.#unsent) {
+      unsent.add(chatId);
+      this.send(link);
     }
     this.show(chatId);
   }
@@ -36,18 +36,18 @@ export class Presence {
 
   up(link: Link): void {
     this.#elsewhere.set(link, new Map());
-    this.#untold.set(link, new Set(this.#rooms.chatIds()));
-    this.tell(link);
+    this.#unsent.set(link, new Set(this.#rooms.chatIds()));
+    this.send(link);
   }
 
   down(link: Link): void {
     const chats = this.#elsewhere.get(link);
     this.#elsewhere.delete(link);
-    this.#untold.delete(link);
+    this.#unsent.delete(link);
     for (const chatId of chats?.keys() ?? []) this.show(chatId);
   }
 
-  heard(link: Link, chatId: number, userIds: readonly number[]): void {
+  receive(link: Link, chatId: number, userIds: readonly number[]): void {
     const chats = this.#elsewhere.get(link);
     if (chats === undefined || (chats.size >= limits.socketsMax && !chats.has(chatId))) return;
     if (userIds.length === 0) chats.delete(chatId);
@@ -56,12 +56,12 @@ export class Presence {
   }
 
   /** Updates that the link cannot take now are sent once it has drained. */
-  tell(link: Link): void {
-    const untold = this.#untold.get(link);
-    for (const chatId of untold ?? []) {
+  send(link: Link): void {
+    const unsent = this.#unsent.get(link);
+    for (const chatId of unsent ?? []) {
       const news = peerNews({ chat: chatId, users: this.#rooms.usersIn(chatId) });
       if (!link.send(peerKind.present, news)) return;
-      untold?.delete(chatId);
+      unsent?.delete(chatId);
     }
   }
 }

@@ -39,7 +39,7 @@ export class Room {
     }
   }
 
-  tell(frame: Buffer): void {
+  send(frame: Buffer): void {
     for (const member of this.members) member.say(frame);
   }
 

@@ -42,12 +42,12 @@ export class Rooms {
     return this.#deliver(chatId);
   }
 
-  tell(chatId: number, frame: Buffer): void {
-    this.#rooms.get(chatId)?.tell(frame);
+  send(chatId: number, frame: Buffer): void {
+    this.#rooms.get(chatId)?.send(frame);
   }
 
   /** Sends a frame to live members only, except the user who caused it. */
-  tellLive(chatId: number, frame: Buffer, causeId?: number): void {
+  broadcastLive(chatId: number, frame: Buffer, causeId?: number): void {
     for (const member of this.#rooms.get(chatId)?.members ?? []) {
       if (member.isLive && member.userId !== causeId) member.say(frame);
     }
@@ -68,7 +68,7 @@ export class Rooms {
 
   /** Closes the connections of a deleted chat. */
   end(chatId: number): void {
-    this.tell(chatId, errorFrame('This chat was deleted.'));
+    this.send(chatId, errorFrame('This chat was deleted.'));
     for (const member of this.#rooms.get(chatId)?.members ?? []) {
       member.close(closeCode.chatDeleted, 'This chat was deleted.');
     }

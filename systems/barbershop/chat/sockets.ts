@@ -38,7 +38,7 @@ export class Sockets {
     this.#context = context;
     const name = 'holdfast.websocket.connections';
     const info = { name, unit: '{connection}', description: 'WebSockets that are open.' };
-    context.meter.gauge(info, [], (tell) => tell(this.#server.clients.size));
+    context.meter.gauge(info, [], (report) => report(this.#server.clients.size));
     this.#pingNowAndThen();
   }
 

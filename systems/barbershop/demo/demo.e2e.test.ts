@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { Barbershop } from '../testing/barbershop.ts';
-import { ask } from './ask.ts';
 import { demo } from './demo.ts';
 import { Guest, type Person } from './guest.ts';
+import { send } from './request.ts';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 90_000 });
 
@@ -25,7 +25,7 @@ async function start(): Promise<string[]> {
 }
 
 const barbers = async () =>
-  (await ask(gateway, 'GET', '/authen/users/list/employee')) as { first_name: string; rating: string }[];
+  (await send(gateway, 'GET', '/authen/users/list/employee')) as { first_name: string; rating: string }[];
 
 it.each<Person>([
   { ...owner, username: 'anna', user_type: 'customer' },
@@ -37,18 +37,18 @@ it.each<Person>([
     'The barbershop has users of its own already, so no user is added to try it as.',
   ]);
   expect(await barbers()).toEqual(before);
-  const carl = ask(gateway, 'POST', '/authen/authen/signin', { username: 'carl', password });
+  const carl = send(gateway, 'POST', '/authen/authen/signin', { username: 'carl', password });
   await expect(carl).rejects.toThrow('Invalid credentials.');
-  await other.ask('DELETE', `/authen/users/delete/${other.id}`);
+  await other.send('DELETE', `/authen/users/delete/${other.id}`);
 });
 
 /** Returns the chats and messages that `username` sees. */
 async function seenBy(username: string): Promise<unknown[]> {
   const guest = await Guest.signIn(gateway, { username, password } as Person);
-  const chats = (await guest?.ask('GET', '/chat/chats/overview')) as { id: number; with: Person }[];
+  const chats = (await guest?.send('GET', '/chat/chats/overview')) as { id: number; with: Person }[];
   return Promise.all(
     chats.map(async ({ id, with: { first_name } }) => {
-      const messages = await guest?.ask('GET', `/chat/chats/messages?id=${id}`);
+      const messages = await guest?.send('GET', `/chat/chats/messages?id=${id}`);
       const typed = (messages as { text: string; user_id: number }[]).filter(({ user_id }) => user_id > 0);
       return [first_name, ...typed.map(({ text }) => text.slice(0, 11))];
     }),
@@ -95,7 +95,7 @@ it('later starts complete the demo data after interrupted runs and lost response
   expect(await start()).toEqual([expect.stringContaining('/barbershop as anna, a customer, or rosa')]);
   expect([await barbers(), await seenBy('anna'), await seenBy('carl')]).toEqual(all);
   const rosa = await Guest.signIn(gateway, { username: 'rosa', password } as Person);
-  expect(await rosa?.ask('GET', '/booking/appointments')).toMatchObject([
+  expect(await rosa?.send('GET', '/booking/appointments')).toMatchObject([
     { state: 'requested' },
     { state: 'confirmed' },
   ]);

@@ -1,9 +1,9 @@
 import { HoldfastError } from 'holdfast/std';
 import type { DemoContext } from 'holdfast/topology';
-import { ask } from './ask.ts';
 import { Guest, type Person } from './guest.ts';
 import { addHistory } from './history.ts';
 import { persist } from './persist.ts';
+import { send } from './request.ts';
 
 /** The password of all demo users, who are reachable only from this machine. */
 const password = 'barbershop';
@@ -39,7 +39,7 @@ async function fill(gateway: string): Promise<number[]> {
   for (const [{ id }, rating] of [[rosa, 4.8] as const, [theo, 4.5] as const, [amara, 4.2] as const]) {
     // Another user may have rated them since the demo data was started.
     if (barbers.some((barber) => barber.id === id && Number(barber.rating) === 0))
-      await anna.ask('PATCH', `/authen/users/patch/rating?user_id=${id}&new_rating=${rating}`);
+      await anna.send('PATCH', `/authen/users/patch/rating?user_id=${id}&new_rating=${rating}`);
   }
 
   const beard = await anna.talkTo(theo);
@@ -62,13 +62,13 @@ async function fill(gateway: string): Promise<number[]> {
 
 /** Leaves hours alone that the barber has set. */
 async function openHours(barber: Guest): Promise<void> {
-  if ('week' in ((await barber.ask('GET', `/booking/hours?employee_id=${barber.id}`)) as object)) return;
+  if ('week' in ((await barber.send('GET', `/booking/hours?employee_id=${barber.id}`)) as object)) return;
   const week = Object.fromEntries(
     ['mon', 'tue', 'wed', 'thu', 'fri', 'sat'].map((day) => [day, [['10:00', '18:00']]]),
   );
   const { timeZone = 'UTC' } = Intl.DateTimeFormat().resolvedOptions();
   const time_zone = timeZone === 'Etc/Unknown' ? 'UTC' : timeZone;
-  await barber.ask('PUT', '/booking/hours', { time_zone, slot_minutes: 30, price: 15, week });
+  await barber.send('PUT', '/booking/hours', { time_zone, slot_minutes: 30, price: 15, week });
 }
 
 function nextSaturday(): string {
@@ -86,7 +86,7 @@ async function firstToCome(gateway: string, anna: Person): Promise<Guest> {
 }
 
 async function barbersAt(gateway: string): Promise<readonly Barber[]> {
-  return (await persist(() => ask(gateway, 'GET', '/authen/users/list/employee'))) as readonly Barber[];
+  return (await persist(() => send(gateway, 'GET', '/authen/users/list/employee'))) as readonly Barber[];
 }
 
 interface Barber {

@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast/std';
-import { ask } from './ask.ts';
 import { limits } from './limits.ts';
 import { persist } from './persist.ts';
+import { send } from './request.ts';
 
 export interface Person {
   readonly username: string;
@@ -25,7 +25,7 @@ export class Guest {
    * another password. `gateway` is the base URL, such as `http://127.0.0.1:8000`.
    */
   static async signUp(gateway: string, person: Person): Promise<Guest> {
-    await unlessRefused(() => ask(gateway, 'POST', '/authen/authen/signup', person));
+    await unlessRefused(() => send(gateway, 'POST', '/authen/authen/signup', person));
     const guest = await Guest.signIn(gateway, person);
     if (guest !== undefined) return guest;
     throw new HoldfastError('already_exists', `There is another ${person.username} already.`);
@@ -34,9 +34,9 @@ export class Guest {
   /** Returns undefined if no user has this name and password. */
   static async signIn(gateway: string, { username, password }: Person): Promise<Guest | undefined> {
     const known = { username, password };
-    const answer = await unlessRefused(() => ask(gateway, 'POST', '/authen/authen/signin', known));
-    if (answer === undefined) return undefined;
-    const { user_id: id, token } = answer as { user_id: number; token: string };
+    const response = await unlessRefused(() => send(gateway, 'POST', '/authen/authen/signin', known));
+    if (response === undefined) return undefined;
+    const { user_id: id, token } = response as { user_id: number; token: string };
     return new Guest(gateway, id, token);
   }
 
@@ -47,20 +47,20 @@ export class Guest {
   }
 
   /** Resolves with the response body. An error response rejects with a `HoldfastError`. */
-  ask(method: string, path: string, body?: object): Promise<unknown> {
-    return persist(() => this.#askOnce(method, path, body));
+  send(method: string, path: string, body?: object): Promise<unknown> {
+    return persist(() => this.#requestOnce(method, path, body));
   }
 
   /** Resolves with an appointment that the two have, or books the free slot of that day with this index. */
   book(barber: Guest, date: string, index: number): Promise<Appointment | undefined> {
     return persist(async () => {
-      const own = (await this.#askOnce('GET', '/booking/appointments')) as readonly Appointment[];
+      const own = (await this.#requestOnce('GET', '/booking/appointments')) as readonly Appointment[];
       const known = own.find(({ employee_id }) => employee_id === barber.id);
       if (known !== undefined) return known;
-      const slots = await this.#askOnce('GET', `/booking/slots?employee_id=${barber.id}&date=${date}`);
+      const slots = await this.#requestOnce('GET', `/booking/slots?employee_id=${barber.id}&date=${date}`);
       const starts_at = (slots as readonly { starts_at: string }[])[index]?.starts_at;
       if (starts_at === undefined) return undefined;
-      return (await this.#askOnce('POST', '/booking/appointments', {
+      return (await this.#requestOnce('POST', '/booking/appointments', {
         employee_id: barber.id,
         starts_at,
       })) as Appointment;
@@ -70,9 +70,9 @@ export class Guest {
   /** Confirms the appointment unless it has left the state `requested`. */
   confirm(id: number | undefined): Promise<void> {
     return persist(async () => {
-      const own = (await this.#askOnce('GET', '/booking/appointments')) as readonly Appointment[];
+      const own = (await this.#requestOnce('GET', '/booking/appointments')) as readonly Appointment[];
       if (own.some((each) => each.id === id && each.state === 'requested'))
-        await this.#askOnce('POST', `/booking/appointments/${id}/confirm`);
+        await this.#requestOnce('POST', `/booking/appointments/${id}/confirm`);
     });
   }
 
@@ -80,10 +80,10 @@ export class Guest {
   talkTo(barber: Guest): Promise<string> {
     // A retry looks the chat up first, because it may have been created despite an error.
     return persist(async () => {
-      const chats = (await this.#askOnce('GET', '/chat/chats/list/my')) as readonly Chat[];
+      const chats = (await this.#requestOnce('GET', '/chat/chats/list/my')) as readonly Chat[];
       const chat = chats.find(({ employee_id }) => employee_id === barber.id);
       if (chat !== undefined) return `${this.#gateway.replace('http', 'ws')}/chat/chat/${chat.identifier}`;
-      const begun = await this.#askOnce('POST', `/chat/chats/start?employee_id=${barber.id}`);
+      const begun = await this.#requestOnce('POST', `/chat/chats/start?employee_id=${barber.id}`);
       return (begun as { connect_url: string }).connect_url;
     });
   }
@@ -93,8 +93,8 @@ export class Guest {
     return persist(() => this.#say(chat, texts));
   }
 
-  #askOnce(method: string, path: string, body?: object): Promise<unknown> {
-    return ask(this.#gateway, method, path, body, this.#token);
+  #requestOnce(method: string, path: string, body?: object): Promise<unknown> {
+    return send(this.#gateway, method, path, body, this.#token);
   }
 
   async #say(chat: string, texts: readonly string[]): Promise<void> {

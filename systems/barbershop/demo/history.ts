@@ -1,9 +1,9 @@
 import { keyHeader, Prng } from 'holdfast/std';
 import type { DemoContext } from 'holdfast/topology';
 import { type Batch, emptyBatch, etlPath } from '../analytics/wire.ts';
-import { requestJson } from './ask.ts';
 import { limits } from './limits.ts';
 import { persist } from './persist.ts';
+import { requestJson } from './request.ts';
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 

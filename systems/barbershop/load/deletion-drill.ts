@@ -40,14 +40,14 @@ export async function startClients({ addressOf, record }: DrillContext): Promise
   const leave = async (): Promise<void> => {
     leaver = queue[0] as Guest;
     // 401: an earlier attempt has committed, and its response was lost.
-    const { status } = await shop.ask(leaver, 'DELETE', `/accounts/${leaver.id}`, [204, 401, 404]);
+    const { status } = await shop.send(leaver, 'DELETE', `/accounts/${leaver.id}`, [204, 401, 404]);
     if (status === 204) deleted.add(leaver);
     queue.shift();
     await sleep(leaveRestMs);
   };
   const running = Promise.all([
     repeat('leavers', leave, () => queue.length === 0),
-    repeat('stayer', () => shop.ask(stayer, 'DELETE', `/accounts/${stayer.id}`, [409])),
+    repeat('stayer', () => shop.send(stayer, 'DELETE', `/accounts/${stayer.id}`, [409])),
     ...views.map((view) => repeat(view, () => look(view, leaver))),
   ]);
   return {
@@ -64,8 +64,8 @@ export async function startClients({ addressOf, record }: DrillContext): Promise
         const left = views.filter((_, index) => found[index]);
         const isWhole = left.length === views.length && !deleted.has(customer);
         if (isWhole || (left.length === 0 && customer !== stayer)) continue;
-        const told = deleted.has(customer) ? 'received 204' : 'never received 204';
-        partial.push(`User ${customer.id} ${told}, and has: ${left.join(', ') || 'nothing'}`);
+        const outcome = deleted.has(customer) ? 'received 204' : 'never received 204';
+        partial.push(`User ${customer.id} ${outcome}, and has: ${left.join(', ') || 'nothing'}`);
       }
       return [
         deleted.size > 0
@@ -76,7 +76,9 @@ export async function startClients({ addressOf, record }: DrillContext): Promise
     },
     async cleanUp() {
       for (const guest of [stayer, ...leavers, barber])
-        await persist(() => shop.ask(guest, 'DELETE', `/authen/users/delete/${guest.id}`, [204, 401, 404]));
+        await persist(() =>
+          shop.send(guest, 'DELETE', `/authen/users/delete/${guest.id}`, [204, 401, 404]),
+        );
     },
   };
 }
@@ -107,14 +109,14 @@ class Shop {
     const run = Date.now().toString(36);
     const barber = await guests.join(`drill-${run}-barber`, 'employee');
     const hours = { time_zone: 'UTC', slot_minutes: 60, price: 1, week: { mon: [['00:00', '24:00']] } };
-    await this.ask(barber, 'PUT', '/booking/hours', [200], hours);
+    await this.send(barber, 'PUT', '/booking/hours', [200], hours);
     const customers: Guest[] = [];
     for (let index = 0; index <= leaverCount; index++) {
       const customer = await guests.join(`drill-${run}-${index}`, 'customer');
       await guests.startChat(customer, barber);
       const wanted = { employee_id: barber.id, starts_at: `2097-01-07T${10 + index}:00:00Z` };
-      const { body } = await this.ask(customer, 'POST', '/booking/appointments', [201], wanted);
-      await this.ask(
+      const { body } = await this.send(customer, 'POST', '/booking/appointments', [201], wanted);
+      await this.send(
         barber,
         'POST',
         `/booking/appointments/${body.id}/${index === 0 ? 'confirm' : 'decline'}`,
@@ -128,9 +130,9 @@ class Shop {
   async has(barber: Guest, view: View, { id }: Guest): Promise<boolean> {
     if (view === 'account')
       return (
-        (await this.ask(barber, 'GET', `/authen/utilities/check?user_id=${id}`, [200, 400])).status === 200
+        (await this.send(barber, 'GET', `/authen/utilities/check?user_id=${id}`, [200, 400])).status === 200
       );
-    const { body } = await this.ask(
+    const { body } = await this.send(
       barber,
       'GET',
       view === 'chat' ? '/chat/chats/list/my' : '/booking/appointments',
@@ -140,7 +142,7 @@ class Shop {
   }
 
   /** Rejects unless the status is one of those expected. */
-  async ask({ headers }: Guest, method: string, path: string, expected: readonly number[], json?: object) {
+  async send({ headers }: Guest, method: string, path: string, expected: readonly number[], json?: object) {
     const init = {
       method,
       headers,

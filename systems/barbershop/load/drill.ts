@@ -2,13 +2,13 @@ import type { Clients, DrillContext } from 'holdfast/topology';
 import type { Flaws } from './flaws.ts';
 import { behind, Guests } from './guests.ts';
 import { startRatings } from './ratings.ts';
-import { type Said, Talk } from './talk.ts';
+import { type Sent, Talk } from './talk.ts';
 
 const chats = 3;
 const restMs = 60;
 const receiptMs = 1_500;
 /** A longer wait counts as an error. */
-const patienceMs = 10_000;
+const waitMaxMs = 10_000;
 /** The drill waits until all instances are ready, so a chat that needs longer has failed to recover. */
 const finishMaxMs = 20_000;
 const flawsShownMax = 5;
@@ -17,9 +17,9 @@ const flawsShownMax = 5;
 export async function startClients(context: DrillContext): Promise<Clients> {
   const guests = new Guests(behind(context.addressOf('gateway')));
   const run = Date.now().toString(36);
-  const onSaid = ({ by, id, startMs, isAcknowledged }: Said): void => {
+  const onSent = ({ by, id, startMs, isAcknowledged }: Sent): void => {
     const tookMs = performance.now() - startMs;
-    const isLetDown = !isAcknowledged || tookMs > patienceMs;
+    const isLetDown = !isAcknowledged || tookMs > waitMaxMs;
     const error = isLetDown ? `${id} was not there for ${Math.round(tookMs)} ms` : undefined;
     context.record({ client: by, startMs, error });
   };
@@ -29,7 +29,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
       const employee = await guests.join(`drill-${run}-e${index}`, 'employee');
       const url = await guests.startChat(customer, employee);
       const members = [customer, employee];
-      return new Talk({ url, guests: members, connectionsEach: 1, restMs, receiptMs, onSaid });
+      return new Talk({ url, guests: members, connectionsEach: 1, restMs, receiptMs, onSent });
     }),
   );
   // Only the engines have replicas and cache nodes of their own to break.

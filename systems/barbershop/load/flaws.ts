@@ -25,13 +25,13 @@ function lostOrDoubled(
   places: ReadonlyMap<string, number>,
   messages: readonly string[],
 ): readonly string[] {
-  const heardAt = new Map<string, string>();
+  const receivedAt = new Map<string, string>();
   for (const message of messages) {
     const [seq = '', id = ''] = message.split(' ');
-    heardAt.set(id, heardAt.has(id) ? `${heardAt.get(id)} and ${seq}` : seq);
+    receivedAt.set(id, receivedAt.has(id) ? `${receivedAt.get(id)} and ${seq}` : seq);
   }
   return [...places].flatMap(([id, seq]) => {
-    const at = heardAt.get(id);
+    const at = receivedAt.get(id);
     return at === String(seq) ? [] : [`${id} has place ${seq}, and was heard at ${at ?? 'none'}.`];
   });
 }

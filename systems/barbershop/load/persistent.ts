@@ -29,12 +29,12 @@ export class Persistent {
   }
 
   /** Resends `id` until it is acknowledged, and so stored once. Resolves to its position in the chat. */
-  async sayOnce(id: string, patienceMs?: number): Promise<number> {
+  async sayOnce(id: string, timeoutMs?: number): Promise<number> {
     for (;;) {
       const now = this.heard.at(-1) as Chatter;
       await Promise.race([now.opened, now.closed]);
       if (now.socket.readyState === now.socket.OPEN) now.say(`${id}.`, id);
-      const receipt = await now.hears(`${id}.`, patienceMs).catch(() => undefined);
+      const receipt = await now.hears(`${id}.`, timeoutMs).catch(() => undefined);
       if (receipt?.seq !== undefined) return receipt.seq;
       // An instance that hangs would never close it.
       now.socket.terminate();

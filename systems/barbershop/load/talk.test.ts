@@ -1,17 +1,17 @@
 import { freePort } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
 import type { Guest } from './guests.ts';
-import { type Said, Talk } from './talk.ts';
+import { type Sent, Talk } from './talk.ts';
 
 it('finishes when the chat never responds and reports the unacknowledged messages', async () => {
-  const said: Said[] = [];
+  const said: Sent[] = [];
   const talk = new Talk({
     url: `ws://127.0.0.1:${await freePort()}/chat/none`,
     guests: [{ name: 'anna', headers: {} } as Guest],
     connectionsEach: 1,
     restMs: 1,
     receiptMs: 50,
-    onSaid: (each) => said.push(each),
+    onSent: (each) => said.push(each),
   });
   await expect(talk.finish(100)).rejects.toThrow('The chat did not respond within 0.1 s of the end.');
   expect(said).toMatchObject([{ id: 'anna-0.0', isAcknowledged: false }]);

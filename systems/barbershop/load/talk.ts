@@ -16,11 +16,11 @@ export interface TalkOptions {
   readonly restMs: number;
   /** Without a receipt by then, the message is resent on a new connection. */
   readonly receiptMs: number;
-  readonly onSaid: (said: Said) => void;
+  readonly onSent: (sent: Sent) => void;
 }
 
 /** A message that was acknowledged or finally abandoned. */
-export interface Said {
+export interface Sent {
   readonly by: string;
   readonly id: string;
   /** When it was first sent, by `performance.now()`. */
@@ -89,13 +89,13 @@ export class Talk {
   }
 
   async #talk({ name, persistent }: Speaker): Promise<void> {
-    const { restMs, receiptMs, onSaid } = this.#options;
+    const { restMs, receiptMs, onSent } = this.#options;
     for (let count = 0; !this.#isOver; count++) {
       const startMs = performance.now();
       const id = `${name}.${count}`;
       const place = await persistent.sayOnce(id, receiptMs).catch(() => undefined);
       if (place !== undefined) this.#places.set(id, place);
-      onSaid({ by: name, id, startMs, isAcknowledged: place !== undefined });
+      onSent({ by: name, id, startMs, isAcknowledged: place !== undefined });
       await setTimeout(restMs);
     }
   }

@@ -24,7 +24,7 @@ export class Crowd {
     const { pairs, chatsEach, connectionsEach, restMs } = size;
     const guests = new Guests(behind(`http://${gateway}`));
     const crowd = new Crowd();
-    const onSaid = (): void => crowd.#said();
+    const onSent = (): void => crowd.#said();
     // Sign up sequentially, because password hashing is deliberately slow.
     for (let pair = 0; pair < pairs; pair++) {
       const customer = await guests.join(`crowd-c${pair}`, 'customer');
@@ -32,7 +32,7 @@ export class Crowd {
       for (let chat = 0; chat < chatsEach; chat++) {
         const url = await guests.startChat(customer, employee);
         const members = [customer, employee];
-        crowd.#talks.push(new Talk({ url, guests: members, connectionsEach, restMs, receiptMs, onSaid }));
+        crowd.#talks.push(new Talk({ url, guests: members, connectionsEach, restMs, receiptMs, onSent }));
       }
     }
     return crowd;

@@ -1,7 +1,7 @@
 import { Agent } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
 import type { Clients, DrillContext } from 'holdfast/topology';
-import { ask } from './ask.ts';
+import { callEcho } from './call-echo.ts';
 
 const clientCount = 8;
 /** Pause between a response and the next request. */
@@ -20,7 +20,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     for (let count = 0; !isOver; count++) {
       const startMs = performance.now();
-      const error = await ask(url, agent, `${client}.${count}`);
+      const error = await callEcho(url, agent, `${client}.${count}`);
       context.record({ client, startMs, error });
       if (error?.startsWith('200 ')) wrong.push(`${client}.${count} came back as ${error.slice(4)}`);
       await setTimeout(restMs);

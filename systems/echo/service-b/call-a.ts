@@ -21,12 +21,12 @@ export function callA(calls: Calls, via: Via): CallA {
 function overHttp(calls: Calls): CallA {
   return async (msg) => {
     const path = `/echo?msg=${encodeURIComponent(msg)}`;
-    const answer = await calls.request('echo-a', { path, timeoutMs: callTimeoutMs });
-    const text = answer.text();
-    if (answer.status < 200 || answer.status > 299) {
+    const response = await calls.request('echo-a', { path, timeoutMs: callTimeoutMs });
+    const text = response.text();
+    if (response.status < 200 || response.status > 299) {
       throw new HoldfastError(
         'unknown',
-        `Provider responded with status ${answer.status}: ${excerpt(text)}`,
+        `Provider responded with status ${response.status}: ${excerpt(text)}`,
       );
     }
     return echoedIn(text);
@@ -73,7 +73,7 @@ export function errorOf(failure: unknown): string {
 
 /** Returns the message that B logs, which includes the cause that is hidden from the client. */
 export function loggedErrorOf(failure: unknown): string {
-  const told = errorOf(failure);
+  const detail = errorOf(failure);
   const cause = describeError(failure);
-  return cause === told ? told : `${told}: ${cause}`;
+  return cause === detail ? detail : `${detail}: ${cause}`;
 }

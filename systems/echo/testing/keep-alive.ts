@@ -1,5 +1,5 @@
 import { Agent } from 'node:http';
-import { ask } from '../load/ask.ts';
+import { callEcho } from '../load/call-echo.ts';
 import { type LoadResult, Tally } from './tally.ts';
 
 /**
@@ -16,7 +16,7 @@ export async function askUntil(
   const client = async (): Promise<void> => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     for (let turn = 0; tally.isRunning || turn < atLeast; turn++) {
-      await tally.send((number) => ask(url, agent, `k${number}`));
+      await tally.send((number) => callEcho(url, agent, `k${number}`));
     }
     agent.destroy();
   };

@@ -1,7 +1,7 @@
 import type { CommandContext, SystemCommand } from 'holdfast/topology';
 import { memberText } from '../replica/member-text.ts';
 import { type Arguments, readArguments } from './arguments.ts';
-import { ask, type ReplicaRequest, type ReplicaResponse, refusalIn } from './request.ts';
+import { type ReplicaRequest, type ReplicaResponse, refusalIn, send } from './request.ts';
 import { forgetToken, keepToken, readToken } from './token-file.ts';
 
 const reading = ['replica', 'fresh'] as const;
@@ -19,10 +19,10 @@ export const put: SystemCommand = {
   summary: 'store a value: JSON, or else a literal string',
   usage: usages.put.slice('put '.length),
   async run(context) {
-    const told = readArguments(context.args, usages.put, writing, { min: 2, max: 2 });
-    const [key = '', value = ''] = told.words;
+    const given = readArguments(context.args, usages.put, writing, { min: 2, max: 2 });
+    const [key = '', value = ''] = given.words;
     const body = `{"value":${isJson(value) ? value : JSON.stringify(value)}}`;
-    return write(context, told, { method: 'PUT', path: pathOf(key), body });
+    return write(context, given, { method: 'PUT', path: pathOf(key), body });
   },
 };
 
@@ -31,8 +31,8 @@ export const deleteKey: SystemCommand = {
   summary: 'delete a key',
   usage: usages.delete.slice('delete '.length),
   async run(context) {
-    const told = readArguments(context.args, usages.delete, writing, { min: 1, max: 1 });
-    return write(context, told, { method: 'DELETE', path: pathOf(told.words[0] ?? '') });
+    const given = readArguments(context.args, usages.delete, writing, { min: 1, max: 1 });
+    return write(context, given, { method: 'DELETE', path: pathOf(given.words[0] ?? '') });
   },
 };
 
@@ -41,47 +41,54 @@ export const get: SystemCommand = {
   summary: 'show the value of a key, as JSON',
   usage: usages.get.slice('get '.length),
   async run(context) {
-    const told = readArguments(context.args, usages.get, reading, { min: 1, max: 1 });
-    const answer = await asked(context, told, { method: 'GET', path: pathOf(told.words[0] ?? '') });
-    if (answer.status !== 200) return refused(context, answer);
+    const given = readArguments(context.args, usages.get, reading, { min: 1, max: 1 });
+    const response = await sendInSession(context, given, {
+      method: 'GET',
+      path: pathOf(given.words[0] ?? ''),
+    });
+    if (response.status !== 200) return refused(context, response);
     // Print the value as it was written, so that numbers keep all their digits.
-    context.print(memberText(answer.text, 'value') ?? answer.text);
+    context.print(memberText(response.text, 'value') ?? response.text);
     return 0;
   },
 };
 
-async function write(context: CommandContext, told: Arguments, asking: ReplicaRequest): Promise<number> {
-  const answer = await asked(context, told, asking);
-  if (answer.status >= 300) return refused(context, answer);
-  context.print(`${answer.fields.result} on ${answer.replica}`);
-  if (answer.status === 202) {
+async function write(
+  context: CommandContext,
+  given: Arguments,
+  replicaRequest: ReplicaRequest,
+): Promise<number> {
+  const response = await sendInSession(context, given, replicaRequest);
+  if (response.status >= 300) return refused(context, response);
+  context.print(`${response.fields.result} on ${response.replica}`);
+  if (response.status === 202) {
     context.complain('The write is persisted on that replica, but the requested copies are not confirmed.');
   }
   return 0;
 }
 
 /** Each command continues the causal session of the previous one, on any replica. */
-async function asked(
+async function sendInSession(
   context: CommandContext,
-  told: Arguments,
-  asking: ReplicaRequest,
+  given: Arguments,
+  replicaRequest: ReplicaRequest,
 ): Promise<ReplicaResponse> {
-  const token = told.fresh ? '' : readToken(context.dataFolder);
+  const token = given.fresh ? '' : readToken(context.dataFolder);
   const headers = {
     ...(token === '' ? {} : { 'causal-metadata': token }),
-    ...(told.copies === undefined ? {} : { copies: told.copies }),
+    ...(given.copies === undefined ? {} : { copies: given.copies }),
   };
-  const answer = await ask(context, told.replica, { ...asking, headers });
-  const metadata = answer.fields['causal-metadata'];
+  const response = await send(context, given.replica, { ...replicaRequest, headers });
+  const metadata = response.fields['causal-metadata'];
   // Empty metadata comes from a fresh session, which also discards the previous token.
   if (metadata === '') forgetToken(context.dataFolder);
   else if (typeof metadata === 'string') keepToken(context.dataFolder, metadata);
-  return answer;
+  return response;
 }
 
-function refused(context: CommandContext, answer: ReplicaResponse): number {
-  context.complain(refusalIn(answer));
-  if (String(answer.fields.error).startsWith('Causal dependencies')) {
+function refused(context: CommandContext, response: ReplicaResponse): number {
+  context.complain(refusalIn(response));
+  if (String(response.fields.error).startsWith('Causal dependencies')) {
     context.complain(
       'The replica is behind what an earlier command saw. Try again, or ignore that with --fresh.',
     );

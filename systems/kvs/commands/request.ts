@@ -26,10 +26,10 @@ export interface ReplicaResponse {
  * Sends a request to the named replica, or else to the first reachable one. Throws `unavailable`. A request
  * that may have been executed is not sent to another replica, which would execute it twice.
  */
-export async function ask(
+export async function send(
   context: CommandContext,
   replica: string | undefined,
-  asking: ReplicaRequest,
+  replicaRequest: ReplicaRequest,
 ): Promise<ReplicaResponse> {
   const addresses = replica === undefined ? context.addressesOf('kvs') : [addressOf(context, replica)];
   const failures: string[] = [];
@@ -37,8 +37,8 @@ export async function ask(
     try {
       // A replica that hangs is skipped early if there are others to try.
       if (replica === undefined)
-        await askOne(address, undefined, { method: 'GET', path: '/ready' }, readyMs);
-      return await askOne(address, context.clusterKey, asking, timeoutMs);
+        await sendToOne(address, undefined, { method: 'GET', path: '/ready' }, readyMs);
+      return await sendToOne(address, context.clusterKey, replicaRequest, timeoutMs);
     } catch (error) {
       if (!(error instanceof HoldfastError) || error.mayHaveExecuted) throw error;
       failures.push(error.message);
@@ -68,18 +68,18 @@ function addressOf(context: CommandContext, replica: string): string {
   throw new HoldfastError('invalid_argument', message);
 }
 
-function askOne(
+function sendToOne(
   address: string,
   key: string | undefined,
-  asking: ReplicaRequest,
+  replicaRequest: ReplicaRequest,
   withinMs: number,
 ): Promise<ReplicaResponse> {
-  const { method, path, body, headers, isInternal = false } = asking;
+  const { method, path, body, headers, isInternal = false } = replicaRequest;
   const { hostname, port, host } = new URL(address);
   return new Promise((resolve, reject) => {
     let isConnected = false;
-    const fail = (error: unknown): void => reject(failureOf(asking, host, isConnected, error));
-    const asked = request(
+    const fail = (error: unknown): void => reject(failureOf(replicaRequest, host, isConnected, error));
+    const sent = request(
       {
         // Avoid `fetch`, which would resolve the keys `.` and `..` as path segments.
         ...{ hostname: hostname.replace(/^\[|\]$/g, ''), port, path, method },
@@ -100,13 +100,13 @@ function askOne(
         }, fail);
       },
     );
-    asked.on('socket', (socket) => {
+    sent.on('socket', (socket) => {
       socket.once('connect', () => {
         isConnected = true;
       });
     });
-    asked.on('error', fail);
-    asked.end(body);
+    sent.on('error', fail);
+    sent.end(body);
   });
 }
 

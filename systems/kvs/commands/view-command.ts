@@ -1,6 +1,6 @@
 import type { SystemCommand } from 'holdfast/topology';
 import { readArguments } from './arguments.ts';
-import { ask, refusalIn } from './request.ts';
+import { refusalIn, send } from './request.ts';
 
 const usage = 'view [add|remove <host:port>] [--replica N|host:port]';
 
@@ -13,13 +13,13 @@ export const view: SystemCommand = {
     const { words, replica } = readArguments(context.args, usage, ['replica'], { min: 0, max: 2 });
     const [action, address] = words;
     if (action === undefined) {
-      const answer = await ask(context, replica, { method: 'GET', path: '/view' });
-      if (answer.status !== 200) {
-        const alone = `${answer.replica} is a standalone store: it has no view.`;
-        context.complain(answer.status === 404 ? alone : refusalIn(answer));
+      const response = await send(context, replica, { method: 'GET', path: '/view' });
+      if (response.status !== 200) {
+        const alone = `${response.replica} is a standalone store: it has no view.`;
+        context.complain(response.status === 404 ? alone : refusalIn(response));
         return 1;
       }
-      const members = Array.isArray(answer.fields.view) ? answer.fields.view : [];
+      const members = Array.isArray(response.fields.view) ? response.fields.view : [];
       for (const member of members) context.print(String(member));
       return 0;
     }
@@ -27,17 +27,17 @@ export const view: SystemCommand = {
       context.complain(`Usage: npx holdfast kvs ${usage}`);
       return 2;
     }
-    const answer = await ask(context, replica, {
+    const response = await send(context, replica, {
       method: action === 'add' ? 'PUT' : 'DELETE',
       path: '/view',
       body: JSON.stringify({ 'socket-address': address }),
       isInternal: true,
     });
-    if (answer.status < 300) {
-      context.print(`${address}: ${answer.fields.result}`);
+    if (response.status < 300) {
+      context.print(`${address}: ${response.fields.result}`);
       return 0;
     }
-    context.complain(refusalIn(answer));
+    context.complain(refusalIn(response));
     return 1;
   },
 };

@@ -3,7 +3,7 @@ import { CausalHistory, checkCausal } from 'holdfast/checkers';
 import { HoldfastError } from 'holdfast/std';
 import type { Check, ClientOperation } from 'holdfast/topology';
 import { limits } from './limits.ts';
-import { ask, type ReplicaResponse } from './request.ts';
+import { type ReplicaResponse, send } from './request.ts';
 import { Session } from './session.ts';
 
 export interface ClientsOptions {
@@ -89,8 +89,8 @@ export class StoreClients {
     const cleanAt = (address: string): Promise<void> =>
       eachOf([...this.#tried, ...this.#contested], async (key) => {
         const isGone = async (): Promise<boolean> => {
-          const told = await ask({ address, method: 'DELETE', key, withinMs: limits.requestMs });
-          return told?.status === 200 || told?.status === 404;
+          const response = await send({ address, method: 'DELETE', key, withinMs: limits.requestMs });
+          return response?.status === 200 || response?.status === 404;
         };
         if (await holdsBy(lastMs, isGone)) return;
         throw new HoldfastError('unavailable', `${address} does not delete ${key}, and maybe others.`);
@@ -110,8 +110,8 @@ export class StoreClients {
       this.sessions.map((session) => ({ address, session })),
     );
     const problems = pairs.map(async ({ address, session: { metadata, name } }) => {
-      const told = await this.#getBy(lastMs, address, this.#contested[0] as string, metadata);
-      return told === undefined ? [`${address} never caught up with what ${name} saw.`] : [];
+      const response = await this.#getBy(lastMs, address, this.#contested[0] as string, metadata);
+      return response === undefined ? [`${address} never caught up with what ${name} saw.`] : [];
     });
     return (await Promise.all(problems)).flat();
   }
@@ -127,11 +127,11 @@ export class StoreClients {
     const silent = new Set<string>();
     for (const address of this.#addresses) {
       await eachOf([...this.#kept], async (key) => {
-        const told = silent.has(address) ? undefined : await this.#getBy(lastMs, address, key);
-        if (told === undefined) silent.add(address);
-        else if (told.body.value !== key) {
-          const found = JSON.stringify(told.body.value ?? null);
-          lost.push(`${key} was acknowledged, and reads ${found} at ${address} (${told.status}).`);
+        const response = silent.has(address) ? undefined : await this.#getBy(lastMs, address, key);
+        if (response === undefined) silent.add(address);
+        else if (response.body.value !== key) {
+          const found = JSON.stringify(response.body.value ?? null);
+          lost.push(`${key} was acknowledged, and reads ${found} at ${address} (${response.status}).`);
         }
       });
     }
@@ -164,9 +164,9 @@ export class StoreClients {
     for (const address of this.#addresses) {
       const final = this.#history.final(address);
       for (const key of this.#contested) {
-        const told = await this.#get(address, key);
-        if (told?.status === 200) final.get(key, told.body.value as string);
-        else if (told?.status === 404) final.absent(key);
+        const response = await this.#get(address, key);
+        if (response?.status === 200) final.get(key, response.body.value as string);
+        else if (response?.status === 404) final.absent(key);
       }
     }
   }
@@ -178,16 +178,16 @@ export class StoreClients {
     key: string,
     metadata?: unknown,
   ): Promise<ReplicaResponse | undefined> {
-    let told: ReplicaResponse | undefined;
-    const isAnswered = await holdsBy(lastMs, async () => {
-      told = await this.#get(address, key, metadata);
-      return told !== undefined && told.status < 500;
+    let response: ReplicaResponse | undefined;
+    const hasResponded = await holdsBy(lastMs, async () => {
+      response = await this.#get(address, key, metadata);
+      return response !== undefined && response.status < 500;
     });
-    return isAnswered ? told : undefined;
+    return hasResponded ? response : undefined;
   }
 
   #get(address: string, key: string, metadata?: unknown): Promise<ReplicaResponse | undefined> {
-    return ask({ address, method: 'GET', key, metadata, withinMs: limits.requestMs });
+    return send({ address, method: 'GET', key, metadata, withinMs: limits.requestMs });
   }
 }
 

@@ -5,7 +5,7 @@ export const limits = {
   /** Delay before the next replica is tried. */
   moveOnMs: 50,
   /** An operation that no replica has served within this time counts as refused. */
-  patienceMs: 10_000,
+  operationTimeoutMs: 10_000,
   /** The time for replicas to catch up, converge and apply deletes. */
   settleMaxMs: 60_000,
   pollMs: 25,

@@ -19,18 +19,18 @@ export interface ReplicaRequest {
 }
 
 /** Returns undefined if no response came in time, in which case the request may have been executed. */
-export async function ask(asking: ReplicaRequest): Promise<ReplicaResponse | undefined> {
-  const { address, method, key, value, metadata = null, withinMs, dispatcher } = asking;
+export async function send(replicaRequest: ReplicaRequest): Promise<ReplicaResponse | undefined> {
+  const { address, method, key, value, metadata = null, withinMs, dispatcher } = replicaRequest;
   try {
-    const answer = await request(`http://${address}/kvs/${key}`, {
+    const response = await request(`http://${address}/kvs/${key}`, {
       method,
       body: JSON.stringify({ value, 'causal-metadata': metadata }),
       signal: AbortSignal.timeout(withinMs),
       ...(dispatcher === undefined ? {} : { dispatcher }),
     });
     return {
-      status: answer.statusCode,
-      body: JSON.parse(await answer.body.text()) as ReplicaResponse['body'],
+      status: response.statusCode,
+      body: JSON.parse(await response.body.text()) as ReplicaResponse['body'],
     };
   } catch {
     return undefined;

@@ -3,7 +3,7 @@ import type { CausalSession } from 'holdfast/checkers';
 import type { ClientOperation } from 'holdfast/topology';
 import { Agent } from 'undici';
 import { limits } from './limits.ts';
-import { ask, type ReplicaResponse } from './request.ts';
+import { type ReplicaResponse, send } from './request.ts';
 
 export interface SessionOptions {
   readonly name: string;
@@ -88,9 +88,9 @@ export class Session {
   async #put(key: string, value: string): Promise<void> {
     const { history, onTried, onKept } = this.#options;
     if (key === value) onTried(key);
-    const told = await this.#ask('PUT', key, value);
-    if (told === undefined) history.put(key, value, 'unknown');
-    else if (told.status === 200 || told.status === 201) {
+    const response = await this.#send('PUT', key, value);
+    if (response === undefined) history.put(key, value, 'unknown');
+    else if (response.status === 200 || response.status === 201) {
       history.put(key, value);
       if (key === value) onKept(key);
     }
@@ -98,23 +98,23 @@ export class Session {
 
   async #get(key: string): Promise<void> {
     const { history } = this.#options;
-    const told = await this.#ask('GET', key);
-    if (told?.status === 200) history.get(key, told.body.value as string);
-    else if (told?.status === 404) history.absent(key);
+    const response = await this.#send('GET', key);
+    if (response?.status === 200) history.get(key, response.body.value as string);
+    else if (response?.status === 404) history.absent(key);
   }
 
   async #delete(key: string, id: string): Promise<void> {
     const { history } = this.#options;
-    const told = await this.#ask('DELETE', key);
-    if (told?.status === 200) history.delete(key, id);
-    else if (told?.status === 404) {
+    const response = await this.#send('DELETE', key);
+    if (response?.status === 200) history.delete(key, id);
+    else if (response?.status === 404) {
       // Another delete may have come first. The response does not say whether this one was written too.
       history.delete(key, id, 'unknown').absent(key);
-    } else if (told === undefined) history.delete(key, id, 'unknown');
+    } else if (response === undefined) history.delete(key, id, 'unknown');
   }
 
   /** Returns undefined if there was no response, in which case the request may have been executed. */
-  async #ask(
+  async #send(
     method: 'GET' | 'PUT' | 'DELETE',
     key: string,
     value?: string,
@@ -122,21 +122,24 @@ export class Session {
     const { addresses, requestMs = limits.requestMs } = this.#options;
     const address = addresses[this.#at % addresses.length] as string;
     this.#sinceMs ??= performance.now();
-    const asking = { address, method, key, value, metadata: this.#metadata };
-    const told = await ask({ ...asking, withinMs: requestMs, dispatcher: this.#agent });
-    if (told !== undefined && (told.status < 300 || told.status === 404)) {
-      this.#metadata = told.body['causal-metadata'];
+    const request = { address, method, key, value, metadata: this.#metadata };
+    const response = await send({ ...request, withinMs: requestMs, dispatcher: this.#agent });
+    if (response !== undefined && (response.status < 300 || response.status === 404)) {
+      this.#metadata = response.body['causal-metadata'];
       this.answered++;
       this.#ended(this.#sinceMs);
     } else {
       this.#at++;
-      if (performance.now() - this.#sinceMs > limits.patienceMs) {
-        this.#ended(this.#sinceMs, `no replica served it in time, ${address} ${told?.status ?? 'silent'}`);
+      if (performance.now() - this.#sinceMs > limits.operationTimeoutMs) {
+        this.#ended(
+          this.#sinceMs,
+          `no replica served it in time, ${address} ${response?.status ?? 'silent'}`,
+        );
       }
       await setTimeout(limits.moveOnMs);
     }
     // After a 504 the write may or may not have taken effect.
-    return told?.status === 504 ? undefined : told;
+    return response?.status === 504 ? undefined : response;
   }
 
   #ended(startMs: number, error?: string): void {

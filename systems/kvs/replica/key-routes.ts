@@ -61,13 +61,13 @@ export function addKeyRoutes(
     const after = oneText(query.after, 'after');
     const limit = limitIn(oneText(query.limit, 'limit'));
     // No key is empty, so this only checks that the token is covered, and waits for that like any read.
-    store.get({ key: '', token: tokenOf(body, headers) }, (answer) => {
-      if (!('token' in answer)) {
-        responses.send(reply, answer);
+    store.get({ key: '', token: tokenOf(body, headers) }, (outcome) => {
+      if (!('token' in outcome)) {
+        responses.send(reply, outcome);
         return;
       }
       const { keys, more } = store.page(prefix, after, limit);
-      responses.sendPage(reply, keys, more ? (keys.at(-1) ?? null) : null, answer.token);
+      responses.sendPage(reply, keys, more ? (keys.at(-1) ?? null) : null, outcome.token);
     });
   });
   return Object.entries(handlers).map(([method, handler]) => addKeyRoute(app, method, handler));

@@ -23,7 +23,7 @@ async function pass(calls: Calls, request: FastifyRequest, reply: FastifyReply):
   const abandon = (): void => gone.abort();
   reply.raw.once('close', abandon);
   try {
-    const answer = await calls.request(mainInstance, {
+    const response = await calls.request(mainInstance, {
       method: request.method,
       path: request.raw.url as string,
       headers: Object.fromEntries(passedOn(request.headers).map(([name, value]) => [name, String(value)])),
@@ -31,9 +31,9 @@ async function pass(calls: Calls, request: FastifyRequest, reply: FastifyReply):
       timeoutMs: limits.forwardTimeoutMs,
       signal: gone.signal,
     });
-    reply.code(answer.status);
-    for (const [name, value] of passedOn(answer.headers)) reply.header(name, value);
-    return reply.send(answer.bytes.length === 0 ? undefined : answer.bytes);
+    reply.code(response.status);
+    for (const [name, value] of passedOn(response.headers)) reply.header(name, value);
+    return reply.send(response.bytes.length === 0 ? undefined : response.bytes);
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
     sendJson(reply, 503, '{"error":"Cannot forward request"}');

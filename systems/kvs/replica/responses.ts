@@ -26,18 +26,18 @@ export class Responses {
     this.isReplicated = options.isReplicated;
   }
 
-  send(reply: DirectReply, answer: StoreResult): void {
-    switch (answer.kind) {
+  send(reply: DirectReply, result: StoreResult): void {
+    switch (result.kind) {
       case 'found':
-        this.#carry(reply, 200, `"result":"found","value":${answer.value}`, answer.token);
+        this.#carry(reply, 200, `"result":"found","value":${result.value}`, result.token);
         return;
       case 'absent':
-        this.#carry(reply, 404, texts.missing, answer.token);
+        this.#carry(reply, 404, texts.missing, result.token);
         return;
       case 'created':
       case 'replaced':
       case 'deleted':
-        this.#written(reply, answer);
+        this.#written(reply, result);
         return;
       case 'uncovered':
         sendLater(reply, 503, limits.retryAfterS, texts.uncovered);
@@ -46,10 +46,10 @@ export class Responses {
         sendUnsettled(reply);
         return;
       case 'refused':
-        sendRefusal(reply, answer.why);
+        sendRefusal(reply, result.why);
         return;
       default:
-        unreachable(answer);
+        unreachable(result);
     }
   }
 
@@ -58,8 +58,8 @@ export class Responses {
     this.#carry(reply, 200, `"keys":${JSON.stringify(keys)},"next":${JSON.stringify(next)}`, token);
   }
 
-  #written(reply: DirectReply, answer: Extract<StoreResult, { isReplicated: boolean }>): void {
-    const { kind, isReplicated, token } = answer;
+  #written(reply: DirectReply, outcome: Extract<StoreResult, { isReplicated: boolean }>): void {
+    const { kind, isReplicated, token } = outcome;
     const result = `"result":"${kind}"`;
     if (isReplicated) this.#carry(reply, kind === 'created' ? 201 : 200, result, token);
     else this.#carry(reply, 202, `${result},"replication":"unconfirmed"`, token);

@@ -22,8 +22,8 @@ export function addViewRoutes(
   const turns = new Turns();
   const change = (address: string, present: boolean, reply: FastifyReply): void => {
     turns.take(address, (over) => {
-      store.changeView(address, present, (answer) => {
-        send(reply, answer, address, present);
+      store.changeView(address, present, (result) => {
+        send(reply, result, address, present);
         over();
       });
     });
@@ -56,11 +56,11 @@ class Turns {
   }
 }
 
-function send(reply: FastifyReply, answer: ViewChangeResult, address: string, present: boolean): void {
-  if (answer.kind === 'refused') refuse(reply, answer);
-  else if (answer.kind === 'unsettled') sendUnsettled(reply);
-  else if (answer.kind === 'changed' && present) sendJson(reply, 201, '{"result":"added"}');
-  else if (answer.kind === 'changed') sendJson(reply, 200, '{"result":"deleted"}');
+function send(reply: FastifyReply, result: ViewChangeResult, address: string, present: boolean): void {
+  if (result.kind === 'refused') refuse(reply, result);
+  else if (result.kind === 'unsettled') sendUnsettled(reply);
+  else if (result.kind === 'changed' && present) sendJson(reply, 201, '{"result":"added"}');
+  else if (result.kind === 'changed') sendJson(reply, 200, '{"result":"deleted"}');
   else if (present) sendJson(reply, 200, '{"result":"already present"}');
   else if (parseAddress(address) === undefined) reply.send(noAddress());
   else sendJson(reply, 404, '{"error":"View has no such replica"}');

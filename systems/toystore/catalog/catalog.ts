@@ -30,8 +30,8 @@ export interface CatalogParts {
 interface Waiting {
   readonly after: number;
   readonly sinceMs: number;
-  readonly answer: StockResult;
-  readonly done: (answer: StockResult) => void;
+  readonly result: StockResult;
+  readonly done: (result: StockResult) => void;
 }
 
 /**
@@ -52,7 +52,7 @@ export class Catalog {
   #shownEntries = 0;
   #waiting: Waiting[] = [];
   #showing: Timer | undefined;
-  #patience: Timer | undefined;
+  #timeout: Timer | undefined;
   #restocking: Timer;
   #isClosed = false;
 
@@ -65,12 +65,12 @@ export class Catalog {
   }
 
   /** Takes stock for a request, once. */
-  take(order: Order, done: (answer: StockResult) => void): void {
+  take(order: Order, done: (result: StockResult) => void): void {
     this.#settle(this.#parts.ledger.take(order), done);
   }
 
   /** Releases a request's stock, and prevents it from taking any later. */
-  release(id: RequestId, done: (answer: StockResult) => void): void {
+  release(id: RequestId, done: (result: StockResult) => void): void {
     this.#settle(this.#parts.ledger.release(id), done);
   }
 
@@ -83,13 +83,13 @@ export class Catalog {
   /** Flushes pending writes, then closes. Waiting callers get no response. */
   close(done: () => void): void {
     this.#isClosed = true;
-    for (const timer of [this.#restocking, this.#showing, this.#patience]) timer?.cancel();
+    for (const timer of [this.#restocking, this.#showing, this.#timeout]) timer?.cancel();
     const { journal } = this.#parts;
     if (journal === undefined) done();
     else journal.close(done);
   }
 
-  #settle({ verdict, entry }: Decision, done: (answer: StockResult) => void): void {
+  #settle({ verdict, entry }: Decision, done: (result: StockResult) => void): void {
     if (entry !== undefined && !this.#enter(entry)) {
       const why = this.#parts.journal?.refusing === 'full' ? 'full' : 'busy';
       this.#compactor?.whenDue();
@@ -97,9 +97,9 @@ export class Catalog {
       return;
     }
     const sinceMs = this.#parts.host.clock.nowMs();
-    this.#waiting.push({ after: this.#entered, sinceMs, answer: verdict, done });
+    this.#waiting.push({ after: this.#entered, sinceMs, result: verdict, done });
     if (this.#shownEntries === this.#entered) this.#showSoon();
-    else this.#beImpatient();
+    else this.#armTimeout();
   }
 
   /** Returns false, with no change, if the journal rejects the entry. */
@@ -134,25 +134,25 @@ export class Catalog {
     this.#shownEntries += this.#durable.length;
     this.#durable = [];
     const served = this.#waiting.findIndex(({ after }) => after > this.#shownEntries);
-    const told = this.#waiting.splice(0, served < 0 ? this.#waiting.length : served);
+    const ready = this.#waiting.splice(0, served < 0 ? this.#waiting.length : served);
     this.#parts.publish([...changed], () => {
-      for (const { done, answer } of told) done(answer);
+      for (const { done, result } of ready) done(result);
     });
     this.#compactor?.whenDue();
   }
 
   /** Times out callers if the disk hangs, or has no space for an accepted write. */
-  #beImpatient(): void {
+  #armTimeout(): void {
     const [first] = this.#waiting;
-    if (this.#patience !== undefined || first === undefined) return;
+    if (this.#timeout !== undefined || first === undefined) return;
     const { clock } = this.#parts.host;
-    this.#patience = clock.setTimer(first.sinceMs + limits.diskWaitMs - clock.nowMs(), () => {
-      this.#patience = undefined;
+    this.#timeout = clock.setTimer(first.sinceMs + limits.diskWaitMs - clock.nowMs(), () => {
+      this.#timeout = undefined;
       const sinceMs = clock.nowMs() - limits.diskWaitMs;
-      const patient = this.#waiting.findIndex((each) => each.sinceMs > sinceMs);
-      const late = this.#waiting.splice(0, patient < 0 ? this.#waiting.length : patient);
+      const inTime = this.#waiting.findIndex((each) => each.sinceMs > sinceMs);
+      const late = this.#waiting.splice(0, inTime < 0 ? this.#waiting.length : inTime);
       for (const { done } of late) done({ kind: 'unwritten', why: 'late' });
-      this.#beImpatient();
+      this.#armTimeout();
     });
   }
 

@@ -50,19 +50,19 @@ export function addLedgerRoutes(
   for (const end of ends) {
     app.post(`/orders${end}`, guard, async ({ body }, reply) => {
       const order = orderIn(body);
-      const answer = await new Promise<StockResult>((resolve) => catalog.take(order, resolve));
+      const result = await new Promise<StockResult>((resolve) => catalog.take(order, resolve));
       // Echo the id as it was sent, since a number may have arrived as a string.
       const { request_id } = body as { readonly request_id: unknown };
-      return answer.kind === 'taken'
-        ? { data: { request_id, ...answer.pieces } }
-        : sendRefusal(reply, answer);
+      return result.kind === 'taken'
+        ? { data: { request_id, ...result.pieces } }
+        : sendRefusal(reply, result);
     });
     app.delete<{ Params: { id: string } }>(`/orders/:id${end}`, guard, async ({ params }, reply) => {
       const id = requestIdOf(params.id);
-      const answer = await new Promise<StockResult>((resolve) => catalog.release(id, resolve));
-      return answer.kind === 'unwritten'
-        ? sendRefusal(reply, answer)
-        : { data: { request_id: id, released: answer.kind === 'released' && answer.isBack } };
+      const result = await new Promise<StockResult>((resolve) => catalog.release(id, resolve));
+      return result.kind === 'unwritten'
+        ? sendRefusal(reply, result)
+        : { data: { request_id: id, released: result.kind === 'released' && result.isBack } };
     });
     app.get(`/ledger${end}`, guard, async () => {
       return { data: await read(catalog, (stock) => stock.holdings.map(accountOf)) };
@@ -84,19 +84,19 @@ const accountOf = (holding: Holding) => {
   return { name, initial, restocked, taken, released, left: leftOf(holding) };
 };
 
-function sendRefusal(reply: FastifyReply, answer: Exclude<StockResult, { kind: 'taken' }>): FastifyReply {
-  switch (answer.kind) {
+function sendRefusal(reply: FastifyReply, result: Exclude<StockResult, { kind: 'taken' }>): FastifyReply {
+  switch (result.kind) {
     case 'refused':
-      return refuse(reply, ...refusals[answer.why]);
+      return refuse(reply, ...refusals[result.why]);
     case 'released':
       return refuse(reply, 409, 'the request was released: it takes no stock any more');
     case 'settled':
       return refuse(reply, 409, 'the request was settled long ago: it takes no stock any more');
     case 'unwritten':
       reply.header('retry-after', String(limits.retryAfterS));
-      return refuse(reply, 503, unwritten[answer.why]);
+      return refuse(reply, 503, unwritten[result.why]);
     default:
-      return unreachable(answer);
+      return unreachable(result);
   }
 }
 

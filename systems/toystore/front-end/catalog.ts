@@ -23,8 +23,8 @@ export class Catalog {
 
   /** Returns a product, or undefined if it does not exist. */
   async product(name: string): Promise<Product | undefined> {
-    const answer = await this.#get(`/products/${encodeURIComponent(name)}`);
-    return answer.status === 404 ? undefined : dataOf(answer);
+    const response = await this.#get(`/products/${encodeURIComponent(name)}`);
+    return response.status === 404 ? undefined : dataOf(response);
   }
 
   async products(): Promise<Product[]> {
@@ -33,24 +33,24 @@ export class Catalog {
 
   async #get(path: string): Promise<CallResponse> {
     const { calls, clock } = this.#options;
-    const ownMs = clock.nowMs() + limits.catalogPatienceMs;
+    const ownMs = clock.nowMs() + limits.catalogTimeoutMs;
     const endMs = Math.min(ownMs, currentContext()?.deadlineMs ?? ownMs);
     for (
       let restMs: number = limits.catalogRestMs;
       ;
       restMs = Math.min(2 * restMs, limits.catalogRestMsMax)
     ) {
-      const answer = await calls.request(catalogService, { path }).catch(failureOf);
-      if (!(answer instanceof HoldfastError) && answer.status !== 503) return answer;
-      if (clock.nowMs() + restMs >= endMs) throw away(answer);
+      const response = await calls.request(catalogService, { path }).catch(failureOf);
+      if (!(response instanceof HoldfastError) && response.status !== 503) return response;
+      if (clock.nowMs() + restMs >= endMs) throw away(response);
       await after(clock, restMs);
     }
   }
 }
 
-function dataOf<Data>(answer: CallResponse): Data {
-  if (answer.status === 200) return (answer.json() as { data: Data }).data;
-  throw new HoldfastError('internal', `The catalog responded with status ${answer.status}.`);
+function dataOf<Data>(response: CallResponse): Data {
+  if (response.status === 200) return (response.json() as { data: Data }).data;
+  throw new HoldfastError('internal', `The catalog responded with status ${response.status}.`);
 }
 
 function failureOf(error: unknown): HoldfastError {

@@ -17,7 +17,7 @@ export const limits = {
   leaderCheckMsMax: 60_000,
 
   /** How long an unavailable catalog is retried, with a delay that grows from the shorter one. */
-  catalogPatienceMs: 3_000,
+  catalogTimeoutMs: 3_000,
   catalogRestMs: 50,
   catalogRestMsMax: 500,
 

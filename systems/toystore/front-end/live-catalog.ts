@@ -84,14 +84,14 @@ export class LiveCatalog {
       () => away,
     );
     if (this.#pages.size > 0) {
-      this.#tell(event);
+      this.#emit(event);
       this.#lookIn(limits.pageLookMs);
       this.#wait();
     }
     this.#isReading = false;
   }
 
-  #tell(event: string): void {
+  #emit(event: string): void {
     const nowMs = this.#options.clock.nowMs();
     const isNews = event !== this.#shown;
     // Without a heartbeat a page cannot distinguish an idle stream from a dead connection.

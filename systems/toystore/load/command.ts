@@ -4,7 +4,7 @@ import { loadCharts } from 'holdfast/telemetry';
 import type { LoadContext } from 'holdfast/topology';
 import { load } from './load.ts';
 import { latencyByChance, latencyOverTime } from './plots.ts';
-import { figuresOf, isFine, type Results } from './results.ts';
+import { isFine, metricsOf, type Results } from './results.ts';
 import { readSettings } from './settings.ts';
 import { table, verdict } from './summary.ts';
 
@@ -33,7 +33,7 @@ async function writeFiles(folder: string, results: Results): Promise<void> {
   const files = {
     'latency-by-p.svg': drawLineChart(latencyByChance(results)),
     'latency-over-time.svg': drawTimeline(latencyOverTime(results)),
-    'results.json': `${JSON.stringify(figuresOf(results, new Date()), undefined, 2)}\n`,
+    'results.json': `${JSON.stringify(metricsOf(results, new Date()), undefined, 2)}\n`,
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
 }

@@ -26,7 +26,7 @@ export interface Measured {
   soldOut: number;
 }
 
-/** All clients at the same time: each visits the store, and in the end reads back what it has ordered. */
+/** Runs all clients concurrently. Each visits the store, and finally reads back its orders. */
 export async function sendCustomers(options: PartOptions): Promise<Measured> {
   const measured = { lookups: new Samples(), orders: new Samples(), queries: new Samples(), soldOut: 0 };
   await Promise.all(

@@ -9,7 +9,7 @@ import { countOrders, finalLogs } from './replicas.ts';
 import { stockProblems } from './stock.ts';
 import { StoreClient } from './store-client.ts';
 
-/** Customers who look up toys, buy every other time, and read back what they have bought when they leave. */
+/** Starts customers who look up toys, buy after half of the lookups, and finally read back their orders. */
 export async function startClients(context: DrillContext): Promise<Clients> {
   const replicas = context.instancesOf('toystore-order');
   const firstNumber = await countOrders(replicas);

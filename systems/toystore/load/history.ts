@@ -20,11 +20,11 @@ interface ClientRequest {
 }
 
 /** Called for every request of a client. `error` says why it failed. */
-export type OnRequest = (asked: { client: string; startMs: number; error?: string | undefined }) => void;
+export type OnRequest = (request: { client: string; startMs: number; error?: string | undefined }) => void;
 
 /** Records the clients' requests and responses for the log checker, and their errors. */
 export class ClientHistory {
-  readonly #onAsked: OnRequest;
+  readonly #onRequest: OnRequest;
   readonly appends: Append[] = [];
   readonly reads: NumberRead[] = [];
   /** Error responses and broken connections. */
@@ -32,45 +32,45 @@ export class ClientHistory {
   /** Orders that read back as something else, or not at all. */
   readonly mismatches = new Violations();
 
-  constructor(onAsked: OnRequest = () => {}) {
-    this.#onAsked = onAsked;
+  constructor(onRequest: OnRequest = () => {}) {
+    this.#onRequest = onRequest;
   }
 
-  lookedUp(asked: ClientRequest, toy: string, { data, problem }: Reply<Toy>): void {
-    if (data === undefined) this.#failed(asked, `look ${toy} up`, problem);
-    else this.#served(asked);
+  lookedUp(request: ClientRequest, toy: string, { data, problem }: Reply<Toy>): void {
+    if (data === undefined) this.#failed(request, `look ${toy} up`, problem);
+    else this.#served(request);
   }
 
   ordered(
-    asked: ClientRequest,
+    requested: ClientRequest,
     wish: Omit<Order, 'number'>,
     reply: Reply<{ readonly order_number: number }>,
   ): void {
-    const { client, callMs, returnMs } = rounded(asked);
+    const { client, callMs, returnMs } = rounded(requested);
     const request = { client, callMs, input: contentOf(wish) };
     const { status, data, problem } = reply;
     if (data !== undefined) {
       this.appends.push({ ...request, answer: { returnMs, output: data.order_number } });
-      this.#served(asked);
+      this.#served(requested);
       return;
     }
     // The contract guarantees that these requests had no effect.
     const isRefused = status === 400 || status === 404 || status === 503;
     this.appends.push(isRefused ? { ...request, answer: { returnMs, output: 'failed' } } : request);
     // Another client may have taken the last one.
-    if (status === 400 && problem.includes('not enough stock')) this.#served(asked);
-    else this.#failed(asked, `order ${wish.name}`, problem);
+    if (status === 400 && problem.includes('not enough stock')) this.#served(requested);
+    else this.#failed(requested, `order ${wish.name}`, problem);
   }
 
-  queried(asked: ClientRequest, order: Order, reply: Reply<Order>): void {
-    const { client, callMs, returnMs } = rounded(asked);
+  queried(request: ClientRequest, order: Order, reply: Reply<Order>): void {
+    const { client, callMs, returnMs } = rounded(request);
     const { status, data, problem } = reply;
     const found = data === undefined ? null : contentOf(data);
     if (data === undefined && status !== 404) {
-      this.#failed(asked, `read order ${order.number}`, problem);
+      this.#failed(request, `read order ${order.number}`, problem);
       return;
     }
-    this.#served(asked);
+    this.#served(request);
     this.reads.push({ client, callMs, input: order.number, answer: { returnMs, output: found } });
     if (found === contentOf(order) && data?.number === order.number) return;
     const made = `Order ${order.number} of ${client} was ${contentOf(order)}`;
@@ -79,12 +79,12 @@ export class ClientHistory {
   }
 
   #served({ client, callMs }: ClientRequest): void {
-    this.#onAsked({ client, startMs: callMs });
+    this.#onRequest({ client, startMs: callMs });
   }
 
   #failed({ client, callMs, returnMs }: ClientRequest, what: string, problem: string): void {
     this.errors.add({ atMs: returnMs, text: `${client} could not ${what}: ${problem}` });
-    this.#onAsked({ client, startMs: callMs, error: `could not ${what}: ${problem}` });
+    this.#onRequest({ client, startMs: callMs, error: `could not ${what}: ${problem}` });
   }
 }
 

@@ -21,9 +21,9 @@ export const limits = {
   /** Unmeasured lookups before each part, which open connections and warm up the JIT. */
   warmUpLookups: 200,
   /** A purchase may take 10 s before it fails. */
-  answerMaxMs: 15_000,
+  responseTimeoutMs: 15_000,
   /** Timeout of a status request to a replica. */
-  replicaAnswerMaxMs: 2_000,
+  replicaTimeoutMs: 2_000,
   /** How long the replicas may take to converge after the last order. */
   settleMaxMs: 30_000,
   pollMs: 100,

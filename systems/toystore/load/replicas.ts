@@ -8,8 +8,8 @@ import { limits } from './limits.ts';
 import { fieldsOf, isOrder } from './store-client.ts';
 
 /** Queries a replica's read-only API. Throws `unavailable`. */
-async function ask({ name, address }: RunningInstance, path: string): Promise<unknown> {
-  const timeoutMs = limits.replicaAnswerMaxMs;
+async function call({ name, address }: RunningInstance, path: string): Promise<unknown> {
+  const timeoutMs = limits.replicaTimeoutMs;
   try {
     const signal = AbortSignal.timeout(timeoutMs);
     const response = await request(`${address}${path}`, { signal });
@@ -23,11 +23,11 @@ async function ask({ name, address }: RunningInstance, path: string): Promise<un
   }
 }
 
-/** The replica that leads, as the others see it; undefined while there is none. */
+/** Returns the leader that the replicas report, or undefined while there is none. */
 export async function leaderOf(replicas: readonly RunningInstance[]): Promise<RunningInstance | undefined> {
   for (const replica of replicas) {
-    const id = await ask(replica, '/leader').then(
-      (answer) => fieldsOf(answer).leader_id,
+    const id = await call(replica, '/leader').then(
+      (body) => fieldsOf(body).leader_id,
       () => undefined,
     );
     const leader = replicas.find(({ name }) => name.endsWith(`-${id}`));
@@ -38,8 +38,8 @@ export async function leaderOf(replicas: readonly RunningInstance[]): Promise<Ru
 
 /** Whether the replica is up and connected to its peers. */
 export async function takesPart(replica: RunningInstance): Promise<boolean> {
-  return ask(replica, '/leader').then(
-    (answer) => typeof fieldsOf(answer).leader_id === 'number',
+  return call(replica, '/leader').then(
+    (body) => typeof fieldsOf(body).leader_id === 'number',
     () => false,
   );
 }
@@ -47,7 +47,7 @@ export async function takesPart(replica: RunningInstance): Promise<boolean> {
 /** Returns the highest order count among the replicas. */
 export async function countOrders(replicas: readonly RunningInstance[]): Promise<number> {
   const last = await Promise.all(
-    replicas.map(async (each) => Number(fieldsOf(await ask(each, '/get_last_order_number')).order_number)),
+    replicas.map(async (each) => Number(fieldsOf(await call(each, '/get_last_order_number')).order_number)),
   );
   return Math.max(-1, ...last) + 1;
 }
@@ -86,7 +86,7 @@ async function logOf(replica: RunningInstance): Promise<FinalLog> {
   const entries: LogEntry[] = [];
   for (;;) {
     const last = entries.at(-1)?.number ?? -1;
-    const { orders } = fieldsOf(await ask(replica, `/get_missed_orders/${last}`));
+    const { orders } = fieldsOf(await call(replica, `/get_missed_orders/${last}`));
     if (!Array.isArray(orders) || !orders.every(isOrder)) {
       throw new HoldfastError('internal', `${replica.name} does not list its orders as it should.`);
     }

@@ -33,7 +33,7 @@ export function isFine({ errors, mismatches, violation }: Results): boolean {
 }
 
 /** Returns the results for export: times in seconds from the start, latencies in milliseconds. */
-export function figuresOf(results: Results, at: Date): unknown {
+export function metricsOf(results: Results, at: Date): unknown {
   const { startMs, parts, kills, errors, mismatches, violation, replicas } = results;
   const sinceStartS = (ms: number): number => Math.round(ms - startMs) / 1_000;
   return {

@@ -53,12 +53,12 @@ interface Account {
 
 async function ledger({ addressOf, clusterKey }: CommandContext): Promise<readonly Account[]> {
   const headers = clusterKey === undefined ? {} : { [keyHeader]: clusterKey };
-  const signal = AbortSignal.timeout(limits.replicaAnswerMaxMs);
-  const answer = await request(`${addressOf('toystore-catalog')}/ledger`, { headers, signal });
-  const text = await answer.body.text();
-  if (answer.statusCode === 200) return fieldsOf(JSON.parse(text)).data as readonly Account[];
+  const signal = AbortSignal.timeout(limits.replicaTimeoutMs);
+  const response = await request(`${addressOf('toystore-catalog')}/ledger`, { headers, signal });
+  const text = await response.body.text();
+  if (response.statusCode === 200) return fieldsOf(JSON.parse(text)).data as readonly Account[];
   throw new HoldfastError(
     'unavailable',
-    `The catalog did not return its ledger (${answer.statusCode} ${text}).`,
+    `The catalog did not return its ledger (${response.statusCode} ${text}).`,
   );
 }

@@ -27,33 +27,37 @@ export class StoreClient {
   readonly #pool: Pool;
 
   constructor(origin: string, connections: number) {
-    const { answerMaxMs } = limits;
-    this.#pool = new Pool(origin, { connections, headersTimeout: answerMaxMs, bodyTimeout: answerMaxMs });
+    const { responseTimeoutMs } = limits;
+    this.#pool = new Pool(origin, {
+      connections,
+      headersTimeout: responseTimeoutMs,
+      bodyTimeout: responseTimeoutMs,
+    });
   }
 
   toys(): Promise<Reply<readonly Toy[]>> {
-    return this.#ask('GET', '/products', (data) => Array.isArray(data) && data.every(isToy));
+    return this.#call('GET', '/products', (data) => Array.isArray(data) && data.every(isToy));
   }
 
   lookUp(name: string): Promise<Reply<Toy>> {
     const path = `/products/${encodeURIComponent(name)}`;
-    return this.#ask('GET', path, (data) => isToy(data) && data.name === name);
+    return this.#call('GET', path, (data) => isToy(data) && data.name === name);
   }
 
   order(name: string, quantity: number): Promise<Reply<{ readonly order_number: number }>> {
     const body = JSON.stringify({ name, quantity });
-    return this.#ask('POST', '/orders', (data) => isNumber(fieldsOf(data).order_number), body);
+    return this.#call('POST', '/orders', (data) => isNumber(fieldsOf(data).order_number), body);
   }
 
   query(number: number): Promise<Reply<Order>> {
-    return this.#ask('GET', `/orders/${number}`, isOrder);
+    return this.#call('GET', `/orders/${number}`, isOrder);
   }
 
   close(): Promise<void> {
     return this.#pool.destroy();
   }
 
-  async #ask<Data>(
+  async #call<Data>(
     method: 'GET' | 'POST',
     path: string,
     isRight: (data: unknown) => boolean,

@@ -21,8 +21,8 @@ function rows({ chance, cache, lookups, orders, queries }: Part): readonly strin
 }
 
 function line(chance: string, cache: string, what: string, cells: readonly string[]): string {
-  const figures = cells.map((text) => text.padStart(cellWidth)).join('');
-  return `${chance.padStart(4)}  ${cache.padEnd(8)}  ${what.padEnd(13)}${figures}`;
+  const padded = cells.map((text) => text.padStart(cellWidth)).join('');
+  return `${chance.padStart(4)}  ${cache.padEnd(8)}  ${what.padEnd(13)}${padded}`;
 }
 
 function cellsOf({ count, averageMs, p50Ms, p99Ms }: Summary): readonly string[] {

@@ -44,19 +44,19 @@ export async function startUncached(context: LoadContext): Promise<StartedFrontE
 /** The child reports readiness to its parent, as it does under `holdfast up`. */
 function readyPort(child: ChildProcess): Promise<number> {
   return new Promise((resolve, reject) => {
-    let said = '';
+    let stderr = '';
     const fail = (why: string): void => {
       child.kill('SIGKILL');
       reject(new HoldfastError('unavailable', `A front end without a cache does not start: ${why}`));
     };
     const timer = setTimeout(() => fail('it takes too long.'), limits.frontEndStartMaxMs);
     child.stderr?.on('data', (chunk) => {
-      said = `${said}${chunk}`.slice(-1_000);
+      stderr = `${stderr}${chunk}`.slice(-1_000);
     });
     child.once('error', ({ message }) => fail(message));
     child.once('exit', () => {
       clearTimeout(timer);
-      fail(said.trim() || 'it ends at once.');
+      fail(stderr.trim() || 'it ends at once.');
     });
     child.on('message', (message: { readonly state?: string; readonly port?: number }) => {
       if (message.state !== 'ready' || message.port === undefined) return;

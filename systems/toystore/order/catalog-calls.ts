@@ -26,16 +26,16 @@ export class CatalogCalls implements Catalog {
 
   readonly take: Catalog['take'] = ({ request, name, quantity, settledBelow }, done, traceparent) => {
     const json = { request_id: request, name, quantity, settled_below: settledBelow };
-    void this.#ask({ method: 'POST', path: '/orders', json }, traceparent).then(done);
+    void this.#call({ method: 'POST', path: '/orders', json }, traceparent).then(done);
   };
 
   readonly release: Catalog['release'] = (request, done) => {
-    void this.#ask({ method: 'DELETE', path: `/orders/${request}` }).then(done);
+    void this.#call({ method: 'DELETE', path: `/orders/${request}` }).then(done);
   };
 
-  async #ask(request: RequestOptions, traceparent?: string): Promise<CatalogResult> {
+  async #call(request: RequestOptions, traceparent?: string): Promise<CatalogResult> {
     const { calls, random, clusterKey } = this.#options;
-    const answer = await calls
+    const response = await calls
       .request(catalogService, {
         ...request,
         headers: clusterKey === undefined ? {} : { [keyHeader]: clusterKey },
@@ -47,8 +47,12 @@ export class CatalogCalls implements Catalog {
         context: new CallContext({ random, traceparent }),
       })
       .catch((error: unknown) => describeError(error));
-    const verdict = typeof answer === 'string' ? undefined : verdictOf(answer, request.method === 'DELETE');
-    this.#note(verdict !== undefined, typeof answer === 'string' ? answer : `status ${answer.status}`);
+    const verdict =
+      typeof response === 'string' ? undefined : verdictOf(response, request.method === 'DELETE');
+    this.#note(
+      verdict !== undefined,
+      typeof response === 'string' ? response : `status ${response.status}`,
+    );
     return verdict ?? { kind: 'unanswered' };
   }
 

@@ -3,13 +3,13 @@ export const limits = {
   replicasMax: 9,
 
   /** The timeout of a request without a deadline of its own. */
-  patienceMs: 10_000,
+  timeoutMs: 10_000,
   /**
    * An order is abandoned this long before its caller's deadline, but by at most this share of the timeout,
    * so that the caller receives the failure in time.
    */
-  tellingMs: 2_000,
-  tellingShare: 0.5,
+  failureLeadMs: 2_000,
+  failureLeadShare: 0.5,
   /**
    * A logged request that no client waits for is abandoned after this time, which exceeds a caller's timeout.
    */
@@ -20,7 +20,7 @@ export const limits = {
   /** Purchases in flight, including those whose stock the catalog still has to release. */
   purchasesMax: 10_000,
   /** Maximum concurrent catalog requests. After a failure it restarts at one and grows with each success. */
-  catalogAskedMax: 256,
+  catalogInFlightMax: 256,
   /** How many reservations may overtake a release. */
   takesBeforeRelease: 32,
   /** The pause before the catalog is called again after a failure. */

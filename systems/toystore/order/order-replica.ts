@@ -21,10 +21,10 @@ export interface Catalog {
   /** `traceparent` links the request to a trace. */
   take(
     errand: Extract<CatalogRequest, { kind: 'take' }>,
-    done: (answer: CatalogResult) => void,
+    done: (result: CatalogResult) => void,
     traceparent?: string,
   ): void;
-  release(request: number, done: (answer: CatalogResult) => void): void;
+  release(request: number, done: (result: CatalogResult) => void): void;
 }
 
 type CatalogCall = Extract<CoordinatorEffect, { type: 'ask' }>;
@@ -54,7 +54,7 @@ export interface PurchaseRequest {
 
 /** A client that waits for its order. */
 interface Customer {
-  readonly done: (answer: OrderResult) => void;
+  readonly done: (result: OrderResult) => void;
   readonly traceparent: string | undefined;
 }
 
@@ -90,19 +90,19 @@ export class OrderReplica {
     const leadsIn = isLeading ? term : undefined;
     if (leadsIn === this.#leadsIn || this.#isClosed) return;
     this.#leadsIn = leadsIn;
-    this.#tell({ type: leadsIn === undefined ? 'following' : 'leading', nowMs: this.#clock.nowMs() });
+    this.#dispatch({ type: leadsIn === undefined ? 'following' : 'leading', nowMs: this.#clock.nowMs() });
   }
 
   /** `done` is called once, and never after the returned function, which signals that the caller has left. */
   order(
-    { name, quantity, key, timeoutMs = limits.patienceMs, traceparent }: PurchaseRequest,
-    done: (answer: OrderResult) => void,
+    { name, quantity, key, timeoutMs = limits.timeoutMs, traceparent }: PurchaseRequest,
+    done: (result: OrderResult) => void,
   ): () => void {
     const ticket = ++this.#lastTicket;
     const nowMs = this.#clock.nowMs();
-    const telling = Math.min(limits.tellingMs, timeoutMs * limits.tellingShare);
+    const leadMs = Math.min(limits.failureLeadMs, timeoutMs * limits.failureLeadShare);
     this.#waiting.set(ticket, { done, traceparent });
-    const asked: CoordinatorEvent = {
+    const event: CoordinatorEvent = {
       type: 'asked',
       nowMs,
       ticket,
@@ -111,11 +111,12 @@ export class OrderReplica {
       quantity,
       // Use microseconds, since no log takes more than one request per microsecond.
       offset: Math.max(0, Math.floor(this.#clock.wallMs())) * 1_000,
-      untilMs: nowMs + timeoutMs - telling,
+      untilMs: nowMs + timeoutMs - leadMs,
     };
-    this.#onceStillThere(ticket, () => this.#tell({ ...asked, nowMs: this.#clock.nowMs() }));
+    this.#onceStillThere(ticket, () => this.#dispatch({ ...event, nowMs: this.#clock.nowMs() }));
     return () => {
-      if (this.#waiting.delete(ticket)) this.#tell({ type: 'left', nowMs: this.#clock.nowMs(), ticket });
+      if (this.#waiting.delete(ticket))
+        this.#dispatch({ type: 'left', nowMs: this.#clock.nowMs(), ticket });
     };
   }
 
@@ -133,7 +134,7 @@ export class OrderReplica {
   }
 
   /** Reads an order at the leader, linearizably: every order acknowledged earlier is found. */
-  find(number: number, done: (answer: FindResult) => void): void {
+  find(number: number, done: (result: FindResult) => void): void {
     const { log, book } = this.#options;
     log.read((outcome) => {
       if (outcome !== 'ready') {
@@ -157,16 +158,16 @@ export class OrderReplica {
     return this.#options.clock;
   }
 
-  #tell(event: CoordinatorEvent): void {
+  #dispatch(event: CoordinatorEvent): void {
     if (this.#isClosed) {
-      if (event.type === 'asked') this.#answer(event.ticket, { kind: 'elsewhere' });
+      if (event.type === 'asked') this.#respond(event.ticket, { kind: 'elsewhere' });
       return;
     }
     this.#step(event);
     if (this.#coordinator.isIdle || this.#timer !== undefined) return;
     this.#timer = this.#clock.setTimer(limits.tickMs, () => {
       this.#timer = undefined;
-      this.#tell({ type: 'tick', nowMs: this.#clock.nowMs() });
+      this.#dispatch({ type: 'tick', nowMs: this.#clock.nowMs() });
     });
   }
 
@@ -175,24 +176,24 @@ export class OrderReplica {
       case 'propose': {
         const { id, command, ticket } = effect;
         const proposed = (answer: Proposed): void =>
-          this.#tell({ type: 'proposed', nowMs: this.#clock.nowMs(), id, outcome: outcomeOf(answer) });
+          this.#dispatch({ type: 'proposed', nowMs: this.#clock.nowMs(), id, outcome: outcomeOf(answer) });
         this.#options.log.propose(encodeCommand(command), proposed, undefined, this.#traceOf(ticket));
         return;
       }
       case 'ask':
-        this.#ask(effect, (answer) => {
-          this.#tell({ type: 'answered', nowMs: this.#clock.nowMs(), id: effect.id, answer });
+        this.#callCatalog(effect, (answer) => {
+          this.#dispatch({ type: 'answered', nowMs: this.#clock.nowMs(), id: effect.id, answer });
         });
         return;
       case 'tell':
-        this.#answer(effect.ticket, effect.answer);
+        this.#respond(effect.ticket, effect.answer);
         return;
       default:
         unreachable(effect);
     }
   }
 
-  #ask({ errand, ticket }: CatalogCall, done: (answer: CatalogResult) => void): void {
+  #callCatalog({ errand, ticket }: CatalogCall, done: (result: CatalogResult) => void): void {
     const { catalog } = this.#options;
     if (errand.kind === 'take') catalog.take(errand, done, this.#traceOf(ticket));
     else catalog.release(errand.request, done);
@@ -206,16 +207,16 @@ export class OrderReplica {
    * The request was refused before anything was committed. Only a confirmed leader can be sure that there is
    * no such order, since another may have accepted it.
    */
-  #answer(ticket: number, answer: OrderResult): void {
+  #respond(ticket: number, result: OrderResult): void {
     const done = this.#waiting.get(ticket)?.done;
     if (done === undefined) return;
-    if (answer.kind !== 'failed' || answer.why === 'late') {
+    if (result.kind !== 'failed' || result.why === 'late') {
       this.#waiting.delete(ticket);
-      done(answer);
+      done(result);
       return;
     }
     this.#options.log.read((outcome) => {
-      if (this.#waiting.delete(ticket)) done(outcome === 'ready' ? answer : { kind: 'elsewhere' });
+      if (this.#waiting.delete(ticket)) done(outcome === 'ready' ? result : { kind: 'elsewhere' });
     });
   }
 }

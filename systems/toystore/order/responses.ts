@@ -24,33 +24,33 @@ function sendError(reply: FastifyReply, status: number, message: string): void {
   sendJson(reply, status, JSON.stringify({ error: { code: status, message } }));
 }
 
-export function sendAnswer(reply: FastifyReply, answer: OrderResult, log: OrderLog): void {
-  switch (answer.kind) {
+export function sendResult(reply: FastifyReply, result: OrderResult, log: OrderLog): void {
+  switch (result.kind) {
     case 'accepted':
-      sendJson(reply, 200, `{"data":{"order_number":${answer.number}}}`);
+      sendJson(reply, 200, `{"data":{"order_number":${result.number}}}`);
       return;
     case 'refused':
-      sendError(reply, ...refusals[answer.why]);
+      sendError(reply, ...refusals[result.why]);
       return;
     case 'failed': {
       // Insufficient Storage (RFC 4918, 11.5): the caller waits for another replica to lead.
       const [status, retryAfterS] =
-        answer.why === 'full' ? [507, limits.fullRetryAfterS] : [503, limits.retryAfterS];
-      sendError(reply.header('retry-after', String(retryAfterS)), status, failures[answer.why]);
+        result.why === 'full' ? [507, limits.fullRetryAfterS] : [503, limits.retryAfterS];
+      sendError(reply.header('retry-after', String(retryAfterS)), status, failures[result.why]);
       return;
     }
     case 'elsewhere':
-      sendElsewhere(reply, log, answer.mayHaveExecuted);
+      sendElsewhere(reply, log, result.mayHaveExecuted);
       return;
     default:
-      unreachable(answer);
+      unreachable(result);
   }
 }
 
-export function sendFound(reply: FastifyReply, answer: FindResult, log: OrderLog): void {
-  switch (answer.kind) {
+export function sendFound(reply: FastifyReply, result: FindResult, log: OrderLog): void {
+  switch (result.kind) {
     case 'found':
-      sendJson(reply, 200, JSON.stringify({ data: answer.order }));
+      sendJson(reply, 200, JSON.stringify({ data: result.order }));
       return;
     case 'unknown':
       sendError(reply, 404, 'order not found');
@@ -66,7 +66,7 @@ export function sendFound(reply: FastifyReply, answer: FindResult, log: OrderLog
       sendElsewhere(reply, log);
       return;
     default:
-      unreachable(answer);
+      unreachable(result);
   }
 }
 
@@ -74,8 +74,8 @@ export function sendFound(reply: FastifyReply, answer: FindResult, log: OrderLog
 function sendElsewhere(reply: FastifyReply, log: OrderLog, mayHaveExecuted = false): void {
   const { leader } = log.status();
   const message = leader === undefined ? 'there is no leader yet' : `replica ${leader.id} leads`;
-  const told = leader === undefined ? null : { id: leader.id, address: leader.address };
+  const known = leader === undefined ? null : { id: leader.id, address: leader.address };
   // Set only for a purchase that may complete without a retry.
   const doubt = mayHaveExecuted ? { may_have_executed: true } : {};
-  sendJson(reply, 421, JSON.stringify({ error: { code: 421, message }, leader: told, ...doubt }));
+  sendJson(reply, 421, JSON.stringify({ error: { code: 421, message }, leader: known, ...doubt }));
 }

@@ -10,7 +10,7 @@ import type { Book } from './core/book.ts';
 import { limits } from './limits.ts';
 import { csvOf, jsonOf } from './listing.ts';
 import type { OrderLog, OrderReplica } from './order-replica.ts';
-import { sendAnswer, sendFound } from './responses.ts';
+import { sendFound, sendResult } from './responses.ts';
 
 export interface RoutesOptions {
   readonly book: Book;
@@ -58,13 +58,13 @@ export function addOrderRoutes(
     app.post(`/orders${end}`, guard, ({ body, headers }, reply) => {
       const purchase = parse(Purchase, body);
       if (purchase.name.length > limits.nameCharactersMax) {
-        sendAnswer(reply, { kind: 'refused', why: 'unknown-product' }, log);
+        sendResult(reply, { kind: 'refused', why: 'unknown-product' }, log);
         return;
       }
       const key = keyIn(headers['idempotency-key']) ?? newKey(random);
       const traceparent = currentTraceparent();
       const wish = { ...purchase, key, timeoutMs: timeLeft(clock), traceparent };
-      const leave = replica.order(wish, (answer) => sendAnswer(reply, answer, log));
+      const leave = replica.order(wish, (result) => sendResult(reply, result, log));
       reply.raw.once('close', () => {
         leave();
         // End the response, so that the service counts the request as finished.
@@ -74,7 +74,7 @@ export function addOrderRoutes(
     app.get<Numbered>(`/orders/:number${end}`, guard, ({ params }, reply) => {
       // Only the leader may report an order as missing, even for an impossible number.
       const number = parse(OrderNumber, params.number);
-      replica.find(number, (answer) => sendFound(reply, answer, log));
+      replica.find(number, (result) => sendFound(reply, result, log));
     });
   }
 }

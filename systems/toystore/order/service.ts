@@ -20,7 +20,7 @@ export function orderService(options: OrderServiceOptions): ServiceDefinition {
     name: 'toystore-order',
     errorBody: ({ status, message }) => ({ error: { code: status, message } }),
     // The catalog has one instance, so ejecting it gains nothing.
-    upstreams: { [catalogService]: { eject: false, inFlightMax: limits.catalogAskedMax } },
+    upstreams: { [catalogService]: { eject: false, inFlightMax: limits.catalogInFlightMax } },
     addresses: () => ({ [catalogService]: catalog === undefined ? undefined : `http://${catalog}` }),
     async http(app, context) {
       const book = new Book();

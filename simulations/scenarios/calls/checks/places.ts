@@ -18,9 +18,9 @@ export class PlacesCheck implements Check {
   stepped({ core, underWay }: Step): void {
     const calls = new Map<Endpoint, number>();
     const streams = new Map<Endpoint, number>();
-    for (const { endpoint, call, isAnswering } of underWay) {
+    for (const { endpoint, call, isResponding } of underWay) {
       const { isStream, isCounted, becomesStream } = call.terms;
-      const isUncounted = (isStream && !isCounted) || (becomesStream && isAnswering);
+      const isUncounted = (isStream && !isCounted) || (becomesStream && isResponding);
       const counts = isUncounted ? streams : calls;
       counts.set(endpoint, (counts.get(endpoint) ?? 0) + 1);
       this.#seen.add(endpoint);

@@ -30,7 +30,7 @@ export class RepeatsCheck implements Check {
       this.#calls += 1;
       if (this.#calls === 1) this.#startedMs = event.nowMs;
     }
-    if (event.type === 'committed') this.#of(event.attempt.call).isCommitted = event.attempt.isUnderWay;
+    if (event.type === 'committed') this.#of(event.attempt.call).isCommitted = event.attempt.isInFlight;
     for (const { attempt, outcome } of ended) this.#ended(attempt, outcome, step);
     for (const effect of effects) {
       if (effect.type === 'send') this.#sent(effect.attempt, step);

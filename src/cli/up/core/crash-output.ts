@@ -22,11 +22,11 @@ export class CrashOutput {
    */
   reason(): string | undefined {
     const plain = this.#lines.map(({ text, error }) => ({ text: safeLine(text, false), error }));
-    const telling = plain.filter(({ text }) => !noise.test(text));
+    const relevant = plain.filter(({ text }) => !noise.test(text));
     const line =
-      telling.findLast(({ text }) => namesAnError.test(text)) ??
-      telling.findLast(({ error }) => error) ??
-      telling.at(-1);
+      relevant.findLast(({ text }) => namesAnError.test(text)) ??
+      relevant.findLast(({ error }) => error) ??
+      relevant.at(-1);
     return line === undefined ? undefined : safeLine(messageOf(line.text.trim()), false);
   }
 }

@@ -74,7 +74,7 @@ export interface SupervisorView {
 interface Incarnation {
   pid: number | undefined;
   readonly startedMs: number;
-  said: ReportedState;
+  reported: ReportedState;
   incarnation: string | undefined;
   listed: boolean | undefined;
   paused: boolean;
@@ -123,7 +123,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     if (life === undefined) return this.#wanted ? 'backing-off' : 'stopped';
     if (life.draining) return 'draining';
     if (life.paused) return 'paused';
-    return life.onProbation ? 'starting' : life.said;
+    return life.onProbation ? 'starting' : life.reported;
   }
 
   #apply(event: SupervisorEvent): SupervisorEffect[] {
@@ -156,7 +156,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
       case 'spawn-failed':
         return this.#ended(event.atMs, null, null);
       case 'said':
-        return this.#said(event.atMs, event);
+        return this.#reported(event.atMs, event);
       case 'exited':
         return this.#ended(event.atMs, event.code, event.signal);
       case 'timer':
@@ -179,7 +179,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     this.#life = {
       pid: undefined,
       startedMs: atMs,
-      said: 'starting',
+      reported: 'starting',
       incarnation: undefined,
       listed: undefined,
       paused: false,
@@ -214,11 +214,11 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     return [{ kind: 'signal', signal: 'SIGKILL' }];
   }
 
-  #said(atMs: number, { state, incarnation, listed }: StatusReport): SupervisorEffect[] {
+  #reported(atMs: number, { state, incarnation, listed }: StatusReport): SupervisorEffect[] {
     const life = this.#life;
     if (life === undefined) return [];
-    const newlyReady = state === 'ready' && life.said === 'starting';
-    life.said = state;
+    const newlyReady = state === 'ready' && life.reported === 'starting';
+    life.reported = state;
     life.incarnation = incarnation ?? life.incarnation;
     life.listed = listed;
     if (state === 'draining' && !life.draining) {

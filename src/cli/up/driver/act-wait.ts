@@ -6,4 +6,4 @@ const startWaitMs =
   limits.drainMaxMs + limits.killWaitMaxMs + limits.readyWaitMaxMs + limits.listedWaitMaxMs;
 /** Restarts are sequential. All other actions run concurrently. */
 export const actWaitMs = ({ action }: ActRequest): number =>
-  action === 'restart' ? limits.restartAllMaxMs : startWaitMs + limits.controlAnswerMaxMs;
+  action === 'restart' ? limits.restartAllMaxMs : startWaitMs + limits.controlTimeoutMs;

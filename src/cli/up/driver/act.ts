@@ -29,7 +29,7 @@ export async function actOnAll(
       continue;
     }
     if (members[index - 1]?.spec.service === member.spec.service)
-      await new Promise((resolve) => setTimeout(resolve, limits.watchersHearMs));
+      await new Promise((resolve) => setTimeout(resolve, limits.watchPropagationMs));
     results.push(await act(member, action, registry));
   }
   return results;
@@ -46,7 +46,7 @@ async function act(
   const refused = refusal(instance, action, before);
   if (refused !== undefined) return refused;
   const done = (text: string): ActResult => ({ instance, ok: true, text });
-  member.tell(action);
+  member.send(action);
   switch (action) {
     case 'stop': {
       const stopped = await member.until(({ state }) => state !== 'draining', stopMaxMs);

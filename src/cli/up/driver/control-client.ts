@@ -48,7 +48,7 @@ export async function findRunning(folder: string): Promise<Found> {
     } else {
       const { record } = found;
       if (!isAlive(record)) return { kind: 'dead', record };
-      if (record.port !== undefined) return askAt(folder, record, record.port);
+      if (record.port !== undefined) return connectAt(folder, record, record.port);
       // `up` has claimed the folder, but is not listening yet.
       if (waitedMs > limits.claimSettleMaxMs) return { kind: 'silent', record };
     }
@@ -56,7 +56,7 @@ export async function findRunning(folder: string): Promise<Found> {
   }
 }
 
-async function askAt(folder: string, record: RunRecord, port: number): Promise<Found> {
+async function connectAt(folder: string, record: RunRecord, port: number): Promise<Found> {
   const file = clusterKeyFile(folder);
   try {
     const key = readClusterKey(folder);
@@ -76,7 +76,7 @@ async function askAt(folder: string, record: RunRecord, port: number): Promise<F
 function clientOf(record: RunRecord, port: number, key: string): ControlClient {
   return {
     record,
-    list: () => ask<ProcessList>({ port, key, path: paths.processes, waitMs: limits.controlAnswerMaxMs }),
+    list: () => ask<ProcessList>({ port, key, path: paths.processes, waitMs: limits.controlTimeoutMs }),
     act: (body) => ask<ActResponse>({ port, key, path: paths.act, body, waitMs: actWaitMs(body) }),
     down: () => ask<DownResponse>({ port, key, path: paths.down, body: {}, waitMs: downWaitMs }),
     drills: drillClient(port, key),
@@ -84,4 +84,4 @@ function clientOf(record: RunRecord, port: number, key: string): ControlClient {
 }
 
 /** The timeout of `down` allows for three consecutive drains. */
-const downWaitMs = 3 * limits.drainMaxMs + limits.controlAnswerMaxMs;
+const downWaitMs = 3 * limits.drainMaxMs + limits.controlTimeoutMs;

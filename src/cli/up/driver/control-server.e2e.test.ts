@@ -62,7 +62,7 @@ describe('the control server', () => {
     const openedMs = performance.now();
     socket.resume();
     await once(socket, 'close');
-    const bound = limits.controlAnswerMaxMs + 2 * limits.controlCheckMs;
+    const bound = limits.controlTimeoutMs + 2 * limits.controlCheckMs;
     expect(performance.now() - openedMs).toBeLessThan(bound + 500);
   });
 });

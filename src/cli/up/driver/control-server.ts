@@ -41,7 +41,7 @@ export function startControlServer(
     { connectionsCheckingInterval: limits.controlCheckMs },
     (request, response) => {
       if (hasKey(request, key)) strangers.delete(request.socket);
-      void answer(request, response, { key, controlled }).then(
+      void route(request, response, { key, controlled }).then(
         (body) => {
           if (!response.headersSent) send(response, 200, body);
         },
@@ -60,8 +60,8 @@ export function startControlServer(
     if (strangers.size > limits.controlStrangersMax) oldest?.destroy();
   });
   server.maxConnections = limits.controlConnectionsMax;
-  server.headersTimeout = limits.controlAnswerMaxMs;
-  server.requestTimeout = limits.controlAnswerMaxMs;
+  server.headersTimeout = limits.controlTimeoutMs;
+  server.requestTimeout = limits.controlTimeoutMs;
   return new Promise((resolve, reject) => {
     server.once('error', reject);
     server.listen(0, '127.0.0.1', () => {
@@ -72,7 +72,7 @@ export function startControlServer(
 }
 
 /** Returns the response body, or nothing for a streamed or empty response. */
-async function answer(
+async function route(
   request: IncomingMessage,
   response: ServerResponse,
   { key, controlled }: { readonly key: string; readonly controlled: Controlled },
@@ -99,9 +99,9 @@ async function answer(
     case `POST ${paths.drillEvents}`:
       return drills.tell((await bodyOf(request)) as unknown as DrillEvent);
     case `POST ${paths.drillAct}`: {
-      const asked = actRequest(await bodyOf(request));
+      const action = actRequest(await bodyOf(request));
       drills.requireOne();
-      return controlled.act(asked, 'drill');
+      return controlled.act(action, 'drill');
     }
     case `POST ${paths.drillFaults}`:
       return drills.impose((await bodyOf(request)) as FaultPlan);

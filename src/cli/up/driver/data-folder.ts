@@ -66,16 +66,16 @@ export function readClusterKey(path: string): string | undefined {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
-    throw new HoldfastError('failed_precondition', `${file} cannot be read (${code}): ${mend}.`);
+    throw new HoldfastError('failed_precondition', `${file} cannot be read (${code}): ${remedy}.`);
   }
   if (isClusterKey(key)) return key;
-  throw new HoldfastError('failed_precondition', `${file} holds no key (${keyRule}): ${mend}.`);
+  throw new HoldfastError('failed_precondition', `${file} holds no key (${keyRule}): ${remedy}.`);
 }
 
 /** Whether services accept this key. Any other would make each of them fail. */
 export const isClusterKey = (key: string): boolean => /^[\x21-\x7e]{1,512}$/.test(key);
 export const keyRule = 'one line of 1 to 512 printable ASCII characters without spaces';
-const mend = 'remove it, and the next holdfast up makes a new one';
+const remedy = 'remove it, and the next holdfast up makes a new one';
 
 export const clusterKeyFile = (path: string): string => join(path, 'cluster.key');
 

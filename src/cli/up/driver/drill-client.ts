@@ -33,10 +33,10 @@ export interface DrillClient {
 
 export function drillClient(port: number, key: string): DrillClient {
   const to = { port, key };
-  const healWaitMs = limits.healMaxMs + limits.controlAnswerMaxMs;
+  const healWaitMs = limits.healMaxMs + limits.controlTimeoutMs;
   return {
     hold: (body) => hold(port, key, body),
-    tell: (body) => ask({ ...to, path: paths.drillEvents, body, waitMs: limits.controlAnswerMaxMs }),
+    tell: (body) => ask({ ...to, path: paths.drillEvents, body, waitMs: limits.controlTimeoutMs }),
     act: (body) => ask({ ...to, path: paths.drillAct, body, waitMs: actWaitMs(body) }),
     impose: (body) => ask({ ...to, path: paths.drillFaults, body, waitMs: healWaitMs }),
     heal: () => ask({ ...to, path: paths.drillHeal, body: {}, waitMs: healWaitMs }),

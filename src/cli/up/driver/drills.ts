@@ -70,7 +70,7 @@ export class Drills {
       ...{ hasVerdict: false, isOver: false, silence: undefined },
     };
     this.#held = held;
-    this.#heard(held);
+    this.#resetSilenceTimer(held);
     this.#events = [];
     this.#options.say(`The drill ${nameOf(request)} begins.`);
     response.once('close', () => void this.#ended(held));
@@ -81,7 +81,7 @@ export class Drills {
   /** Forwards a drill's event to the subscribers. */
   tell(event: DrillEvent): void {
     const held = this.requireOne();
-    this.#heard(held);
+    this.#resetSilenceTimer(held);
     if (event.type === 'verdict') held.hasVerdict = true;
     this.#publish(event);
   }
@@ -114,7 +114,7 @@ export class Drills {
   }
 
   /** A healthy drill sends an event twice a second. */
-  #heard(held: Held): void {
+  #resetSilenceTimer(held: Held): void {
     clearTimeout(held.silence);
     const { silenceMaxMs = limits.drillSilenceMaxMs } = this.#options;
     held.silence = setTimeout(() => held.response.destroy(), silenceMaxMs);

@@ -40,9 +40,9 @@ export class Ejector {
     const no = (text: string): ActResult => ({ instance, ok: false, text });
     if (isEjection && !all.some((other) => other !== member && takesCalls(other, service)))
       return no(`${instance} is not ejected: no other instance of ${service} takes calls.`);
-    const why = await this.#tell(member, isEjection ? 'PUT' : 'DELETE');
+    const why = await this.#send(member, isEjection ? 'PUT' : 'DELETE');
     if (why !== undefined) return no(`${instance} is not ${isEjection ? 'ejected' : 'restored'}: ${why}`);
-    await member.until(({ state }) => (state === 'ejected') === isEjection, limits.controlAnswerMaxMs);
+    await member.until(({ state }) => (state === 'ejected') === isEjection, limits.controlTimeoutMs);
     const registry = all.find(({ spec }) => spec.role === 'registry');
     const absence = registry && absenceOf(registry.view.state);
     const done = `${instance} is ${isEjection ? 'ejected' : 'back'}`;
@@ -56,9 +56,9 @@ export class Ejector {
   }
 
   /** Resolves to an error message if the request failed. */
-  async #tell({ spec: { port } }: Member, method: 'PUT' | 'DELETE'): Promise<string | undefined> {
+  async #send({ spec: { port } }: Member, method: 'PUT' | 'DELETE'): Promise<string | undefined> {
     try {
-      await ask({ port, key: this.#clusterKey, path, method, waitMs: limits.ejectionAnswerMaxMs });
+      await ask({ port, key: this.#clusterKey, path, method, waitMs: limits.ejectionTimeoutMs });
       return undefined;
     } catch (error) {
       if (error instanceof HoldfastError) return error.message;

@@ -62,7 +62,7 @@ export class Fleet {
    */
   async start(): Promise<void> {
     const engines = this.#of('engine');
-    for (const member of engines) member.tell('start');
+    for (const member of engines) member.send('start');
     if (engines.length > 0) await settled(engines, engineLimits.startWaitMaxMs);
     const startedMs = performance.now();
     const watching = [...this.#of('collector'), ...this.#of('console')];
@@ -71,11 +71,11 @@ export class Fleet {
       (member) => ![...engines, ...registry, ...watching].includes(member),
     );
     // The gateway takes longest to load, so it uses the cores that the registry leaves idle.
-    for (const member of [...registry, ...this.#of('gateway')]) if (!this.#ending) member.tell('start');
+    for (const member of [...registry, ...this.#of('gateway')]) if (!this.#ending) member.send('start');
     await settled(registry, limits.registryWaitMaxMs);
-    for (const member of others) if (!this.#ending && member.spec.role !== 'gateway') member.tell('start');
+    for (const member of others) if (!this.#ending && member.spec.role !== 'gateway') member.send('start');
     await settled(others, limits.watchersDelayMaxMs);
-    for (const member of watching) if (!this.#ending) member.tell('start');
+    for (const member of watching) if (!this.#ending) member.send('start');
     await this.settled(limits.readyWaitMaxMs - (performance.now() - startedMs));
   }
 
@@ -98,8 +98,8 @@ export class Fleet {
   async revive(): Promise<boolean> {
     if (this.#ending) return false;
     for (const member of this.members) {
-      member.tell('resume');
-      member.tell('start');
+      member.send('resume');
+      member.send('start');
     }
     const known = this.members.map((member) =>
       member.until((view) => view.known || view.state === 'ejected', limits.healMaxMs),
@@ -112,7 +112,7 @@ export class Fleet {
     for (const member of this.members) member.retire();
     for (const role of stopOrder) {
       const group = this.#of(role);
-      for (const member of group) member.tell('stop');
+      for (const member of group) member.send('stop');
       await Promise.all(group.map(stopped));
       await Promise.all(group.map(({ quiet }) => quiet));
     }
@@ -126,7 +126,7 @@ export class Fleet {
   async end(): Promise<number> {
     this.#ending = true;
     const alive = this.members.filter(({ view }) => view.pid !== undefined);
-    for (const member of this.members) member.tell('end');
+    for (const member of this.members) member.send('end');
     const waitMs = limits.killWaitMaxMs;
     await Promise.all(alive.map((member) => member.until(({ state }) => state === 'stopped', waitMs)));
     await Promise.all(alive.map(({ quiet }) => quiet));

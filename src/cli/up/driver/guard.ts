@@ -64,7 +64,7 @@ export class Guard {
     shell.stdin?.on('error', () => {});
     shell.unref();
     this.#shell = shell;
-    for (const pid of this.#pids) this.#tell(`+${pid}`);
+    for (const pid of this.#pids) this.#send(`+${pid}`);
     shell.once('exit', () => {
       // The guard was killed. It is replaced as long as there are processes to guard.
       if (this.#shell === shell && this.#pids.size > 0) this.start();
@@ -73,12 +73,12 @@ export class Guard {
 
   add(pid: number): void {
     this.#pids.add(pid);
-    this.#tell(`+${pid}`);
+    this.#send(`+${pid}`);
   }
 
   remove(pid: number): void {
     this.#pids.delete(pid);
-    this.#tell(`-${pid}`);
+    this.#send(`-${pid}`);
   }
 
   stop(): void {
@@ -87,7 +87,7 @@ export class Guard {
     shell?.stdin?.end();
   }
 
-  #tell(line: string): void {
+  #send(line: string): void {
     this.#shell?.stdin?.write(`${line}\n`);
   }
 }

@@ -26,17 +26,17 @@ export class Injector {
       const chosen = members.filter(({ spec }) => plan[spec.instance] !== undefined);
       const all = new Set([...this.#afflicted, ...chosen]);
       this.#afflicted = all;
-      await Promise.all([...all].map((member) => this.#tell(member, plan[member.spec.instance] ?? [])));
+      await Promise.all([...all].map((member) => this.#send(member, plan[member.spec.instance] ?? [])));
       this.#afflicted = new Set(chosen);
     });
     this.#work = done.catch(() => {});
     return done;
   }
 
-  async #tell(member: Member, faults: readonly Fault[]): Promise<void> {
+  async #send(member: Member, faults: readonly Fault[]): Promise<void> {
     const { instance, port } = member.spec;
     const { pid } = member.view;
-    const to = { port, key: this.#clusterKey, path, waitMs: limits.faultAnswerMaxMs };
+    const to = { port, key: this.#clusterKey, path, waitMs: limits.faultTimeoutMs };
     try {
       await ask({ ...to, method: 'DELETE' });
       for (const fault of faults) await ask({ ...to, body: fault });

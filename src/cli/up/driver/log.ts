@@ -31,7 +31,7 @@ export class Log {
   /** Logs a line of `up` itself. `about` is the instance that the line concerns. */
   own(text: string, about?: About, level: 'info' | 'warn' = 'info'): void {
     this.lines(ownName, [text]);
-    this.#ownLogs.tell(level, text, about);
+    this.#ownLogs.send(level, text, about);
   }
 
   /** Starts exporting the log of `up` to the services' log endpoint, which `variables` configure. */

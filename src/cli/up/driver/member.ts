@@ -20,7 +20,7 @@ export interface MemberSurroundings {
   launch(spec: ProcessSpec): ChildProcess;
   /** Lines of its output, in order. */
   heard(member: Member, lines: readonly string[]): void;
-  /** `reason`: the line of its output that says why it ended. */
+  /** `reason` is the line of the process's output that says why it exited. */
   report(member: Member, report: SupervisorReport, reason: string | undefined): void;
   /** Called when a process is spawned, and when it has exited. */
   born(pid: number): void;
@@ -70,7 +70,7 @@ export class Member {
     this.#isRetired = true;
   }
 
-  tell(command: Command): void {
+  send(command: Command): void {
     if (this.#isRetired && (command === 'start' || command === 'restart')) return;
     this.#happened({ kind: command, atMs: performance.now() });
   }
@@ -189,9 +189,9 @@ export class Member {
       stream?.on('error', () => {});
     }
     child.on('message', (message) => {
-      const said = saidIn(message);
-      if (said !== undefined && child === this.#child) {
-        this.#happened({ kind: 'said', atMs: performance.now(), ...said });
+      const status = statusIn(message);
+      if (status !== undefined && child === this.#child) {
+        this.#happened({ kind: 'said', atMs: performance.now(), ...status });
       }
     });
   }
@@ -235,13 +235,13 @@ function signalGroup(leaderPid: number, signal: NodeJS.Signals): void {
   }
 }
 
-function saidIn(message: unknown): StatusReport | undefined {
+function statusIn(message: unknown): StatusReport | undefined {
   if (typeof message !== 'object' || message === null) return undefined;
   const { type, state, incarnation, listed } = message as Readonly<Record<string, unknown>>;
-  const said = reportedStates.find((each) => each === state);
-  if (type !== 'state' || said === undefined) return undefined;
+  const known = reportedStates.find((each) => each === state);
+  if (type !== 'state' || known === undefined) return undefined;
   return {
-    state: said,
+    state: known,
     incarnation: typeof incarnation === 'string' ? incarnation : undefined,
     listed: typeof listed === 'boolean' ? listed : undefined,
   };

@@ -5,10 +5,10 @@ import { OwnLogs } from './own-logs.ts';
 it('exports the lines of up about an instance as that instance, even before open', async () => {
   const sink = await OtlpSink.start();
   const logs = new OwnLogs();
-  logs.tell('info', 'Starting a-1, a-2.');
-  logs.tell('warn', 'a-1 was killed.', { service: 'a', instance: 'a-1' });
+  logs.send('info', 'Starting a-1, a-2.');
+  logs.send('warn', 'a-1 was killed.', { service: 'a', instance: 'a-1' });
   await logs.open({ OTEL_EXPORTER_OTLP_ENDPOINT: sink.url });
-  logs.tell('info', 'a-2 has stopped.', { service: 'a', instance: 'a-2' });
+  logs.send('info', 'a-2 has stopped.', { service: 'a', instance: 'a-2' });
   const all = await sink.find((each) => (each.logs.length === 3 ? each.logs : undefined));
   const told = all.map(({ resource, severityText, body }) => {
     return `${resource['service.name']} ${resource['service.instance.id']} ${severityText} ${body}`;

@@ -23,9 +23,9 @@ export class OwnLogs {
   readonly #exporters = new Map<string, Exporter>();
   #isOpen = false;
 
-  tell(level: LogRecord['level'], text: string, about: About = itself): void {
-    const said = about === itself ? ` ${text}` : ` holdfast up: ${text}`;
-    const record = { wallMs: Date.now(), level, text: said, fields: {}, bound: {}, trace: undefined };
+  send(level: LogRecord['level'], text: string, about: About = itself): void {
+    const message = about === itself ? ` ${text}` : ` holdfast up: ${text}`;
+    const record = { wallMs: Date.now(), level, text: message, fields: {}, bound: {}, trace: undefined };
     void this.#opened.promise.then((create) => {
       if (create === undefined) return;
       const { service, instance } = about;

@@ -19,6 +19,6 @@ export function deregister(
     agent: false,
   });
   sent.on('error', () => {});
-  sent.on('response', (answer) => answer.resume());
+  sent.on('response', (response) => response.resume());
   sent.end();
 }

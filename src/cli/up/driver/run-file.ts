@@ -43,13 +43,13 @@ export function isAlive({ pid, startTicks }: RunRecord): boolean {
 }
 
 /**
- * Throws the file system's error if the record cannot be written or replaced. `answers` checks whether the
+ * Throws the file system's error if the record cannot be written or replaced. `responds` checks whether the
  * control server of a record whose process is alive responds.
  */
 export async function claimFolder(
   folder: string,
   record: RunRecord,
-  answers: (holder: RunRecord) => Promise<boolean>,
+  responds: (holder: RunRecord) => Promise<boolean>,
 ): Promise<Claim> {
   const startedMs = performance.now();
   let replaced: RunRecord | undefined;
@@ -58,7 +58,7 @@ export async function claimFolder(
     if (create(folder, record)) return { ok: true, replaced };
     const found = readRunFile(folder);
     const holder = found.kind === 'record' ? found.record : undefined;
-    if (holder !== undefined && isAlive(holder) && (await answers(holder))) return { ok: false, holder };
+    if (holder !== undefined && isAlive(holder) && (await responds(holder))) return { ok: false, holder };
     if (found.kind === 'unreadable') {
       if (isFileSystemError(found.error)) throw found.error;
       if (performance.now() - startedMs < limits.recordHealMaxMs) {

@@ -21,7 +21,7 @@ export class NodeDiskFile implements DiskFile {
   readonly #gate: Gate;
   /** A write is followed by a sync: for files that are written through where the system cannot do it. */
   readonly #syncsWrites: boolean;
-  #underWay = 0;
+  #inFlight = 0;
   #closing: (() => void) | undefined;
   #closed = false;
 
@@ -102,7 +102,7 @@ export class NodeDiskFile implements DiskFile {
     }
     this.#closed = true;
     this.#closing = () => close(this.#descriptor, (error) => done(ended(error ?? null)));
-    if (this.#underWay === 0) this.#closing();
+    if (this.#inFlight === 0) this.#closing();
   }
 
   #act<T>(need: 'room' | 'nothing', done: Done<T>, start: (settle: Done<T>) => void): void {
@@ -110,10 +110,10 @@ export class NodeDiskFile implements DiskFile {
       refuseClosed(done);
       return;
     }
-    this.#underWay++;
+    this.#inFlight++;
     const settle: Done<T> = (outcome) => {
-      this.#underWay--;
-      if (this.#underWay === 0) this.#closing?.();
+      this.#inFlight--;
+      if (this.#inFlight === 0) this.#closing?.();
       done(outcome);
     };
     this.#gate(

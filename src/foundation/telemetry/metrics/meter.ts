@@ -16,7 +16,7 @@ export const durationBounds: readonly number[] = [
 export type ReportValue = (value: number, ...attributes: readonly Value[]) => void;
 
 /** Reads a value that is kept elsewhere, at each collection. */
-export type Reading = (tell: ReportValue) => void;
+export type Reading = (report: ReportValue) => void;
 
 /** Threads that serve the same port. */
 export interface OtherThreads {
@@ -120,11 +120,11 @@ export class Meter {
 
 function pointsOf(readings: readonly Reading[], names: readonly string[]): ValuePoint[] {
   const points: ValuePoint[] = [];
-  const tell: ReportValue = (value, ...values) => {
+  const report: ReportValue = (value, ...values) => {
     if (Number.isFinite(value) && points.length < limits.seriesMax) {
       points.push({ attributes: attributesOf(names, values), value });
     }
   };
-  for (const read of readings) read(tell);
+  for (const read of readings) read(report);
   return points;
 }

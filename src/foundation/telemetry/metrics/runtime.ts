@@ -22,19 +22,19 @@ function watchProcess(meter: Meter): void {
   meter.total(
     { name: 'process.cpu.time', unit: 's', description: 'Processor time used, all threads together.' },
     ['cpu.mode'],
-    (tell) => {
+    (report) => {
       const { user, system } = process.cpuUsage();
-      tell(user / 1e6, 'user');
-      tell(system / 1e6, 'system');
+      report(user / 1e6, 'user');
+      report(system / 1e6, 'system');
     },
   );
-  meter.gauge({ name: 'process.memory.usage', unit: 'By', description: 'Resident memory.' }, [], (tell) =>
-    tell(process.memoryUsage.rss()),
+  meter.gauge({ name: 'process.memory.usage', unit: 'By', description: 'Resident memory.' }, [], (report) =>
+    report(process.memoryUsage.rss()),
   );
   meter.gauge(
     { name: 'process.uptime', unit: 's', description: 'Time since the process started.' },
     [],
-    (tell) => tell(process.uptime()),
+    (report) => report(process.uptime()),
   );
 }
 
@@ -42,12 +42,12 @@ function watchHeap(meter: Meter): void {
   meter.gauge(
     { name: 'v8js.memory.heap.used', unit: 'By', description: 'Heap that objects take up.' },
     [],
-    (tell) => tell(getHeapStatistics().used_heap_size),
+    (report) => report(getHeapStatistics().used_heap_size),
   );
   meter.gauge(
     { name: 'v8js.memory.heap.max', unit: 'By', description: 'Heap at which V8 gives up.' },
     [],
-    (tell) => tell(getHeapStatistics().heap_size_limit),
+    (report) => report(getHeapStatistics().heap_size_limit),
   );
 }
 
@@ -60,7 +60,7 @@ function watchEventLoop(meter: Meter): ReturnType<typeof monitorEventLoopDelay> 
   const watch = (part: string, description: string, readNs: () => number): void => {
     const info = { name: `nodejs.eventloop.delay.${part}`, unit: 's', description };
     // The monitor measures the time between ticks, so its own interval is subtracted to get the delay.
-    meter.gauge(info, [], (tell) => tell(Math.max(0, readNs() / 1e9 - resolutionMs / 1e3)));
+    meter.gauge(info, [], (report) => report(Math.max(0, readNs() / 1e9 - resolutionMs / 1e3)));
   };
   watch('p50', 'Half the time the event loop was no later than this.', () => delay.percentile(50));
   watch('p99', 'Nearly always it was no later than this.', () => delay.percentile(99));
@@ -77,9 +77,9 @@ function watchEventLoop(meter: Meter): ReturnType<typeof monitorEventLoopDelay> 
       description: 'Share of the time in which the event loop was busy, since the last look.',
     },
     [],
-    (tell) => {
+    (report) => {
       const now = performance.eventLoopUtilization();
-      tell(performance.eventLoopUtilization(now, before).utilization);
+      report(performance.eventLoopUtilization(now, before).utilization);
       before = now;
     },
   );

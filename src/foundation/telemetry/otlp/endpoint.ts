@@ -86,12 +86,12 @@ export class Endpoint {
       if (bytes.length > limits.responseBytesMax) break;
     }
     const { message, rejected } = explanationOf(bytes, String(headers['content-type']), statusCode < 300);
-    const said = message === '' ? '' : `: ${this.#redacted(message)}`;
+    const detail = message === '' ? '' : `: ${this.#redacted(message)}`;
     if (statusCode < 300) {
-      if (rejected === 0 && said === '') return { outcome: 'taken' };
-      return { outcome: 'taken', problem: `the backend rejected ${rejected} records${said}` };
+      if (rejected === 0 && detail === '') return { outcome: 'taken' };
+      return { outcome: 'taken', problem: `the backend rejected ${rejected} records${detail}` };
     }
-    const problem = `the backend responded ${statusCode}${said}`;
+    const problem = `the backend responded ${statusCode}${detail}`;
     if (!retryable.has(statusCode)) return { outcome: 'refused', problem };
     const after = String(headers['retry-after']);
     const afterMs = Number(after) * 1e3 || Date.parse(after) - Date.parse(String(headers.date)) || 0;

@@ -62,11 +62,11 @@ export class Exporter {
       unit: '{record}',
       description: 'Spans and log records, by what became of them.',
     };
-    meter.total(info, ['holdfast.signal', 'holdfast.outcome'], (tell) => {
+    meter.total(info, ['holdfast.signal', 'holdfast.outcome'], (report) => {
       for (const [signal, processor] of Object.entries({ spans: this.#spans, logs: this.#logs })) {
         if (processor === undefined) continue;
         for (const outcome of ['taken', 'dropped', 'refused'] as const) {
-          tell(processor[outcome], signal, outcome);
+          report(processor[outcome], signal, outcome);
         }
       }
     });

@@ -34,11 +34,11 @@ export class Attempt<Token> {
   patienceMs = 0;
   /** When the call tries another instance, or infinity if it never does. */
   dueMs = Number.POSITIVE_INFINITY;
-  isUnderWay = true;
+  isInFlight = true;
   /** The attempt has exceeded `patienceMs`, which counted against its instance, and is still running. */
   isOverdue = false;
   /** When the headers of a successful response arrived; undefined until then. */
-  answeringSinceMs: number | undefined;
+  respondingSinceMs: number | undefined;
   passedOver: readonly PassedOver[] | undefined;
   sending: Sending | undefined;
   /** The parent span id that the driver sends to the instance. */
@@ -55,8 +55,8 @@ export class Attempt<Token> {
     this.isProbe = endpoint.breaker.isProbing;
   }
 
-  get isAnswering(): boolean {
-    return this.answeringSinceMs !== undefined;
+  get isResponding(): boolean {
+    return this.respondingSinceMs !== undefined;
   }
 
   /**

@@ -15,7 +15,7 @@ export class Endpoint {
   inFlight = 0;
   streams = 0;
   /** Attempts in flight that are not waiting for response headers, which have arrived or may never arrive. */
-  #answering = 0;
+  #responding = 0;
   readonly breaker = new Breaker();
   readonly recent = new RecentOutcomes();
   readonly latency: PeakLatency;
@@ -91,8 +91,8 @@ export class Endpoint {
   }
 
   /** Applies the instance's Retry-After. */
-  avoidFor(askedMs: number, nowMs: number): void {
-    this.avoidUntilMs = nowMs + Math.min(askedMs, limits.retryAfterMaxMs);
+  avoidFor(requestedMs: number, nowMs: number): void {
+    this.avoidUntilMs = nowMs + Math.min(requestedMs, limits.retryAfterMaxMs);
   }
 
   /** Records an attempt timeout. Concurrent timeouts count once. */
@@ -122,8 +122,8 @@ export class Endpoint {
       this.streams += 1;
       return;
     }
-    if (terms.isStream === true) this.#answering += 1;
-    else if (this.inFlight === this.#answering) this.#silentSinceMs = nowMs;
+    if (terms.isStream === true) this.#responding += 1;
+    else if (this.inFlight === this.#responding) this.#silentSinceMs = nowMs;
     this.inFlight += 1;
   }
 
@@ -133,24 +133,24 @@ export class Endpoint {
       this.released(terms, false);
       this.streams += 1;
     } else if (terms.isStream !== true) {
-      this.#answering += 1;
+      this.#responding += 1;
     }
   }
 
-  released(terms: CallTerms, isAnswering: boolean): void {
-    if (takesPlace(terms, isAnswering)) {
+  released(terms: CallTerms, isResponding: boolean): void {
+    if (takesPlace(terms, isResponding)) {
       this.inFlight -= 1;
-      if (isAnswering || terms.isStream === true) this.#answering -= 1;
+      if (isResponding || terms.isStream === true) this.#responding -= 1;
     } else {
       this.streams -= 1;
     }
     assert(this.inFlight >= 0 && this.streams >= 0, 'in-flight is never negative');
-    assert(this.#answering >= 0 && this.#answering <= this.inFlight, 'those that answer are in flight');
+    assert(this.#responding >= 0 && this.#responding <= this.inFlight, 'those that answer are in flight');
   }
 
   /** Returns how long the instance has been silent while an attempt is waiting. */
   silentMs(nowMs: number): number {
-    return this.inFlight === this.#answering ? 0 : nowMs - this.#silentSinceMs;
+    return this.inFlight === this.#responding ? 0 : nowMs - this.#silentSinceMs;
   }
 
   /** Returns the latency penalty for the latest failure. */

@@ -40,7 +40,7 @@ export class OutcomeRecorder {
     }
     endpoint.reached(nowMs);
     if (outcome.type === 'failed') this.#bad(attempt, 'it broke off', nowMs);
-    else this.#answered(attempt, outcome, nowMs);
+    else this.#onResponse(attempt, outcome, nowMs);
   }
 
   /** Records a successful response at its headers, because its body may take hours. */
@@ -62,7 +62,7 @@ export class OutcomeRecorder {
   timedOut(attempt: Attempt<unknown>, nowMs: number): void {
     if (isStale(attempt)) return;
     // The service may have become slower as a whole.
-    if (!attempt.isAnswering) this.#attemptTimeout.answered(nowMs - attempt.sentAtMs, nowMs);
+    if (!attempt.isResponding) this.#attemptTimeout.answered(nowMs - attempt.sentAtMs, nowMs);
     attempt.endpoint.silent(attempt.sentAtMs, nowMs);
     this.#bad(attempt, 'it did not respond in time', nowMs);
   }
@@ -82,7 +82,7 @@ export class OutcomeRecorder {
     if (attempt.isProbe) endpoint.breaker.freeProbe(nowMs);
     // The wait so far is only a lower bound on the latency.
     const waitedMs = nowMs - attempt.sentAtMs;
-    const isAwaited = call.terms.isStream !== true && !attempt.isAnswering;
+    const isAwaited = call.terms.isStream !== true && !attempt.isResponding;
     if (isAwaited && waitedMs > endpoint.latency.at(nowMs)) endpoint.latency.sample(waitedMs, nowMs);
     return false;
   }
@@ -93,15 +93,15 @@ export class OutcomeRecorder {
    * a stream, or of a body that is still arriving, does not count.
    */
   #isSilent(attempt: Attempt<unknown>, why: GivenUp, nowMs: number): boolean {
-    const { call, isAnswering, sending } = attempt;
+    const { call, isResponding, sending } = attempt;
     if (call.terms.isStream === true) return false;
-    if (isAnswering) return why === 'late' && sending?.isStalled === true;
+    if (isResponding) return why === 'late' && sending?.isStalled === true;
     const waitedMs = nowMs - attempt.sentAtMs;
     if (why === 'late') return this.#attemptTimeout.isLong(waitedMs, nowMs);
     return waitedMs >= Math.max(attempt.patienceMs, limits.attemptTimeoutMinMs);
   }
 
-  #answered(
+  #onResponse(
     attempt: Attempt<unknown>,
     outcome: Extract<Outcome, { type: 'answered' }>,
     nowMs: number,
@@ -110,7 +110,7 @@ export class OutcomeRecorder {
     switch (outcome.verdict) {
       case 'ok':
         // The headers gave the latency. A stream without them gives none: a watch may be silent for hours.
-        if (!attempt.isAnswering && call.terms.isStream !== true) this.#quick(attempt, nowMs);
+        if (!attempt.isResponding && call.terms.isStream !== true) this.#quick(attempt, nowMs);
         this.#good(attempt, nowMs);
         return;
       case 'limited':
@@ -143,7 +143,7 @@ export class OutcomeRecorder {
     // The call already failed elsewhere, so the request may be at fault. Counting it would let a few requests
     // that always fail single out the instance that receives the retries.
     if (isEcho) return;
-    const saysNothing = call.terms.isStream === true || attempt.isAnswering;
+    const saysNothing = call.terms.isStream === true || attempt.isResponding;
     const waitedMs = saysNothing ? 0 : nowMs - attempt.sentAtMs;
     // A fast failure says nothing about the latency of real responses.
     if (waitedMs > endpoint.latency.at(nowMs)) endpoint.latency.sample(waitedMs, nowMs);

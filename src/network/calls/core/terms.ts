@@ -25,7 +25,7 @@ export interface CallTerms {
 }
 
 /** Whether the call counts towards the in-flight limit of an instance. */
-export function takesPlace(terms: CallTerms, isAnswering = false): boolean {
-  if (terms.becomesStream === true) return !isAnswering;
+export function takesPlace(terms: CallTerms, isResponding = false): boolean {
+  if (terms.becomesStream === true) return !isResponding;
   return terms.isStream !== true || terms.isCounted === true;
 }

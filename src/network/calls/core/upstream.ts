@@ -179,7 +179,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   }
 
   #ended(attempt: Attempt<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
-    if (!attempt.isUnderWay) return [];
+    if (!attempt.isInFlight) return [];
     this.#release(attempt, nowMs);
     this.#learning.ended(attempt, outcome, nowMs);
     return this.#concluded(attempt, outcome, nowMs);
@@ -187,15 +187,15 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
 
   #concluded(attempt: Attempt<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
     const { call } = attempt;
-    const isAnswer = outcome.type === 'answered';
-    if (isAnswer) call.answered = attempt;
+    const isResponse = outcome.type === 'answered';
+    if (isResponse) call.answered = attempt;
     if (outcome.type === 'failed') call.lastError = outcome.error;
     if (!provablyUnsent(outcome)) {
       call.mayHaveExecuted = true;
       // This outcome supersedes an earlier response, unless the request was never sent.
-      if (!isAnswer) call.answered = undefined;
+      if (!isResponse) call.answered = undefined;
     }
-    if (isAnswer && outcome.verdict === 'ok') {
+    if (isResponse && outcome.verdict === 'ok') {
       // This is the common case, with no other attempt in flight.
       if (call.first === undefined) return this.#deliver(call);
       return [...this.#abandonAll(call, 'beaten', nowMs), ...this.#deliver(call)];
@@ -209,7 +209,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
       return this.#retry(call, outcome, nowMs);
     }
     const aborts = this.#abandonAll(call, 'beaten', nowMs);
-    return [...aborts, ...(isAnswer ? this.#deliver(call) : this.#giveBack(call, outcome.error))];
+    return [...aborts, ...(isResponse ? this.#deliver(call) : this.#giveBack(call, outcome.error))];
   }
 
   #retry(call: Call<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
@@ -223,12 +223,12 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   }
 
   #committed(attempt: Attempt<Token>, isStream: boolean, nowMs: number): Effects<Token> {
-    const { call, isUnderWay } = attempt;
-    if (!isUnderWay) return [];
+    const { call, isInFlight } = attempt;
+    if (!isInFlight) return [];
     attempt.discount(nowMs);
     this.#learning.committed(attempt, nowMs);
     call.commit(isStream);
-    attempt.answeringSinceMs = nowMs;
+    attempt.respondingSinceMs = nowMs;
     attempt.endpoint.answers(call.terms);
     attempt.dueMs = Number.POSITIVE_INFINITY;
     return [...this.#abandonAll(call, 'beaten', nowMs, attempt), ...this.#wait(call)];
@@ -239,8 +239,8 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     call.first?.discount(nowMs);
     call.second?.discount(nowMs);
     if (nowMs >= call.deadlineMs) {
-      const isUnderWay = call.first !== undefined;
-      return isUnderWay
+      const isInFlight = call.first !== undefined;
+      return isInFlight
         ? this.#givenUp(call, pastDeadline(this.#service, call), 'late', nowMs)
         : this.#late(call);
     }
@@ -364,8 +364,8 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   #release(attempt: Attempt<Token>, nowMs: number): void {
     attempt.discount(nowMs);
     const { call } = attempt;
-    attempt.isUnderWay = false;
-    attempt.endpoint.released(call.terms, attempt.isAnswering);
+    attempt.isInFlight = false;
+    attempt.endpoint.released(call.terms, attempt.isResponding);
     call.attemptEnded(attempt);
   }
 

@@ -212,7 +212,7 @@ export class UpstreamDriver implements Upstream {
     }
     // A fault that a drill injected for this instance delays or cuts off the attempt.
     host.clock.setTimer(disturbance.delayMs, () => {
-      if (!attempt.isUnderWay) return;
+      if (!attempt.isInFlight) return;
       if (!disturbance.drop) {
         this.#hand(attempt, target);
         return;
@@ -271,7 +271,7 @@ export class UpstreamDriver implements Upstream {
   }
 
   keptWaiting(attempt: Attempt<Exchange>, isKept: boolean): void {
-    if (!attempt.isUnderWay) return;
+    if (!attempt.isInFlight) return;
     this.#step({ type: 'kept-waiting', attempt, isKept, nowMs: this.#options.host.clock.nowMs() });
   }
 
@@ -281,7 +281,7 @@ export class UpstreamDriver implements Upstream {
 
   settled(attempt: Attempt<Exchange>, outcome: Outcome): void {
     // The attempt was aborted in this step, which has been reported already.
-    if (!attempt.isUnderWay) return;
+    if (!attempt.isInFlight) return;
     const { nowMs } = this;
     this.#eventAtMs = nowMs;
     if (outcome.type === 'failed') this.#reportAttempt(attempt, 'error', outcome.error);
@@ -313,7 +313,7 @@ export class UpstreamDriver implements Upstream {
       endedAtMs,
       latencyMs: endedAtMs - attempt.sentAtMs,
       // Request chunks sent during the response move the start time, so this can be negative.
-      waitedMs: Math.max(0, (attempt.answeringSinceMs ?? endedAtMs) - attempt.sentAtMs),
+      waitedMs: Math.max(0, (attempt.respondingSinceMs ?? endedAtMs) - attempt.sentAtMs),
       result,
       status,
       error,

@@ -50,18 +50,18 @@ export class StreamExchange extends Exchange {
       const text = 'The stream was refused, and has sent too much to be repeated at another instance.';
       throw new HoldfastError('unavailable', text, { retryable: false, mayHaveExecuted: false });
     }
-    let hasAnswered = false;
+    let hasResponded = false;
     const sink: CallSink = {
       message: (bytes) => {
-        if (!hasAnswered) {
-          hasAnswered = true;
+        if (!hasResponded) {
+          hasResponded = true;
           target.committed();
         }
         this.answers.push(bytes);
       },
       ended: (error) => {
         const failure = error && failureOf(target, error);
-        target.settled(this.#outcome(failure, hasAnswered));
+        target.settled(this.#outcome(failure, hasResponded));
       },
     };
     const { path, headers } = this.#request;
@@ -84,9 +84,9 @@ export class StreamExchange extends Exchange {
   }
 
   /** A first message counts as a response, however the stream ended. */
-  #outcome(error: HoldfastError | undefined, hasAnswered: boolean): Outcome {
+  #outcome(error: HoldfastError | undefined, hasResponded: boolean): Outcome {
     if (error === undefined) return { type: 'answered', verdict: 'ok', status: 0 };
-    if (!error.answered && !hasAnswered) return { type: 'failed', error };
+    if (!error.answered && !hasResponded) return { type: 'failed', error };
     this.#error = error;
     const verdict = error.answered ? verdictOf(error) : 'failed';
     return { type: 'answered', verdict, status: error.grpcStatus };

@@ -143,13 +143,13 @@ async function stream<I extends DescMessage, O extends DescMessage>(
   const abandoned = new AbortController();
   const { signal } = options;
   // A stream has no timeout by default, other than the maximum for any call.
-  const asked = options.timeoutMs ?? limits.callTimeoutMsMax;
+  const requestedMs = options.timeoutMs ?? limits.callTimeoutMsMax;
   caller.start(service, exchange, {
     ...caller.terms(service, options.preferences, context, false),
     context,
     isStream: true,
     attemptTimeoutMs: undefined,
-    timeoutMs: caller.timeoutMs(asked, context),
+    timeoutMs: caller.timeoutMs(requestedMs, context),
     signal: signal === undefined ? abandoned.signal : AbortSignal.any([signal, abandoned.signal]),
   });
   return {

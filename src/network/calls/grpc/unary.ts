@@ -24,13 +24,13 @@ export interface UnaryRequest {
 export class UnaryExchange extends Exchange<UnaryAttempt> {
   readonly #connections: GrpcConnections;
   readonly #request: UnaryRequest;
-  readonly #resolve: (answer: UnaryResult) => void;
+  readonly #resolve: (response: UnaryResult) => void;
   readonly #reject: (error: HoldfastError) => void;
 
   constructor(
     connections: GrpcConnections,
     request: UnaryRequest,
-    resolve: (answer: UnaryResult) => void,
+    resolve: (response: UnaryResult) => void,
     reject: (error: HoldfastError) => void,
   ) {
     super();

@@ -36,7 +36,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
   #isDispatching = false;
   /** Part of the request may have reached the instance. */
   #hasLeft = false;
-  #hasAnswerBegun = false;
+  #hasResponseBegun = false;
   #resends = 0;
 
   constructor(pools: Pools, target: Target, message: OutgoingMessage) {
@@ -71,7 +71,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
 
   /** The first byte of a response. */
   onResponseStarted(): void {
-    this.#hasAnswerBegun = true;
+    this.#hasResponseBegun = true;
   }
 
   abstract onResponseStart(
@@ -118,7 +118,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
   #mayGoAgain(cause: Error): boolean {
     if (this.#resends >= limits.closedOnUsMax || !this.#pools.hadServed(cause)) return false;
     if (!this.#hasLeft) return true;
-    if (!this.#message.isRepeatable || this.#hasAnswerBegun) return false;
+    if (!this.#message.isRepeatable || this.#hasResponseBegun) return false;
     const number = this.target.resend();
     if (number === undefined) return false;
     setHeader(this.#message, attemptHeader, String(number));

@@ -22,7 +22,7 @@ export class ServiceDispatcher extends BaseDispatcher {
   readonly #pools: Pools;
   readonly #service: string | undefined;
   readonly #preferences: CallPreferences;
-  readonly #underWay = new Set<Relay>();
+  readonly #inFlight = new Set<Relay>();
   #state: 'open' | 'closed' | 'destroyed' = 'open';
   #whenIdle = Promise.withResolvers<void>();
 
@@ -61,7 +61,7 @@ export class ServiceDispatcher extends BaseDispatcher {
       relay.fail(new HoldfastError('failed_precondition', `This dispatcher is ${this.#state}.`));
       return false;
     }
-    this.#underWay.add(relay);
+    this.#inFlight.add(relay);
     try {
       relay.start();
       if (!relay.isOver) this.#start(options, relay, abandoned.signal, (made) => (exchange = made));
@@ -116,8 +116,8 @@ export class ServiceDispatcher extends BaseDispatcher {
   }
 
   #ended(relay: Relay): void {
-    this.#underWay.delete(relay);
-    if (this.#state !== 'open' && this.#underWay.size === 0) this.#whenIdle.resolve();
+    this.#inFlight.delete(relay);
+    if (this.#state !== 'open' && this.#inFlight.size === 0) this.#whenIdle.resolve();
   }
 
   /** Waits for this dispatcher's calls to finish. The parent `Calls` stays open. */
@@ -138,12 +138,12 @@ export class ServiceDispatcher extends BaseDispatcher {
     this.#state = 'destroyed';
     const cause = error ?? undefined;
     const why = new HoldfastError('cancelled', 'The dispatcher of this call was destroyed.', { cause });
-    for (const relay of [...this.#underWay]) relay.abort(why);
+    for (const relay of [...this.#inFlight]) relay.abort(why);
     return this.#settled(callback);
   }
 
   #settled(callback: Callback | undefined): Promise<void> | undefined {
-    if (this.#underWay.size === 0) this.#whenIdle.resolve();
+    if (this.#inFlight.size === 0) this.#whenIdle.resolve();
     if (callback === undefined) return this.#whenIdle.promise;
     this.#whenIdle.promise.then(callback);
     return undefined;

@@ -23,13 +23,13 @@ export interface OutgoingRequest {
 export class HttpExchange extends Exchange<WholeAttempt> {
   readonly #pools: Pools;
   readonly request: OutgoingRequest;
-  readonly resolve: (answer: CallResponse) => void;
+  readonly resolve: (response: CallResponse) => void;
   readonly #reject: (error: HoldfastError) => void;
 
   constructor(
     pools: Pools,
     request: OutgoingRequest,
-    resolve: (answer: CallResponse) => void,
+    resolve: (response: CallResponse) => void,
     reject: (error: HoldfastError) => void,
   ) {
     super();

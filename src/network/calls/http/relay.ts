@@ -42,7 +42,7 @@ export class Relay implements Dispatcher.DispatchController {
   }
 
   start(): void {
-    this.#tell(() => this.#handler.onRequestStart?.(this, null));
+    this.#emit(() => this.#handler.onRequestStart?.(this, null));
   }
 
   /** Cancels the call. As in undici, the reason reaches the handler unchanged. */
@@ -67,20 +67,20 @@ export class Relay implements Dispatcher.DispatchController {
     this.#source = source;
     this.rawHeaders = raw;
     if (this.paused) source.pause();
-    this.#tell(() => {
+    this.#emit(() => {
       this.#handler.onResponseStarted?.();
       this.#handler.onResponseStart?.(this, status, headers as Record<string, string>, statusText);
     });
   }
 
   data(chunk: Buffer): void {
-    this.#tell(() => this.#handler.onResponseData?.(this, chunk));
+    this.#emit(() => this.#handler.onResponseData?.(this, chunk));
   }
 
   end(trailers: ResponseHeaders, raw: RawHeaders): void {
     if (this.isOver) return;
     this.rawTrailers = raw;
-    this.#tell(() => this.#handler.onResponseEnd?.(this, trailers as Record<string, string>));
+    this.#emit(() => this.#handler.onResponseEnd?.(this, trailers as Record<string, string>));
     this.#over();
   }
 
@@ -96,7 +96,7 @@ export class Relay implements Dispatcher.DispatchController {
     }
   }
 
-  #tell(say: () => void): void {
+  #emit(say: () => void): void {
     if (this.isOver) return;
     try {
       say();

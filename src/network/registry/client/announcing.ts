@@ -54,12 +54,12 @@ export class Announcing {
       case 'put': {
         const { attempt, instance, sequence } = effect;
         const request = { service, instance, leaseMs, sequence };
-        this.#giveUp = transport.put(registry, request, (answer) => this.#answered(attempt, answer));
+        this.#giveUp = transport.put(registry, request, (response) => this.#onResponse(attempt, response));
         return;
       }
       case 'delete': {
         const { id, incarnation } = effect.instance;
-        const done = (answer: RegistrationResponse) => this.#answered(effect.attempt, answer);
+        const done = (response: RegistrationResponse) => this.#onResponse(effect.attempt, response);
         this.#giveUp = transport.remove(registry, { service, id, incarnation }, done);
         return;
       }
@@ -80,7 +80,7 @@ export class Announcing {
     }
   }
 
-  #answered(attempt: number, answer: RegistrationResponse): void {
+  #onResponse(attempt: number, answer: RegistrationResponse): void {
     const { clock, random } = this.#options.host;
     this.#step({ type: 'answered', attempt, nowMs: clock.nowMs(), random: random.fraction(), answer });
   }

@@ -40,8 +40,8 @@ export interface Announcement {
   /** Sends the new state to the registries at once. */
   setState(state: InstanceState): void;
   /**
-   * Takes the instance off the lists. `done` is called once, within a second, registries up or not: true
-   * when all of them confirmed.
+   * Takes the instance off the lists. `done` is called once, within a second, even if a registry is down.
+   * It receives true if all registries confirmed.
    */
   withdraw(done: (confirmed: boolean) => void): void;
 }

@@ -39,7 +39,7 @@ export class HttpTransport implements RegistryTransport {
     return abort;
   }
 
-  put(registry: string, request: PutCall, done: (answer: RegistrationResponse) => void): () => void {
+  put(registry: string, request: PutCall, done: (response: RegistrationResponse) => void): () => void {
     const { service, instance, leaseMs, sequence } = request;
     const { id, metadata, ...described } = instance;
     const body: PutBody = {
@@ -57,7 +57,11 @@ export class HttpTransport implements RegistryTransport {
     );
   }
 
-  remove(registry: string, request: RemoveCall, done: (answer: RegistrationResponse) => void): () => void {
+  remove(
+    registry: string,
+    request: RemoveCall,
+    done: (response: RegistrationResponse) => void,
+  ): () => void {
     const { service, id, incarnation } = request;
     const path = `${paths.instance(service, id)}?incarnation=${encodeURIComponent(incarnation)}`;
     return this.#write(
@@ -76,7 +80,7 @@ export class HttpTransport implements RegistryTransport {
     registry: string,
     { path, ...request }: Omit<HttpRequest, 'url'> & { readonly path: string },
     read: ReadReply,
-    done: (answer: RegistrationResponse) => void,
+    done: (response: RegistrationResponse) => void,
   ): () => void {
     const headers =
       this.#key === undefined ? request.headers : { ...request.headers, [keyHeader]: this.#key };

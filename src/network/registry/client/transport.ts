@@ -8,8 +8,8 @@ import type { Position } from '../watch-frame.ts';
  */
 export interface RegistryTransport {
   watch(registry: string, service: string, from: Position | undefined, listener: WatchListener): () => void;
-  put(registry: string, request: PutCall, done: (answer: RegistrationResponse) => void): () => void;
-  remove(registry: string, request: RemoveCall, done: (answer: RegistrationResponse) => void): () => void;
+  put(registry: string, request: PutCall, done: (response: RegistrationResponse) => void): () => void;
+  remove(registry: string, request: RemoveCall, done: (response: RegistrationResponse) => void): () => void;
   close(): Promise<void>;
 }
 

@@ -68,7 +68,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
       case 'answered':
         if (!this.#sending || event.attempt !== this.#attempt) break;
         this.#sending = false;
-        this.#answered(event.answer, event.nowMs, event.random);
+        this.#onResponse(event.answer, event.nowMs, event.random);
         break;
       case 'woken':
         this.#allowForPause(event.nowMs);
@@ -119,7 +119,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     this.#effects.push({ type: 'put', attempt, instance, sequence: this.#sequence.next() });
   }
 
-  #answered(answer: RegistrationResponse, nowMs: number, random: number): void {
+  #onResponse(answer: RegistrationResponse, nowMs: number, random: number): void {
     if (this.#phase === 'withdrawing') {
       if (answer.result === 'failed') this.#retry(nowMs, random);
       else this.#end(answer.result === 'removed' || answer.result === 'fenced');
@@ -166,7 +166,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     }
     this.#sending = false;
     this.#effects.push({ type: 'cancel', attempt: this.#attempt });
-    this.#answered({ result: 'failed', why: 'it did not respond in time' }, nowMs, random);
+    this.#onResponse({ result: 'failed', why: 'it did not respond in time' }, nowMs, random);
   }
 
   #end(confirmed: boolean): void {

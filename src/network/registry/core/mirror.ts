@@ -65,7 +65,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     this.#effects = [];
     switch (event.type) {
       case 'word':
-        this.#heard(event.word, event.nowMs);
+        this.#onStatus(event.word, event.nowMs);
         break;
       case 'loaded':
         this.#loaded(event);
@@ -97,7 +97,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     return this.#effects;
   }
 
-  #heard(word: StoreStatus, nowMs: number): void {
+  #onStatus(word: StoreStatus, nowMs: number): void {
     const wasAway = this.#isAway(nowMs);
     this.#failing = undefined;
     const isBehind = this.#ahead !== undefined && nowMs - this.#ahead.sinceMs > limits.storeBehindMs;

@@ -41,7 +41,7 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
   readonly #probed = new Map<string, Probed>();
   readonly #hold = new SelfPreservation();
   #lastProbe = 0;
-  #underWay = 0;
+  #inFlight = 0;
   #wakeMs: number | undefined;
   #effects: ProbingEffect[] = [];
 
@@ -72,7 +72,7 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
         this.#remove(event.id);
         break;
       case 'probed':
-        this.#answered(event.id, event.probe, event.outcome, event.nowMs);
+        this.#onProbed(event.id, event.probe, event.outcome, event.nowMs);
         break;
       case 'woken':
         this.#wakeMs = undefined;
@@ -108,10 +108,10 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
 
   #ended(probed: Probed): void {
     probed.probe = undefined;
-    this.#underWay -= 1;
+    this.#inFlight -= 1;
   }
 
-  #answered(id: string, probe: number, outcome: ProbeOutcome, nowMs: number): void {
+  #onProbed(id: string, probe: number, outcome: ProbeOutcome, nowMs: number): void {
     const probed = this.#probed.get(id);
     if (probed?.probe !== probe) return;
     this.#ended(probed);
@@ -190,14 +190,14 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
   }
 
   #startDue(nowMs: number): void {
-    if (this.#underWay >= limits.probesUnderWayMax) return;
+    if (this.#inFlight >= limits.probesUnderWayMax) return;
     const due = [...this.#probed.values()].filter(
       ({ probe, dueMs }) => probe === undefined && dueMs <= nowMs,
     );
     due.sort((left, right) => left.dueMs - right.dueMs);
-    for (const probed of due.slice(0, limits.probesUnderWayMax - this.#underWay)) {
+    for (const probed of due.slice(0, limits.probesUnderWayMax - this.#inFlight)) {
       const probe = ++this.#lastProbe;
-      this.#underWay += 1;
+      this.#inFlight += 1;
       probed.probe = probe;
       probed.dueMs = nowMs + limits.probeTimeoutMs;
       this.#effects.push({ type: 'probe', id: probed.id, probe });
@@ -206,7 +206,7 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
 
   /** While all probe slots are taken, a due probe waits for a slot, not for a timer. */
   #planWake(): void {
-    const isFull = this.#underWay >= limits.probesUnderWayMax;
+    const isFull = this.#inFlight >= limits.probesUnderWayMax;
     let nextMs = this.#hold.untilMs ?? Number.POSITIVE_INFINITY;
     for (const { probe, dueMs } of this.#probed.values()) {
       if (dueMs < nextMs && (probe !== undefined || !isFull)) nextMs = dueMs;

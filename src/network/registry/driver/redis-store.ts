@@ -36,7 +36,7 @@ export interface RedisStoreOptions extends StoreOptions {
 
 /**
  * Leases in Redis, for any number of registries at once: they list the same, and a watcher resumes by its
- * position at any of them. What is decided is decided in Redis, in one script; this registry's watchers are
+ * position at any of them. Every decision is made in Redis, in one script; this registry's watchers are
  * served from a mirror of the list that follows the changes.
  * @internal
  */
@@ -111,16 +111,16 @@ export class RedisStore implements RegistryStore {
   }
 
   put(request: PutRequest, done: (outcome: PutOutcome) => void): void {
-    const ask = (connection: RedisConnection) => this.#leases.put(connection, this.#run, request);
-    this.#ask(ask, done, ({ word, outcome: { decision, changed } }, untilMs) => {
+    const query = (connection: RedisConnection) => this.#leases.put(connection, this.#run, request);
+    this.#query(query, done, ({ word, outcome: { decision, changed } }, untilMs) => {
       if (changed) this.#whenReached(word, untilMs, () => done(decision));
       else done(decision);
     });
   }
 
   remove(request: RemoveRequest, done: (outcome: RemoveOutcome) => void): void {
-    const ask = (connection: RedisConnection) => this.#leases.remove(connection, this.#run, request);
-    this.#ask(ask, done, ({ word, outcome: removed }, untilMs) => {
+    const query = (connection: RedisConnection) => this.#leases.remove(connection, this.#run, request);
+    this.#query(query, done, ({ word, outcome: removed }, untilMs) => {
       const outcome = { result: 'done', removed, revision: word.position.revision } as const;
       if (removed) this.#whenReached(word, untilMs, () => done(outcome));
       else done(outcome);
@@ -128,8 +128,8 @@ export class RedisStore implements RegistryStore {
   }
 
   list(service: string | undefined, done: (outcome: ListOutcome) => void): void {
-    const ask = (connection: RedisConnection) => this.#leases.status(connection, this.#run);
-    this.#ask(ask, done, ({ word, held }, untilMs) =>
+    const query = (connection: RedisConnection) => this.#leases.status(connection, this.#run);
+    this.#query(query, done, ({ word, held }, untilMs) =>
       this.#whenReached(word, untilMs, (isReached) => {
         const { position, warming } = this.#mirror;
         if (!isReached || position === undefined) {
@@ -182,16 +182,16 @@ export class RedisStore implements RegistryStore {
     this.#link.close();
     this.#feed.close();
     this.#watchers.clear();
-    for (const told of this.#onBegun.splice(0)) told();
-    for (const told of [...this.#awaiting.values()]) told(false);
+    for (const notify of this.#onBegun.splice(0)) notify();
+    for (const notify of [...this.#awaiting.values()]) notify(false);
   }
 
   /**
    * `done` is called on failure. Otherwise `then` gets the reply, and the deadline for responding to the
    * caller.
    */
-  #ask<Outcome>(
-    ask: (connection: RedisConnection) => Promise<Reply<Outcome>>,
+  #query<Outcome>(
+    query: (connection: RedisConnection) => Promise<Reply<Outcome>>,
     done: (outcome: Unavailable) => void,
     then: (reply: Reply<Outcome>, untilMs: number) => void,
   ): void {
@@ -201,7 +201,7 @@ export class RedisStore implements RegistryStore {
       return;
     }
     const untilMs = this.#host.clock.nowMs() + limits.storeCommandMs;
-    ask(state).then(
+    query(state).then(
       (reply) => {
         for (const report of reply.reports) this.#observe(report);
         then(reply, untilMs);
@@ -214,24 +214,24 @@ export class RedisStore implements RegistryStore {
     return redisFailure(error, this.#address.shown).message;
   }
 
-  /** Calls `told` once the mirror has reached the store's status, or with false on timeout. */
-  #whenReached(word: StoreStatus, untilMs: number, told: (reached: boolean) => void): void {
+  /** Calls `notify` once the mirror has reached the store's status, or with false on timeout. */
+  #whenReached(word: StoreStatus, untilMs: number, notify: (reached: boolean) => void): void {
     if (this.#isClosed) {
-      told(false);
+      notify(false);
       return;
     }
     const { clock } = this.#host;
     const request = ++this.#lastNumber;
-    const tell = (reached: boolean): void => {
+    const finish = (reached: boolean): void => {
       timer.cancel();
       this.#awaiting.delete(request);
-      told(reached);
+      notify(reached);
     };
     const timer = clock.setTimer(Math.max(0, untilMs - clock.nowMs()), () => {
       this.#step({ type: 'give-up', request });
-      tell(false);
+      finish(false);
     });
-    this.#awaiting.set(request, tell);
+    this.#awaiting.set(request, finish);
     this.#step({ type: 'await', request, word });
   }
 
@@ -247,14 +247,14 @@ export class RedisStore implements RegistryStore {
       this.#leases
         .tick(state, this.#run)
         .then(
-          (reply) => this.#heard(reply),
+          (reply) => this.#onTick(reply),
           (error) => this.#failed(this.#whyOf(error)),
         )
         .finally(() => this.#tickLater(limits.tickMs));
     });
   }
 
-  #heard({ word, reports }: Reply<undefined>): void {
+  #onTick({ word, reports }: Reply<undefined>): void {
     if (this.#isClosed) return;
     if (this.#reached !== true) this.#observe({ type: 'store-reached' });
     this.#reached = true;
@@ -280,7 +280,7 @@ export class RedisStore implements RegistryStore {
       ({ word, outcome, reports }) => {
         for (const report of reports) this.#observe(report);
         this.#step({ type: 'loaded', nowMs: this.#host.clock.nowMs(), word, ...outcome });
-        for (const told of this.#onBegun.splice(0)) told();
+        for (const notify of this.#onBegun.splice(0)) notify();
       },
       (error) => fail(this.#whyOf(error)),
     );

@@ -29,7 +29,7 @@ export class Forwarder {
   readonly #options: ForwarderOptions;
   readonly #waiting: RawRequest[] = [];
   #waitingBytes = 0;
-  readonly #underWay = new Set<Promise<void>>();
+  readonly #inFlight = new Set<Promise<void>>();
   readonly #end = new AbortController();
   /** Failures since the last success. */
   #failures = 0;
@@ -47,34 +47,34 @@ export class Forwarder {
   offer(parcel: RawRequest): void {
     this.#waiting.push(parcel);
     this.#waitingBytes += parcel.body.length;
-    this.#makeRoom();
+    this.#evict();
     this.#send();
   }
 
   /** Makes a last attempt to send the queued requests. */
   async close(): Promise<void> {
-    this.#goOn();
+    this.#resume();
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#onIdle = resolve;
     const timer = this.#options.host.clock.setTimer(limits.forwardLastMs, resolve);
-    if (this.#waiting.length + this.#underWay.size > 0) await promise;
+    if (this.#waiting.length + this.#inFlight.size > 0) await promise;
     timer.cancel();
     this.#end.abort();
-    await Promise.all(this.#underWay);
+    await Promise.all(this.#inFlight);
     this.#pause?.cancel();
     const left = this.#waiting.splice(0).length;
     this.tally.dropped += left;
     if (left > 0) this.#options.log.warn({ error: 'Telemetry was not forwarded before the end.', left });
   }
 
-  #goOn(): void {
+  #resume(): void {
     this.#pause?.cancel();
     this.#pause = undefined;
     this.#send();
   }
 
   /** Evicts the oldest requests, since new telemetry matters more. */
-  #makeRoom(): void {
+  #evict(): void {
     while (this.#waitingBytes > limits.forwardBytesMax) {
       const oldest = this.#waiting.shift();
       if (oldest === undefined) return;
@@ -84,43 +84,47 @@ export class Forwarder {
   }
 
   #send(): void {
-    while (this.#pause === undefined && this.#underWay.size < limits.forwardAtOnce) {
+    while (this.#pause === undefined && this.#inFlight.size < limits.forwardAtOnce) {
       const next = this.#end.signal.aborted ? undefined : this.#waiting.shift();
       if (next === undefined) return;
       this.#waitingBytes -= next.body.length;
       const passed = this.#pass(next).then(() => {
-        this.#underWay.delete(passed);
+        this.#inFlight.delete(passed);
         this.#send();
-        if (this.#waiting.length + this.#underWay.size === 0) this.#onIdle?.();
+        if (this.#waiting.length + this.#inFlight.size === 0) this.#onIdle?.();
       });
-      this.#underWay.add(passed);
+      this.#inFlight.add(passed);
     }
   }
 
   async #pass(parcel: RawRequest): Promise<void> {
     try {
-      const answer = await this.#post(parcel);
-      if (answer.ok) {
+      const response = await this.#post(parcel);
+      if (response.ok) {
         this.tally.sent += 1;
         if (this.#failures > 0) this.#options.log.info('forwarding goes on');
         this.#failures = 0;
-      } else if (retryable.includes(answer.status)) {
-        this.#again(parcel, `it responds with ${answer.status}`, Number(answer.headers.get('retry-after')));
+      } else if (retryable.includes(response.status)) {
+        this.#retry(
+          parcel,
+          `it responds with ${response.status}`,
+          Number(response.headers.get('retry-after')),
+        );
       } else {
         this.tally.refused += 1;
         this.#options.log.warn({
           error: 'The backend refuses forwarded telemetry.',
-          status: answer.status,
+          status: response.status,
         });
       }
     } catch (error) {
-      this.#again(parcel, describeError(error), 0);
+      this.#retry(parcel, describeError(error), 0);
     }
   }
 
   async #post({ signal, isJson, isGzipped, body }: RawRequest): Promise<Response> {
     const { endpoint, headers } = this.#options;
-    const answer = await fetch(`${endpoint.replace(/\/$/, '')}/v1/${signal}`, {
+    const response = await fetch(`${endpoint.replace(/\/$/, '')}/v1/${signal}`, {
       method: 'POST',
       headers: {
         ...headers,
@@ -130,22 +134,22 @@ export class Forwarder {
       body: new Uint8Array(body),
       signal: AbortSignal.any([AbortSignal.timeout(limits.forwardTimeoutMs), this.#end.signal]),
     });
-    await answer.body?.cancel();
-    return answer;
+    await response.body?.cancel();
+    return response;
   }
 
-  #again(parcel: RawRequest, why: string, retryAfterS: number): void {
+  #retry(parcel: RawRequest, why: string, retryAfterS: number): void {
     this.#waiting.unshift(parcel);
     this.#waitingBytes += parcel.body.length;
-    this.#makeRoom();
+    this.#evict();
     this.#failures += 1;
     const { host, log, endpoint } = this.#options;
     if (this.#failures === 1) log.warn({ error: `Telemetry cannot be forwarded to ${endpoint}: ${why}.` });
     if (this.#pause !== undefined) return;
     const backoffMs = Math.min(limits.forwardBackoffMaxMs, limits.forwardBackoffMs * 2 ** this.#failures);
-    const askedMs = Math.min(limits.forwardBackoffMaxMs, (retryAfterS || 0) * 1_000);
-    this.#pause = host.clock.setTimer(Math.max(askedMs, backoffMs * host.random.fraction()), () =>
-      this.#goOn(),
+    const retryAfterMs = Math.min(limits.forwardBackoffMaxMs, (retryAfterS || 0) * 1_000);
+    this.#pause = host.clock.setTimer(Math.max(retryAfterMs, backoffMs * host.random.fraction()), () =>
+      this.#resume(),
     );
   }
 }

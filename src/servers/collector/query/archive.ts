@@ -34,14 +34,14 @@ export class Archive {
   }
 
   /** Runs a query on each slice, latest first. An unreadable slice is skipped, and reported once. */
-  *ask<T>(question: (slice: ReadableSlice) => T): Generator<T> {
+  *query<T>(run: (slice: ReadableSlice) => T): Generator<T> {
     for (const startMs of this.refresh().toReversed()) {
       if (this.#damaged.has(startMs)) continue;
       try {
         const slice = this.#slices.get(startMs) ?? ReadableSlice.open(this.#folder, startMs);
         if (slice === undefined) continue;
         this.#slices.set(startMs, slice);
-        yield question(slice);
+        yield run(slice);
       } catch (error) {
         const failure = sqliteFailure(error);
         if (failure === undefined) throw error;

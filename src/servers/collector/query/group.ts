@@ -24,7 +24,7 @@ export class Group {
   /** For each series, the time of its last point and the gap from the previous one, if any. */
   readonly #ends: { readonly lastMs: number; readonly gapMs: number | undefined }[] = [];
 
-  /** `values`: what its series have in common, one for each name in `by`. */
+  /** `values` holds the attribute values that its series share, one for each name in `by`. */
   constructor(values: readonly string[], steps: Steps) {
     this.#values = values;
     this.#steps = steps;
@@ -60,17 +60,17 @@ export class Group {
     }
   }
 
-  answer(kind: SeriesKind, { by, quantiles, combine }: SeriesQuery): GroupResult {
+  result(kind: SeriesKind, { by, quantiles, combine }: SeriesQuery): GroupResult {
     const named = Object.fromEntries(by.map((name, index) => [name, this.#values[index] ?? '']));
     if (kind === 'gauge' || kind === 'total') {
       return { by: named, measures: { value: this.#each((step) => combined(this.#last[step], combine)) } };
     }
     const perSecond = 1_000 / this.#steps.stepMs;
     const { startMs, stepMs } = this.#steps;
-    const toldUntilMs = this.#toldUntil();
+    const reportedUntilMs = this.#reportedUntil();
     const isKnown = (step: number): boolean => {
       const endMs = startMs + (step + 1) * stepMs;
-      return endMs > this.#firstMs && endMs <= toldUntilMs;
+      return endMs > this.#firstMs && endMs <= reportedUntilMs;
     };
     const rate = this.#each((step) =>
       isKnown(step) ? (this.#mixtures[step]?.count ?? 0) * perSecond : undefined,
@@ -93,7 +93,7 @@ export class Group {
    * The time up to which all live series have reported. Later steps would show a drop where points are only
    * missing. A series that is overdue by half its period counts as ended, and does not hold the others back.
    */
-  #toldUntil(): number {
+  #reportedUntil(): number {
     let newestMs = 0;
     let usualGapMs: number = limits.pointGapMs;
     for (const { lastMs, gapMs } of this.#ends) {

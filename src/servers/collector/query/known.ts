@@ -15,7 +15,7 @@ export interface KnownInstance {
 export function findInstances(archive: Archive, sinceMs: number): KnownInstance[] {
   const found = new Map<string, KnownInstance>();
   const sql = 'SELECT * FROM sources WHERE last >= ? ORDER BY last DESC';
-  for (const rows of archive.ask((slice) => slice.all(sql, sinceMs))) {
+  for (const rows of archive.query((slice) => slice.all(sql, sinceMs))) {
     for (const row of rows) {
       const { service, instance } = row;
       const key = JSON.stringify([service, instance]);
@@ -44,7 +44,7 @@ export interface KnownMetric {
 /** Lists the known metrics by name. */
 export function findMetrics(archive: Archive): KnownMetric[] {
   const found = new Map<string, KnownMetric>();
-  for (const rows of archive.ask((slice) => slice.all('SELECT DISTINCT name, unit, kind FROM series'))) {
+  for (const rows of archive.query((slice) => slice.all('SELECT DISTINCT name, unit, kind FROM series'))) {
     for (const { name, unit, kind } of rows) {
       found.set(JSON.stringify([name, unit, kind]), {
         name: String(name),

@@ -19,7 +19,7 @@ export interface LogCountQuery extends LogFilter {
 export interface LogCounts {
   readonly total: number;
   readonly stepMs: number;
-  /** Start of each step. */
+  /** The start time of each step. */
   readonly timesMs: readonly number[];
   /** Records of each level in each step. */
   readonly histogram: Readonly<Partial<Record<Level, readonly number[]>>>;
@@ -55,7 +55,9 @@ export function countLogs(archive: Archive, query: LogCountQuery): LogCounts {
   };
 
   const match = matchOf(indexedTerms(query));
-  for (const { slice, rows } of archive.ask((each) => countSlice(each, match, [startMs, endMs, stepMs]))) {
+  for (const { slice, rows } of archive.query((each) =>
+    countSlice(each, match, [startMs, endMs, stepMs]),
+  )) {
     for (const { counted, count } of rows) {
       const { source, mark } = originOf(Number(counted) % perPlace);
       const { service, instance } = slice.source(source);

@@ -52,7 +52,7 @@ export function findLogs(archive: Archive, query: LogQuery): LogPage {
   let found: Found[] = [];
   // One record beyond the limit shows whether there is a next page.
   const enough = query.limit + 1;
-  for (const some of archive.ask((slice) => searchSlice(slice, query, enough, found[enough - 1]))) {
+  for (const some of archive.query((slice) => searchSlice(slice, query, enough, found[enough - 1]))) {
     found = [...found, ...some].toSorted(latestFirst).slice(0, enough);
   }
   const page = withinChars(found.slice(0, query.limit));

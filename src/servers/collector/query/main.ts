@@ -12,19 +12,19 @@ const archive = new Archive(folder, (startMs, error) => {
   channel.postMessage({ news });
 });
 
-channel.on('message', (question: ThreadRequest<QueryRequest> | 'end') => {
-  if (question === 'end') {
+channel.on('message', (request: ThreadRequest<QueryRequest> | 'end') => {
+  if (request === 'end') {
     archive.close();
     channel.close();
     return;
   }
-  const { id, ask } = question;
-  let answer: ThreadReply;
+  const { id, ask } = request;
+  let reply: ThreadReply;
   try {
     const run = queries[ask.name] as (from: Archive, query: unknown) => unknown;
-    answer = { id, value: run(archive, ask.query) };
+    reply = { id, value: run(archive, ask.query) };
   } catch (error) {
-    answer = { id, failure: failureOf(error) };
+    reply = { id, failure: failureOf(error) };
   }
-  channel.postMessage(answer);
+  channel.postMessage(reply);
 });

@@ -26,7 +26,7 @@ const logFilter = [...who, 'text', 'trace', 'field', 'level'];
 /** Registers the query API that the console uses. docs/reference/collector.md describes it. */
 export function addQueries(app: FastifyInstance, options: QueryOptions): void {
   const { reader, clock, requireKey } = options;
-  const asking: QueryContext = {
+  const context: QueryContext = {
     internal: { onRequest: requireKey },
     read: (request, known) => new QueryString(request.query, known, clock.wallMs()),
     ask(name, query) {
@@ -34,12 +34,12 @@ export function addQueries(app: FastifyInstance, options: QueryOptions): void {
       return reader.ask({ name, query });
     },
   };
-  addLogQueries(app, asking, options.tails);
-  addTraceQueries(app, asking);
-  addMetricQueries(app, asking);
-  app.get('/v1/instances', asking.internal, async (request) => {
-    const { fromMs } = asking.read(request, ['from']).range;
-    return { instances: await asking.ask('instances', fromMs) };
+  addLogQueries(app, context, options.tails);
+  addTraceQueries(app, context);
+  addMetricQueries(app, context);
+  app.get('/v1/instances', context.internal, async (request) => {
+    const { fromMs } = context.read(request, ['from']).range;
+    return { instances: await context.ask('instances', fromMs) };
   });
 }
 

@@ -43,7 +43,7 @@ export function findSeries(archive: Archive, query: SeriesQuery): SeriesResult {
     throw new HoldfastError('invalid_argument', `These are over ${limits.pointsMax} points: ${advice}.`);
   };
   // Slices are read oldest first, because a series continues from one to the next.
-  for (const some of [...archive.ask((slice) => linesIn(slice, query, steps, counted))].toReversed()) {
+  for (const some of [...archive.query((slice) => linesIn(slice, query, steps, counted))].toReversed()) {
     for (const [key, line] of some) {
       const known = lines.get(key);
       if (known === undefined) lines.set(key, line);
@@ -75,7 +75,7 @@ export function findSeries(archive: Archive, query: SeriesQuery): SeriesResult {
     kind: first?.kind,
     stepMs: query.stepMs,
     timesMs: steps.timesMs,
-    groups: [...groups.values()].map((group) => group.answer(first?.kind ?? 'gauge', query)),
+    groups: [...groups.values()].map((group) => group.result(first?.kind ?? 'gauge', query)),
     isCut,
   };
 }

@@ -82,7 +82,7 @@ const failedAsAWhole = having(`parent IS NULL AND ${isError}`);
 export function findTraces(archive: Archive, query: TraceQuery): TracePage {
   const found = new Set<string>();
   let next: SpanPlace | undefined;
-  for (const some of archive.ask((slice) => tracesIn(slice, query))) {
+  for (const some of archive.query((slice) => tracesIn(slice, query))) {
     for (const [traceId, place] of some) {
       if (found.size < query.limit) found.add(traceId);
       else if (!found.has(traceId)) next ??= place;
@@ -108,7 +108,7 @@ function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, pl
   const condition = originCondition(slice, { ...query, levels: [] });
   if (condition === undefined) return [];
   const failed = query.onlyErrors || query.onlyFailed ? ` AND ${isError}` : '';
-  const asked = [...(query.onlyServed ? [served] : []), ...(query.onlyFailed ? [failedAsAWhole] : [])];
+  const conditions = [...(query.onlyServed ? [served] : []), ...(query.onlyFailed ? [failedAsAWhole] : [])];
   // Attributes may be large, so they are read only if the query filters on them.
   const fields = query.fields.length === 0 ? `'{}' AS fields` : 'fields';
   const rows = slice.each(
@@ -125,7 +125,7 @@ function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, pl
     const id = trace as Uint8Array;
     const name = Buffer.from(id).toString('hex');
     if (found.has(name) || unfit.has(name)) continue;
-    if (asked.some((condition) => slice.all(condition, id).length === 0)) {
+    if (conditions.some((condition) => slice.all(condition, id).length === 0)) {
       unfit.add(name);
       continue;
     }
@@ -161,7 +161,7 @@ function spansOf(archive: Archive, traceId: Uint8Array, columns: '*' | typeof ou
     }
     return found;
   };
-  for (const some of archive.ask(spansIn)) {
+  for (const some of archive.query(spansIn)) {
     for (const span of some) if (spans.size < limits.spansPerTraceMax) spans.set(span.spanId, span);
   }
   return [...spans.values()].toSorted((a, b) => a.startMs - b.startMs);

@@ -21,7 +21,7 @@ export function findUnshipped(archive: Archive, given: ShippingCursor): Unshippe
   const cursor = Object.fromEntries(Object.entries(given).filter(([start]) => starts.includes(start)));
   const after = (slice: ReadableSlice, count: number) => rowsAfter(slice, cursor[slice.startMs], count);
   const behind = [
-    ...archive.ask((slice) => ([...after(slice, 1)].length > 0 ? [slice.startMs] : [])),
+    ...archive.query((slice) => ([...after(slice, 1)].length > 0 ? [slice.startMs] : [])),
   ].flat();
   const documents: LogDocument[] = [];
   let isFull = false;
@@ -38,7 +38,7 @@ export function findUnshipped(archive: Archive, given: ShippingCursor): Unshippe
       if (isFull) return;
     }
   };
-  Array.from(archive.ask(read));
+  Array.from(archive.query(read));
   return { documents, cursor, isLast: !isFull && behind.length <= 1 };
 }
 

@@ -22,15 +22,15 @@ export function termsOf(text: string): Term[] {
       isExcluded: minus === '-',
     }),
   );
-  const told = terms.filter((term) => wordsIn(term.text).length > 0);
-  if (told.length > 0 && told.every(({ isExcluded }) => isExcluded)) {
+  const indexed = terms.filter((term) => wordsIn(term.text).length > 0);
+  if (indexed.length > 0 && indexed.every(({ isExcluded }) => isExcluded)) {
     throw new HoldfastError('invalid_argument', 'The search needs at least one term without "-".');
   }
-  if (told.length > limits.termsMax) {
+  if (indexed.length > limits.termsMax) {
     const text = `Look for ${limits.termsMax} words at most; words in quotes count as one.`;
     throw new HoldfastError('invalid_argument', text);
   }
-  return told;
+  return indexed;
 }
 
 /** The terms in the language of SQLite's full-text search; undefined when there are none. */

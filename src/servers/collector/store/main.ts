@@ -16,11 +16,11 @@ import { Writer } from './writer.ts';
  */
 const channel = must(parentPort, 'a channel to the main thread');
 const { nowMs: startMs, ...options } = workerData as StoreOptions;
-const answer = (message: ThreadReply): void => channel.postMessage(message);
-const tell = (news: StoreNotice): void => channel.postMessage({ news });
+const reply = (message: ThreadReply): void => channel.postMessage(message);
+const notify = (news: StoreNotice): void => channel.postMessage({ news });
 
-const writer = new Writer(options, startMs, tell);
-const tails = new Tails((tail, records, left) => tell({ type: 'tail', tail, records, left }));
+const writer = new Writer(options, startMs, notify);
+const tails = new Tails((tail, records, left) => notify({ type: 'tail', tail, records, left }));
 
 interface Taken {
   readonly id: number;
@@ -37,7 +37,7 @@ channel.on('message', (first: ThreadRequest<StoreRequest> | 'end') => {
     const { id, ask } = next;
     if (ask.kind === 'tail') {
       tails.set(ask.tail, ask.filter);
-      answer({ id, value: undefined });
+      reply({ id, value: undefined });
     } else {
       nowMs = ask.nowMs;
       take(id, () => {
@@ -64,7 +64,7 @@ function take(id: number, work: () => void): void {
   try {
     work();
   } catch (error) {
-    answer({ id, failure: failureOf(error) });
+    reply({ id, failure: failureOf(error) });
   }
 }
 
@@ -77,11 +77,11 @@ function store(taken: readonly Taken[], nowMs: number): void {
     );
   } catch (error) {
     const failure = failureOf(error);
-    for (const { id } of taken) answer({ id, failure });
+    for (const { id } of taken) reply({ id, failure });
     return;
   }
   for (const [index, { id, batch }] of taken.entries()) {
-    answer({ id, value: outcomeOf(batch, refusals[index] as Refusals) });
+    reply({ id, value: outcomeOf(batch, refusals[index] as Refusals) });
   }
   tails.offer(taken.flatMap(({ batch }) => batch.logs));
 }

@@ -1,9 +1,9 @@
 import { limits } from '../limits.ts';
 
 /**
- * The id of a log record or span within its slice. It says when it was, who sent it, and a mark (the level of
- * a record, 1 for a span that failed): searches count, filter and order by ids alone, without reading what
- * they stand for. 53 bits, which a number holds exactly:
+ * The id of a log record or span within its slice. It encodes the time, the source and a mark (the level of
+ * a record, 1 for a span that failed), so searches count, filter and order by ids alone, without reading the
+ * rows. It has 53 bits, which a number holds exactly:
  *
  *     28 milliseconds since the slice's first possible time | 10 order within | 12 source | 3 mark
  */

@@ -8,10 +8,10 @@ export type TailListener = (tail: number, records: readonly FoundLog[], left: nu
 /** The subscribers to incoming log records. */
 export class Tails {
   readonly #tests = new Map<number, (record: LogRecord) => boolean>();
-  readonly #tell: TailListener;
+  readonly #listener: TailListener;
 
-  constructor(tell: TailListener) {
-    this.#tell = tell;
+  constructor(listener: TailListener) {
+    this.#listener = listener;
   }
 
   /** Sets a tail's filter, or removes the tail if the filter is undefined. */
@@ -25,7 +25,7 @@ export class Tails {
     for (const [tail, fits] of this.#tests) {
       const fitting = logs.filter(fits).toSorted((a, b) => a.timeMs - b.timeMs);
       const shown = fitting.slice(-limits.tailBurstMax);
-      if (shown.length > 0) this.#tell(tail, shown.map(asFound), fitting.length - shown.length);
+      if (shown.length > 0) this.#listener(tail, shown.map(asFound), fitting.length - shown.length);
     }
   }
 }

@@ -40,10 +40,10 @@ export class TailStreams {
       if (!this.#open.has(tail)) return;
       startEventStream(response);
     });
-    this.#keepAlive ??= this.#clock.setTimer(limits.keepAliveMs, () => this.#sayNothing());
+    this.#keepAlive ??= this.#clock.setTimer(limits.keepAliveMs, () => this.#sendKeepAlive());
   }
 
-  tell({ tail, records, left }: TailNotice): void {
+  deliver({ tail, records, left }: TailNotice): void {
     const response = this.#open.get(tail);
     if (response === undefined) return;
     if (response.writableLength > limits.tailUnreadBytesMax) {
@@ -76,11 +76,11 @@ export class TailStreams {
   }
 
   /** Proxies close idle connections, and only a write detects a dead client. */
-  #sayNothing(): void {
+  #sendKeepAlive(): void {
     for (const response of this.#open.values()) if (response.headersSent) response.write(':\n\n');
     this.#keepAlive =
       this.#open.size === 0
         ? undefined
-        : this.#clock.setTimer(limits.keepAliveMs, () => this.#sayNothing());
+        : this.#clock.setTimer(limits.keepAliveMs, () => this.#sendKeepAlive());
   }
 }

@@ -52,7 +52,7 @@ const beginnings = [
 /** Returns undefined without Holdfast's metrics: a third-party program has its own, or returns its page. */
 export function parseSnapshot(text: string, atMs: number): MetricsSnapshot | undefined {
   let isKnown = false;
-  const answers = new Counting();
+  const served = new Counting();
   const calls = new Map<string, Counting>();
   const retries = new Map<string, number>();
   const protocol: Record<string, number> = {};
@@ -63,7 +63,7 @@ export function parseSnapshot(text: string, atMs: number): MetricsSnapshot | und
     isKnown = true;
     if (name.includes('_duration_seconds_')) {
       const { server_address: called } = labels;
-      if (called === undefined) answers.add(name, labels, value);
+      if (called === undefined) served.add(name, labels, value);
       else {
         const known = calls.get(called) ?? new Counting();
         known.add(name, labels, value);
@@ -88,7 +88,7 @@ export function parseSnapshot(text: string, atMs: number): MetricsSnapshot | und
   }
   if (!isKnown) return undefined;
   return {
-    ...{ atMs, ...answers.all(), shed, cpuS, retries, memoryBytes, loopDelayMs, protocol },
+    ...{ atMs, ...served.all(), shed, cpuS, retries, memoryBytes, loopDelayMs, protocol },
     calls: new Map([...calls].map(([service, counting]) => [service, counting.all()])),
   };
 }
@@ -114,7 +114,7 @@ class Counting {
   }
 }
 
-function answersBetween(earlier: RequestStats | undefined, later: RequestStats): RequestStats | undefined {
+function statsBetween(earlier: RequestStats | undefined, later: RequestStats): RequestStats | undefined {
   if (earlier === undefined) return later;
   const durations = subtract(later.durations, earlier.durations);
   return durations && { durations, errors: later.errors - earlier.errors };
@@ -122,10 +122,10 @@ function answersBetween(earlier: RequestStats | undefined, later: RequestStats):
 
 /** Returns undefined if the counters were reset in between, since the interval is then unknown. */
 export function activityBetween(earlier: MetricsSnapshot, later: MetricsSnapshot): Activity | undefined {
-  const answers = answersBetween(earlier, later);
-  if (answers === undefined || later.cpuS < earlier.cpuS || later.atMs <= earlier.atMs) return undefined;
+  const served = statsBetween(earlier, later);
+  if (served === undefined || later.cpuS < earlier.cpuS || later.atMs <= earlier.atMs) return undefined;
   const calls = [...later.calls].flatMap(([service, each]) => {
-    const made = answersBetween(earlier.calls.get(service), each);
+    const made = statsBetween(earlier.calls.get(service), each);
     return made === undefined ? [] : [[service, made] as const];
   });
   const retries = new Map(
@@ -133,7 +133,7 @@ export function activityBetween(earlier: MetricsSnapshot, later: MetricsSnapshot
   );
   return {
     forMs: later.atMs - earlier.atMs,
-    ...answers,
+    ...served,
     calls: new Map(calls),
     shed: later.shed - earlier.shed,
     cpuS: later.cpuS - earlier.cpuS,

@@ -64,7 +64,7 @@ function doneBy(services: readonly string[]): Activity {
 const look = (upstreams: UpstreamState[], more: Partial<Scrape> = {}): Scrape => ({
   pid: 1,
   atMs: 1_000,
-  told: undefined,
+  snapshot: undefined,
   done: doneBy(upstreams.map(({ service }) => service)),
   upstreams,
   ...more,

@@ -16,7 +16,7 @@ export interface Scrape {
   readonly pid: number | string | null;
   readonly atMs: number;
   /** Undefined where there are no metrics. */
-  readonly told: MetricsSnapshot | undefined;
+  readonly snapshot: MetricsSnapshot | undefined;
   /** Undefined for the first scrape. */
   readonly done: Activity | undefined;
   readonly upstreams: readonly UpstreamState[];
@@ -94,7 +94,7 @@ function instanceRow(
   look: Scrape | undefined,
   opinions: ReadonlyMap<string, readonly CallerView[]>,
 ): InstanceRow {
-  const { done, told } = look ?? {};
+  const { done, snapshot } = look ?? {};
   const seen = opinions.get(row.instance) ?? [];
   const latencies = seen.map(({ endpoint }) => endpoint.latencyMs);
   return {
@@ -107,9 +107,9 @@ function instanceRow(
     latencyMs: latencies.length === 0 ? null : round(Math.max(...latencies)),
     doubts: seen.flatMap((each) => doubtIn(each) ?? []).slice(0, limits.doubtsMax),
     cpu: done === undefined ? null : round((done.cpuS * 1_000) / done.forMs),
-    memoryBytes: told?.memoryBytes == null ? null : round(told.memoryBytes),
-    loopDelayMs: told?.loopDelayMs == null ? null : round(told.loopDelayMs),
-    protocol: told?.protocol ?? {},
+    memoryBytes: snapshot?.memoryBytes == null ? null : round(snapshot.memoryBytes),
+    loopDelayMs: snapshot?.loopDelayMs == null ? null : round(snapshot.loopDelayMs),
+    protocol: snapshot?.protocol ?? {},
   };
 }
 
@@ -127,7 +127,7 @@ function doubtIn({ caller, atMs, endpoint }: CallerView): CallerConcern | undefi
   };
 }
 
-/** One process calls another service, or one instance of it by its own name. */
+/** The calls from one process to a service, or to one instance that it addresses by name. */
 interface Calling {
   readonly caller: string;
   readonly service: string;

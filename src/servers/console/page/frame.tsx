@@ -114,17 +114,17 @@ function Trouble() {
 
 /** Shows the outcome of an action beside the timeline, where its event appears at the same time. */
 function Outcome() {
-  const told = useCell(notice);
+  const message = useCell(notice);
   useEffect(() => {
-    if (told === undefined || told.isBad) return;
+    if (message === undefined || message.isBad) return;
     const timer = setTimeout(() => notice.set(undefined), limits.noticeMs);
     return () => clearTimeout(timer);
-  }, [told]);
+  }, [message]);
   return (
     <div className="outcome" role="status">
-      {told !== undefined && (
-        <p data-bad={told.isBad || undefined}>
-          {told.text}
+      {message !== undefined && (
+        <p data-bad={message.isBad || undefined}>
+          {message.text}
           <button type="button" className="quiet" onClick={() => notice.set(undefined)}>
             Close
           </button>

@@ -2,7 +2,7 @@ import { type ReactNode, useEffect, useState } from 'react';
 import { limits } from './limits.ts';
 import { useCell } from './live/cell.ts';
 import { now } from './live/now.ts';
-import { beginningOf, figuresOf, freeze, shownMs } from './live/past.ts';
+import { beginningOf, freeze, metricsOf, shownMs } from './live/past.ts';
 import { connection } from './live/stream.ts';
 import { age, clock, rate } from './parts/format.ts';
 import { useSize } from './parts/size.ts';
@@ -21,12 +21,12 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
   const [box, { width }] = useSize<HTMLDivElement>();
   const toMs = live?.atMs ?? 0;
   const fromMs = beginningOf(toMs, limits.pastMs);
-  const points = figuresOf('*', fromMs, toMs);
+  const points = metricsOf('*', fromMs, toMs);
   const top = Math.max(1, ...points.map(({ row }) => row?.perS ?? 0));
   const timesMs = points.map((point) => point.atMs);
   const x = (ms: number): number => ((ms - fromMs) / (toMs - fromMs || 1)) * width;
   const y = (value: number): number => height - 2 - (value / top) * (height - 8);
-  const answered = points.map(({ row }) => row?.perS ?? null);
+  const rates = points.map(({ row }) => row?.perS ?? null);
   const marks = Object.values(live?.tables.marks ?? {}).filter((mark) => mark.atMs >= fromMs);
   const failures = points.filter(({ row }) => (row?.errorsPerS ?? 0) > 0);
   return (
@@ -40,7 +40,7 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
       </button>
       <div ref={box} className="minutes">
         <svg width={width} height={height} aria-hidden="true">
-          {points.length > 1 && <path className="water" d={areaOf(timesMs, answered, x, y)} />}
+          {points.length > 1 && <path className="water" d={areaOf(timesMs, rates, x, y)} />}
           {failures.map((point) => (
             <path key={point.atMs} className="failure" d={`M${x(point.atMs).toFixed(1)} ${height}v-8`} />
           ))}

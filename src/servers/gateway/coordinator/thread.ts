@@ -60,9 +60,13 @@ export class CoordinatorThread {
   addRoutes(app: FastifyInstance): void {
     const { env, meter, requireKey } = this.#context;
     const description = 'Stuck transactions in the log.';
-    meter.gauge({ name: 'holdfast.transactions.stuck', unit: '{transaction}', description }, [], (tell) => {
-      if (this.#modules.length > 0) tell(this.#stuckCount);
-    });
+    meter.gauge(
+      { name: 'holdfast.transactions.stuck', unit: '{transaction}', description },
+      [],
+      (report) => {
+        if (this.#modules.length > 0) report(this.#stuckCount);
+      },
+    );
     const headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
     for (const url of [`${internalPrefix}transactions`, `${internalPrefix}transactions/*`]) {
       app.route({

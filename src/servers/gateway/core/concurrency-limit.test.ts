@@ -17,7 +17,7 @@ class Service {
     for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs; this.nowMs += 10) {
       const inFlight = Math.min(clients, this.limit.limit);
       for (let answer = 0; answer < 5; answer++) {
-        this.limit.answered(20 * Math.max(1, inFlight / capacity), inFlight, this.nowMs);
+        this.limit.responded(20 * Math.max(1, inFlight / capacity), inFlight, this.nowMs);
       }
     }
     return this.limit.limit;
@@ -39,7 +39,7 @@ describe('ConcurrencyLimit', () => {
   it('does not shrink because of latency jitter when responses are fast', () => {
     const limit = new ConcurrencyLimit(1_000);
     const prng = new Prng(5);
-    for (let nowMs = 0; nowMs < 20_000; nowMs += 1) limit.answered(0.2 + 2 * prng.fraction(), 90, nowMs);
+    for (let nowMs = 0; nowMs < 20_000; nowMs += 1) limit.responded(0.2 + 2 * prng.fraction(), 90, nowMs);
     expect(limit.limit).toBeGreaterThanOrEqual(limits.concurrencyFirst);
   });
 

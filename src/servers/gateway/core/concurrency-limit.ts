@@ -27,7 +27,7 @@ export class ConcurrencyLimit {
   }
 
   /** Records a response. `inFlight` counts the requests in flight when it was sent, including itself. */
-  answered(latencyMs: number, inFlight: number, nowMs: number): void {
+  responded(latencyMs: number, inFlight: number, nowMs: number): void {
     this.#sumMs += latencyMs;
     this.#samples++;
     this.#inFlightMax = Math.max(this.#inFlightMax, inFlight);

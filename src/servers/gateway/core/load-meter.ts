@@ -7,7 +7,7 @@ import { limits } from './limits.ts';
 export class LoadMeter {
   readonly #timesMs: Float64Array;
   #next = 0;
-  #toldAtMs = Number.NEGATIVE_INFINITY;
+  #loggedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(perSMax: number) {
     this.#timesMs = new Float64Array(perSMax).fill(Number.NEGATIVE_INFINITY);
@@ -19,8 +19,8 @@ export class LoadMeter {
     this.#timesMs[this.#next] = nowMs;
     this.#next = this.#next + 1 === this.#timesMs.length ? 0 : this.#next + 1;
     if (nowMs - beforeMs >= limits.loadWindowMs) return false;
-    if (nowMs - this.#toldAtMs < limits.loadWindowMs) return false;
-    this.#toldAtMs = nowMs;
+    if (nowMs - this.#loggedAtMs < limits.loadWindowMs) return false;
+    this.#loggedAtMs = nowMs;
     return true;
   }
 }

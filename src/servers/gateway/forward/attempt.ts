@@ -63,7 +63,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     this.#forwarding.writeRequest(connection, this.target, this.#number);
   }
 
-  answered(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean {
+  responded(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean {
     const { writer } = this.#forwarding.client;
     const { status, head } = connection.reader;
     // An application's refusal of an upgrade does not repeat the addressee.
@@ -93,7 +93,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
       bytes: from < to ? [bytes.subarray(from, to)] : [],
     };
     const retryAfterMs = verdict === 'overloaded' ? retryAfterMsOf(head) : undefined;
-    this.#forwarding.answeredBadly(this, status);
+    this.#forwarding.respondedBadly(this, status);
     this.#settle({ type: 'answered', verdict, status, retryAfterMs });
     return false;
   }
@@ -125,7 +125,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     this.#connection = undefined;
     if (!this.#isPassing) return;
     this.#settle({ type: 'answered', verdict: 'ok', status: this.#forwarding.status });
-    this.#forwarding.answerEnded();
+    this.#forwarding.responseEnded();
   }
 
   drained(): void {
@@ -176,7 +176,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
   }
 
   #mayGoAgain(connection: InstanceConnection): boolean {
-    if (connection.served === 0 || connection.hasAnswerBegun || this.#resends >= resendsMax) return false;
+    if (connection.served === 0 || connection.hasResponseBegun || this.#resends >= resendsMax) return false;
     if (!this.#forwarding.isRepeatable) return false;
     const number = this.target.resend();
     if (number === undefined) return false;

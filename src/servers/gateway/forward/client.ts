@@ -17,7 +17,7 @@ import type { Tunnel } from './tunnel.ts';
 /** The owner of the client connections. */
 export interface ClientConnections {
   readonly isDraining: boolean;
-  /** Handles a request whose head is complete. It must call `answer`, `forward` or `toApp`. */
+  /** Handles a request whose head is complete. It must call `respond`, `forward` or `toApp`. */
   handle(client: ClientConnection): void;
   /** Returns the gateway's error response for a request that cannot be parsed. */
   refusal(problem: Problem): OwnResponse;
@@ -88,19 +88,19 @@ export class ClientConnection {
   }
 
   /** Sends the gateway's own response to the current request. */
-  answer(answer: OwnResponse): void {
+  respond(response: OwnResponse): void {
     // If the body is left unread, no later request on this connection can be parsed.
     const isLast = this.#decidesToClose() || !this.#bodyEnd.hasCome;
     this.#isLast = isLast;
-    this.socket.write(textOf(answer, this.reader.method, isLast));
-    if (Buffer.isBuffer(answer.body) && this.reader.method !== 'HEAD') this.socket.write(answer.body);
-    this.answered();
+    this.socket.write(textOf(response, this.reader.method, isLast));
+    if (Buffer.isBuffer(response.body) && this.reader.method !== 'HEAD') this.socket.write(response.body);
+    this.responded();
   }
 
   /** Responds and closes, because further input on this connection would be ambiguous. */
-  refuse(answer: OwnResponse): void {
+  refuse(response: OwnResponse): void {
     this.#isBusy = true;
-    this.socket.write(textOf(answer, '', true));
+    this.socket.write(textOf(response, '', true));
     this.close();
   }
 
@@ -152,7 +152,7 @@ export class ClientConnection {
   }
 
   /** Called when the last byte of a response is written. */
-  answered(): void {
+  responded(): void {
     this.#forwarding = undefined;
     if (this.#isLast && this.#bodyEnd.hasCome && this.socket.writableLength > 0) {
       // Closing has a short timeout, so it starts after the flush. A slow client gets the usual time to read.

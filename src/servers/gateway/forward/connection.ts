@@ -24,7 +24,7 @@ export interface ConnectionUser {
    * The response head has arrived. `bytes` from `from` to `to` are body, which may be complete. Returns true
    * if the buffer may be reused for the next read.
    */
-  answered(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean;
+  responded(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean;
   /** An interim response (1xx), such as 100 Continue. */
   informed(connection: InstanceConnection): void;
   /** Called when the server has switched protocols. The user owns the connection from then on. */
@@ -52,10 +52,10 @@ export class InstanceConnection {
   /** The number of responses that it has carried. */
   served = 0;
   /** A byte of the current response has arrived. */
-  hasAnswerBegun = false;
+  hasResponseBegun = false;
   /** Whether the current request has been fully written. */
   hasWholeRequest = false;
-  #interimAnswers = 0;
+  #interimResponses = 0;
   idleSinceMs = 0;
   isConnected = false;
   user: ConnectionUser | undefined;
@@ -89,9 +89,9 @@ export class InstanceConnection {
   /** Assigns the next response to this user. */
   begin(user: ConnectionUser): void {
     this.user = user;
-    this.hasAnswerBegun = false;
+    this.hasResponseBegun = false;
     this.hasWholeRequest = false;
-    this.#interimAnswers = 0;
+    this.#interimResponses = 0;
     this.reader.reset();
     if (this.isConnected) user.connected(this);
   }
@@ -122,7 +122,7 @@ export class InstanceConnection {
       this.#released(this, false);
       return;
     }
-    this.hasAnswerBegun = true;
+    this.hasResponseBegun = true;
     if (this.#isInBody) this.#takeBody(bytes);
     else this.#takeHead(bytes, 0);
   }
@@ -148,12 +148,12 @@ export class InstanceConnection {
     }
     const isWhole = bodyEnd !== incomplete;
     this.#isInBody = !isWhole;
-    this.#isBufferFree = user.answered(this, bytes, end, isWhole ? bodyEnd : bytes.length);
+    this.#isBufferFree = user.responded(this, bytes, end, isWhole ? bodyEnd : bytes.length);
     if (isWhole) this.#finish(bytes, bodyEnd);
   }
 
   #takeInterim(user: ConnectionUser, bytes: Buffer, end: number): void {
-    if (++this.#interimAnswers > limits.interimAnswersMax) {
+    if (++this.#interimResponses > limits.interimResponsesMax) {
       this.#refuse('It has too many interim responses.');
       return;
     }

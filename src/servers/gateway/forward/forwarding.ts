@@ -34,8 +34,8 @@ export interface ForwardedRequest extends Translation {
   readonly isIdempotent: boolean;
   readonly trace: TraceContext;
   /** Header lines that the gateway adds to the response, with their line ends. */
-  readonly answerLines: string;
-  /** `answerLines` grant the client's origin access. */
+  readonly responseLines: string;
+  /** `responseLines` grant the client's origin access. */
   readonly hasCors: boolean;
 }
 
@@ -82,7 +82,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   #sending: InstanceConnection | undefined;
   #target: Target | undefined;
   /** The connection that the response comes from. */
-  #answering: InstanceConnection | undefined;
+  #responding: InstanceConnection | undefined;
   #held: ForwardedAttempt | undefined;
   /** A part of the response has been sent to the client. */
   hasBegun = false;
@@ -169,14 +169,14 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
 
   /** The client can take more of the response. */
   clientDrained(): void {
-    this.#answering?.socket.resume();
+    this.#responding?.socket.resume();
   }
 
   clientGone(): void {
     this.isGone = true;
     this.#dropHeld();
     // For the core, a call with a failure response ended when that response began.
-    this.#answering?.destroy();
+    this.#responding?.destroy();
     this.#over();
     if (this.#call !== undefined) this.#upstream?.cancel(this.#call);
   }
@@ -219,7 +219,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   headOf({ reader, authority }: InstanceConnection): string {
     const { request } = this;
     this.status = reader.status;
-    return this.client.writer.headOf(reader, request.answerLines, (lines) =>
+    return this.client.writer.headOf(reader, request.responseLines, (lines) =>
       translateHeaders(request.hasCors ? lines.replace(corsGrants, '') : lines, request, authority),
     );
   }
@@ -232,7 +232,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   passHead(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean {
     this.#dropHeld();
     this.hasBegun = true;
-    this.#answering = connection;
+    this.#responding = connection;
     return this.client.writer.begin(this.headOf(connection), bytes, from, to);
   }
 
@@ -254,7 +254,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   }
 
   /** A failure response is held back until it is known whether another attempt follows. */
-  answeredBadly(attempt: ForwardedAttempt, status: number): void {
+  respondedBadly(attempt: ForwardedAttempt, status: number): void {
     this.#dropHeld();
     this.#held = attempt;
     this.#stopSending(attempt);
@@ -274,19 +274,19 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   /** Sends a held response, as far as it has arrived. */
   passHeld(head: string, bytes: readonly Buffer[], from: InstanceConnection | undefined): void {
     this.hasBegun = true;
-    this.#answering = from;
+    this.#responding = from;
     const { socket, writer } = this.client;
     socket.cork();
     socket.write(head, 'latin1');
     for (const each of bytes) writer.write(each);
     socket.uncork();
-    if (from === undefined) this.answerEnded();
+    if (from === undefined) this.responseEnded();
   }
 
-  answerEnded(): void {
+  responseEnded(): void {
     this.client.writer.end();
     this.#over();
-    this.client.answered();
+    this.client.responded();
   }
 
   /** Cuts off a response that broke midway, so that the client does not take it as complete. */
@@ -317,7 +317,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#observer.ended(this);
-    this.#answering = undefined;
+    this.#responding = undefined;
     this.#sending = undefined;
     this.#body = [];
   }

@@ -59,7 +59,7 @@ export const droppedFromRequests: Uint8Array = marked(notForwarded);
 export const droppedWithToken: Uint8Array = marked([...notForwarded, gatewayField.authorization]);
 
 /** Response headers that are not forwarded. */
-export const droppedFromAnswers: Uint8Array = marked([
+export const droppedFromResponses: Uint8Array = marked([
   field.connection,
   field.upgrade,
   field.hop,

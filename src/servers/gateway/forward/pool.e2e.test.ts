@@ -23,7 +23,7 @@ function ask(pool: ConnectionPool, instance: Instance): Promise<InstanceConnecti
         connection.hasWholeRequest = true;
         socket.write('GET / HTTP/1.1\r\nhost: test\r\n\r\n');
       },
-      answered: stopAtEnd,
+      responded: stopAtEnd,
       body: stopAtEnd,
       ended: resolve,
       broken: (_, cause) => reject(cause),

@@ -3,7 +3,7 @@ import type { ResponseReader } from '../../../network/http1/index.ts';
 import { ChunkReader, chunked, limits as http1Limits, untilClose } from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
 import type { ClientConnection } from './client.ts';
-import { droppedFromAnswers, droppedWithFraming, fieldNames } from './headers.ts';
+import { droppedFromResponses, droppedWithFraming, fieldNames } from './headers.ts';
 
 /**
  * Writes instances' responses to a client, in sequence. Bytes are forwarded unchanged unless the body must be
@@ -35,7 +35,7 @@ export class ResponseWriter {
     const line = head.text.slice('HTTP/1.x'.length, head.lineLength + 2);
     // A client that believed a 204 with framing would wait for a body (RFC 9112, 6.1).
     const isFramed = !isUnchunked && status !== 204;
-    const lines = translate(head.linesWithout(isFramed ? droppedFromAnswers : droppedWithFraming));
+    const lines = translate(head.linesWithout(isFramed ? droppedFromResponses : droppedWithFraming));
     const framing = this.#isChunkedAnew ? 'transfer-encoding: chunked\r\n' : '';
     const connection = this.#client.connectionLine(bodyLength >= 0 || !isHttp10);
     return `HTTP/1.1${line}${lines}${ownLines}${framing}${connection}\r\n`;

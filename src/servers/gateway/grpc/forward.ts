@@ -71,9 +71,11 @@ function passOn(
   const path = must(headers[':path'], 'the path of a call');
   const { host, log, isLab } = activeConfig.options;
   const address = stream.session?.socket.remoteAddress ?? '';
-  const said = activeConfig.isTrusted(address) ? (name: string) => [headers[name] ?? []].flat() : undefined;
+  const forwardedValues = activeConfig.isTrusted(address)
+    ? (name: string) => [headers[name] ?? []].flat()
+    : undefined;
   const isSecure = isHttpsClient(stream.session?.socket ?? {});
-  const origin = originFrom(address, headers[':authority'] ?? headers.host, isSecure, said);
+  const origin = originFrom(address, headers[':authority'] ?? headers.host, isSecure, forwardedValues);
   const who = { address: addressKey(origin.address), user: user?.identity.user };
   const known = { valueOf: (name: string) => [headers[name]].flat()[0] };
   const admitted = admit(activeConfig, route, who, known);
@@ -92,7 +94,7 @@ function passOn(
     key: hashKey(route.hashBy, who, known),
     attemptsMax: route.attemptsMax,
     timeoutMs: deadlineMs === undefined ? undefined : deadlineMs - host.clock.nowMs(),
-    answerTimeoutMs: route.ownTimeoutMs,
+    responseTimeoutMs: route.ownTimeoutMs,
     messageBytesMax: route.bodyBytesMax,
     attemptBegins: (instance) => activeConfig.countSent(route, instance),
     failed: (error) =>

@@ -18,7 +18,7 @@ import {
 import { type ClientCall, formatTimeout, type ServerCall, uncut } from '../../../network/grpc/index.ts';
 import { notRepeatable } from '../forward/attempt.ts';
 import { limits } from '../limits.ts';
-import { answerFields } from './headers.ts';
+import { responseHeaders } from './headers.ts';
 import { MessageSizes } from './message-sizes.ts';
 
 export interface ForwardedCallOptions {
@@ -33,7 +33,7 @@ export interface ForwardedCallOptions {
   /** What is left of the client's deadline; undefined when it has set none. */
   readonly timeoutMs: number | undefined;
   /** The timeout until the response begins, or undefined to wait as long as the client does. */
-  readonly answerTimeoutMs: number | undefined;
+  readonly responseTimeoutMs: number | undefined;
   /** The maximum size of one request message. */
   readonly messageBytesMax: number;
   /** Called when the call is sent to this instance. */
@@ -75,7 +75,7 @@ export class ForwardedCall extends Exchange {
   }
 
   start(upstream: Upstream): void {
-    const { timeoutMs = callLimits.callTimeoutMsMax, answerTimeoutMs, context } = this.#options;
+    const { timeoutMs = callLimits.callTimeoutMsMax, responseTimeoutMs, context } = this.#options;
     const { key, attemptsMax } = this.#options;
     // Only the service knows the kind of call, so each is treated as long-lived and not idempotent.
     const call = upstream.start(this, {
@@ -86,7 +86,7 @@ export class ForwardedCall extends Exchange {
       attemptsMax,
       context,
       timeoutMs: Math.min(timeoutMs, callLimits.callTimeoutMsMax),
-      attemptTimeoutMs: answerTimeoutMs,
+      attemptTimeoutMs: responseTimeoutMs,
     });
     this.#cancel = () => upstream.cancel(call);
     this.#client.stream.once('aborted', this.#cancel);
@@ -106,13 +106,13 @@ export class ForwardedCall extends Exchange {
       header: (headers: IncomingHttpHeaders, raw?: readonly string[]) => {
         target.committed();
         this.#kept = [];
-        this.#client.begin({ ':status': 200, ...answerFields(headers, raw) });
+        this.#client.begin({ ':status': 200, ...responseHeaders(headers, raw) });
       },
       message: (bytes: Buffer) => {
         if (!stream.write(bytes)) attempt.setReading(false);
       },
       ended: (error: HoldfastError | undefined, trailers: IncomingHttpHeaders, raw?: readonly string[]) =>
-        this.#ended(target, error, answerFields(trailers, raw)),
+        this.#ended(target, error, responseHeaders(trailers, raw)),
     };
     const attempt = connection.call(path, this.#fieldsFor(target), sink, uncut);
     this.#attempt = attempt;

@@ -20,7 +20,7 @@ export function requestFields(
 }
 
 /** Returns the response headers or trailers to forward to the client. */
-export function answerFields(
+export function responseHeaders(
   headers: IncomingHttpHeaders,
   raw: readonly string[] = [],
 ): OutgoingHttpHeaders {

@@ -9,7 +9,7 @@ type MetricsMessage =
   | { readonly type: 'answer'; readonly to: number; readonly thread: number; readonly metrics: Metric[] };
 
 interface PendingCollection {
-  readonly told: Map<string, readonly Metric[]>;
+  readonly received: Map<string, readonly Metric[]>;
   readonly timer: Timer;
   readonly done: () => void;
 }
@@ -23,16 +23,16 @@ export class WorkerMetrics {
   readonly #meter: Meter;
   readonly #others: number;
   readonly #channel: BroadcastChannel;
-  #asking: PendingCollection | undefined;
+  #pending: PendingCollection | undefined;
 
   constructor(clock: Clock, meter: Meter, { metrics, workers }: Sharing) {
     this.#clock = clock;
     this.#meter = meter;
     this.#others = workers - 1;
     this.#channel = new BroadcastChannel(metrics);
-    this.#channel.onmessage = ({ data }) => this.#hear(data as MetricsMessage);
+    this.#channel.onmessage = ({ data }) => this.#receive(data as MetricsMessage);
     this.#channel.unref();
-    if (workers > 1) meter.others = { own: String(threadId), ask: () => this.#ask() };
+    if (workers > 1) meter.others = { own: String(threadId), ask: () => this.#collect() };
   }
 
   close(): void {
@@ -40,19 +40,19 @@ export class WorkerMetrics {
   }
 
   /** A worker that is just being replaced is not waited for. */
-  async #ask(): Promise<ReadonlyMap<string, readonly Metric[]>> {
-    const told = new Map<string, readonly Metric[]>();
+  async #collect(): Promise<ReadonlyMap<string, readonly Metric[]>> {
+    const received = new Map<string, readonly Metric[]>();
     await new Promise<void>((done) => {
-      const before = this.#asking;
+      const before = this.#pending;
       before?.timer.cancel();
       before?.done();
-      this.#asking = { told, done, timer: this.#clock.setTimer(limits.metricsToldMs, done) };
+      this.#pending = { received, done, timer: this.#clock.setTimer(limits.metricsTimeoutMs, done) };
       this.#channel.postMessage({ type: 'ask', from: threadId } satisfies MetricsMessage);
     });
-    return told;
+    return received;
   }
 
-  #hear(message: MetricsMessage): void {
+  #receive(message: MetricsMessage): void {
     if (message.type === 'ask') {
       const metrics = this.#meter.collect();
       this.#channel.postMessage({
@@ -63,11 +63,11 @@ export class WorkerMetrics {
       } satisfies MetricsMessage);
       return;
     }
-    const asking = this.#asking;
-    if (message.to !== threadId || asking === undefined) return;
-    asking.told.set(String(message.thread), message.metrics);
-    if (asking.told.size < this.#others) return;
-    asking.timer.cancel();
-    asking.done();
+    const pending = this.#pending;
+    if (message.to !== threadId || pending === undefined) return;
+    pending.received.set(String(message.thread), message.metrics);
+    if (pending.received.size < this.#others) return;
+    pending.timer.cancel();
+    pending.done();
   }
 }

@@ -8,7 +8,7 @@ export const limits = {
   allowedMax: 256,
 
   /** Bytes read of a probe's response. The rest is not awaited. */
-  probeAnswerBytesMax: 16 * 1024,
+  probeResponseBytesMax: 16 * 1024,
   /** Bytes of the headers of a probe's response. */
   probeHeadBytesMax: 16 * 1024,
 

@@ -31,7 +31,7 @@ export function probe(
     // An error on closing no longer affects the result.
     client.destroy().catch(() => {});
   };
-  ask(client, givenUp.signal).then((outcome) => {
+  requestStatus(client, givenUp.signal).then((outcome) => {
     end();
     if (!givenUp.signal.aborted) done(outcome);
   });
@@ -41,7 +41,7 @@ export function probe(
   };
 }
 
-async function ask(client: Client, signal: AbortSignal): Promise<ProbeOutcome> {
+async function requestStatus(client: Client, signal: AbortSignal): Promise<ProbeOutcome> {
   try {
     const { statusCode, body } = await client.request({
       method: 'GET',
@@ -49,7 +49,7 @@ async function ask(client: Client, signal: AbortSignal): Promise<ProbeOutcome> {
       signal,
       reset: true,
     });
-    await body.dump({ limit: limits.probeAnswerBytesMax, signal });
+    await body.dump({ limit: limits.probeResponseBytesMax, signal });
     return statusCode >= 200 && statusCode < 300
       ? { ok: true }
       : { ok: false, why: `it responded with ${statusCode}` };

@@ -31,7 +31,7 @@ export class Probing {
   readonly #core: ProbingCore;
   readonly #step: (event: ProbingEvent) => void;
   readonly #targets = new Map<string, Target>();
-  readonly #underWay = new Map<number, () => void>();
+  readonly #inFlight = new Map<number, () => void>();
   #timer: Timer | undefined;
   #isClosed = false;
 
@@ -65,8 +65,8 @@ export class Probing {
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
-    for (const giveUp of this.#underWay.values()) giveUp();
-    this.#underWay.clear();
+    for (const giveUp of this.#inFlight.values()) giveUp();
+    this.#inFlight.clear();
   }
 
   #run(effect: ProbingEffect): void {
@@ -76,8 +76,8 @@ export class Probing {
         this.#probe(effect.id, effect.probe);
         return;
       case 'cancel':
-        this.#underWay.get(effect.probe)?.();
-        this.#underWay.delete(effect.probe);
+        this.#inFlight.get(effect.probe)?.();
+        this.#inFlight.delete(effect.probe);
         return;
       case 'put':
         this.#listener.onAlive(effect.id);
@@ -107,11 +107,11 @@ export class Probing {
     const target = this.#targets.get(id);
     if (target === undefined) return;
     const giveUp = probe(target, (outcome) => {
-      this.#underWay.delete(number);
+      this.#inFlight.delete(number);
       if (this.#isClosed) return;
       this.#step({ type: 'probed', id, probe: number, nowMs: this.#nowMs(), outcome });
     });
-    this.#underWay.set(number, giveUp);
+    this.#inFlight.set(number, giveUp);
   }
 
   #wakeAt(atMs: number | undefined): void {

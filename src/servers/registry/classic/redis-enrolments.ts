@@ -75,21 +75,21 @@ export class RedisEnrolments implements Enrolments {
     const { id } = enrolment;
     const outcome = await this.#run(add, [id, encode(enrolment), String(registryLimits.enrolmentsMax)]);
     if (outcome.result === 'failed') return failure(outcome);
-    const answer = z.enum(['added', 'full']).safeParse(outcome.answer);
-    if (!answer.success) return unreadable(explain(answer.error));
-    if (answer.data === 'added') this.#seen = new Map(this.#seen).set(id, enrolment);
-    return { result: answer.data };
+    const response = z.enum(['added', 'full']).safeParse(outcome.answer);
+    if (!response.success) return unreadable(explain(response.error));
+    if (response.data === 'added') this.#seen = new Map(this.#seen).set(id, enrolment);
+    return { result: response.data };
   }
 
   async remove({ id, incarnation }: Pick<Enrolment, 'id' | 'incarnation'>): Promise<RemovalOutcome> {
     const outcome = await this.#run(remove, [id, incarnation]);
     if (outcome.result === 'failed') return failure(outcome);
-    const answer = z.enum(['removed', 'absent']).safeParse(outcome.answer);
-    if (!answer.success) return unreadable(explain(answer.error));
+    const response = z.enum(['removed', 'absent']).safeParse(outcome.answer);
+    if (!response.success) return unreadable(explain(response.error));
     if (this.#seen.get(id)?.incarnation === incarnation) {
       this.#seen = new Map([...this.#seen].filter(([other]) => other !== id));
     }
-    return { result: answer.data };
+    return { result: response.data };
   }
 
   async #run(script: RedisScript, args: readonly string[]): Promise<ScriptOutcome> {
@@ -110,8 +110,8 @@ function encode({ service, id, host, port, incarnation }: Enrolment): string {
 }
 
 /** Returns the enrolments, or an error text. They are validated, since they decide where passwords go. */
-function decode(answer: unknown): readonly Enrolment[] | string {
-  const texts = z.array(z.string()).safeParse(answer);
+function decode(response: unknown): readonly Enrolment[] | string {
+  const texts = z.array(z.string()).safeParse(response);
   if (!texts.success) return explain(texts.error);
   const enrolments: Enrolment[] = [];
   for (const text of texts.data.filter((value) => value !== '')) {

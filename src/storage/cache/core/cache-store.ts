@@ -91,16 +91,16 @@ export class CacheStore<Value, Each extends Reader> {
 
   /** Returns the fill that the first reader must load now, or undefined if all wait for a load in flight. */
   begin(key: string, readers: readonly Each[], nowMs: number): Fill<Each> | undefined {
-    const underWay = this.#fills.get(key);
-    if (underWay === undefined) {
+    const inFlight = this.#fills.get(key);
+    if (inFlight === undefined) {
       const fill = { key, version: ++this.#version, readers: [...readers], late: [] };
       if (this.#fills.size < limits.fillsMax) this.#fills.set(key, fill);
       return fill;
     }
     const isTrusted = this.isTrusted(nowMs);
     for (const reader of readers) {
-      const isFreshEnough = isTrusted || underWay.version > reader.since;
-      (isFreshEnough ? underWay.readers : underWay.late).push(reader);
+      const isFreshEnough = isTrusted || inFlight.version > reader.since;
+      (isFreshEnough ? inFlight.readers : inFlight.late).push(reader);
     }
     return undefined;
   }
@@ -122,11 +122,11 @@ export class CacheStore<Value, Each extends Reader> {
       return { answered: fill.readers, again: fill.late };
     }
     const [loader, ...others] = fill.readers;
-    const answered = others.filter(({ isSecondTry }) => isSecondTry);
+    const retried = others.filter(({ isSecondTry }) => isSecondTry);
     const again = others.filter(({ isSecondTry }) => !isSecondTry);
     for (const reader of again) reader.isSecondTry = true;
     return {
-      answered: loader === undefined ? answered : [loader, ...answered],
+      answered: loader === undefined ? retried : [loader, ...retried],
       again: [...again, ...fill.late],
     };
   }

@@ -86,7 +86,7 @@ export class Publisher implements Core<PublisherEvent, PublisherEffect> {
   step(event: PublisherEvent): readonly PublisherEffect[] {
     switch (event.type) {
       case 'asked':
-        return this.#asked(event);
+        return this.#onRequest(event);
       case 'confirmed': {
         const subscriber = this.#subscribers.get(event.from);
         if (subscriber === undefined || event.number > this.#number) return [];
@@ -114,7 +114,11 @@ export class Publisher implements Core<PublisherEvent, PublisherEffect> {
     }
   }
 
-  #asked({ from, askedMs, nowMs }: Extract<PublisherEvent, { type: 'asked' }>): readonly PublisherEffect[] {
+  #onRequest({
+    from,
+    askedMs,
+    nowMs,
+  }: Extract<PublisherEvent, { type: 'asked' }>): readonly PublisherEffect[] {
     const effects: PublisherEffect[] = [];
     let subscriber = this.#subscribers.get(from);
     if (subscriber === undefined) {

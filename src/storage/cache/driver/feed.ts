@@ -5,7 +5,7 @@ import type { Cache } from '../cache.ts';
 import { type Changed, Follower, type FollowerEffect, type FollowerEvent } from '../core/follower.ts';
 import type { FeedEvent } from '../events.ts';
 import { limits } from '../limits.ts';
-import { decodeGrant, decodeTold, encodeNumber, messageKinds } from '../wire.ts';
+import { decodeGrant, decodeInvalidation, encodeNumber, messageKinds } from '../wire.ts';
 
 export interface InvalidationFeedOptions {
   readonly host: LinkHost;
@@ -35,7 +35,7 @@ export class InvalidationFeed {
   readonly #link: Link;
   readonly #follower = new Follower();
   readonly #step: (event: FollowerEvent) => void;
-  #asking: Timer | undefined;
+  #renewal: Timer | undefined;
   /** Set while the cache is in use. */
   #lapse: Timer | undefined;
   #isClosed = false;
@@ -56,9 +56,9 @@ export class InvalidationFeed {
       listener: {
         up: (_link, peer) => {
           this.#step({ type: 'up', session: peer.session });
-          this.#ask();
+          this.#requestLease();
         },
-        down: () => this.#asking?.cancel(),
+        down: () => this.#renewal?.cancel(),
         message: (_link, kind, payload) => this.#message(kind, payload),
       },
     });
@@ -79,9 +79,9 @@ export class InvalidationFeed {
   }
 
   /** The time is cut to whole milliseconds: a lease may end early, never late. */
-  #ask(): void {
+  #requestLease(): void {
     this.#link.send(messageKinds.ask, encodeNumber(Math.floor(this.#clock.nowMs())));
-    this.#asking = this.#clock.setTimer(limits.renewMs, () => this.#ask());
+    this.#renewal = this.#clock.setTimer(limits.renewMs, () => this.#requestLease());
   }
 
   #message(kind: number, payload: Uint8Array): void {
@@ -140,7 +140,7 @@ export class InvalidationFeed {
 function eventOf(kind: number, payload: Uint8Array, nowMs: number): FollowerEvent | undefined {
   try {
     if (kind === messageKinds.grant) return { type: 'granted', ...decodeGrant(payload), nowMs };
-    return kind === messageKinds.told ? { type: 'told', ...decodeTold(payload) } : undefined;
+    return kind === messageKinds.told ? { type: 'told', ...decodeInvalidation(payload) } : undefined;
   } catch (error) {
     if (error instanceof MalformedBytes) return undefined;
     throw error;

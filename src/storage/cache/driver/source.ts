@@ -11,7 +11,7 @@ import { type Link, type LinkHost, Links } from '../../../network/link/index.ts'
 import { Publisher, type PublisherEffect, type PublisherEvent } from '../core/publisher.ts';
 import type { SourceEvent } from '../events.ts';
 import { limits } from '../limits.ts';
-import { decodeNumber, encodeGrant, encodeTold, messageKinds } from '../wire.ts';
+import { decodeNumber, encodeGrant, encodeInvalidation, messageKinds } from '../wire.ts';
 
 export interface InvalidationSourceOptions {
   readonly host: LinkHost;
@@ -111,7 +111,7 @@ export class InvalidationSource {
         return;
       }
       case 'tell':
-        this.#up.get(effect.to)?.send(messageKinds.told, encodeTold(effect.number, effect.keys));
+        this.#up.get(effect.to)?.send(messageKinds.told, encodeInvalidation(effect.number, effect.keys));
         return;
       case 'done':
         this.#clock.setTimer(0, effect.done);

@@ -68,11 +68,11 @@ export class Clients {
 
   request(request: Request, nowMs: number, wallMs: number): void {
     if (this.#isReady(request)) this.#carryOut(request, nowMs, wallMs);
-    else if (request.token === 'unknown') this.#answer(request.id, { kind: 'uncovered' });
+    else if (request.token === 'unknown') this.#respond(request.id, { kind: 'uncovered' });
     else {
       const isCovered = this.#options.ledger.state.coversAll(request.token);
       const waits = isCovered ? this.#leaping : this.#waits;
-      if (!waits.add(request, nowMs)) this.#answer(request.id, { kind: 'refused', why: 'busy' });
+      if (!waits.add(request, nowMs)) this.#respond(request.id, { kind: 'refused', why: 'busy' });
     }
   }
 
@@ -85,7 +85,7 @@ export class Clients {
     }
   }
 
-  answerViewChange(sequence: number, id: unknown, nowMs: number): void {
+  completeViewChange(sequence: number, id: unknown, nowMs: number): void {
     this.#viewChanges.set(sequence, { id, dueMs: nowMs + limits.durableWaitMs });
   }
 
@@ -103,16 +103,16 @@ export class Clients {
     this.#writing.delete(sequence);
     const token = [{ origin, sequence }];
     if (request.kind === 'delete' && !existed) {
-      this.#answer(request.id, { kind: 'absent', token });
+      this.#respond(request.id, { kind: 'absent', token });
       return;
     }
     const done = request.kind === 'delete' ? 'deleted' : existed ? 'replaced' : 'created';
     const answer = { kind: done, token, isReplicated: true } as const;
     const { copies = 1 } = request;
     if (copies <= 1 || this.#options.exchange.copiesOf(sequence) >= copies) {
-      this.#answer(request.id, answer);
+      this.#respond(request.id, answer);
     } else if (this.#confirmations.size >= limits.copiesWaitingMax) {
-      this.#answer(request.id, { ...answer, isReplicated: false });
+      this.#respond(request.id, { ...answer, isReplicated: false });
     } else {
       const dueMs = nowMs + limits.copiesWaitMs;
       this.#confirmations.add({ id: request.id, answer, sequence, copies, dueMs });
@@ -124,17 +124,17 @@ export class Clients {
     if (this.#confirmations.size === 0) return;
     const { exchange } = this.#options;
     for (const { id, answer } of this.#confirmations.confirmed((sequence) => exchange.copiesOf(sequence))) {
-      this.#answer(id, answer);
+      this.#respond(id, answer);
     }
   }
 
   expire(nowMs: number): void {
-    for (const { id } of this.#waits.expired(nowMs)) this.#answer(id, { kind: 'uncovered' });
-    for (const { id } of this.#leaping.expired(nowMs)) this.#answer(id, { kind: 'refused', why: 'busy' });
+    for (const { id } of this.#waits.expired(nowMs)) this.#respond(id, { kind: 'uncovered' });
+    for (const { id } of this.#leaping.expired(nowMs)) this.#respond(id, { kind: 'refused', why: 'busy' });
     for (const [sequence, { request, dueMs }] of this.#writing) {
       if (dueMs > nowMs) break;
       this.#writing.delete(sequence);
-      this.#answer(request.id, { kind: 'unsettled' });
+      this.#respond(request.id, { kind: 'unsettled' });
     }
     for (const [sequence, { id, dueMs }] of this.#viewChanges) {
       if (dueMs > nowMs) break;
@@ -142,14 +142,14 @@ export class Clients {
       this.#options.emit({ type: 'view-answer', id, answer: { kind: 'unsettled' } });
     }
     for (const { id, answer } of this.#confirmations.expired(nowMs)) {
-      this.#answer(id, { ...answer, isReplicated: false });
+      this.#respond(id, { ...answer, isReplicated: false });
     }
   }
 
   /** The replica continues under a new incarnation, so the previous one's records will never be confirmed. */
   restarted(): void {
     for (const { id, answer } of this.#confirmations.all()) {
-      this.#answer(id, { ...answer, isReplicated: false });
+      this.#respond(id, { ...answer, isReplicated: false });
     }
   }
 
@@ -162,15 +162,15 @@ export class Clients {
   #carryOut(request: Request, nowMs: number, wallMs: number): void {
     const token = request.token as readonly Dot[];
     if (request.kind === 'get') {
-      this.#answer(request.id, this.read(request.key, token) as RequestResult);
+      this.#respond(request.id, this.read(request.key, token) as RequestResult);
       return;
     }
     const { ledger, exchange } = this.#options;
     if (request.kind === 'delete') {
-      const answer = this.read(request.key, token);
+      const result = this.read(request.key, token);
       // The key is absent as far as this client can know, so no record is written.
-      if (answer?.kind === 'absent') {
-        this.#answer(request.id, answer);
+      if (result?.kind === 'absent') {
+        this.#respond(request.id, result);
         return;
       }
     }
@@ -217,7 +217,7 @@ export class Clients {
     return dotsOf(freed);
   }
 
-  #answer(id: unknown, answer: RequestResult): void {
+  #respond(id: unknown, answer: RequestResult): void {
     this.#options.emit({ type: 'answer', id, answer });
   }
 }

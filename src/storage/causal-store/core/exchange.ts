@@ -173,7 +173,7 @@ export class Exchange {
   pullDue(nowMs: number): void {
     if (this.#options.ledger.isPublishing) return;
     for (const peer of this.#peers.values()) {
-      if (peer.askAtMs <= nowMs) this.#pull(peer, nowMs);
+      if (peer.requestAtMs <= nowMs) this.#pull(peer, nowMs);
     }
   }
 
@@ -253,7 +253,7 @@ export class Exchange {
     let dueMs = Number.POSITIVE_INFINITY;
     if (this.#options.ledger.isPublishing) return dueMs;
     for (const peer of this.#peers.values()) {
-      dueMs = Math.min(dueMs, peer.askAtMs);
+      dueMs = Math.min(dueMs, peer.requestAtMs);
     }
     return dueMs;
   }

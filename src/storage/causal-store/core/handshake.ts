@@ -35,7 +35,7 @@ export class PeerHandshake {
     if (greeting === undefined || greeting.address !== peer.address) {
       peer.greeting = undefined;
       peer.judgement = 'foreign';
-      this.#tell(peer);
+      this.#announce(peer);
       return false;
     }
     const isNew = peer.lastOrigin !== greeting.origin;
@@ -52,7 +52,7 @@ export class PeerHandshake {
     if (!peer.isUp || peer.greeting === undefined) return;
     const before = peer.judgement;
     peer.judgement = judge(this.#ledger, peer, this.#isThere);
-    this.#tell(peer);
+    this.#announce(peer);
     if (peer.judgement === before) return;
     const { address, judgement } = peer;
     this.#emit({ type: 'report', report: { type: 'peer-judged', peer: address, judgement } });
@@ -61,7 +61,7 @@ export class PeerHandshake {
     peer.stopTaking();
   }
 
-  #tell(peer: Peer): void {
+  #announce(peer: Peer): void {
     const verdict = verdictOn(this.#ledger.state, peer);
     this.#send(peer, messageKinds.verdict, encodeVerdict(verdict));
   }

@@ -84,7 +84,7 @@ export class Peer {
   }
 
   /** The earliest time of the next pull; never while the peer is silent. */
-  get askAtMs(): number {
+  get requestAtMs(): number {
     return this.isOpen && this.silentSinceMs === undefined ? this.pullDueMs : Number.POSITIVE_INFINITY;
   }
 

@@ -265,11 +265,11 @@ export class Replica implements Core<Event, Effect> {
 
   #onViewChange(change: ViewChange, nowMs: number): void {
     const { members } = this.#ledger.state;
-    const answer = (kind: 'changed' | 'unchanged'): void => {
+    const respond = (kind: 'changed' | 'unchanged'): void => {
       this.#effects.push({ type: 'view-answer', id: change.id, answer: { kind } });
     };
     if (members.has(change.address) === change.present) {
-      answer('unchanged');
+      respond('unchanged');
       return;
     }
     const isFull = change.present && !members.hasRoomFor(change.address);
@@ -281,7 +281,7 @@ export class Replica implements Core<Event, Effect> {
     const { address, present } = change;
     const who = present ? undefined : this.#speakerFor(address);
     this.#writeMember({ address, present, who, rebinds: false });
-    this.#clients.answerViewChange(this.#ledger.ownSequence, change.id, nowMs);
+    this.#clients.completeViewChange(this.#ledger.ownSequence, change.id, nowMs);
   }
 
   /** The incarnation at an address, as far as this replica knows. */

@@ -176,19 +176,22 @@ export class CausalStore {
    * Reads a key. If the replica has applied the token's dependencies, `done` is called at once. Otherwise it
    * is called later, with `uncovered` if they do not arrive within the causal wait.
    */
-  get(ask: KeyRequest, done: (answer: StoreResult) => void): void {
-    const token = decodeToken(ask.token, this.#group);
-    const answer = token === 'unknown' ? undefined : this.#replica.clients.read(ask.key, token);
-    if (answer !== undefined) done(this.#told(answer));
-    else this.#request({ kind: 'get', key: ask.key, token, id: done });
+  get(request: KeyRequest, done: (result: StoreResult) => void): void {
+    const token = decodeToken(request.token, this.#group);
+    const result = token === 'unknown' ? undefined : this.#replica.clients.read(request.key, token);
+    if (result !== undefined) done(this.#resultOf(result));
+    else this.#request({ kind: 'get', key: request.key, token, id: done });
   }
 
   /**
    * Writes a key. `done` is called when it is durable on this disk, and on `copies` disks if those confirm in
    * time. `value` must be JSON text. Throws `invalid_argument` for a key or value that is too long.
    */
-  put(ask: KeyRequest & Keeping & { readonly value: string }, done: (answer: StoreResult) => void): void {
-    const { key, value, copies, traceparent } = ask;
+  put(
+    request: KeyRequest & Keeping & { readonly value: string },
+    done: (result: StoreResult) => void,
+  ): void {
+    const { key, value, copies, traceparent } = request;
     checkSizes(key, value);
     this.#parts.traces.begin(traceparent);
     this.#request({
@@ -196,16 +199,22 @@ export class CausalStore {
       key,
       value,
       copies,
-      token: decodeToken(ask.token, this.#group),
+      token: decodeToken(request.token, this.#group),
       id: done,
     });
   }
 
-  delete(ask: KeyRequest & Keeping, done: (answer: StoreResult) => void): void {
-    const { key, copies, traceparent } = ask;
+  delete(request: KeyRequest & Keeping, done: (result: StoreResult) => void): void {
+    const { key, copies, traceparent } = request;
     checkSizes(key, '');
     this.#parts.traces.begin(traceparent);
-    this.#request({ kind: 'delete', key, copies, token: decodeToken(ask.token, this.#group), id: done });
+    this.#request({
+      kind: 'delete',
+      key,
+      copies,
+      token: decodeToken(request.token, this.#group),
+      id: done,
+    });
   }
 
   /** Lists the keys with a value that begin with `prefix` and sort after `after`, in code-unit order. */
@@ -235,7 +244,7 @@ export class CausalStore {
   }
 
   /** Adds or removes a member. Throws `invalid_argument` if the address is not `host:port`. */
-  changeView(address: string, present: boolean, done: (answer: ViewChangeResult) => void): void {
+  changeView(address: string, present: boolean, done: (result: ViewChangeResult) => void): void {
     if (present) parseAddress(address);
     this.#do({ type: 'view-change', change: { id: done, address, present } });
     this.#keepLinks();
@@ -281,10 +290,10 @@ export class CausalStore {
         this.#appends.append(effect.bytes);
         break;
       case 'answer':
-        (effect.id as (answer: StoreResult) => void)(this.#told(effect.answer));
+        (effect.id as (result: StoreResult) => void)(this.#resultOf(effect.answer));
         break;
       case 'view-answer':
-        (effect.id as (answer: ViewChangeResult) => void)(effect.answer);
+        (effect.id as (result: ViewChangeResult) => void)(effect.answer);
         this.#keepLinks();
         break;
       case 'send':
@@ -305,9 +314,9 @@ export class CausalStore {
     }
   }
 
-  #told(answer: RequestResult): StoreResult {
-    if (!('token' in answer)) return answer;
-    return { ...answer, token: encodeToken(this.#group, answer.token) };
+  #resultOf(internal: RequestResult): StoreResult {
+    if (!('token' in internal)) return internal;
+    return { ...internal, token: encodeToken(this.#group, internal.token) };
   }
 
   #arm(): void {

@@ -95,7 +95,7 @@ export class Server {
     const before = this.health?.mode;
     try {
       const requestedAtMs = this.#clock.nowMs();
-      const row = await this.#ask<HealthRow>(healthSql);
+      const row = await this.#query<HealthRow>(healthSql);
       const { mode, epoch, system_id: systemId, timeline_id: timelineId } = row;
       const position = { timeline: `${systemId}/${timelineId}`, lsn: BigInt(row.lsn), requestedAtMs };
       this.health = { mode, epoch, systemId, timelineId, position };
@@ -113,7 +113,7 @@ export class Server {
   /** Queries a primary's current position. */
   async position(): Promise<Position> {
     const [systemId, requestedAtMs] = [this.health?.systemId, this.#clock.nowMs()];
-    const row = await this.#ask<HealthRow>(positionSql).catch(throwTransient);
+    const row = await this.#query<HealthRow>(positionSql).catch(throwTransient);
     return { timeline: `${systemId}/${row.timeline_id}`, lsn: BigInt(row.lsn), requestedAtMs };
   }
 
@@ -158,7 +158,7 @@ export class Server {
     timer.cancel();
   }
 
-  async #ask<Row>(sql: string, isRetry = false): Promise<Row> {
+  async #query<Row>(sql: string, isRetry = false): Promise<Row> {
     const connection = await this.#control.acquire();
     const startMs = this.#clock.nowMs();
     try {
@@ -170,7 +170,7 @@ export class Server {
       // One closed connection does not mean that the server is down.
       const hasTimedOut = this.#clock.nowMs() - startMs >= limits.connectTimeoutMs / 2;
       if (isRetry || hasTimedOut) throw error;
-      return this.#ask(sql, true);
+      return this.#query(sql, true);
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { DiskFile } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
-import { ask, type Steps } from '../steps.ts';
+import { perform, type Steps } from '../steps.ts';
 import { blockBytes, frameBytes, frameLength, frameProblem, isZero, opensWrite, viewOf } from '../wire.ts';
 
 export interface FramesEnd {
@@ -31,7 +31,7 @@ export function* readFrames(
   let wanted: number = limits.readBytes;
   while (sequence < range.until) {
     const [position, length] = [offset, wanted];
-    const bytes = yield* ask<Uint8Array>((done) => file.read(position, length, done));
+    const bytes = yield* perform<Uint8Array>((done) => file.read(position, length, done));
     const visited = visitFrames(bytes, { first: sequence, until: range.until }, visit);
     if (visited.lastWrite !== undefined) lastWrite = offset + visited.lastWrite;
     offset += visited.length;

@@ -2,7 +2,7 @@ import { type Damage, describeDamage } from '../damage.ts';
 import { readNames, segmentName } from '../names.ts';
 import type { Place } from '../place.ts';
 import { type Begun, SegmentIndex } from '../segment-index.ts';
-import { ask, attempt, type Steps } from '../steps.ts';
+import { attempt, perform, type Steps } from '../steps.ts';
 import { type Beginning, chooseBeginning } from './beginning.ts';
 import { Quarantine } from './quarantine.ts';
 import { secure } from './secure.ts';
@@ -51,9 +51,9 @@ export interface RecoverOptions extends Place {
 /** Reads a journal's folder to its end. After damage the folder is left as if it had always ended there. */
 export function* recover(options: RecoverOptions, replay: Replay): Steps<Recovery> {
   const { disk, folder, onDamage, report } = options;
-  const listing = readNames(yield* ask<readonly string[]>((done) => disk.list(folder, done)));
+  const listing = readNames(yield* perform<readonly string[]>((done) => disk.list(folder, done)));
   // The snapshot's name must be durable before the files that it replaces are removed.
-  yield* ask<void>((done) => disk.syncDirectory(folder, done));
+  yield* perform<void>((done) => disk.syncDirectory(folder, done));
   for (const name of listing.temporaries) yield* discard(options, name);
   const surveyed = yield* surveyAll(options, listing.segments);
   if (surveyed.kind === 'newer') return newer(options, surveyed.name);

@@ -1,7 +1,7 @@
 import type { DiskFile } from '../../../foundation/host/index.ts';
 import { segmentName } from '../names.ts';
 import type { Place } from '../place.ts';
-import { ask, attempt, StepFailure, type Steps } from '../steps.ts';
+import { attempt, perform, StepFailure, type Steps } from '../steps.ts';
 import type { LastWrite } from './walk.ts';
 
 /**
@@ -12,14 +12,16 @@ import type { LastWrite } from './walk.ts';
  */
 export function* secure({ disk, folder }: Place, { number, from, to }: LastWrite): Steps<void> {
   const path = `${folder}/${segmentName(number)}`;
-  const file = yield* ask<DiskFile>((done) => disk.open(path, { create: false, writeThrough: true }, done));
+  const file = yield* perform<DiskFile>((done) =>
+    disk.open(path, { create: false, writeThrough: true }, done),
+  );
   try {
-    const bytes = yield* ask<Uint8Array>((done) => file.read(from, to - from, done));
+    const bytes = yield* perform<Uint8Array>((done) => file.read(from, to - from, done));
     const written = yield* attempt<void>((done) => file.write(from, bytes, done));
     if (written.ok) return;
     if (written.failure.kind !== 'full') throw new StepFailure(written.failure);
     // No space for a rewrite, as on a copy-on-write file system: only the first case is covered.
-    yield* ask<void>((done) => file.sync(done));
+    yield* perform<void>((done) => file.sync(done));
   } finally {
     yield* attempt<void>((done) => file.close(done));
   }

@@ -2,7 +2,7 @@ import type { DiskFile } from '../../../foundation/host/index.ts';
 import type { Damage } from '../damage.ts';
 import { snapshotName } from '../names.ts';
 import { type Place, withFile } from '../place.ts';
-import { ask, StepFailure, type Steps } from '../steps.ts';
+import { perform, StepFailure, type Steps } from '../steps.ts';
 import { blockBytes, readBlock } from '../wire.ts';
 import { readFrames, type Visit } from './frames.ts';
 
@@ -30,8 +30,11 @@ function* verifyFile(file: DiskFile, name: string, position: number): Steps<Snap
     kind: 'damaged',
     damage: { file: name, offset, what, where: 'snapshot', position },
   });
-  const size = yield* ask<number>((done) => file.size(done));
-  const header = readBlock(yield* ask<Uint8Array>((done) => file.read(0, blockBytes, done)), 'HFsnapsh');
+  const size = yield* perform<number>((done) => file.size(done));
+  const header = readBlock(
+    yield* perform<Uint8Array>((done) => file.read(0, blockBytes, done)),
+    'HFsnapsh',
+  );
   if (header.kind === 'newer') return header;
   if (header.kind !== 'block') {
     return damaged(0, header.kind === 'wrong' ? header.what : 'zeros where the header should be');
@@ -39,7 +42,7 @@ function* verifyFile(file: DiskFile, name: string, position: number): Steps<Snap
   if (header.one !== position) return damaged(0, `the header of a snapshot at ${header.one}`);
   const footerAt = Math.max(0, size - blockBytes);
   const footer = readBlock(
-    yield* ask<Uint8Array>((done) => file.read(footerAt, blockBytes, done)),
+    yield* perform<Uint8Array>((done) => file.read(footerAt, blockBytes, done)),
     'HFsnpend',
   );
   if (footer.kind !== 'block' || footer.other !== size) return damaged(footerAt, 'its end is not there');

@@ -2,7 +2,7 @@ import type { DiskFile } from '../../../foundation/host/index.ts';
 import type { Damage } from '../damage.ts';
 import { segmentName } from '../names.ts';
 import { type Place, withFile } from '../place.ts';
-import { ask, type Steps } from '../steps.ts';
+import { perform, type Steps } from '../steps.ts';
 import { holdsLaterWrite } from '../wire.ts';
 import { type FramesEnd, readFrames, type Visit } from './frames.ts';
 import { isZeroFrom, type Surveyed } from './survey.ts';
@@ -97,8 +97,8 @@ function* whereIs(
 ): Steps<Damage['where']> {
   if (later.some((each) => each.kind === 'begun')) return 'middle';
   return yield* withFile(place, segmentName(segment.number), function* (file: DiskFile) {
-    const size = yield* ask<number>((done) => file.size(done));
-    const rest = yield* ask<Uint8Array>((done) => file.read(from.offset, size - from.offset, done));
+    const size = yield* perform<number>((done) => file.size(done));
+    const rest = yield* perform<Uint8Array>((done) => file.read(from.offset, size - from.offset, done));
     return holdsLaterWrite(rest, from.sequence) ? 'middle' : 'tail';
   });
 }

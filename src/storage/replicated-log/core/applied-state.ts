@@ -69,8 +69,8 @@ export class AppliedState {
   }
 
   #take(command: Uint8Array, request: string, index: number): Applied {
-    const answered = request === '' ? undefined : this.#requests.answerOf(request);
-    if (answered !== undefined) return answered;
+    const known = request === '' ? undefined : this.#requests.resultOf(request);
+    if (known !== undefined) return known;
     const result = this.#machine.apply(command, index);
     assert(result.byteLength <= limits.resultBytesMax, 'a result is at most 64 KiB long');
     if (request !== '') this.#requests.keep(request, index, result);

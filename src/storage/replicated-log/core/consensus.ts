@@ -77,21 +77,21 @@ export class Consensus {
       return;
     }
     const answer = { kind: 'not-leader', leader: this.#leader } as const;
-    this.#options.outbox.push({ type: 'answer', asker: proposal.asker, answer });
+    this.#options.outbox.push({ type: 'answer', requester: proposal.requester, answer });
   }
 
-  read(asker: RequestToken): void {
-    if (this.#lead !== undefined) this.#lead.read(asker);
-    else this.#options.outbox.push({ type: 'read-answer', asker, answer: 'not-leader' });
+  read(requester: RequestToken): void {
+    if (this.#lead !== undefined) this.#lead.read(requester);
+    else this.#options.outbox.push({ type: 'read-answer', requester, answer: 'not-leader' });
   }
 
-  change(asker: RequestToken, change: Change): void {
+  change(requester: RequestToken, change: Change): void {
     if (this.#lead !== undefined) {
-      this.#lead.change(asker, change);
+      this.#lead.change(requester, change);
       return;
     }
     const answer = { kind: 'not-leader', leader: this.#leader } as const;
-    this.#options.outbox.push({ type: 'change-answer', asker, answer });
+    this.#options.outbox.push({ type: 'change-answer', requester, answer });
   }
 
   diskRefuses(refusing: 'full' | 'busy' | undefined): void {
@@ -198,8 +198,8 @@ export class Consensus {
     const { state, election, outbox, floor } = this.#options;
     const { term, last, isPreVote, isHandover } = request;
     // A replica that hears from a leader does not help to depose it (thesis, 4.2.3).
-    const isHeard = !this.#isLeaderLost && outbox.nowMs - this.#contactMs < limits.electionMs;
-    if ((this.#lead !== undefined || isHeard) && !isHandover) return;
+    const hasLeader = !this.#isLeaderLost && outbox.nowMs - this.#contactMs < limits.electionMs;
+    if ((this.#lead !== undefined || hasLeader) && !isHandover) return;
     const isGood = election.isUpToDate(last, floor());
     if (isPreVote) {
       const isGranted = term > state.term && isGood;
@@ -263,10 +263,10 @@ export class Consensus {
     this.#leader = undefined;
     this.#isPreVote = cause !== 'handover';
     if (this.#isPreVote) outbox.report({ type: 'election', term: state.term + 1, cause });
-    this.#askForVotes(cause === 'handover');
+    this.#requestVotes(cause === 'handover');
   }
 
-  #askForVotes(isHandover: boolean): void {
+  #requestVotes(isHandover: boolean): void {
     const { state, election, outbox } = this.#options;
     if (!this.#isPreVote) {
       state.vote({ term: state.term + 1, vote: state.id });
@@ -286,7 +286,7 @@ export class Consensus {
     if (!election.isWon) return;
     if (this.#isPreVote) {
       this.#isPreVote = false;
-      this.#askForVotes(isHandover);
+      this.#requestVotes(isHandover);
       return;
     }
     this.#role = 'leader';

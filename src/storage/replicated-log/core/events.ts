@@ -7,7 +7,7 @@ import type { DiskCondition } from './recovery.ts';
 export type RequestToken = unknown;
 
 export type Proposal = {
-  readonly asker: RequestToken;
+  readonly requester: RequestToken;
   readonly command: Uint8Array;
   /** The idempotency key, or the empty string for a command that is never retried. */
   readonly request: string;
@@ -42,8 +42,8 @@ export type Event = { readonly nowMs: number } & (
   | { readonly type: 'durable'; readonly records: number }
   | { readonly type: 'disk'; readonly refusing: 'full' | 'busy' | undefined }
   | { readonly type: 'propose'; readonly proposal: Proposal }
-  | { readonly type: 'read'; readonly asker: RequestToken }
-  | { readonly type: 'change'; readonly asker: RequestToken; readonly change: Change }
+  | { readonly type: 'read'; readonly requester: RequestToken }
+  | { readonly type: 'change'; readonly requester: RequestToken; readonly change: Change }
   /** A snapshot to a follower has been sent, or broke off. */
   | { readonly type: 'snapshot-sent'; readonly to: string }
   | { readonly type: 'snapshot-received'; readonly from: string; readonly received: Received }
@@ -86,9 +86,9 @@ export type Effect =
   | { readonly type: 'note-doubt' }
   /** Recovery is complete, so the recovery marker can be removed. */
   | { readonly type: 'clear-doubt' }
-  | { readonly type: 'answer'; readonly asker: RequestToken; readonly answer: ProposalResult }
-  | { readonly type: 'read-answer'; readonly asker: RequestToken; readonly answer: ReadResult }
-  | { readonly type: 'change-answer'; readonly asker: RequestToken; readonly answer: ChangeResult }
+  | { readonly type: 'answer'; readonly requester: RequestToken; readonly answer: ProposalResult }
+  | { readonly type: 'read-answer'; readonly requester: RequestToken; readonly answer: ReadResult }
+  | { readonly type: 'change-answer'; readonly requester: RequestToken; readonly answer: ChangeResult }
   /** The role, term, leader or membership has changed. */
   | { readonly type: 'status' }
   | { readonly type: 'report'; readonly report: Report };

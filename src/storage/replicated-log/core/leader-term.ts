@@ -70,23 +70,23 @@ export class LeaderTerm {
   }
 
   propose(proposal: Proposal): void {
-    const { asker, command } = proposal;
+    const { requester, command } = proposal;
     const { held, heldBytes } = this.#handover;
     const hasRoom = this.#leadership.hasRoom(held.length + 1, heldBytes + command.byteLength);
     if (this.#refusing !== undefined || !hasRoom) {
       const answer = { kind: 'refused', why: this.#refusing ?? 'busy' } as const;
-      this.#options.outbox.push({ type: 'answer', asker, answer });
-    } else if (this.#handover.isUnderWay) this.#handover.hold(proposal);
+      this.#options.outbox.push({ type: 'answer', requester, answer });
+    } else if (this.#handover.isInProgress) this.#handover.hold(proposal);
     else this.#leadership.propose(proposal);
   }
 
-  read(asker: RequestToken): void {
-    if (this.#leadership.mayRead) this.#leadership.read(asker);
-    else this.#options.outbox.push({ type: 'read-answer', asker, answer: 'busy' });
+  read(requester: RequestToken): void {
+    if (this.#leadership.mayRead) this.#leadership.read(requester);
+    else this.#options.outbox.push({ type: 'read-answer', requester, answer: 'busy' });
   }
 
-  change(asker: RequestToken, change: Change): void {
-    this.#reconfiguration.begin(asker, change, this.#options.applied.index);
+  change(requester: RequestToken, change: Change): void {
+    this.#reconfiguration.begin(requester, change, this.#options.applied.index);
   }
 
   diskRefuses(refusing: 'full' | 'busy' | undefined): void {
@@ -137,13 +137,13 @@ export class LeaderTerm {
   settle(): boolean {
     const { state, applied, outbox } = this.#options;
     applied.advance(state.log, this.#leadership.committed(), (at, effect) => {
-      const asker = this.#leadership.askerAt(at);
-      if (asker !== undefined) {
-        outbox.push({ type: 'answer', asker, answer: { kind: 'applied', ...effect } });
+      const requester = this.#leadership.requesterAt(at);
+      if (requester !== undefined) {
+        outbox.push({ type: 'answer', requester, answer: { kind: 'applied', ...effect } });
       }
     });
-    for (const asker of this.#leadership.confirmed(applied.index)) {
-      outbox.push({ type: 'read-answer', asker, answer: 'ready' });
+    for (const requester of this.#leadership.confirmed(applied.index)) {
+      outbox.push({ type: 'read-answer', requester, answer: 'ready' });
     }
     const seatsAt = state.membership.index;
     this.#reconfiguration.settle(applied.index);
@@ -156,10 +156,12 @@ export class LeaderTerm {
   end(leader: Member | undefined): void {
     const { outbox } = this.#options;
     const { proposals, reads } = this.#leadership.left();
-    for (const asker of proposals) outbox.push({ type: 'answer', asker, answer: { kind: 'unknown' } });
+    for (const requester of proposals)
+      outbox.push({ type: 'answer', requester, answer: { kind: 'unknown' } });
     const notLeader = { kind: 'not-leader', leader } as const;
-    for (const { asker } of this.#handover.held) outbox.push({ type: 'answer', asker, answer: notLeader });
-    for (const asker of reads) outbox.push({ type: 'read-answer', asker, answer: 'not-leader' });
+    for (const { requester } of this.#handover.held)
+      outbox.push({ type: 'answer', requester, answer: notLeader });
+    for (const requester of reads) outbox.push({ type: 'read-answer', requester, answer: 'not-leader' });
     this.#reconfiguration.leave();
   }
 }

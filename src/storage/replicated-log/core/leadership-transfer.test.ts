@@ -10,24 +10,24 @@ function led(size = 3): CoreNetwork {
   return network;
 }
 
-function isUnderWay(network: CoreNetwork): boolean {
+function isInProgress(network: CoreNetwork): boolean {
   return network.reports.some(({ type }) => type === 'handover');
 }
 
 /** Runs until a leadership transfer has begun and its messages are in flight. */
 function untilBegun(network: CoreNetwork): void {
-  for (let wakes = 0; wakes < 200 && !isUnderWay(network); wakes++) {
+  for (let wakes = 0; wakes < 200 && !isInProgress(network); wakes++) {
     network.settle();
     network.wake('r1');
   }
-  expect(isUnderWay(network)).toBe(true);
+  expect(isInProgress(network)).toBe(true);
 }
 
 describe('leadership', () => {
   it('leadership moves once, to the highest id, after that replica has kept up for long enough', () => {
     const network = led();
     network.pass(limits.steadyMs - 100);
-    expect(isUnderWay(network)).toBe(false);
+    expect(isInProgress(network)).toBe(false);
     network.pass(1_500);
     expect(network.replica('r3').role).toBe('leader');
     network.pass(30_000);
@@ -88,8 +88,8 @@ describe('a proposal during a leadership transfer', () => {
   it('a waiting proposal is refused as busy beyond the byte limit of waiting proposals', () => {
     const network = led();
     untilBegun(network);
-    const propose = (bytes: number, asker: string): void => {
-      const proposal = { asker, command: new Uint8Array(bytes), request: '' };
+    const propose = (bytes: number, requester: string): void => {
+      const proposal = { requester, command: new Uint8Array(bytes), request: '' };
       network.do('r1', { type: 'propose', proposal });
     };
     const large = limits.proposalBytesMax / limits.commandBytesMax;

@@ -13,7 +13,7 @@ export class LeadershipTransfer {
   readonly #outbox: Outbox;
   readonly #term: number;
   #to: Seat | undefined;
-  #isAsked = false;
+  #isRequested = false;
   #endsAtMs = Number.POSITIVE_INFINITY;
   #lookAtMs: number;
   #held: Proposal[] = [];
@@ -32,7 +32,7 @@ export class LeadershipTransfer {
     return Math.min(this.#lookAtMs, this.#endsAtMs);
   }
 
-  get isUnderWay(): boolean {
+  get isInProgress(): boolean {
     return this.#to !== undefined;
   }
 
@@ -65,15 +65,15 @@ export class LeadershipTransfer {
   begin(to: Seat): void {
     if (this.#to !== undefined) return;
     this.#to = to;
-    this.#isAsked = false;
+    this.#isRequested = false;
     this.#endsAtMs = this.#outbox.nowMs + limits.electionMs;
     this.#outbox.report({ type: 'handover', to: to.id });
   }
 
   /** Once the successor has all entries, it is instructed to start an election. */
   settle(): void {
-    if (this.#to === undefined || this.#isAsked || !this.#leadership.hasAll(this.#to.id)) return;
-    this.#isAsked = true;
+    if (this.#to === undefined || this.#isRequested || !this.#leadership.hasAll(this.#to.id)) return;
+    this.#isRequested = true;
     this.#outbox.send(this.#to.address, { kind: 'timeout-now', term: this.#term });
   }
 

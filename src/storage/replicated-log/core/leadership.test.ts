@@ -59,7 +59,7 @@ describe('a leader', () => {
   it('splits entries into messages at the batch size limit', () => {
     const network = led({ buffers: { batchBytesMax: 1 } });
     for (const text of ['a', 'b']) {
-      const proposal = { asker: text, command: Buffer.from(text), request: '' };
+      const proposal = { requester: text, command: Buffer.from(text), request: '' };
       network.do('r3', { type: 'propose', proposal });
     }
     network.do('r3', { type: 'flush' });
@@ -75,8 +75,8 @@ describe('a leader', () => {
       const network = CoreNetwork.ready(['r1']);
       network.elect('r1');
       network.settle();
-      const propose = (asker: string): void => {
-        const proposal = { asker, command: new Uint8Array(bytes), request: '' };
+      const propose = (requester: string): void => {
+        const proposal = { requester, command: new Uint8Array(bytes), request: '' };
         network.do('r1', { type: 'propose', proposal });
       };
       for (let at = 0; at < most; at++) propose('one that fits');
@@ -157,7 +157,7 @@ describe('a read', () => {
 
   it('a read is refused as busy beyond the limit of pending reads', () => {
     const network = led();
-    for (let at = 0; at <= limits.readsMax; at++) network.do('r3', { type: 'read', asker: at });
+    for (let at = 0; at <= limits.readsMax; at++) network.do('r3', { type: 'read', requester: at });
     expect([...network.answers]).toEqual([[limits.readsMax, 'busy']]);
   });
 });

@@ -7,7 +7,7 @@ import type { PersistentState } from './persistent-state.ts';
 import { Progress } from './progress.ts';
 
 interface Read {
-  readonly asker: RequestToken;
+  readonly requester: RequestToken;
   /**
    * The read is confirmed once a majority has acknowledged this heartbeat, which proves that the leader had
    * not been replaced.
@@ -30,7 +30,7 @@ export class Leadership {
   readonly term: number;
   readonly #options: LeadershipOptions;
   readonly #progress = new Map<number, Progress>();
-  readonly #askers = new Map<number, RequestToken>();
+  readonly #requesters = new Map<number, RequestToken>();
   readonly #reads: Read[] = [];
   #proposedBytes = 0;
   /** The first entry of this term. */
@@ -55,7 +55,7 @@ export class Leadership {
 
   /** Whether this many further proposals, of this total size, may be in flight. */
   hasRoom(proposals: number, bytes: number): boolean {
-    const isMany = this.#askers.size + proposals > limits.proposalsMax;
+    const isMany = this.#requesters.size + proposals > limits.proposalsMax;
     return !isMany && this.#proposedBytes + bytes <= limits.proposalBytesMax;
   }
 
@@ -63,26 +63,29 @@ export class Leadership {
     return this.#reads.length < limits.readsMax;
   }
 
-  propose({ asker, command, request }: Proposal): void {
+  propose({ requester, command, request }: Proposal): void {
     const { state } = this.#options;
     state.add(commandEntry(this.term, command, request));
     this.#proposedBytes += command.byteLength;
-    this.#askers.set(state.log.lastIndex, asker);
+    this.#requesters.set(state.log.lastIndex, requester);
   }
 
   /** Removes and returns the request that proposed the entry applied at `index`. */
-  askerAt(index: number): RequestToken | undefined {
-    const asker = this.#askers.get(index);
-    if (asker === undefined) return undefined;
-    this.#askers.delete(index);
+  requesterAt(index: number): RequestToken | undefined {
+    const requester = this.#requesters.get(index);
+    if (requester === undefined) return undefined;
+    this.#requesters.delete(index);
     const entry = this.#options.state.log.entryAt(index);
     if (entry?.kind === 'command') this.#proposedBytes -= entry.commandBytes;
-    return asker;
+    return requester;
   }
 
   /** Returns the proposals and reads that have no response yet. */
   left(): { readonly proposals: readonly RequestToken[]; readonly reads: readonly RequestToken[] } {
-    return { proposals: [...this.#askers.values()], reads: this.#reads.map(({ asker }) => asker) };
+    return {
+      proposals: [...this.#requesters.values()],
+      reads: this.#reads.map(({ requester }) => requester),
+    };
   }
 
   changeSeats(seats: readonly Seat[]): void {
@@ -148,9 +151,9 @@ export class Leadership {
   }
 
   /** Reads wait for the next heartbeat, all of a turn for the same (thesis, 6.4). */
-  read(asker: RequestToken): void {
+  read(requester: RequestToken): void {
     this.#isRoundDue = true;
-    this.#reads.push({ asker, round: this.#round + 1 });
+    this.#reads.push({ requester, round: this.#round + 1 });
   }
 
   /** Returns the reads that are now certain to see every write acknowledged before them. */
@@ -162,7 +165,7 @@ export class Leadership {
     );
     // Rounds only grow. What is committed has taken effect here, so there is nothing more to wait for.
     const first = this.#reads.findIndex((read) => read.round > round);
-    return this.#reads.splice(0, first < 0 ? this.#reads.length : first).map(({ asker }) => asker);
+    return this.#reads.splice(0, first < 0 ? this.#reads.length : first).map(({ requester }) => requester);
   }
 
   /** Whether a majority was heard since then (check quorum; thesis, 6.2). */

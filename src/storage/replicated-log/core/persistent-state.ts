@@ -32,7 +32,7 @@ export class PersistentState {
   /** The total number of promises ever made durable. */
   #mark = 0;
   /** Whether each record that is not durable yet is a promise. */
-  #underWay: boolean[] = [];
+  #inFlight: boolean[] = [];
   #waiting: { readonly records: number; readonly run: () => void }[] = [];
   /** Records that have become durable since the start. */
   #durable = 0;
@@ -75,7 +75,7 @@ export class PersistentState {
   }
 
   get isAllDurable(): boolean {
-    return this.#underWay.length === 0;
+    return this.#inFlight.length === 0;
   }
 
   /** Marks the journal as belonging to a replica. */
@@ -126,14 +126,14 @@ export class PersistentState {
 
   /** Calls `run` once everything appended so far is durable, immediately if it already is. */
   whenDurable(run: () => void): void {
-    const records = this.#durable + this.#underWay.length;
+    const records = this.#durable + this.#inFlight.length;
     if (records === this.#durable) run();
     else this.#waiting.push({ records, run });
   }
 
   /** Records that this many further records are durable. */
   durable(records: number): void {
-    for (const isPromise of this.#underWay.splice(0, records)) if (isPromise) this.#mark++;
+    for (const isPromise of this.#inFlight.splice(0, records)) if (isPromise) this.#mark++;
     this.#durable += records;
     const first = this.#waiting.findIndex((each) => each.records > this.#durable);
     for (const { run } of this.#waiting.splice(0, first < 0 ? this.#waiting.length : first)) run();
@@ -153,7 +153,7 @@ export class PersistentState {
       id,
       ballot,
       // Includes the pending writes, because the snapshot counts only once they are durable.
-      mark: this.#mark + this.#underWay.filter((isPromise) => isPromise).length,
+      mark: this.#mark + this.#inFlight.filter((isPromise) => isPromise).length,
       marks: marks.all(),
       base: { index, term: must(log.termAt(index), 'the term of what is applied') },
       seats: membership.seatsAt(index),
@@ -206,7 +206,7 @@ export class PersistentState {
   }
 
   #append(record: LogRecord): void {
-    this.#underWay.push(record.kind === 'ballot' || record.kind === 'entries');
+    this.#inFlight.push(record.kind === 'ballot' || record.kind === 'entries');
     this.#options.append(encodeRecord(record));
   }
 }

@@ -14,7 +14,7 @@ export class Reconfiguration {
   readonly #state: PersistentState;
   readonly #leadership: Leadership;
   readonly #outbox: Outbox;
-  #asked: { readonly asker: RequestToken; readonly change: Change } | undefined;
+  #pending: { readonly requester: RequestToken; readonly change: Change } | undefined;
 
   constructor(state: PersistentState, leadership: Leadership, outbox: Outbox) {
     this.#state = state;
@@ -22,14 +22,14 @@ export class Reconfiguration {
     this.#outbox = outbox;
   }
 
-  begin(asker: RequestToken, change: Change, commit: number): void {
-    const seats = this.#mayBegin(change, commit) ? this.#seatsAfter(change) : underWay;
+  begin(requester: RequestToken, change: Change, commit: number): void {
+    const seats = this.#mayBegin(change, commit) ? this.#seatsAfter(change) : inProgress;
     if (typeof seats === 'string') {
-      this.#tell(asker, { kind: 'refused', why: seats });
+      this.#respond(requester, { kind: 'refused', why: seats });
       return;
     }
     this.#end({ kind: 'refused', why: 'It was removed before it had kept up.' });
-    this.#asked = { asker, change };
+    this.#pending = { requester, change };
     this.#leadership.changeSeats(seats);
   }
 
@@ -45,7 +45,7 @@ export class Reconfiguration {
       this.#leadership.changeSeats(seats.map(promoted));
       return;
     }
-    const change = this.#asked?.change;
+    const change = this.#pending?.change;
     const isDone =
       change?.kind === 'remove' || (change !== undefined && this.#state.membership.isVoter(change.id));
     if (isDone) this.#end({ kind: 'changed' });
@@ -58,7 +58,7 @@ export class Reconfiguration {
 
   /** A new member that never starts can be removed again; otherwise it would block changes for ever. */
   #mayBegin(change: Change, commit: number): boolean {
-    const pending = this.#asked?.change;
+    const pending = this.#pending?.change;
     const isGivenUp = change.kind === 'remove' && pending?.kind === 'add' && pending.id === change.id;
     return (pending === undefined || isGivenUp) && this.#isSettled(commit);
   }
@@ -80,14 +80,14 @@ export class Reconfiguration {
     return [...seats, { id, address, isVoter: false }];
   }
 
-  #end(answer: ChangeResult): void {
-    const asked = this.#asked;
-    this.#asked = undefined;
-    if (asked !== undefined) this.#tell(asked.asker, answer);
+  #end(result: ChangeResult): void {
+    const pending = this.#pending;
+    this.#pending = undefined;
+    if (pending !== undefined) this.#respond(pending.requester, result);
   }
 
-  #tell(asker: RequestToken, answer: ChangeResult): void {
-    this.#outbox.push({ type: 'change-answer', asker, answer });
+  #respond(requester: RequestToken, answer: ChangeResult): void {
+    this.#outbox.push({ type: 'change-answer', requester, answer });
   }
 
   #isSettled(commit: number): boolean {
@@ -100,4 +100,4 @@ export class Reconfiguration {
   }
 }
 
-const underWay = 'Another change of the members is in progress: try again when it is over.';
+const inProgress = 'Another change of the members is in progress: try again when it is over.';

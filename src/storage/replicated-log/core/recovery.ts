@@ -33,12 +33,12 @@ export type Verdict =
  */
 export class Recovery {
   readonly #state: PersistentState;
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
   /** Responses by address, because a responder may be unknown to this disk. */
-  readonly #answers = new Map<string, Recalled>();
+  readonly #responses = new Map<string, Recalled>();
   #condition: DiskCondition;
   #sinceMs = 0;
-  #askAtMs = 0;
+  #requestAtMs = 0;
   /** When the responses were last evaluated. */
   #judgedMs = 0;
   #floor: Position | undefined;
@@ -46,19 +46,19 @@ export class Recovery {
   #isBeingNoted = false;
   #isOver = false;
 
-  constructor(state: PersistentState, condition: DiskCondition, patienceMs: number) {
+  constructor(state: PersistentState, condition: DiskCondition, timeoutMs: number) {
     this.#state = state;
     this.#condition = condition;
-    this.#patienceMs = patienceMs;
+    this.#timeoutMs = timeoutMs;
   }
 
   start(nowMs: number): void {
     this.#sinceMs = nowMs;
-    this.#askAtMs = nowMs;
+    this.#requestAtMs = nowMs;
   }
 
   /** While true the replica makes no promise. */
-  get isUnderWay(): boolean {
+  get isInProgress(): boolean {
     return !this.#isOver;
   }
 
@@ -80,7 +80,7 @@ export class Recovery {
     if (this.#isOver) return Number.POSITIVE_INFINITY;
     // After that time, recovery waits only for responses.
     const isPatient = this.#enoughAtMs > this.#judgedMs;
-    return isPatient ? Math.min(this.#askAtMs, this.#enoughAtMs) : this.#askAtMs;
+    return isPatient ? Math.min(this.#requestAtMs, this.#enoughAtMs) : this.#requestAtMs;
   }
 
   /**
@@ -88,18 +88,18 @@ export class Recovery {
    * changed.
    */
   due(nowMs: number): readonly Seat[] {
-    if (this.#isOver || nowMs < this.#askAtMs) return [];
-    this.#askAtMs = nowMs + limits.recallEveryMs;
+    if (this.#isOver || nowMs < this.#requestAtMs) return [];
+    this.#requestAtMs = nowMs + limits.recallEveryMs;
     return this.#others();
   }
 
   /** Repeats the requests, because a peer has become reachable. */
-  askAgain(): void {
-    this.#askAtMs = 0;
+  requestAgain(): void {
+    this.#requestAtMs = 0;
   }
 
-  answered(from: string, answer: Recalled): void {
-    if (!this.#isOver) this.#answers.set(from, answer);
+  answered(from: string, response: Recalled): void {
+    if (!this.#isOver) this.#responses.set(from, response);
   }
 
   noted(): void {
@@ -111,16 +111,16 @@ export class Recovery {
     if (this.#isOver) return 'done';
     if (this.#isBeingNoted) return 'waiting';
     if (this.#isStranger) return 'stranger';
-    const answers = [...this.#answers.values()];
-    if (this.#condition !== 'doubted' && this.#hasForgotten(answers)) {
+    const responses = [...this.#responses.values()];
+    if (this.#condition !== 'doubted' && this.#hasForgotten(responses)) {
       this.#condition = 'doubted';
       this.#isBeingNoted = true;
       return 'forgotten';
     }
-    const isComplete = this.#others().every(({ address }) => this.#answers.has(address));
+    const isComplete = this.#others().every(({ address }) => this.#responses.has(address));
     if (!isComplete && !this.#isEnough(nowMs)) return 'waiting';
     this.#isOver = true;
-    if (this.#condition === 'doubted') this.#learn(answers);
+    if (this.#condition === 'doubted') this.#learn(responses);
     return 'done';
   }
 
@@ -131,10 +131,10 @@ export class Recovery {
     return true;
   }
 
-  #hasForgotten(answers: readonly Recalled[]): boolean {
-    if (answers.some(({ mark }) => mark > this.#state.mark)) return true;
+  #hasForgotten(responses: readonly Recalled[]): boolean {
+    if (responses.some(({ mark }) => mark > this.#state.mark)) return true;
     // If any peer has data, this empty disk has replaced an earlier one.
-    return this.#condition === 'blank' && answers.some(({ isBlank }) => !isBlank);
+    return this.#condition === 'blank' && responses.some(({ isBlank }) => !isBlank);
   }
 
   /**
@@ -145,15 +145,15 @@ export class Recovery {
     const others = this.#others();
     if (others.length === 0 || this.#state.mark < limits.promisesHeardMin) return false;
     return others.every(({ address }) => {
-      const answer = this.#answers.get(address);
-      return answer?.isBlank === false && answer.mark === 0;
+      const response = this.#responses.get(address);
+      return response?.isBlank === false && response.mark === 0;
     });
   }
 
   get #enoughAtMs(): number {
     if (this.#condition === 'doubted') return Number.POSITIVE_INFINITY;
     const isNew = this.#condition === 'blank';
-    return this.#sinceMs + (isNew ? limits.firstStartPatienceMs : this.#patienceMs);
+    return this.#sinceMs + (isNew ? limits.firstStartPatienceMs : this.#timeoutMs);
   }
 
   #isEnough(nowMs: number): boolean {
@@ -162,16 +162,16 @@ export class Recovery {
     const { membership, id } = this.#state;
     return (
       this.#condition !== 'blank' ||
-      membership.isMajority((voter) => voter.id === id || this.#answers.has(voter.address))
+      membership.isMajority((voter) => voter.id === id || this.#responses.has(voter.address))
     );
   }
 
-  #learn(answers: readonly Recalled[]): void {
+  #learn(responses: readonly Recalled[]): void {
     const { term } = this.#state;
-    const highest = Math.max(term, ...answers.map((answer) => answer.term));
+    const highest = Math.max(term, ...responses.map((response) => response.term));
     this.#state.vote({ term: highest, vote: 'nobody' });
-    this.#state.countFrom(Math.max(...answers.map(({ mark }) => mark)));
-    const lasts = answers.map(({ last }) => last);
+    this.#state.countFrom(Math.max(...responses.map(({ mark }) => mark)));
+    const lasts = responses.map(({ last }) => last);
     this.#floor = [this.#state.log.last, ...lasts].reduce((one, other) =>
       comparePositions(one, other) < 0 ? other : one,
     );
@@ -182,10 +182,10 @@ export class Recovery {
     const { log, membership, id } = this.#state;
     let last = log.last;
     let seats = membership.seats;
-    for (const answer of this.#answers.values()) {
-      if (comparePositions(answer.last, last) <= 0) continue;
-      last = answer.last;
-      seats = answer.seats;
+    for (const response of this.#responses.values()) {
+      if (comparePositions(response.last, last) <= 0) continue;
+      last = response.last;
+      seats = response.seats;
     }
     return seats.filter((seat) => seat.isVoter && seat.id !== id);
   }

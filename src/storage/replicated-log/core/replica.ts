@@ -117,7 +117,7 @@ export class Replica implements Core<Event, Effect> {
       case 'link-up':
         this.#outbox.linked.add(event.address);
         consensus.lead?.linkUp(event.address);
-        this.#recovery?.askAgain();
+        this.#recovery?.requestAgain();
         this.#recollect();
         break;
       case 'link-down':
@@ -128,7 +128,7 @@ export class Replica implements Core<Event, Effect> {
         this.#receive(event.from, event.kind, event.payload);
         break;
       case 'paused':
-        if (this.#recovery?.isUnderWay === false) consensus.paused(event.pausedMs);
+        if (this.#recovery?.isInProgress === false) consensus.paused(event.pausedMs);
         break;
       case 'durable':
         this.state.durable(event.records);
@@ -141,10 +141,10 @@ export class Replica implements Core<Event, Effect> {
         consensus.propose(event.proposal);
         break;
       case 'read':
-        consensus.read(event.asker);
+        consensus.read(event.requester);
         break;
       case 'change':
-        consensus.change(event.asker, event.change);
+        consensus.change(event.requester, event.change);
         break;
       case 'snapshot-sent':
         consensus.lead?.snapshotSent(event.to);
@@ -178,7 +178,7 @@ export class Replica implements Core<Event, Effect> {
       // On a full disk, records of marks would only pile up.
       if (this.state.marks.isChanged && !this.#consensus.isRefused) this.state.writeMarks();
     }
-    if (this.#recovery?.isUnderWay === true) this.#recollect();
+    if (this.#recovery?.isInProgress === true) this.#recollect();
     else this.#consensus.wake();
   }
 
@@ -186,7 +186,7 @@ export class Replica implements Core<Event, Effect> {
   #recollect(): void {
     const recovery = this.#recovery;
     const outbox = this.#outbox;
-    if (recovery?.isUnderWay !== true) return;
+    if (recovery?.isInProgress !== true) return;
     for (const { address } of recovery.due(outbox.nowMs)) outbox.send(address, { kind: 'recall' });
     const wasBlank = recovery.condition === 'blank';
     const verdict = recovery.judge(outbox.nowMs);
@@ -221,20 +221,20 @@ export class Replica implements Core<Event, Effect> {
     }
     const { sender, message } = decoded;
     if (message.kind === 'recall') {
-      this.#tellWhatIsKnown(from, sender.id);
+      this.#sendRecollection(from, sender.id);
       return;
     }
     this.state.marks.hear(sender.id, sender.mark);
     if (message.kind === 'recalled') {
       this.#recovery?.answered(from, message);
       this.#recollect();
-    } else if (this.#recovery?.isUnderWay === false) {
+    } else if (this.#recovery?.isInProgress === false) {
       // Also accepts a sender that is not a member yet: the entry that adds it may be in this very message.
       this.#consensus.hear({ id: sender.id, address: from }, message);
     }
   }
 
-  #tellWhatIsKnown(to: string, id: number): void {
+  #sendRecollection(to: string, id: number): void {
     const { term, log, isBlank, membership, marks } = this.state;
     const { last } = log;
     const mark = marks.of(id);
@@ -242,7 +242,7 @@ export class Replica implements Core<Event, Effect> {
   }
 
   #install({ from, received }: Extract<Event, { type: 'snapshot-received' }>): void {
-    if (this.#recovery?.isUnderWay !== false) return;
+    if (this.#recovery?.isInProgress !== false) return;
     this.#consensus.install({ id: received.head.id, address: from }, received);
   }
 

@@ -7,7 +7,7 @@ import { Requests } from './requests.ts';
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 function textOf(requests: Requests, request: string): string | undefined {
-  const answered = requests.answerOf(request);
+  const answered = requests.resultOf(request);
   return answered && `${answered.index} ${Buffer.from(answered.result)}`;
 }
 
@@ -23,7 +23,7 @@ describe('the request deduplication table', () => {
     const result = new Uint8Array(limits.resultBytesMax);
     const fit = limits.requestBytesMax / limits.resultBytesMax;
     for (let at = 0; at <= fit; at++) requests.keep(`q${at}`, at, result);
-    expect([requests.answerOf('q0'), requests.answerOf('q1')?.index]).toEqual([undefined, 1]);
+    expect([requests.resultOf('q0'), requests.resultOf('q1')?.index]).toEqual([undefined, 1]);
   });
 
   it('keeps its contents and eviction order across a snapshot', () => {

@@ -13,30 +13,30 @@ export interface Applied {
  */
 export class Requests {
   readonly #requestsMax: number;
-  readonly #answered = new Map<string, Applied>();
+  readonly #responded = new Map<string, Applied>();
   #bytes = 0;
 
   constructor(requestsMax: number) {
     this.#requestsMax = requestsMax;
   }
 
-  answerOf(request: string): Applied | undefined {
-    return this.#answered.get(request);
+  resultOf(request: string): Applied | undefined {
+    return this.#responded.get(request);
   }
 
   keep(request: string, index: number, result: Uint8Array): void {
-    this.#answered.set(request, { index, result });
+    this.#responded.set(request, { index, result });
     this.#bytes += result.byteLength;
-    for (const [oldest, { result: its }] of this.#answered) {
-      if (this.#answered.size <= this.#requestsMax && this.#bytes <= limits.requestBytesMax) break;
-      this.#answered.delete(oldest);
+    for (const [oldest, { result: its }] of this.#responded) {
+      if (this.#responded.size <= this.#requestsMax && this.#bytes <= limits.requestBytesMax) break;
+      this.#responded.delete(oldest);
       this.#bytes -= its.byteLength;
     }
   }
 
   /** Captures the remembered requests now, to be read in chunks later. */
   snapshot(): () => Uint8Array | undefined {
-    const kept = [...this.#answered];
+    const kept = [...this.#responded];
     const writer = new ByteWriter();
     let at = 0;
     return () => {
@@ -53,7 +53,7 @@ export class Requests {
   }
 
   restore(chunks: readonly Uint8Array[]): void {
-    this.#answered.clear();
+    this.#responded.clear();
     this.#bytes = 0;
     for (const chunk of chunks) {
       // Copies the bytes, so that long-lived data does not retain the chunk it arrived in.

@@ -126,7 +126,7 @@ export class ReplicatedLog {
   start(): void {
     this.#keepLinks();
     this.#do({ type: 'start', condition: this.#parts.condition });
-    this.#tellProgress();
+    this.#reportProgress();
   }
 
   /** The core, for checkers and metrics. It must not be changed. */
@@ -154,7 +154,7 @@ export class ReplicatedLog {
    * command is copied. `traceparent` links the replication to a trace. Throws `invalid_argument` for a
    * command over 1 MiB, or a longer key.
    */
-  propose(command: Uint8Array, done: (answer: Proposed) => void, request = '', traceparent?: string): void {
+  propose(command: Uint8Array, done: (result: Proposed) => void, request = '', traceparent?: string): void {
     const { commandBytesMax, requestCharactersMax } = limits;
     if (command.byteLength > commandBytesMax || request.length > requestCharactersMax) {
       const text =
@@ -163,7 +163,7 @@ export class ReplicatedLog {
       throw new HoldfastError('invalid_argument', text);
     }
     this.#parts.traces.begin(traceparent);
-    this.#do({ type: 'propose', proposal: { command, request, asker: done } });
+    this.#do({ type: 'propose', proposal: { command, request, requester: done } });
     this.#flushSoon();
   }
 
@@ -171,14 +171,14 @@ export class ReplicatedLog {
    * Calls `done` with `ready` once the local state machine includes every command that was acknowledged
    * before this call (a linearizable read). Only the leader can serve it.
    */
-  read(done: (answer: ReadResult) => void): void {
-    this.#do({ type: 'read', asker: done });
+  read(done: (result: ReadResult) => void): void {
+    this.#do({ type: 'read', requester: done });
     this.#flushSoon();
   }
 
   /** Adds or removes a replica: at the leader, one at a time. */
-  changeMembers(change: Change, done: (answer: ChangeResult) => void): void {
-    this.#do({ type: 'change', asker: done, change });
+  changeMembers(change: Change, done: (result: ChangeResult) => void): void {
+    this.#do({ type: 'change', requester: done, change });
     this.#flushSoon();
   }
 
@@ -230,16 +230,16 @@ export class ReplicatedLog {
         this.#noteDoubt();
         break;
       case 'clear-doubt':
-        this.#parts.note?.clear((failure) => this.#tellOfNote(failure));
+        this.#parts.note?.clear((failure) => this.#reportMarker(failure));
         break;
       case 'answer':
-        (effect.asker as (answer: ProposalResult) => void)(effect.answer);
+        (effect.requester as (result: ProposalResult) => void)(effect.answer);
         break;
       case 'read-answer':
-        (effect.asker as (answer: ReadResult) => void)(effect.answer);
+        (effect.requester as (result: ReadResult) => void)(effect.answer);
         break;
       case 'change-answer':
-        (effect.asker as (answer: ChangeResult) => void)(effect.answer);
+        (effect.requester as (result: ChangeResult) => void)(effect.answer);
         break;
       case 'status':
         this.#keepLinks();
@@ -281,9 +281,9 @@ export class ReplicatedLog {
     });
   }
 
-  #tellProgress(): void {
+  #reportProgress(): void {
     const { host, observe } = this.#parts;
-    this.#progressTimer = host.clock.setTimer(limits.progressEveryMs, () => this.#tellProgress());
+    this.#progressTimer = host.clock.setTimer(limits.progressEveryMs, () => this.#reportProgress());
     const { state, applied, role } = this.#replica;
     const lags = state.membership.seats.flatMap(({ id }) => {
       const entries = id === state.id ? undefined : this.#replica.lagOf(id);
@@ -315,13 +315,13 @@ export class ReplicatedLog {
       return;
     }
     note.write((failure) => {
-      this.#tellOfNote(failure);
+      this.#reportMarker(failure);
       if (failure === undefined) this.#do({ type: 'doubt-noted' });
       else if (!this.#isClosed) host.clock.setTimer(limits.shortenRetryMs, () => this.#noteDoubt());
     });
   }
 
-  #tellOfNote(failure: string | undefined): void {
+  #reportMarker(failure: string | undefined): void {
     if (failure !== undefined) this.#parts.observe({ type: 'doubt-note-failed', message: failure });
   }
 }

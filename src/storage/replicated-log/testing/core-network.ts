@@ -280,18 +280,18 @@ export class CoreNetwork {
    * Proposes a text. The text also serves as the request's id, unless one is given; the response is stored
    * under that id.
    */
-  propose(address: string, text: string, request = '', asker: RequestToken = text): void {
-    this.do(address, { type: 'propose', proposal: { asker, command: Buffer.from(text), request } });
+  propose(address: string, text: string, request = '', requester: RequestToken = text): void {
+    this.do(address, { type: 'propose', proposal: { requester, command: Buffer.from(text), request } });
     this.do(address, { type: 'flush' });
   }
 
-  read(address: string, asker: RequestToken): void {
-    this.do(address, { type: 'read', asker });
+  read(address: string, requester: RequestToken): void {
+    this.do(address, { type: 'read', requester });
     this.do(address, { type: 'flush' });
   }
 
-  change(address: string, change: Change, asker: RequestToken = `${change.kind} r${change.id}`): void {
-    this.do(address, { type: 'change', asker, change });
+  change(address: string, change: Change, requester: RequestToken = `${change.kind} r${change.id}`): void {
+    this.do(address, { type: 'change', requester, change });
     this.do(address, { type: 'flush' });
   }
 
@@ -324,7 +324,7 @@ export class CoreNetwork {
       case 'answer':
       case 'read-answer':
       case 'change-answer':
-        this.answers.set(effect.asker, effect.answer);
+        this.answers.set(effect.requester, effect.answer);
         break;
       case 'report':
         this.reports.push({ ...effect.report, at });

@@ -120,8 +120,8 @@ export class Story {
   /** Prints the responses that clients have received since the last call. */
   answers(): void {
     const answers = [...this.network.answers];
-    for (const [asker, answer] of answers.slice(this.#told)) {
-      this.tell(`client: ${asker}: ${shownAnswer(answer)}`);
+    for (const [requester, answer] of answers.slice(this.#told)) {
+      this.tell(`client: ${requester}: ${shownAnswer(answer)}`);
     }
     this.#told = answers.length;
   }

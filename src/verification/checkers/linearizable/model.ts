@@ -19,8 +19,8 @@ export type Effect = 'observes' | 'overwrites' | 'changes';
 export interface Model<State, Input, Output> {
   initial(): State;
   /** Returns the next state, or undefined if the object could not have given this output in this state. */
-  step(state: State, input: Input, answered: KnownOutput<Output>): State | undefined;
-  effect(input: Input, answered: KnownOutput<Output>): Effect;
+  step(state: State, input: Input, known: KnownOutput<Output>): State | undefined;
+  effect(input: Input, known: KnownOutput<Output>): Effect;
   /** Equal for equal states only. */
   stateKey(state: State): string;
   /** Equal only for inputs that have the same effect in every state when their outputs are unknown. */
@@ -34,7 +34,7 @@ export interface Model<State, Input, Output> {
     history: readonly TimedOperation<Input, Output>[],
   ): Iterable<readonly TimedOperation<Input, Output>[]>;
   /** Describes an operation in explanations: `write 1`, `read -> 2`. */
-  describe(input: Input, answered: KnownOutput<Output>): string;
+  describe(input: Input, known: KnownOutput<Output>): string;
   /** Describes a state in explanations: `the value is 2`. */
   describeState(state: State): string;
 }

@@ -24,21 +24,21 @@ export function wrongContent(
   marks: readonly Mark[],
   log: readonly LogEntry[] | undefined,
 ): LogViolation | undefined {
-  let told: Mark | undefined;
+  let reported: Mark | undefined;
   for (const mark of marks) {
     if (mark.content === null) continue;
     if (log !== undefined) {
       const wrong = wrongIn(log, mark);
       if (wrong !== undefined) return wrong;
-    } else if (told?.number === mark.number && told.content !== mark.content) {
-      const both = [told.operation, mark.operation];
+    } else if (reported?.number === mark.number && reported.content !== mark.content) {
+      const both = [reported.operation, mark.operation];
       return violation(
         'altered',
         `Two clients received different results for number ${mark.number}.`,
         both,
       );
     }
-    told = mark;
+    reported = mark;
   }
   return undefined;
 }

@@ -53,10 +53,12 @@ function openEntries(marks: readonly Mark[], log: readonly LogEntry[], firstNumb
 
 function because(appends: readonly Append[], number: number, content: string): LogViolation {
   const what = `Number ${number} is ${quoted(content)}, which`;
-  const asked = appends.filter(({ input }) => input === content);
-  if (asked.length === 0) return violation('unexplained', `${what} no client requested.`);
-  const shown = asked.toSorted((one, other) => rankOf(one) - rankOf(other)).slice(0, limits.candidatesMax);
-  const count = shown.length < asked.length ? `, ${shown.length} of ${asked.length}` : '';
+  const matching = appends.filter(({ input }) => input === content);
+  if (matching.length === 0) return violation('unexplained', `${what} no client requested.`);
+  const shown = matching
+    .toSorted((one, other) => rankOf(one) - rankOf(other))
+    .slice(0, limits.candidatesMax);
+  const count = shown.length < matching.length ? `, ${shown.length} of ${matching.length}` : '';
   const sentence = `${what} no request explains. Those that requested it${count}:`;
   return violation('unexplained', sentence, shown);
 }

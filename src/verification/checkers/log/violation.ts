@@ -43,9 +43,9 @@ export function quoted(content: string): string {
 }
 
 function describe({ input, answer }: Shown): string {
-  const asked = typeof input === 'number' ? `read ${input}` : `append ${quoted(input)}`;
-  if (answer === undefined) return asked;
+  const operation = typeof input === 'number' ? `read ${input}` : `append ${quoted(input)}`;
+  if (answer === undefined) return operation;
   const { output } = answer;
-  if (output === null) return `${asked} -> nothing`;
-  return `${asked} -> ${typeof input === 'number' ? quoted(`${output}`) : output}`;
+  if (output === null) return `${operation} -> nothing`;
+  return `${operation} -> ${typeof input === 'number' ? quoted(`${output}`) : output}`;
 }

@@ -32,7 +32,7 @@ export class DiskActions implements Holder {
   readonly medium: Medium;
   readonly prng: Prng;
   readonly #options: DiskOptions;
-  #underWay = 0;
+  #inFlight = 0;
 
   constructor(options: DiskOptions) {
     this.medium = options.medium;
@@ -58,7 +58,7 @@ export class DiskActions implements Holder {
    */
   get state(): Holder['state'] {
     if (this.#options.process.alive) return 'alive';
-    return this.#underWay > 0 && this.#options.system.alive ? 'dying' : 'gone';
+    return this.#inFlight > 0 && this.#options.system.alive ? 'dying' : 'gone';
   }
 
   /**
@@ -85,11 +85,11 @@ export class DiskActions implements Holder {
         outcome = { ok: false, failure: { kind: 'io', message: 'Input/output error (simulated).' } };
       } else outcome = effect();
     };
-    medium.underWay.add(takeEffect);
-    this.#underWay++;
+    medium.inFlight.add(takeEffect);
+    this.#inFlight++;
     timeline.at(system, this.#latencyUs(drill?.delayMs ?? 0), () => {
-      medium.underWay.delete(takeEffect);
-      this.#underWay--;
+      medium.inFlight.delete(takeEffect);
+      this.#inFlight--;
       takeEffect();
       const settled = outcome as Outcome<T>;
       recorder.record(host, 'disk', settled.ok ? what : `${what} ${settled.failure.kind}`);

@@ -10,7 +10,7 @@ export class SimulatedDiskFile implements DiskFile {
   readonly #node: FileNode;
   readonly #writeThrough: boolean;
   readonly #actions: DiskActions;
-  #underWay = 0;
+  #inFlight = 0;
   #closed = false;
   #closing: (() => void) | undefined;
 
@@ -89,7 +89,7 @@ export class SimulatedDiskFile implements DiskFile {
       this.#node.handles.delete(this);
       this.#actions.report(done, { ok: true, value: undefined });
     };
-    if (this.#underWay === 0) this.#closing();
+    if (this.#inFlight === 0) this.#closing();
   }
 
   #act<T>(
@@ -103,10 +103,10 @@ export class SimulatedDiskFile implements DiskFile {
       this.#actions.report(done, { ok: false, failure: closedFailure });
       return;
     }
-    this.#underWay++;
+    this.#inFlight++;
     const settle: Done<T> = (outcome) => {
-      this.#underWay--;
-      if (this.#underWay === 0) this.#closing?.();
+      this.#inFlight--;
+      if (this.#inFlight === 0) this.#closing?.();
       done(outcome);
     };
     this.#actions.act(`${this.#path} ${what}`, nature, effect, settle, spoil);

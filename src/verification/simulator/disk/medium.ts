@@ -36,7 +36,7 @@ export class Medium {
   /** Virtual time at which an operation last failed by chance. */
   failedUs = Number.NEGATIVE_INFINITY;
   /** Operations that have begun but not taken effect. A power cut applies some of them. */
-  readonly underWay = new Set<() => void>();
+  readonly inFlight = new Set<() => void>();
 
   makeDirectory(path: string): Outcome<void> {
     let directory = this.#root;
@@ -133,8 +133,8 @@ export class Medium {
   }
 
   powerCut(prng: Prng): void {
-    for (const takeEffect of this.underWay) if (prng.chance(0.5)) takeEffect();
-    this.underWay.clear();
+    for (const takeEffect of this.inFlight) if (prng.chance(0.5)) takeEffect();
+    this.inFlight.clear();
     this.#nameless.clear();
     this.#names.powerCut(prng);
     this.#root.powerCut(prng);
@@ -168,7 +168,7 @@ export class Medium {
     this.#root = image === undefined ? new DirectoryNode() : image.root();
     this.#names = new NameLog();
     this.#nameless.clear();
-    this.underWay.clear();
+    this.inFlight.clear();
   }
 
   #loseName(node: Inode | undefined): void {

@@ -32,7 +32,7 @@ export class Endpoint {
   #flushPosted = false;
   #advertisedBytes: number = limits.receiveBytesMax;
   #peerWindowBytes: number = limits.receiveBytesMax;
-  readonly #patience: RetransmitTimer;
+  readonly #retransmitTimer: RetransmitTimer;
   #equalAcks = 0;
   /** Everything sent up to here may have been lost, so each new acknowledgement triggers a retransmission. */
   #recoverTo = 0;
@@ -42,7 +42,7 @@ export class Endpoint {
     this.initiator = options.initiator;
     this.#wire = options.wire;
     this.#state = options.initiator ? 'opening' : 'accepting';
-    this.#patience = new RetransmitTimer({
+    this.#retransmitTimer = new RetransmitTimer({
       nowMs: options.wire.nowMs,
       after: options.wire.after,
       silenceMsMax: options.wire.silenceMsMax,
@@ -61,7 +61,7 @@ export class Endpoint {
   /** Sends the first packet: `open`, or the response to one. */
   start(): void {
     this.#send(this.initiator ? 'open' : 'opened');
-    this.#patience.await();
+    this.#retransmitTimer.await();
   }
 
   /** Attaches the program's handlers. */
@@ -125,7 +125,7 @@ export class Endpoint {
       );
       return;
     }
-    this.#patience.heard();
+    this.#retransmitTimer.heard();
     if (segment.kind === 'open') {
       this.#send('opened');
     } else if (segment.kind === 'opened') {
@@ -147,7 +147,7 @@ export class Endpoint {
   #opened(): void {
     if (this.#state === 'opening') {
       this.#state = 'open';
-      this.#patience.progress(this.#needsAnswer());
+      this.#retransmitTimer.progress(this.#needsResponse());
       this.#post?.(() => {
         if (!this.#destroyed) this.#user?.opened?.();
       });
@@ -158,7 +158,7 @@ export class Endpoint {
 
   #accepted(): void {
     this.#state = 'open';
-    this.#patience.progress(this.#needsAnswer());
+    this.#retransmitTimer.progress(this.#needsResponse());
     this.#wire.accepted();
   }
 
@@ -168,7 +168,7 @@ export class Endpoint {
     const windowBytes = segment.windowBytes;
     if (out.acknowledge(segment.acknowledged)) {
       this.#equalAcks = 0;
-      this.#patience.progress(this.#needsAnswer());
+      this.#retransmitTimer.progress(this.#needsResponse());
       if (out.acknowledged < this.#recoverTo && out.inFlight > 0) this.#resend();
     } else if (segment.kind === 'ack' && out.inFlight > 0 && windowBytes === this.#peerWindowBytes) {
       this.#equalAcks++;
@@ -203,7 +203,7 @@ export class Endpoint {
       out.advance(bytes.byteLength, end);
       this.#send('data', position, bytes, end);
     }
-    if (this.#needsAnswer()) this.#patience.await();
+    if (this.#needsResponse()) this.#retransmitTimer.await();
     if (this.#owesDrained && out.unsentBytes === 0) {
       this.#owesDrained = false;
       this.#post?.(() => {
@@ -222,7 +222,7 @@ export class Endpoint {
     this.#send('data', acknowledged, bytes, end && acknowledged + bytes.byteLength < sent);
   }
 
-  #needsAnswer(): boolean {
+  #needsResponse(): boolean {
     if (this.#state === 'opening' || this.#state === 'accepting') return true;
     return this.#state === 'open' && (this.#out.inFlight > 0 || this.#out.hasUnsent);
   }
@@ -267,7 +267,7 @@ export class Endpoint {
     if (this.#state !== 'open' || !this.#out.finished || !this.#in.finished) return;
     if (!this.#endDelivered && this.#user !== undefined) return;
     this.#state = 'closed';
-    this.#patience.end();
+    this.#retransmitTimer.end();
     this.#wire.leave(true);
     this.#postClosed(undefined);
   }
@@ -285,7 +285,7 @@ export class Endpoint {
   #leave(): void {
     this.#state = 'closed';
     this.#in.clear();
-    this.#patience.end();
+    this.#retransmitTimer.end();
     this.#wire.leave(false);
   }
 

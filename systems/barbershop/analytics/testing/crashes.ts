@@ -51,10 +51,10 @@ export async function expectExactFigures(
   workload: Workload,
 ): Promise<void> {
   const rows = async () => {
-    const { barbers } = (await admin.ask('GET', '/analytics/barbers')) as BarbersReport;
+    const { barbers } = (await admin.send('GET', '/analytics/barbers')) as BarbersReport;
     return barbers.filter(({ last_name }) => last_name === 'Ber');
   };
-  await admin.ask('POST', '/analytics/etl/run');
+  await admin.send('POST', '/analytics/etl/run');
   expect(await rows()).toEqual(workload.expected);
   expect(await shop.run('etl', '--rebuild')).toMatchObject({
     code: 0,

@@ -37,7 +37,7 @@ export class Workload {
 
   async hire(): Promise<void> {
     const barber = await this.#signUp('employee', 'Bar');
-    await barber.ask('PUT', '/booking/hours', {
+    await barber.send('PUT', '/booking/hours', {
       ...allDay,
       slot_minutes: 1,
       price: 10.1 + this.barbers.length,
@@ -53,7 +53,7 @@ export class Workload {
     if (roll < 7) return this.#remove(this.#customers, customer);
     if (roll < 15) {
       const rating = (this.#prng.below(51) / 10).toFixed(1);
-      await customer.ask('PATCH', `/authen/users/patch/rating?user_id=${barber.id}&new_rating=${rating}`);
+      await customer.send('PATCH', `/authen/users/patch/rating?user_id=${barber.id}&new_rating=${rating}`);
       this.#ratings.set(barber.id, rating);
       return;
     }
@@ -64,14 +64,14 @@ export class Workload {
     for (let count = 1 + this.#prng.below(4); count > 0; count--) {
       const [author, text] = [this.#pick([customer, barber]), `${secrets.text} ${++this.#count}`];
       await author.say(url, text);
-      const stored = (await author.ask('GET', `/chat/chats/messages?id=${chatId}`)) as Stored[];
+      const stored = (await author.send('GET', `/chat/chats/messages?id=${chatId}`)) as Stored[];
       const { seq, at } = must(
         stored.find((each) => each.text === text),
         'an acknowledged message',
       );
       this.facts.messages.push([chatId, seq, author.id, Date.parse(at)]);
     }
-    if (roll < 40) await unlessGone(customer.ask('DELETE', `/chat/chats/delete/${chatId}`));
+    if (roll < 40) await unlessGone(customer.send('DELETE', `/chat/chats/delete/${chatId}`));
   }
 
   dismiss(): Promise<void> {
@@ -80,7 +80,7 @@ export class Workload {
 
   async #chatOf(customer: Guest, barber: Guest): Promise<{ url: string; chatId: number }> {
     const url = await customer.talkTo(barber);
-    const chats = (await customer.ask('GET', '/chat/chats/list/my')) as Listed[];
+    const chats = (await customer.send('GET', '/chat/chats/list/my')) as Listed[];
     const chatId = must(
       chats.find((each) => each.employee_id === barber.id),
       'a started chat',
@@ -94,10 +94,10 @@ export class Workload {
     const startsAtMs = Date.parse(date) + this.facts.appointments.length * 60_000;
     const starts_at = new Date(startsAtMs).toISOString();
     const find = async () =>
-      ((await customer.ask('GET', '/booking/appointments')) as Listed[]).find(
+      ((await customer.send('GET', '/booking/appointments')) as Listed[]).find(
         (each) => each.starts_at === starts_at,
       );
-    await unlessGone(customer.ask('POST', '/booking/appointments', { employee_id: barber.id, starts_at }));
+    await unlessGone(customer.send('POST', '/booking/appointments', { employee_id: barber.id, starts_at }));
     const { id, price } = must(await find(), 'a booked appointment') as Listed & { price: number };
     const [state, ...actions] = this.#pick<[State, ...string[]]>([
       ['requested'],
@@ -109,7 +109,7 @@ export class Workload {
       ['completed', 'confirm', 'complete'],
     ]);
     for (const action of actions)
-      await unlessGone(barber.ask('POST', `/booking/appointments/${id}/${action}`));
+      await unlessGone(barber.send('POST', `/booking/appointments/${id}/${action}`));
     this.facts.appointments.push([id, customer.id, barber.id, startsAtMs, price, state]);
   }
 
@@ -122,12 +122,14 @@ export class Workload {
     );
     const plain = `/authen/users/delete/${user.id}`;
     const path = this.#pick([plain, `/accounts/${user.id}${open.length > 0 ? '?mode=saga' : ''}`]);
-    await unlessGone(user.ask('DELETE', path));
+    await unlessGone(user.send('DELETE', path));
     for (const row of open) row[5] = 'cancelled';
     await persist(async () => {
-      const lists = await Promise.all(this.barbers.map((each) => each.ask('GET', '/booking/appointments')));
+      const lists = await Promise.all(
+        this.barbers.map((each) => each.send('GET', '/booking/appointments')),
+      );
       const isKept = (lists.flat() as Listed[]).some((each) => each.customer_id === user.id);
-      const exists = await this.barbers[0]?.ask('GET', `/authen/utilities/check?user_id=${user.id}`).then(
+      const exists = await this.barbers[0]?.send('GET', `/authen/utilities/check?user_id=${user.id}`).then(
         () => true,
         (error: HoldfastError) => error.code !== 'invalid_argument',
       );

@@ -26,8 +26,8 @@ export const labels: Readonly<Record<keyof Figures, string>> = {
 
 export const figureNames = Object.keys(labels) as (keyof Figures)[];
 
-export function shown(figures: Figures, name: keyof Figures): string {
-  const value = figures[name];
+export function shown(metrics: Figures, name: keyof Figures): string {
+  const value = metrics[name];
   if (value === null) return '–';
   return name === 'median_response_s' ? duration(value) : amount(value);
 }

@@ -9,8 +9,8 @@ import type { Purchase } from './purchase.ts';
 export class CatalogQueue {
   readonly #takes = new Set<Purchase>();
   readonly #releases = new Set<Purchase>();
-  #size: number = limits.catalogAskedMax;
-  #underWay = 0;
+  #size: number = limits.catalogInFlightMax;
+  #inFlight = 0;
   /** Counts the purchases served while a release was waiting. */
   #preferred = 0;
   #restUntilMs = Number.NEGATIVE_INFINITY;
@@ -26,21 +26,21 @@ export class CatalogQueue {
 
   /** Returns the purchase to send to the catalog next, if a call is due. */
   next(nowMs: number): Purchase | undefined {
-    if (this.#underWay >= this.#size || nowMs < this.#restUntilMs) return undefined;
+    if (this.#inFlight >= this.#size || nowMs < this.#restUntilMs) return undefined;
     const isOvertaken = this.#takes.size > 0 && this.#preferred < limits.takesBeforeRelease;
     const isRelease = this.#releases.size > 0 && !isOvertaken;
     this.#preferred = isRelease || this.#releases.size === 0 ? 0 : this.#preferred + 1;
     for (const purchase of isRelease ? this.#releases : this.#takes) {
       this.delete(purchase);
-      this.#underWay += 1;
+      this.#inFlight += 1;
       return purchase;
     }
     return undefined;
   }
 
   answered(isWell: boolean, nowMs: number): void {
-    this.#underWay -= 1;
-    this.#size = isWell ? Math.min(limits.catalogAskedMax, this.#size + 1) : 1;
+    this.#inFlight -= 1;
+    this.#size = isWell ? Math.min(limits.catalogInFlightMax, this.#size + 1) : 1;
     if (!isWell) this.#restUntilMs = nowMs + limits.catalogRestMs;
   }
 }

@@ -30,7 +30,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
   readonly #byTicket = new Map<number, Purchase>();
   /** Requests in flight, to the log and to the catalog. */
   readonly #proposed = new Map<number, Purchase>();
-  readonly #asked = new Map<number, Purchase>();
+  readonly #inFlight = new Map<number, Purchase>();
   #queue = new CatalogQueue();
   #isLeading = false;
   #lastId = 0;
@@ -48,7 +48,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
   step(event: CoordinatorEvent): readonly CoordinatorEffect[] {
     this.#effects = [];
     this.#take(event);
-    this.#askCatalog(event.nowMs);
+    this.#callCatalog(event.nowMs);
     return this.#effects;
   }
 
@@ -72,7 +72,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
         this.#onProposed(event.id, event.outcome, nowMs);
         return;
       case 'answered':
-        this.#onAnswered(event.id, event.answer, nowMs);
+        this.#onResponse(event.id, event.answer, nowMs);
         return;
       case 'tick':
         for (const purchase of this.#purchases) this.#goOn(purchase, nowMs);
@@ -82,9 +82,9 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
   /** Redirects all clients to the next leader, which finds the started purchases in the log. */
   #leave(): void {
     for (const [ticket, { mayBeAccepted }] of this.#byTicket) {
-      this.#tell(ticket, { kind: 'elsewhere', mayHaveExecuted: mayBeAccepted });
+      this.#respond(ticket, { kind: 'elsewhere', mayHaveExecuted: mayBeAccepted });
     }
-    for (const each of [this.#purchases, this.#byKey, this.#byTicket, this.#proposed, this.#asked])
+    for (const each of [this.#purchases, this.#byKey, this.#byTicket, this.#proposed, this.#inFlight])
       each.clear();
     this.#queue = new CatalogQueue();
     this.#isLeading = false;
@@ -101,16 +101,16 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     }
   }
 
-  #order(asked: OrderRequested): void {
-    const { ticket, key, name, quantity, offset, untilMs, nowMs } = asked;
+  #order(request: OrderRequested): void {
+    const { ticket, key, name, quantity, offset, untilMs, nowMs } = request;
     const known = this.#byKey.get(key);
     const number = known === undefined ? this.#book.orderWith(key) : undefined;
     if (!this.#isLeading) {
-      this.#tell(ticket, { kind: 'elsewhere' });
+      this.#respond(ticket, { kind: 'elsewhere' });
     } else if (number !== undefined) {
-      this.#tell(ticket, { kind: 'accepted', number });
+      this.#respond(ticket, { kind: 'accepted', number });
     } else if (known === undefined && this.#purchases.size >= limits.purchasesMax) {
-      this.#tell(ticket, { kind: 'failed', why: 'busy' });
+      this.#respond(ticket, { kind: 'failed', why: 'busy' });
     } else {
       const purchase = known ?? new Purchase({ key, name, quantity, stage: 'noting', request: 0, nowMs });
       purchase.waiting.set(ticket, untilMs);
@@ -172,7 +172,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
         this.#goOn(purchase, nowMs);
         return;
       case 'abandoned':
-        this.#tellAll(purchase, { kind: 'failed', why: 'late' });
+        this.#notifyAll(purchase, { kind: 'failed', why: 'late' });
         this.#byKey.delete(purchase.key);
         purchase.stage = 'releasing';
         this.#queue.add(purchase);
@@ -186,34 +186,34 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     }
   }
 
-  #onAnswered(id: number, answer: CatalogResult, nowMs: number): void {
-    const purchase = this.#asked.get(id);
+  #onResponse(id: number, result: CatalogResult, nowMs: number): void {
+    const purchase = this.#inFlight.get(id);
     if (purchase === undefined) return;
-    this.#asked.delete(id);
-    this.#queue.answered(answer.kind !== 'unanswered', nowMs);
+    this.#inFlight.delete(id);
+    this.#queue.answered(result.kind !== 'unanswered', nowMs);
     // The purchase was abandoned in the meantime.
     if (purchase.awaited !== id) return;
     const { request } = purchase;
     if (purchase.stage === 'releasing') {
-      if (answer.kind === 'released') this.#propose(purchase, 'closing', { kind: 'released', request });
+      if (result.kind === 'released') this.#propose(purchase, 'closing', { kind: 'released', request });
       else this.#queue.add(purchase);
-    } else if (answer.kind === 'refused') {
-      this.#propose(purchase, 'deciding', { kind: 'refused', request, why: answer.why });
-    } else if (answer.kind === 'released') {
+    } else if (result.kind === 'refused') {
+      this.#propose(purchase, 'deciding', { kind: 'refused', request, why: result.why });
+    } else if (result.kind === 'released') {
       this.#propose(purchase, 'deciding', { kind: 'abandoned', request });
     } else {
-      purchase.stage = answer.kind === 'taken' ? 'taken' : 'wanted';
+      purchase.stage = result.kind === 'taken' ? 'taken' : 'wanted';
       this.#goOn(purchase, nowMs);
     }
   }
 
-  #askCatalog(nowMs: number): void {
+  #callCatalog(nowMs: number): void {
     for (;;) {
       const purchase = this.#queue.next(nowMs);
       if (purchase === undefined) return;
       const id = ++this.#lastId;
       purchase.awaited = id;
-      this.#asked.set(id, purchase);
+      this.#inFlight.set(id, purchase);
       const errand = this.#errandFor(purchase);
       this.#effects.push({ type: 'ask', id, errand, ticket: purchase.firstTicket });
     }
@@ -235,19 +235,19 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     this.#effects.push({ type: 'propose', id, command, ticket: purchase.firstTicket });
   }
 
-  #end(purchase: Purchase, answer: OrderResult): void {
-    this.#tellAll(purchase, answer);
+  #end(purchase: Purchase, result: OrderResult): void {
+    this.#notifyAll(purchase, result);
     this.#purchases.delete(purchase);
     // An abandoned purchase has freed its key, which another may now hold.
     if (this.#byKey.get(purchase.key) === purchase) this.#byKey.delete(purchase.key);
   }
 
-  #tellAll(purchase: Purchase, answer: OrderResult): void {
-    for (const ticket of purchase.waiting.keys()) this.#tell(ticket, answer);
+  #notifyAll(purchase: Purchase, result: OrderResult): void {
+    for (const ticket of purchase.waiting.keys()) this.#respond(ticket, result);
     purchase.waiting.clear();
   }
 
-  #tell(ticket: number, answer: OrderResult): void {
+  #respond(ticket: number, answer: OrderResult): void {
     this.#byTicket.delete(ticket);
     this.#effects.push({ type: 'tell', ticket, answer });
   }

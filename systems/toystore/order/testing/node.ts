@@ -37,8 +37,8 @@ export class Node {
       book,
       log: this.#watch.log,
       catalog: {
-        take: (errand, done) => schedule.askCatalog(() => ledger.take(errand), done),
-        release: (request, done) => schedule.askCatalog(() => ledger.release(request), done),
+        take: (errand, done) => schedule.callCatalog(() => ledger.take(errand), done),
+        release: (request, done) => schedule.callCatalog(() => ledger.release(request), done),
       },
     });
   }

@@ -68,7 +68,7 @@ export class Schedule {
   }
 
   /** Sends one catalog request, which may be lost, delayed or duplicated, or lose its response. */
-  askCatalog(ask: () => CatalogResult, done: (answer: CatalogResult) => void): void {
+  callCatalog(ask: () => CatalogResult, done: (answer: CatalogResult) => void): void {
     const { simulation } = this;
     const isLost = this.fails(this.#isCatalogAway ? 1 : 0.1);
     if (isLost) simulation.after(this.delayMs(5_000), () => done({ kind: 'unanswered' }));

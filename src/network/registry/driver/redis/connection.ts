@@ -82,7 +82,7 @@ export class RedisConnection {
     this.#end(new RedisFailure('The registry is stopping: come back in a moment.'));
   }
 
-  #within<T>(withinMs: number, answer: Promise<T>): Promise<T> {
+  #within<T>(withinMs: number, pending: Promise<T>): Promise<T> {
     const { address, clock } = this.#options;
     const { promise, resolve, reject } = Promise.withResolvers<T>();
     let timer: Timer | undefined;
@@ -93,7 +93,7 @@ export class RedisConnection {
     };
     this.#waiting.add(fail);
     timer = clock.setTimer(withinMs, () => this.#end(silence(address.shown, withinMs)));
-    answer.then(
+    pending.then(
       (value) => {
         this.#waiting.delete(fail);
         timer.cancel();

@@ -21,7 +21,7 @@ const outOfMemory = /\bOOM\b/;
 type Explain = (where: string) => string;
 
 /** Patterns match anywhere in Redis' reply, because scripts wrap the errors of the commands they call. */
-const answers: readonly (readonly [RegExp, Explain])[] = [
+const explanations: readonly (readonly [RegExp, Explain])[] = [
   [outOfMemory, (where) => `${where} is full: give it more maxmemory, or remove other data.`],
   [
     /\b(READONLY|MASTERDOWN)\b/,
@@ -52,7 +52,7 @@ export function redisFailure(error: unknown, shown: string): RedisFailure {
   if (error instanceof RedisFailure) return error;
   const where = `Redis at ${shown}`;
   const text = describeError(error).replace(/\s+/g, ' ').slice(0, limits.storeReplyCharsMax);
-  for (const [pattern, explain] of answers) {
+  for (const [pattern, explain] of explanations) {
     if (pattern.test(text)) return new RedisFailure(explain(where), { cause: error });
   }
   return new RedisFailure(`${where} cannot be used: ${text.replace(/\.$/, '')}.`, { cause: error });

@@ -133,14 +133,18 @@ export class RedisLeases {
     args: readonly string[],
   ): Promise<Reply<readonly unknown[]>> {
     const { newEpoch, nowMs } = this.#options;
-    const askedMs = nowMs();
-    const answer = await runScript(connection, this.#scripts[name], this.#keys, [run, newEpoch(), ...args]);
-    return replyOf(head.parse(answer), askedMs);
+    const requestedMs = nowMs();
+    const response = await runScript(connection, this.#scripts[name], this.#keys, [
+      run,
+      newEpoch(),
+      ...args,
+    ]);
+    return replyOf(head.parse(response), requestedMs);
   }
 }
 
-function replyOf(answer: z.infer<typeof head>, askedMs: number): Reply<readonly unknown[]> {
-  const [epoch, revision, warming, stalledMs, began, silent, total, remainingMs, ...outcome] = answer;
+function replyOf(response: z.infer<typeof head>, askedMs: number): Reply<readonly unknown[]> {
+  const [epoch, revision, warming, stalledMs, began, silent, total, remainingMs, ...outcome] = response;
   const reports: Report[] = [];
   if (began === 1) reports.push({ type: 'began', epoch });
   if (stalledMs > 0) reports.push({ type: 'stalled', gapMs: stalledMs });

@@ -31,10 +31,10 @@ export function Apis() {
 }
 
 function Contract({ service }: { readonly service: string }) {
-  const { answer, trouble } = useResponse<ServiceContract>(`/api/contracts/${service}`, useBeat(true));
-  if (answer === undefined)
+  const { data, trouble } = useResponse<ServiceContract>(`/api/contracts/${service}`, useBeat(true));
+  if (data === undefined)
     return trouble === undefined ? null : <EmptyState title={`${service}: ${trouble}`} />;
-  const { operations = [], events: { log, consumers = [] } = {} } = answer;
+  const { operations = [], events: { log, consumers = [] } = {} } = data;
   const readers =
     log?.subscribers.map(({ consumer, lag, lagMs }) => [consumer, count(lag), duration(lagMs)]) ?? [];
   return (

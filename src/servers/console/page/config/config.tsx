@@ -50,15 +50,15 @@ export function Config() {
 
 function ServiceConfig({ service }: { readonly service: string }) {
   const beat = useBeat(true);
-  const { answer, trouble } = useResponse<EffectiveConfig>(
+  const { data, trouble } = useResponse<EffectiveConfig>(
     `/api/config/${encodeURIComponent(service)}`,
     beat,
   );
-  if (answer === undefined) return <EmptyState title={trouble ?? `Loading the settings of ${service}.`} />;
+  if (data === undefined) return <EmptyState title={trouble ?? `Loading the settings of ${service}.`} />;
   return (
     <div className="config">
-      {answer.gateway !== null && <GatewayRoutes state={answer.gateway} />}
-      <SettingTables instances={answer.instances} />
+      {data.gateway !== null && <GatewayRoutes state={data.gateway} />}
+      <SettingTables instances={data.instances} />
     </div>
   );
 }

@@ -17,7 +17,7 @@ interface Row {
 }
 
 export function SettingTables({ instances }: Pick<EffectiveConfig, 'instances'>) {
-  const told = Object.entries(instances).flatMap(([instance, settings]) =>
+  const reported = Object.entries(instances).flatMap(([instance, settings]) =>
     typeof settings === 'string' ? [] : [[instance, settings] as const],
   );
   const silent = Object.entries(instances).filter(([, settings]) => typeof settings === 'string');
@@ -29,7 +29,7 @@ export function SettingTables({ instances }: Pick<EffectiveConfig, 'instances'>)
         </p>
       ))}
       {groups.map(([group, title]) => {
-        const rows = rowsOf(told.map(([instance, settings]) => [instance, settings[group]] as const));
+        const rows = rowsOf(reported.map(([instance, settings]) => [instance, settings[group]] as const));
         const special = rows.filter(isSpecial);
         const usual = rows.filter((row) => !isSpecial(row));
         if (rows.length === 0) return null;
@@ -80,10 +80,10 @@ function SettingTable({ rows }: { readonly rows: readonly Row[] }) {
 
 const isSpecial = ({ values, byDefault }: Row): boolean => values.some((value) => value !== byDefault);
 
-function rowsOf(told: readonly (readonly [instance: string, settings: readonly Setting[]])[]): Row[] {
-  const [, first = []] = told[0] ?? [];
+function rowsOf(reported: readonly (readonly [instance: string, settings: readonly Setting[]])[]): Row[] {
+  const [, first = []] = reported[0] ?? [];
   return first.map(({ name, byDefault }) => {
-    const all = told.map(([instance, settings]) => {
+    const all = reported.map(([instance, settings]) => {
       const value = settings.find((each) => each.name === name)?.value;
       return [instance, value === null ? 'set (hidden)' : (value ?? 'none')] as const;
     });

@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { SystemList } from '../../../../operations/control/index.ts';
-import { tellOutcome } from '../live/act.ts';
+import { showOutcome } from '../live/act.ts';
 import { cell, useCell } from '../live/cell.ts';
 import { now } from '../live/now.ts';
 import { request } from '../live/request.ts';
@@ -50,7 +50,7 @@ function StopButton() {
       disabled={isBusy}
       onClick={() => {
         setBusy(true);
-        void tellOutcome(() => request('/api/drill/stop', {})).finally(() => setBusy(false));
+        void showOutcome(() => request('/api/drill/stop', {})).finally(() => setBusy(false));
       }}
     >
       {isBusy ? 'Recovering' : 'Stop and remove faults'}
@@ -62,15 +62,15 @@ function StopButton() {
 const chosenSystem = cell<string | undefined>(undefined);
 
 function Catalogue({ running }: { readonly running: DrillProgress | undefined }) {
-  const { answer, trouble } = useResponse<SystemList>('/api/systems');
+  const { data, trouble } = useResponse<SystemList>('/api/systems');
   const [starting, setStarting] = useState<string | undefined>();
   const chosen = useCell(chosenSystem);
   if (trouble !== undefined) return <EmptyState title={trouble} />;
-  const systems = answer?.systems.filter(({ drills }) => drills.length > 0) ?? [];
+  const systems = data?.systems.filter(({ drills }) => drills.length > 0) ?? [];
   const system = systems.find(({ name }) => name === chosen) ?? mostDrilled(systems);
   const run = (drill: string, on: string): void => {
     setStarting(drill);
-    void tellOutcome(() => request('/api/drill', { drill, system: on })).finally(() =>
+    void showOutcome(() => request('/api/drill', { drill, system: on })).finally(() =>
       setStarting(undefined),
     );
   };
@@ -88,13 +88,13 @@ function Catalogue({ running }: { readonly running: DrillProgress | undefined })
           </button>
         ))}
       </fieldset>
-      {answer?.refusal != null && <p className="wrong">{answer.refusal}</p>}
+      {data?.refusal != null && <p className="wrong">{data.refusal}</p>}
       {running && (
         <p>
           One drill at a time: {running.drill} of {running.system} is running.
         </p>
       )}
-      {answer !== undefined && systems.length === 0 && <p>No system defines a drill.</p>}
+      {data !== undefined && systems.length === 0 && <p>No system defines a drill.</p>}
       <ul>
         {system?.drills.map(({ name, summary }) => (
           <li key={name}>
@@ -102,7 +102,7 @@ function Catalogue({ running }: { readonly running: DrillProgress | undefined })
             <button
               type="button"
               aria-label={`Run ${name} on ${system.name}`}
-              disabled={running !== undefined || starting !== undefined || answer?.refusal != null}
+              disabled={running !== undefined || starting !== undefined || data?.refusal != null}
               aria-busy={starting === name || undefined}
               onClick={() => run(name, system.name)}
             >

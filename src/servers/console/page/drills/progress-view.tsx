@@ -67,7 +67,7 @@ export function ProgressView({ course, others }: ProgressProps) {
         topMin={10}
         height={120}
         series={[
-          { name: 'responses/s', tone: 'data', values: course.answersPerS },
+          { name: 'responses/s', tone: 'data', values: course.responsesPerS },
           { name: 'errors/s', tone: 'bad', values: course.errorsPerS },
         ]}
       />

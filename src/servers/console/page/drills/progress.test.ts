@@ -5,21 +5,21 @@ import { progressOf } from './progress.ts';
 const begun: DrillEvent = { type: 'begun', atMs: 0, drill: 'kill', system: 'shop' };
 
 it('shows no latency, rather than 0 ms, for a sample without operations', () => {
-  const figures = { type: 'figures', forMs: 500, errors: 0 } as const;
+  const metrics = { type: 'figures', forMs: 500, errors: 0 } as const;
   const course = progressOf([
     begun,
-    { ...figures, atMs: 500, operations: 9, slowestMs: 12 },
-    { ...figures, atMs: 1_000, operations: 0, slowestMs: 0 },
-    { ...figures, atMs: 1_500, operations: 1, slowestMs: 700 },
+    { ...metrics, atMs: 500, operations: 9, slowestMs: 12 },
+    { ...metrics, atMs: 1_000, operations: 0, slowestMs: 0 },
+    { ...metrics, atMs: 1_500, operations: 1, slowestMs: 700 },
   ]);
   expect(course?.slowestMs).toEqual([12, null, 700]);
 });
 
 it('excludes the checking phase from the drill charts', () => {
-  const figures = { type: 'figures', forMs: 500, operations: 9, errors: 0, slowestMs: 1 } as const;
+  const metrics = { type: 'figures', forMs: 500, operations: 9, errors: 0, slowestMs: 1 } as const;
   const course = progressOf([
     begun,
-    { ...figures, atMs: 20_000 },
+    { ...metrics, atMs: 20_000 },
     { type: 'phase', atMs: 20_100, phase: 'checking' },
     { type: 'abandoned', atMs: 50_000, healed: true },
   ]);

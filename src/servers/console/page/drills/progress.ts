@@ -19,21 +19,21 @@ export interface DrillProgress {
   readonly timesMs: readonly number[];
   /** Null where no operation completed: its latency is known only when it does. */
   readonly slowestMs: readonly (number | null)[];
-  readonly answersPerS: readonly number[];
+  readonly responsesPerS: readonly number[];
   readonly errorsPerS: readonly number[];
 }
 
 export function progressOf(events: readonly DrillEvent[]): DrillProgress | undefined {
   const begun = events.find((event) => event.type === 'begun');
   if (begun === undefined) return undefined;
-  const figures = events.filter((event) => event.type === 'figures');
+  const metrics = events.filter((event) => event.type === 'figures');
   const last = events.at(-1);
   return {
     drill: begun.drill,
     system: begun.system,
     startedMs: begun.atMs,
     lastMs: last?.atMs ?? begun.atMs,
-    chartedToMs: Math.max(figures.at(-1)?.atMs ?? 0, begun.atMs + limits.courseMinMs),
+    chartedToMs: Math.max(metrics.at(-1)?.atMs ?? 0, begun.atMs + limits.courseMinMs),
     phase: events.findLast((event) => event.type === 'phase')?.phase ?? 'warming-up',
     isOver: hasEnded(events),
     report: events.find((event) => event.type === 'verdict')?.report,
@@ -43,10 +43,10 @@ export function progressOf(events: readonly DrillEvent[]): DrillProgress | undef
         ? { atMs: event.atMs, kind: event.type, text: event.text }
         : [],
     ),
-    timesMs: figures.map(({ atMs }) => atMs),
-    slowestMs: figures.map((each) => (each.operations === 0 ? null : each.slowestMs)),
-    answersPerS: figures.map(({ operations, errors, forMs }) => ((operations - errors) * 1_000) / forMs),
-    errorsPerS: figures.map(({ errors, forMs }) => (errors * 1_000) / forMs),
+    timesMs: metrics.map(({ atMs }) => atMs),
+    slowestMs: metrics.map((each) => (each.operations === 0 ? null : each.slowestMs)),
+    responsesPerS: metrics.map(({ operations, errors, forMs }) => ((operations - errors) * 1_000) / forMs),
+    errorsPerS: metrics.map(({ errors, forMs }) => (errors * 1_000) / forMs),
   };
 }
 

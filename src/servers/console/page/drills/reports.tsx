@@ -4,8 +4,8 @@ import { count, duration } from '../parts/format.ts';
 
 /** The last verdict of each drill. A change of `newestMs`, the time of the latest, reloads the list. */
 export function Reports({ newestMs }: { readonly newestMs: number }) {
-  const { answer } = useResponse<{ readonly reports: readonly ReportSummary[] }>('/api/reports', newestMs);
-  if (answer === undefined || answer.reports.length === 0) return null;
+  const { data } = useResponse<{ readonly reports: readonly ReportSummary[] }>('/api/reports', newestMs);
+  if (data === undefined || data.reports.length === 0) return null;
   return (
     <section className="wide reports">
       <h2>Recent results</h2>
@@ -21,7 +21,7 @@ export function Reports({ newestMs }: { readonly newestMs: number }) {
           </tr>
         </thead>
         <tbody>
-          {answer.reports.map(({ drill, system, startedAt, ok, operations, errors, longestStallMs }) => (
+          {data.reports.map(({ drill, system, startedAt, ok, operations, errors, longestStallMs }) => (
             <tr key={`${system} ${drill}`}>
               <th scope="row">
                 <a href={`/reports/${system}-${drill}.html`}>

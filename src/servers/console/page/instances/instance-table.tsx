@@ -150,7 +150,7 @@ function actionsFor({ role, state, host }: InstanceRow): readonly Action[] {
 
 function Actions({ row }: { readonly row: InstanceRow }) {
   const { instance } = row;
-  const [underWay, setUnderWay] = useState<Action | undefined>();
+  const [inFlight, setInFlight] = useState<Action | undefined>();
   return (
     <span className="actions">
       {actionsFor(row).map((action) => (
@@ -158,11 +158,11 @@ function Actions({ row }: { readonly row: InstanceRow }) {
           key={action}
           type="button"
           aria-label={`${words[action]} ${instance}`}
-          aria-busy={underWay === action || undefined}
-          disabled={underWay !== undefined}
+          aria-busy={inFlight === action || undefined}
+          disabled={inFlight !== undefined}
           onClick={() => {
-            setUnderWay(action);
-            void act(action, instance).finally(() => setUnderWay(undefined));
+            setInFlight(action);
+            void act(action, instance).finally(() => setInFlight(undefined));
           }}
         >
           {words[action]}

@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { JobList } from '../../jobs.ts';
 import type { InstanceRow } from '../../wire.ts';
-import { notice, tellOutcome } from '../live/act.ts';
+import { notice, showOutcome } from '../live/act.ts';
 import { request } from '../live/request.ts';
 import { useBeat } from '../live/use-beat.ts';
 import { useResponse } from '../live/use-response.ts';
@@ -16,17 +16,17 @@ export const hasJobs = (instances: readonly InstanceRow[]): boolean =>
 /** The queues, schedules and dead letters of every service. */
 export function Jobs() {
   const [actions, setActions] = useState(0);
-  const { answer, trouble } = useResponse<JobList>('/api/jobs', useBeat(true) + actions);
+  const { data, trouble } = useResponse<JobList>('/api/jobs', useBeat(true) + actions);
   return (
     <>
       <Heading title="Jobs and schedules" />
-      {[...(trouble === undefined ? [] : [trouble]), ...(answer?.problems ?? [])].map((problem) => (
+      {[...(trouble === undefined ? [] : [trouble]), ...(data?.problems ?? [])].map((problem) => (
         <EmptyState key={problem} title={problem} />
       ))}
-      {answer?.services.length === 0 && <EmptyState title="No service has jobs or schedules." />}
-      {answer?.services.map((status) => {
+      {data?.services.length === 0 && <EmptyState title="No service has jobs or schedules." />}
+      {data?.services.map((status) => {
         const act: Act = (target, action, text) => () =>
-          tellOutcome(async () => {
+          showOutcome(async () => {
             await request(`/api/jobs/${encodeURIComponent(status.service)}/${target}/${action}`, {});
             notice.set({ text, isBad: false });
             setActions(actions + 1);

@@ -11,7 +11,7 @@ export interface Notice {
 export const notice = cell<Notice | undefined>(undefined);
 
 export async function act(action: Action, name: string): Promise<void> {
-  await tellOutcome(async () => {
+  await showOutcome(async () => {
     const { results } = await request<ActResponse>('/api/act', { action, names: [name] });
     const bad = results.filter(({ ok }) => !ok);
     const text = results.map((result) => result.text).join(' ');
@@ -20,7 +20,7 @@ export async function act(action: Action, name: string): Promise<void> {
 }
 
 /** Runs the work, and shows a failure as the notice. */
-export async function tellOutcome(work: () => Promise<void>): Promise<void> {
+export async function showOutcome(work: () => Promise<void>): Promise<void> {
   try {
     await work();
   } catch (error) {

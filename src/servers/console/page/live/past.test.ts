@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { noTables } from '../../core/difference.ts';
 import type { ServiceRow, Tables } from '../../wire.ts';
-import { figuresOf, fillIn, freeze, momentsBetween, remember } from './past.ts';
+import { fillIn, freeze, metricsOf, momentsBetween, remember } from './past.ts';
 
 const tablesAt = (perS: number): Tables => ({
   ...noTables,
   services: { shop: { service: 'shop', perS } as ServiceRow },
 });
-const known = (): (number | null | undefined)[] => figuresOf('shop', 0, 60_000).map(({ row }) => row?.perS);
+const known = (): (number | null | undefined)[] => metricsOf('shop', 0, 60_000).map(({ row }) => row?.perS);
 
 it("merges the console's history into the gaps of the page's history", () => {
   for (const atMs of [1_000, 2_000, 9_000]) remember({ atMs, tables: tablesAt(atMs) });

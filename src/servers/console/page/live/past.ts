@@ -13,13 +13,13 @@ interface ServicesAt {
 /** Full snapshots, some seconds apart. They share the rows that did not change. */
 let moments: Now[] = [];
 /** Service metrics for charts, one entry per update. */
-let figures: ServicesAt[] = [];
+let metrics: ServicesAt[] = [];
 
 /** The selected time, or undefined for the live view. */
 export const shownMs = cell<number | undefined>(undefined);
 
 export function remember({ atMs, tables }: Now): void {
-  figures.push({ atMs, services: tables.services });
+  metrics.push({ atMs, services: tables.services });
   const last = moments.at(-1);
   if (
     last === undefined ||
@@ -28,7 +28,7 @@ export function remember({ atMs, tables }: Now): void {
   )
     moments.push({ atMs, tables });
   const oldestMs = atMs - limits.pastMs;
-  while ((figures[0]?.atMs ?? atMs) < oldestMs) figures.shift();
+  while ((metrics[0]?.atMs ?? atMs) < oldestMs) metrics.shift();
   while ((moments[1]?.atMs ?? atMs) < oldestMs) moments.shift();
 }
 
@@ -46,10 +46,10 @@ export async function loadPast(): Promise<void> {
 /** Replaces the page's history with the console's, for the period that this covers. */
 export function fillIn({ atMs: firstMs, tables, deltas }: Partial<Past>): void {
   if (firstMs === undefined || tables === undefined || deltas === undefined) return;
-  const [since, sinceFigures] = [moments, figures];
+  const [since, sinceMetrics] = [moments, metrics];
   // A restarted console has less history than the page.
   moments = moments.filter(({ atMs }) => atMs < firstMs);
-  figures = figures.filter(({ atMs }) => atMs < firstMs);
+  metrics = metrics.filter(({ atMs }) => atMs < firstMs);
   let moment: Now = { atMs: firstMs, tables };
   remember(moment);
   for (const delta of deltas) {
@@ -58,7 +58,7 @@ export function fillIn({ atMs: firstMs, tables, deltas }: Partial<Past>): void {
   }
   const lastMs = moment.atMs;
   moments = [...moments, ...since.filter(({ atMs }) => atMs > lastMs)];
-  figures = [...figures, ...sinceFigures.filter(({ atMs }) => atMs > lastMs)];
+  metrics = [...metrics, ...sinceMetrics.filter(({ atMs }) => atMs > lastMs)];
 }
 
 /** Returns the snapshot to show: the live one, or that of the selected time. Undefined until data arrives. */
@@ -71,7 +71,7 @@ export function useShown(): Now | undefined {
 
 /** Returns the start of a chart: `longestMs` ago, or the first data point if the system is younger. */
 export function beginningOf(toMs: number, longestMs: number): number {
-  const knownMs = figures[0]?.atMs ?? toMs;
+  const knownMs = metrics[0]?.atMs ?? toMs;
   return Math.max(toMs - longestMs, Math.min(knownMs, toMs - limits.chartMinMs));
 }
 
@@ -81,12 +81,12 @@ export function momentsBetween(fromMs: number, toMs: number): readonly Now[] {
 }
 
 /** Returns a service's metrics over a time range. Call it when `useShown` changes. */
-export function figuresOf(
+export function metricsOf(
   service: string,
   fromMs: number,
   toMs: number,
 ): readonly { readonly atMs: number; readonly row: ServiceRow | undefined }[] {
-  return figures
+  return metrics
     .filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
     .map(({ atMs, services }) => ({ atMs, row: services[service] }));
 }

@@ -11,9 +11,9 @@ export async function request<Body>(path: string, body?: unknown): Promise<Body>
   } catch {
     throw new Error('The console is not responding. Is holdfast up still running?');
   }
-  const answer = (await response.json().catch(() => ({}))) as Body & {
+  const data = (await response.json().catch(() => ({}))) as Body & {
     readonly error?: { readonly message?: string };
   };
-  if (response.ok) return answer;
-  throw new Error(answer.error?.message ?? `The console responded with status ${response.status}.`);
+  if (response.ok) return data;
+  throw new Error(data.error?.message ?? `The console responded with status ${response.status}.`);
 }

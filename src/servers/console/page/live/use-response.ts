@@ -3,32 +3,32 @@ import { request } from './request.ts';
 
 export interface Loaded<Body> {
   /** The last response, which is kept while the next is in flight. */
-  readonly answer: Body | undefined;
+  readonly data: Body | undefined;
   readonly trouble: string | undefined;
-  readonly isAsking: boolean;
+  readonly isLoading: boolean;
 }
 
 /** Fetches a path from the console server, and again whenever the path or `again` changes. */
 export function useResponse<Body>(path: string, again: unknown = undefined): Loaded<Body> {
-  const [asked, setAsked] = useState<Loaded<Body>>({
-    answer: undefined,
+  const [loaded, setAsked] = useState<Loaded<Body>>({
+    data: undefined,
     trouble: undefined,
-    isAsking: true,
+    isLoading: true,
   });
   // biome-ignore lint/correctness/useExhaustiveDependencies: `again` is there to ask again.
   useEffect(() => {
     let isWanted = true;
-    const tell = (news: Partial<Loaded<Body>>): void => {
+    const update = (news: Partial<Loaded<Body>>): void => {
       if (isWanted) setAsked((before) => ({ ...before, ...news }));
     };
-    tell({ isAsking: true });
+    update({ isLoading: true });
     request<Body>(path).then(
-      (answer) => tell({ answer, trouble: undefined, isAsking: false }),
-      (error: Error) => tell({ trouble: error.message, isAsking: false }),
+      (data) => update({ data, trouble: undefined, isLoading: false }),
+      (error: Error) => update({ trouble: error.message, isLoading: false }),
     );
     return () => {
       isWanted = false;
     };
   }, [path, again]);
-  return asked;
+  return loaded;
 }

@@ -23,12 +23,12 @@ export function Logs() {
   const beat = useBeat(isFollowed && atMs === undefined);
   const filter = filterIn(path);
   const range = within(filter, atMs);
-  const { lines, trouble, left, isAsking } = useLines(
+  const { lines, trouble, left, isLoading } = useLines(
     filter.toString(),
     range,
     isFollowed && atMs === undefined,
   );
-  const counts = useResponse<LogCounts>(`/api/telemetry/logs/counts?${range}`, beat).answer;
+  const counts = useResponse<LogCounts>(`/api/telemetry/logs/counts?${range}`, beat).data;
   const isNarrowed = filterNames.some((name) => filter.has(name));
   return (
     <>
@@ -59,7 +59,7 @@ export function Logs() {
             {left > 0 && (
               <p className="scope">{count(left)} more lines were skipped: the log rate is too high.</p>
             )}
-            {lines.length === 0 && !isAsking ? (
+            {lines.length === 0 && !isLoading ? (
               <EmptyState
                 title={isNarrowed ? 'No log lines match.' : 'No log lines in the last 15 minutes.'}
               />

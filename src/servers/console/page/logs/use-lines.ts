@@ -17,7 +17,7 @@ interface Page {
 export interface Lines {
   readonly lines: readonly Line[];
   readonly trouble: string | undefined;
-  readonly isAsking: boolean;
+  readonly isLoading: boolean;
   /** How many lines were skipped because they arrived too fast. */
   readonly left: number;
 }
@@ -32,27 +32,27 @@ const wordsOf = ({ timeMs, instance, body }: FoundLog): string => `${timeMs} ${i
 export function useLines(filter: string, range: string, isFollowed: boolean): Lines {
   /** Counts opened tails. The lines from before each one have to be queried. */
   const [tails, setTails] = useState(0);
-  const { answer, trouble, isAsking } = useResponse<Page>(
+  const { data, trouble, isLoading } = useResponse<Page>(
     `/api/telemetry/logs?${range}&limit=${limits.logLines}`,
     tails,
   );
   const [lines, setLines] = useState<readonly Line[]>([]);
   const [left, setLeft] = useState(0);
   /** Lines from the current tail, which a query already in flight may miss. */
-  const heard = useRef<readonly Line[]>([]);
+  const received = useRef<readonly Line[]>([]);
   const isTailed = useCell(isSeen) && isFollowed;
   useEffect(() => {
-    const records = answer?.records ?? [];
+    const records = data?.records ?? [];
     const known = new Set(records.map(wordsOf));
-    const news = heard.current.filter((line) => !known.has(wordsOf(line)));
+    const news = received.current.filter((line) => !known.has(wordsOf(line)));
     setLines(latestFirst([...news, ...records.map(keyed)]));
     setLeft(0);
-  }, [answer]);
+  }, [data]);
   useEffect(() => {
     if (!isTailed) return;
     const source = new EventSource(`/api/tail?${filter}`);
     source.addEventListener('open', () => {
-      heard.current = [];
+      received.current = [];
       setTails((before) => before + 1);
     });
     source.addEventListener('records', (event) => {
@@ -61,14 +61,14 @@ export function useLines(filter: string, range: string, isFollowed: boolean): Li
         readonly left: number;
       };
       const latest = news.records.map(keyed).toReversed();
-      heard.current = [...latest, ...heard.current].slice(0, limits.tailLinesMax);
+      received.current = [...latest, ...received.current].slice(0, limits.tailLinesMax);
       setLines((before) => latestFirst([...latest, ...before]).slice(0, limits.tailLinesMax));
       setLeft((before) => before + news.left);
     });
     return () => {
       source.close();
-      heard.current = [];
+      received.current = [];
     };
   }, [filter, isTailed]);
-  return { lines, trouble, isAsking, left };
+  return { lines, trouble, isLoading, left };
 }

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import { useCell } from '../live/cell.ts';
-import { beginningOf, figuresOf, useShown } from '../live/past.ts';
+import { beginningOf, metricsOf, useShown } from '../live/past.ts';
 import { Chart } from '../parts/chart.tsx';
 import { duration, percent, rate } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
@@ -23,7 +23,7 @@ export function Overview() {
   }
   const { atMs: toMs, tables } = shown;
   const fromMs = beginningOf(toMs, limits.chartMs);
-  const points = figuresOf(chosen, fromMs, toMs);
+  const points = metricsOf(chosen, fromMs, toMs);
   const valuesOf = (read: (row: NonNullable<(typeof points)[number]['row']>) => number | null) =>
     points.map(({ row }) => (row === undefined ? null : read(row)));
   const shape = {

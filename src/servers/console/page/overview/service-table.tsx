@@ -1,7 +1,7 @@
 import { isPlatformServer } from '../../core/platform-servers.ts';
 import { limits } from '../limits.ts';
 import type { Now } from '../live/now.ts';
-import { beginningOf, figuresOf } from '../live/past.ts';
+import { beginningOf, metricsOf } from '../live/past.ts';
 import { duration, percent, rate } from '../parts/format.ts';
 import { Dot, healthOf, wordOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
@@ -72,7 +72,7 @@ const [width, height] = [160, 22];
 
 function Trend({ service, toMs }: { readonly service: string; readonly toMs: number }) {
   const fromMs = beginningOf(toMs, limits.chartMs);
-  const points = figuresOf(service, fromMs, toMs);
+  const points = metricsOf(service, fromMs, toMs);
   const values = points.map(({ row }) => row?.perS ?? null);
   const top = Math.max(1, ...values.map((value) => value ?? 0));
   const path = lineOf(

@@ -53,11 +53,11 @@ function Latest({ path }: { readonly path: string }) {
   const atMs = useCell(shownMs);
   const range = within(filter, atMs);
   const beat = useBeat(atMs === undefined);
-  const { answer, trouble, isAsking } = useResponse<{ readonly traces: readonly TraceSummary[] }>(
+  const { data, trouble, isLoading } = useResponse<{ readonly traces: readonly TraceSummary[] }>(
     `/api/telemetry/traces?${range}`,
     beat,
   );
-  const traces = answer?.traces ?? [];
+  const traces = data?.traces ?? [];
   return (
     <>
       <Heading title="Requests">
@@ -88,7 +88,7 @@ function Latest({ path }: { readonly path: string }) {
         </p>
       </Heading>
       {trouble !== undefined && <EmptyState title={trouble} />}
-      {trouble === undefined && traces.length === 0 && !isAsking && (
+      {trouble === undefined && traces.length === 0 && !isLoading && (
         <EmptyState title="No matching trace in the last 15 minutes.">
           <p>Under load 5 % of requests are sampled, plus all that failed, were slow or were retried.</p>
         </EmptyState>

@@ -86,11 +86,11 @@ interface TraceLogsProps {
 function TraceLogs({ traceId, startMs, endMs, isGrowing }: TraceLogsProps) {
   const filter = `trace=${traceId}`;
   const range = `${filter}&from=${Math.floor(startMs) - 1_000}&to=${Math.ceil(endMs) + 10_000}`;
-  const { lines, isAsking } = useLines(filter, range, isGrowing);
+  const { lines, isLoading } = useLines(filter, range, isGrowing);
   return (
     <section>
       <h2>Logs of this trace</h2>
-      {lines.length === 0 && !isAsking && <p className="scope">No log lines.</p>}
+      {lines.length === 0 && !isLoading && <p className="scope">No log lines.</p>}
       <LogList lines={lines.toReversed()} />
     </section>
   );

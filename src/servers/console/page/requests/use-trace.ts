@@ -17,19 +17,19 @@ export interface LoadedTrace {
  */
 export function useTrace(traceId: string): LoadedTrace {
   const [openedMs] = useState(Date.now);
-  const [asks, setAsks] = useState(0);
-  const { answer, trouble, isAsking } = useResponse<{ readonly spans: readonly FoundSpan[] }>(
+  const [attempts, setAsks] = useState(0);
+  const { data, trouble, isLoading } = useResponse<{ readonly spans: readonly FoundSpan[] }>(
     `/api/telemetry/traces/${traceId}`,
-    asks,
+    attempts,
   );
-  const spans = answer?.spans;
+  const spans = data?.spans;
   const lastMs = spans === undefined ? openedMs : Math.max(...spans.map(endOf));
   const isGrowing = Date.now() - lastMs < limits.traceGrowsMs;
   useEffect(() => {
-    if (isAsking || !isGrowing) return;
-    const timer = setTimeout(() => setAsks(asks + 1), limits.traceAgainMs);
+    if (isLoading || !isGrowing) return;
+    const timer = setTimeout(() => setAsks(attempts + 1), limits.traceAgainMs);
     return () => clearTimeout(timer);
-  }, [isAsking, isGrowing, asks]);
+  }, [isLoading, isGrowing, attempts]);
   return { spans, trouble, isGrowing };
 }
 

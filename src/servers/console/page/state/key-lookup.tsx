@@ -28,10 +28,12 @@ export function KeyLookup({ service }: { readonly service: string }) {
 function Versions({ service, name }: { readonly service: string; readonly name: string }) {
   const beat = useBeat(true);
   const path = `/api/versions/${encodeURIComponent(service)}?key=${encodeURIComponent(name)}`;
-  const { answer, trouble } = useResponse<KeyVersions>(path, beat);
-  if (answer === undefined) return <p className="scope">{trouble ?? 'Querying the replicas.'}</p>;
-  const replicas = Object.entries(answer.replicas);
-  const versions = replicas.flatMap(([, told]) => (typeof told === 'string' ? [] : (told.version ?? [])));
+  const { data, trouble } = useResponse<KeyVersions>(path, beat);
+  if (data === undefined) return <p className="scope">{trouble ?? 'Querying the replicas.'}</p>;
+  const replicas = Object.entries(data.replicas);
+  const versions = replicas.flatMap(([, replica]) =>
+    typeof replica === 'string' ? [] : (replica.version ?? []),
+  );
   const [latest] = versions.toSorted((one, other) => other.writtenMs - one.writtenMs);
   return (
     <div className="wide">
@@ -45,14 +47,14 @@ function Versions({ service, name }: { readonly service: string; readonly name: 
           </tr>
         </thead>
         <tbody>
-          {replicas.map(([instance, told]) => {
-            const version = typeof told === 'string' ? undefined : told.version;
+          {replicas.map(([instance, replica]) => {
+            const version = typeof replica === 'string' ? undefined : replica.version;
             const isOld =
               version !== undefined && latest !== undefined && nameOf(version) !== nameOf(latest);
             return (
               <tr key={instance}>
                 <th scope="row">{instance}</th>
-                <td>{typeof told === 'string' ? told : <Value version={told.version} />}</td>
+                <td>{typeof replica === 'string' ? replica : <Value version={replica.version} />}</td>
                 <td>{version ? clock(version.writtenMs) : '–'}</td>
                 <td data-bad={isOld || undefined}>{version ? nameOf(version) : '–'}</td>
               </tr>

@@ -12,10 +12,10 @@ export type Protocol = (typeof protocols)[number];
 
 /** An instance without metrics is included if others of its service report them. */
 export function groupsOf(instances: readonly InstanceRow[], protocol: Protocol): Group[] {
-  const tells = (each: InstanceRow): boolean =>
+  const hasMetrics = (each: InstanceRow): boolean =>
     Object.keys(each.protocol).some((name) => name.startsWith(`${protocol}.`));
   return [...Map.groupBy(instances, ({ service }) => service)].flatMap(([service, replicas]) =>
-    replicas.some(tells) ? [{ service, replicas }] : [],
+    replicas.some(hasMetrics) ? [{ service, replicas }] : [],
   );
 }
 

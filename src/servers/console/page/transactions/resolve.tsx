@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { notice, tellOutcome } from '../live/act.ts';
+import { notice, showOutcome } from '../live/act.ts';
 import { request } from '../live/request.ts';
 
 export interface Choice {
@@ -17,7 +17,7 @@ interface ResolveProps {
 export function Resolve({ choices, onAction }: ResolveProps) {
   const [reason, setReason] = useState('');
   const act = ({ path, body }: Choice) =>
-    tellOutcome(async () => {
+    showOutcome(async () => {
       await request(path, { ...body, reason });
       notice.set({ text: 'The decision is recorded.', isBad: false });
       setReason('');

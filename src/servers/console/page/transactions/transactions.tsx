@@ -2,7 +2,7 @@ import { useState } from 'react';
 import type { TransactionDetails } from '../../../../application/transactions/index.ts';
 import type { ListedTransaction, TransactionList } from '../../transactions.ts';
 import type { InstanceRow } from '../../wire.ts';
-import { notice, tellOutcome } from '../live/act.ts';
+import { notice, showOutcome } from '../live/act.ts';
 import { useCell } from '../live/cell.ts';
 import { request } from '../live/request.ts';
 import { useBeat } from '../live/use-beat.ts';
@@ -28,7 +28,7 @@ export function Transactions() {
   const [state, id, service] = [query.get('state') ?? '', query.get('id'), query.get('service')];
   const [actions, setActions] = useState(0);
   const again = useBeat(true) + actions;
-  const { answer, trouble } = useResponse<TransactionList>(
+  const { data, trouble } = useResponse<TransactionList>(
     `/api/transactions?${new URLSearchParams({ state })}`,
     again,
   );
@@ -48,17 +48,17 @@ export function Transactions() {
       {id !== null && service !== null && (
         <Chosen key={id} {...{ id, service, again }} onAction={() => setActions(actions + 1)} />
       )}
-      {[...(trouble === undefined ? [] : [trouble]), ...(answer?.problems ?? [])].map((problem) => (
+      {[...(trouble === undefined ? [] : [trouble]), ...(data?.problems ?? [])].map((problem) => (
         <EmptyState key={problem} title={problem} />
       ))}
-      {answer?.locks
+      {data?.locks
         .filter(({ sinceMs }) => Date.now() - sinceMs > lockAgeMsMin)
         .map((held) => (
           <Held key={`${held.service} ${held.id}`} held={held} onAction={() => setActions(actions + 1)} />
         ))}
-      {answer?.transactions.length === 0 && <EmptyState title="No transactions match." />}
-      {answer !== undefined && answer.transactions.length > 0 && (
-        <List transactions={answer.transactions} chosen={id} state={state} />
+      {data?.transactions.length === 0 && <EmptyState title="No transactions match." />}
+      {data !== undefined && data.transactions.length > 0 && (
+        <List transactions={data.transactions} chosen={id} state={state} />
       )}
     </>
   );
@@ -167,11 +167,11 @@ interface ChosenProps {
 
 function Chosen({ id, service, again, onAction }: ChosenProps) {
   const path = `/api/transactions/${encodeURIComponent(service)}/${encodeURIComponent(id)}`;
-  const { answer, trouble } = useResponse<TransactionDetails>(path, again);
-  if (answer === undefined) return trouble === undefined ? null : <EmptyState title={trouble} />;
-  const { name, state, decision, cause, nextMs, traceId, mayCancel, mayRetry, steps } = answer;
+  const { data, trouble } = useResponse<TransactionDetails>(path, again);
+  if (data === undefined) return trouble === undefined ? null : <EmptyState title={trouble} />;
+  const { name, state, decision, cause, nextMs, traceId, mayCancel, mayRetry, steps } = data;
   const act = (action: string, text: string) => () =>
-    tellOutcome(async () => {
+    showOutcome(async () => {
       await request(`${path}/${action}`, {});
       notice.set({ text, isBad: false });
       onAction();
@@ -195,7 +195,7 @@ function Chosen({ id, service, again, onAction }: ChosenProps) {
           Cancel and compensate
         </button>
       </p>
-      <Resolutions details={answer} {...{ path, onAction }} />
+      <Resolutions details={data} {...{ path, onAction }} />
       <div className="wide">
         <table className="transactions" aria-label="Steps">
           <Columns names={['Step', 'State', 'Attempts', 'Compensations', 'Last error']} />

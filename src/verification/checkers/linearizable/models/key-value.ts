@@ -17,12 +17,12 @@ const register = registerModel();
  */
 export const keyValueModel: Model<RegisterValue, KeyValueInput, RegisterOutput> = {
   ...register,
-  step: (state, input, answered) => register.step(state, ofRegister(input), answered),
-  effect: (input, answered) => register.effect(ofRegister(input), answered),
+  step: (state, input, known) => register.step(state, ofRegister(input), known),
+  effect: (input, known) => register.effect(ofRegister(input), known),
   inputKey: (input) => register.inputKey(ofRegister(input)),
   partition: (history) => Map.groupBy(history, ({ input }) => input.key).values(),
-  describe(input, answered) {
-    const text = register.describe(ofRegister(input), answered);
+  describe(input, known) {
+    const text = register.describe(ofRegister(input), known);
     return input.type === 'delete'
       ? `delete ${input.key}`
       : text.replace(/^\w+/, `${input.type} ${input.key}`);

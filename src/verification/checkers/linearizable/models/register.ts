@@ -18,22 +18,22 @@ export function registerModel(
 ): Model<RegisterValue, RegisterInput, RegisterOutput> {
   return {
     initial: () => initial,
-    step(state, input, answered) {
+    step(state, input, known) {
       switch (input.type) {
         case 'read':
-          return answered === undefined || answered.output === state ? state : undefined;
+          return known === undefined || known.output === state ? state : undefined;
         case 'write':
           return input.value;
         case 'cas': {
           const isEqual = state === input.expected;
-          if (answered !== undefined && answered.output !== isEqual) return undefined;
+          if (known !== undefined && known.output !== isEqual) return undefined;
           return isEqual ? input.value : state;
         }
       }
     },
-    effect(input, answered) {
+    effect(input, known) {
       if (input.type === 'write') return 'overwrites';
-      return input.type === 'read' || answered?.output === false ? 'observes' : 'changes';
+      return input.type === 'read' || known?.output === false ? 'observes' : 'changes';
     },
     stateKey: keyOf,
     inputKey(input) {
@@ -47,17 +47,15 @@ export function registerModel(
       }
     },
     partition: (history) => [history],
-    describe(input, answered) {
+    describe(input, known) {
       switch (input.type) {
         case 'read':
-          return answered === undefined ? 'read' : `read -> ${nameOf(answered.output)}`;
+          return known === undefined ? 'read' : `read -> ${nameOf(known.output)}`;
         case 'write':
           return `write ${nameOf(input.value)}`;
         case 'cas': {
           const text = `cas ${nameOf(input.expected)} to ${nameOf(input.value)}`;
-          return answered === undefined
-            ? text
-            : `${text} -> ${answered.output === true ? 'done' : 'refused'}`;
+          return known === undefined ? text : `${text} -> ${known.output === true ? 'done' : 'refused'}`;
         }
       }
     },

@@ -7,15 +7,15 @@ export type TicketOutput = number | 'refused';
 export function ticketModel(first = 0): Model<number, string, TicketOutput> {
   return {
     initial: () => first,
-    step(next, _, answered) {
-      if (answered?.output === 'refused') return next;
-      return answered === undefined || answered.output === next ? next + 1 : undefined;
+    step(next, _, known) {
+      if (known?.output === 'refused') return next;
+      return known === undefined || known.output === next ? next + 1 : undefined;
     },
-    effect: (_, answered) => (answered?.output === 'refused' ? 'observes' : 'changes'),
+    effect: (_, known) => (known?.output === 'refused' ? 'observes' : 'changes'),
     stateKey: (next) => `${next}`,
     inputKey: () => '',
     partition: (history) => [history],
-    describe: (input, answered) => (answered === undefined ? input : `${input} -> ${answered.output}`),
+    describe: (input, known) => (known === undefined ? input : `${input} -> ${known.output}`),
     describeState: (next) => `the next number is ${next}`,
   };
 }

@@ -91,12 +91,12 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
     it('the cache is shared by all instances and logs its hits and writes', async () => {
       const [first, second] = [peopleAt(0), peopleAt(1)];
       await expect
-        .poll(() => first.people.ask(7).then(() => logged.join('')))
+        .poll(() => first.people.fetch(7).then(() => logged.join('')))
         .toMatch(/ INFO service=chat "Cached data for user#7"\n$/);
       await first.findAll();
       // Retry in case a busy machine exceeded the shard timeout.
       await expect.poll(() => second.findAll().then(() => second.asked)).toEqual([]);
-      expect(await second.people.find(7)).toEqual(await second.people.ask(7));
+      expect(await second.people.find(7)).toEqual(await second.people.fetch(7));
       expect(logged.at(-2)).toMatch(/ INFO service=chat "Using cached data for user#7"\n$/);
       expect(await first.people.find(999)).toBeUndefined();
     });
@@ -115,7 +115,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
 
     it('the cache ignores an entry that was fetched before a change but stored after it', async () => {
       const { people, asked } = peopleAt(0);
-      const before = await people.ask(5);
+      const before = await people.fetch(5);
       await change([5]);
       await caches[1]?.set('5', before as Person);
       asked.length = 0;

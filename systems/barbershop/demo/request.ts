@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
  * error response rejects with a `HoldfastError`: `invalid_argument` for status 400, and `unavailable` if it
  * may be transient.
  */
-export function ask(
+export function send(
   gateway: string,
   method: string,
   path: string,
@@ -22,7 +22,7 @@ export function ask(
   );
 }
 
-/** Like `ask`, for any server and with any headers. Of a response with several lines, the last one counts. */
+/** Like `send`, for any server and with any headers. Only the last line of the response is parsed. */
 export async function requestJson(
   base: string,
   method: string,
@@ -39,7 +39,7 @@ export async function requestJson(
     body: body === undefined ? null : JSON.stringify(body),
     signal: AbortSignal.timeout(limits.requestMs),
   };
-  const { status, text } = await answerTo(base + path, init).catch((cause: unknown) => {
+  const { status, text } = await fetchText(base + path, init).catch((cause: unknown) => {
     throw new HoldfastError('unavailable', `${method} ${path} got no response`, { cause });
   });
   if (status >= 400)
@@ -47,9 +47,9 @@ export async function requestJson(
   return text === '' ? undefined : JSON.parse(text.trimEnd().split('\n').at(-1) ?? '');
 }
 
-async function answerTo(url: string, init: RequestInit): Promise<{ status: number; text: string }> {
-  const answer = await fetch(url, init);
-  return { status: answer.status, text: await answer.text() };
+async function fetchText(url: string, init: RequestInit): Promise<{ status: number; text: string }> {
+  const response = await fetch(url, init);
+  return { status: response.status, text: await response.text() };
 }
 
 function codeOf(status: number): ErrorCode {
