@@ -117,6 +117,22 @@ export const builtins: readonly Builtin[] = [
     load: async () => (await import('./commands/down.ts')).run,
   },
   {
+    name: 'backup',
+    args: '<file>',
+    summary: 'write all data to one archive; services stop while it is copied',
+    group: running,
+    yieldsToSystem: true,
+    options: [
+      ['--compose', 'of the Compose stack, not of up'],
+      ['--yes', 'replace the file if it exists'],
+    ],
+    examples: [
+      ['npx holdfast backup shop.tgz', 'the data of up, whether it runs or not'],
+      ['npx holdfast restore shop.tgz', 'verify the archive, then replace all data with it'],
+    ],
+    load: async () => (await import('./commands/backup.ts')).run,
+  },
+  {
     name: 'render',
     args: '<target> [system...]',
     summary: 'write files for Docker Compose or Kubernetes',
@@ -357,7 +373,16 @@ export const builtins: readonly Builtin[] = [
   action('eject', 'take it out of load balancing; it keeps running', [
     ['npx holdfast eject echo-a-1', 'the other instances of echo-a get its calls'],
   ]),
-  action('restore', 'put an ejected one back into load balancing', [
-    ['npx holdfast restore echo-a-1', 'after holdfast eject echo-a-1; a restart does it too'],
-  ]),
+  {
+    ...action('restore', 'put an ejected one back; with a file, restore a backup', [
+      ['npx holdfast restore echo-a-1', 'after holdfast eject echo-a-1; a restart does it too'],
+      ['npx holdfast restore shop.tgz', 'an archive of holdfast backup; its path has a dot or a slash'],
+    ]),
+    options: [
+      ['--compose', 'a backup: into the Compose stack, not the data folder of up'],
+      ['--yes', 'a backup: replace existing data without asking'],
+      ['--name <project>', 'a backup: accept one of this other project'],
+    ],
+    load: async () => (await import('./commands/restore.ts')).run,
+  },
 ];

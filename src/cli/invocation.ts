@@ -31,6 +31,8 @@ export interface Invocation {
     readonly generated?: boolean | undefined;
     /** True if `--postgres` is given without a URL. */
     readonly postgres?: string | true | undefined;
+    readonly yes?: boolean | undefined;
+    readonly compose?: boolean | undefined;
     readonly warm?: boolean | undefined;
     readonly cut?: string | undefined;
     readonly reason?: string | undefined;

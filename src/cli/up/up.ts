@@ -7,7 +7,14 @@ import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';
 import { prepareDevelopment } from './development.ts';
 import { findRunning } from './driver/control-client.ts';
-import { isClusterKey, keyRule, makeDataFolder, openDataFolder, unwritable } from './driver/data-folder.ts';
+import {
+  isClusterKey,
+  keyRule,
+  makeDataFolder,
+  openDataFolder,
+  refuseHalfRestored,
+  unwritable,
+} from './driver/data-folder.ts';
 import { checkPorts } from './driver/ports.ts';
 import { factsOf } from './driver/processes.ts';
 import { claimFolder, type RunRecord, releaseFolder } from './driver/run-file.ts';
@@ -50,6 +57,7 @@ export async function up(options: UpOptions): Promise<number> {
   });
   if (!claim.ok) return refuseSecond(options, claim.holder);
   try {
+    refuseHalfRestored(dataFolder);
     const folder = openDataFolder(dataFolder);
     const waitMs = claim.replaced === undefined ? 0 : limits.orphansWaitMaxMs;
     const engines = options.engines

@@ -37,6 +37,15 @@ export function openDataFolder(path: string): DataFolder {
   }
 }
 
+/** This file exists while `holdfast restore` replaces the data. */
+export const restoreMarkerOf = (path: string): string => join(path, 'restoring');
+
+export function refuseHalfRestored(path: string): void {
+  if (!existsSync(restoreMarkerOf(path))) return;
+  const text = `A restore into ${path} was interrupted, so its data is incomplete. Run that restore again.`;
+  throw new HoldfastError('failed_precondition', text);
+}
+
 const logsOf = (path: string): string => join(path, 'logs');
 
 export function unwritable(path: string, error: unknown): HoldfastError {

@@ -1,0 +1,161 @@
+// The format of a backup, version 1: a gzipped tar file with these entries, in this order.
+//
+//   manifest.json     what the archive is, and the names of its stores
+//   <store>/<path>    the files and folders of each store, one store after the other; no links
+//   checksums.json    a SHA-256 of the manifest, and for each store one of its paths, modes and contents
+//
+// The checksums come last so that the archive is written in one pass, with constant memory.
+
+import { createHash, type Hash } from 'node:crypto';
+import type { FileHandle } from 'node:fs/promises';
+import { pipeline, Readable } from 'node:stream';
+import { isDeepStrictEqual } from 'node:util';
+import { createGunzip, createGzip } from 'node:zlib';
+import { entries, type ReadEntry } from 'tar';
+import * as z from 'zod';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
+import { type Entry, entryOf, packed, textEntry } from './entries.ts';
+
+const version = 1;
+const format = 'holdfast-backup';
+const manifestPath = 'manifest.json';
+const checksumsPath = 'checksums.json';
+
+const versioned = z.object({ format: z.literal(format), version: z.int() });
+const schema = z.object({
+  kind: z.enum(['up', 'compose']),
+  /** The name in package.json under `up`, if there is one, or the name of the Compose project. */
+  project: z.string().nullable(),
+  services: z.array(z.string()),
+  createdAt: z.iso.datetime(),
+  stores: z.array(z.string().regex(/^\w[\w-]*$/)),
+});
+
+export type Manifest = z.infer<typeof schema>;
+
+/** Consumes the entries of one store. Their paths are relative to it. */
+export type StoreReader = (store: string, entries: AsyncIterable<Entry>) => Promise<void>;
+
+export async function writeArchive(
+  file: FileHandle,
+  manifest: Manifest,
+  entriesOf: (store: string) => AsyncIterable<Entry>,
+): Promise<void> {
+  async function* all(): AsyncIterable<Entry> {
+    const text = `${JSON.stringify({ format, version, ...manifest }, null, 2)}\n`;
+    const checksums = { [manifestPath]: sha256(text) } as Record<string, string>;
+    yield textEntry(manifestPath, text);
+    for (const store of manifest.stores) {
+      const hash = createHash('sha256');
+      for await (const entry of entriesOf(store)) {
+        yield { ...hashed(entry, hash), path: `${store}/${entry.path}` };
+      }
+      checksums[store] = hash.digest('hex');
+    }
+    yield textEntry(checksumsPath, `${JSON.stringify(checksums, null, 2)}\n`);
+  }
+  // Services are stopped meanwhile, so speed matters more than size.
+  await file.writeFile(pipeline(Readable.from(packed(all())), createGzip({ level: 1 }), () => {}));
+  await file.sync();
+}
+
+/** Reads the whole archive. Throws `invalid_argument` with a sentence about `name` unless it is intact. */
+export async function verifyArchive(file: FileHandle, name: string): Promise<Manifest> {
+  try {
+    return await readArchive(file, async (_, stored) => {
+      for await (const { body } of stored) for await (const _ of body ?? []);
+    });
+  } catch (error) {
+    const isCut = (error as NodeJS.ErrnoException).code === 'Z_BUF_ERROR';
+    const damage = isCut ? 'is truncated' : `is corrupt (${describeError(error)})`;
+    const problem = error instanceof Refusal ? error.message : damage;
+    throw new HoldfastError('invalid_argument', `${name} ${problem}.`);
+  }
+}
+
+/** Its message continues a sentence that begins with the archive's name. */
+class Refusal extends Error {}
+
+/** Passes each store to `read`. It throws for damage only when it gets there, so verify the archive first. */
+export async function readArchive(file: FileHandle, read: StoreReader): Promise<Manifest> {
+  const { buffer: magic } = await file.read(Buffer.alloc(2), 0, 2, 0);
+  if (magic.toString('hex') !== '1f8b') throw foreign();
+  const bytes = pipeline(chunksOf(file), createGunzip(), () => {});
+  const reader = entries(bytes.iterator({ destroyOnReturn: false }), { strict: true });
+  let { value: next } = await reader.next().catch((error) => {
+    throw bytes.errored ? error : foreign();
+  });
+  const text = await textOf(next, manifestPath);
+  const manifest = parseManifest(text);
+  const checksums = { [manifestPath]: sha256(text ?? '') } as Record<string, string>;
+  next = (await reader.next()).value;
+  async function* storeEntries(prefix: string, hash: Hash): AsyncIterable<Entry> {
+    for (; next?.path.startsWith(prefix); next = (await reader.next()).value) {
+      const entry = entryOf(next, next.path.slice(prefix.length));
+      if (entry === undefined || !isInside(entry.path)) throw unsafe(next);
+      yield hashed(entry, hash);
+    }
+  }
+  for (const store of manifest.stores) {
+    const hash = createHash('sha256');
+    await read(store, storeEntries(`${store}/`, hash));
+    checksums[store] = hash.digest('hex');
+  }
+  if (next === undefined) throw new Refusal('is truncated');
+  const recorded = await textOf(next, checksumsPath);
+  if (recorded === undefined) throw unsafe(next);
+  if (!isDeepStrictEqual(JSON.parse(recorded), checksums)) throw new Error('its checksums do not match');
+  next = (await reader.next()).value;
+  if (next !== undefined) throw unsafe(next);
+  // gzip's own checksum and length follow the end of the tar file.
+  for await (const _ of bytes);
+  return manifest;
+}
+
+function parseManifest(text: string | undefined): Manifest {
+  const json: unknown = JSON.parse(text ?? 'null');
+  const found = versioned.safeParse(json).data?.version;
+  if (found === undefined) throw foreign();
+  if (found !== version) {
+    throw new Refusal(`has format version ${found}, and this Holdfast reads ${version}: use a newer one`);
+  }
+  const manifest = schema.safeParse(json).data;
+  if (manifest === undefined) throw new Error('its manifest is invalid');
+  return manifest;
+}
+
+const foreign = (): Refusal => new Refusal('is not an archive of holdfast backup');
+
+const unsafe = ({ path }: ReadEntry): Refusal =>
+  new Refusal(`has the entry ${JSON.stringify(path)}, which is not a file or folder inside its stores`);
+
+const isInside = (path: string): boolean =>
+  path.split(/[/\\]/).every((part) => !['', '.', '..'].includes(part));
+
+const textOf = async (entry: ReadEntry | undefined, path: string): Promise<string | undefined> =>
+  entry?.path === path && entry.size <= limits.manifestBytesMax ? entry.text() : undefined;
+
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
+
+function hashed(entry: Entry, hash: Hash): Entry {
+  const { path, mode, size, body } = entry;
+  hash.update(JSON.stringify([path, mode, body === undefined ? null : size]));
+  async function* passed(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+    for await (const chunk of chunks) {
+      hash.update(chunk);
+      yield chunk;
+    }
+  }
+  return { ...entry, body: body && passed(body) };
+}
+
+/** A read stream would close the file when it is destroyed, and both passes of a restore need the same one. */
+async function* chunksOf(file: FileHandle): AsyncIterable<Uint8Array> {
+  for (let position = 0; ; ) {
+    const { buffer, bytesRead } = await file.read({ buffer: Buffer.allocUnsafe(1 << 16), position });
+    if (bytesRead === 0) return;
+    position += bytesRead;
+    yield buffer.subarray(0, bytesRead);
+  }
+}

@@ -1,0 +1,192 @@
+import { pipeline } from 'node:stream/promises';
+import { entries } from 'tar';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { DockerCompose } from '../compose/docker.ts';
+import type { StoreReader } from './archive.ts';
+import { type Entry, entryOf, packed } from './entries.ts';
+import type { BackupPlan, RestorePlan, Site } from './site.ts';
+
+interface ComposeConfig {
+  readonly name: string;
+  readonly services: Readonly<Record<string, ComposeService>>;
+}
+
+interface ComposeService {
+  readonly command?: readonly string[] | null;
+  readonly environment?: Readonly<Record<string, string | null>>;
+  readonly volumes?: readonly { readonly target: string }[];
+}
+
+/** A store is named after the container that reaches it. This one's is a base backup of the primary. */
+const postgres = 'postgres-1';
+const secrets = 'secrets';
+/** While this file is in the volume of the secrets, their container fails, and so nothing else starts. */
+const marker = '/data/restoring';
+
+const isPostgres = (name: string): boolean => /^postgres-\d$/.test(name);
+const isRedis = (name: string): boolean => /^(redis-\d|registry-redis)$/.test(name);
+const isServer = (name: string): boolean => /^(registry|gateway|collector|console)$/.test(name);
+
+/** These run in one-off containers, as the user that owns the volume. */
+const scripts = {
+  copyVolume: 'tar c --dereference --hard-dereference -C /data .',
+  copyPostgres:
+    'PGPASSWORD=$(cat /secrets/postgres-password) pg_basebackup -d "$PRIMARY" -D - -Ft -X fetch -c fast',
+  clearVolume: `find /data -mindepth 1 ! -path ${marker} -delete && sync -f /data`,
+  clearPostgres: 'rm -rf "$PGDATA" "$PGDATA.new" && sync -f "$(dirname "$PGDATA")"',
+  fillVolume: 'tar x --no-same-owner -C /data && sync -f /data',
+  fillPostgres: 'mkdir -m 700 "$PGDATA" && tar x --no-same-owner -C "$PGDATA" && sync -f "$PGDATA"',
+};
+
+/** The volumes of the stack that `holdfast render compose` describes. */
+export class ComposeSite implements Site {
+  readonly kind = 'compose';
+  readonly name: string;
+  readonly project: string;
+  readonly services: string[];
+  readonly elsewhere: readonly string[];
+  readonly #compose: DockerCompose;
+  readonly #containers: readonly string[];
+  /** The instances of services that have a volume. */
+  readonly #stateful: readonly string[];
+  readonly #stores: string[];
+
+  static async open(compose: DockerCompose): Promise<ComposeSite> {
+    return new ComposeSite(compose, JSON.parse(await compose.run('config', '--format', 'json')));
+  }
+
+  private constructor(compose: DockerCompose, { name, services }: ComposeConfig) {
+    this.#compose = compose;
+    this.#containers = Object.keys(services);
+    if (!this.#containers.includes(secrets)) {
+      const text = `The Compose project ${name} was not written by holdfast render compose.`;
+      throw new HoldfastError('failed_precondition', text);
+    }
+    this.name = `the Compose project ${name}`;
+    this.project = name;
+    const instances = this.#containers.filter(
+      (each) => services[each]?.command?.[0] === 'holdfast' && !isServer(each),
+    );
+    this.services = [...new Set(instances.map((each) => each.replace(/-\d+$/, '')))];
+    this.elsewhere = instances.filter((each) => {
+      const url = services[each]?.environment?.DATABASE_URL;
+      return url && !url.includes(`@${postgres}:`);
+    });
+    this.#stateful = instances.filter((each) =>
+      services[each]?.volumes?.some(({ target }) => target === '/data'),
+    );
+    this.#stores = [secrets, ...this.#stateful, ...this.#containers.filter((each) => each === postgres)];
+  }
+
+  /**
+   * Only the services with a volume stop. Their data then stays as it is until the base backup ends, which is
+   * the moment that PostgreSQL recovers to, so the whole archive shows the stack at that moment.
+   */
+  async planBackup(): Promise<BackupPlan> {
+    const states = await this.#compose.states();
+    if (this.#stores.includes(postgres) && ![...states.keys()].some(isPostgres)) {
+      const text = `PostgreSQL is not running in ${this.name}. Start it with: docker compose up -d`;
+      throw new HoldfastError('failed_precondition', text);
+    }
+    const files = await this.#secretFiles();
+    if (files.length === 0 || files.includes(marker)) {
+      const why = files.length === 0 ? 'it has never run' : 'a restore was interrupted';
+      throw new HoldfastError(
+        'failed_precondition',
+        `There is nothing to back up in ${this.name}: ${why}.`,
+      );
+    }
+    const live = this.#stateful.filter((each) => states.has(each));
+    const commands = (...args: string[]) =>
+      live.length === 0 ? [] : [['docker', 'compose', ...args, ...live] as const];
+    return {
+      stores: this.#stores,
+      pause: {
+        folder: this.#compose.folder,
+        stop: commands('stop'),
+        // `start` would also start dependencies, such as a former primary that must stay down.
+        start: commands('up', '-d', '--no-deps', '--no-recreate', '--no-build'),
+      },
+      entriesOf: (store) => this.#copy(store),
+      stoppedState: async () => {
+        const now = await this.#compose.states();
+        return this.#stateful.some((each) => now.has(each)) ? undefined : 'stopped';
+      },
+    };
+  }
+
+  async planRestore(stores: readonly string[]): Promise<RestorePlan> {
+    const unknown = stores.filter((store) => !this.#stores.includes(store));
+    if (unknown.length > 0) {
+      const text = `The backup has data of ${unknown.join(', ')}, for which ${this.name} has no volume.`;
+      throw new HoldfastError('failed_precondition', `${text} Use the compose.yaml that it was made with.`);
+    }
+    // Every container waits for the secrets, so a stack without them has never run.
+    const hasData = (await this.#secretFiles()).length > 0;
+    // An image that cannot be had must fail before the data is deleted.
+    const engines = [isPostgres, isRedis].flatMap((isKind) => this.#containers.find(isKind) ?? []);
+    for (const container of engines) await this.#run(container, 'true');
+    return { hasData, replace: (read) => this.#replace(read) };
+  }
+
+  /** Redis is cleared too, since a cache would hold newer data than the databases. */
+  async #replace(read: (reader: StoreReader) => Promise<unknown>): Promise<string> {
+    await this.#compose.run('down');
+    await this.#run(secrets, `touch ${marker} && ${scripts.clearVolume}`);
+    for (const container of [...this.#stateful, ...this.#containers.filter(isRedis)]) {
+      await this.#run(container, scripts.clearVolume);
+    }
+    for (const node of this.#containers.filter(isPostgres)) await this.#run(node, scripts.clearPostgres);
+    await read(async (store, stored) => {
+      const script = store === postgres ? scripts.fillPostgres : scripts.fillVolume;
+      const { stdin, stdout, done } = this.#compose.start(oneOff(store, script));
+      stdout.resume();
+      // The container's error explains a broken pipe.
+      await pipeline(packed(stored), stdin).finally(() => done);
+    });
+    await this.#run(secrets, `rm ${marker} && sync -f /data`);
+    await this.#compose.run('up', '-d').catch(({ message }: Error) => {
+      throw new HoldfastError('unavailable', `The data is restored, but ${message}`);
+    });
+    return 'The stack is starting.';
+  }
+
+  async *#copy(store: string): AsyncIterable<Entry> {
+    const script = store === postgres ? scripts.copyPostgres : scripts.copyVolume;
+    const { stdin, stdout, done } = this.#compose.start(oneOff(store, script));
+    stdin.end();
+    try {
+      for await (const found of entries(stdout.iterator({ destroyOnReturn: false }), { strict: true })) {
+        const entry = entryOf(found, found.path.replace(/^\.\//, ''));
+        if (entry === undefined && found.type !== 'FIFO') {
+          throw new HoldfastError(
+            'failed_precondition',
+            `${found.path} in ${store} is not a file or folder.`,
+          );
+        }
+        if (entry?.path) yield entry;
+      }
+      stdout.resume();
+    } catch (error) {
+      // The container's error explains output that is missing or ends early.
+      if (stdout.readableEnded) await done;
+      stdout.destroy();
+      throw error;
+    }
+    await done;
+  }
+
+  /** Compose builds a missing image here, and prints that to standard output. */
+  async #secretFiles(): Promise<string[]> {
+    const output = await this.#run(secrets, 'find /data -mindepth 1 -maxdepth 1');
+    return output.split('\n').filter((line) => line.startsWith('/data/'));
+  }
+
+  #run(container: string, script: string): Promise<string> {
+    return this.#compose.run(...oneOff(container, script));
+  }
+}
+
+function oneOff(container: string, script: string): string[] {
+  return ['run', '--rm', '-T', '--no-deps', '--entrypoint', 'bash', container, '-euc', script];
+}

@@ -1,0 +1,42 @@
+import { createReadStream } from 'node:fs';
+import { mkdir, open, readdir, stat, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { Entry } from './entries.ts';
+
+/** Lists these names in a folder and everything below them. Links are followed; sockets and pipes left out. */
+export async function* readTree(folder: string, paths: readonly string[]): AsyncIterable<Entry> {
+  for (const path of paths) {
+    const file = join(folder, path);
+    const stats = await stat(file);
+    const mode = stats.mode & 0o777;
+    if (stats.isFile()) yield { path, mode, size: stats.size, body: contentOf(file) };
+    if (!stats.isDirectory()) continue;
+    yield { path, mode, size: 0, body: undefined };
+    const below = (await readdir(file)).sort().map((name) => `${path}/${name}`);
+    yield* readTree(folder, below);
+  }
+}
+
+async function* contentOf(file: string): AsyncIterable<Uint8Array> {
+  yield* createReadStream(file);
+}
+
+/** Writes entries into a new folder. They are on the disk when it resolves. */
+export async function writeTree(folder: string, entries: AsyncIterable<Entry>): Promise<void> {
+  const folders = new Set([folder]);
+  await mkdir(folder, { recursive: true });
+  for await (const { path, mode, body } of entries) {
+    const file = join(folder, path);
+    folders.add(dirname(file));
+    if (body === undefined) await mkdir(file, { mode: mode | 0o700 });
+    else await writeFile(file, body, { mode, flag: 'wx', flush: true });
+  }
+  for (const each of folders) await syncFolder(each);
+}
+
+/** Makes the names in a folder durable. Windows cannot open a folder. */
+export async function syncFolder(folder: string): Promise<void> {
+  if (process.platform === 'win32') return;
+  const handle = await open(folder);
+  await handle.sync().finally(() => handle.close());
+}

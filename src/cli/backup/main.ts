@@ -1,0 +1,32 @@
+// The guard of a backup: it stops the services, and starts them again when the backup asks for that or dies.
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { rmSync } from 'node:fs';
+import { must } from '../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
+import type { GuardOrder, GuardReport, Pause } from './pause.ts';
+
+const order = JSON.parse(must(process.argv[2], 'an order')) as GuardOrder;
+// A service manager signals every process of a job that it ends.
+for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => {});
+const gone = process.connected ? once(process, 'disconnect') : Promise.resolve();
+
+/** Sends a report, and waits until the backup responds or ends. */
+async function report(problem: GuardReport['problem']): Promise<void> {
+  if (process.connected) process.send?.({ problem }, () => {});
+  await Promise.race([once(process, 'message'), gone]);
+}
+
+/** Runs every command, and returns for each what went wrong, if anything. */
+function run(commands: Pause['stop']): (string | undefined)[] {
+  return commands.map(([program, ...args]) => {
+    const { status, error, stderr } = spawnSync(program, args, { cwd: order.folder, encoding: 'utf8' });
+    if (status === 0) return undefined;
+    return error?.message ?? (stderr.trim().slice(-limits.quotedErrorLengthMax) || `${program} failed.`);
+  });
+}
+
+await report(run(order.stop).find(Boolean));
+// What starts last needs what starts first, so an earlier command that merely timed out does not matter.
+await report(run(order.start).at(-1));
+rmSync(order.draft, { force: true });

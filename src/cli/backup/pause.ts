@@ -1,0 +1,50 @@
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { HoldfastError } from '../../foundation/std/index.ts';
+
+type Command = readonly [program: string, ...args: string[]];
+
+/** Commands that stop what writes, and commands that start it again. */
+export interface Pause {
+  readonly folder: string;
+  readonly stop: readonly Command[];
+  readonly start: readonly Command[];
+}
+
+/** The argument of the guard process. It deletes `draft`, if that is left when the backup has ended. */
+export interface GuardOrder extends Pause {
+  readonly draft: string;
+}
+
+/** What the guard sends after the `stop` commands, and again after the `start` commands. */
+export interface GuardReport {
+  readonly problem?: string | undefined;
+}
+
+/**
+ * Runs `work` between the commands of a pause. A process in its own session runs both sets, so that they run
+ * in order and to the end even if this one is killed. Resolves to what went wrong at the start, if anything.
+ */
+export async function whilePaused(
+  order: GuardOrder,
+  work: () => Promise<void>,
+): Promise<string | undefined> {
+  const guard = fork(new URL('./main.ts', import.meta.url), [JSON.stringify(order)], {
+    detached: true,
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    execArgv: [],
+  });
+  const lost: GuardReport = { problem: 'the process that stops and starts the services has died.' };
+  const gone = once(guard, 'disconnect').then(() => [lost]);
+  const report = async (): Promise<GuardReport> => (await Promise.race([once(guard, 'message'), gone]))[0];
+  let started: GuardReport;
+  try {
+    const { problem } = await report();
+    if (problem) throw new HoldfastError('unavailable', `The services could not be stopped: ${problem}`);
+    await work();
+  } finally {
+    guard.send('start', () => {});
+    started = await report();
+  }
+  return started.problem;
+}

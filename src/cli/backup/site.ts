@@ -1,0 +1,30 @@
+import type { Manifest, StoreReader } from './archive.ts';
+import type { Entry } from './entries.ts';
+import type { Pause } from './pause.ts';
+
+/** Where a project's data is: the data folder of `up`, or the volumes of a Compose stack. */
+export interface Site extends Pick<Manifest, 'kind' | 'project' | 'services'> {
+  /** How messages refer to it. */
+  readonly name: string;
+  /** The services whose database is known to be outside it. */
+  readonly elsewhere: readonly string[];
+  /** Throws a `HoldfastError` if it cannot be backed up now. It stops nothing. */
+  planBackup(): Promise<BackupPlan>;
+  /** Throws a `HoldfastError` if these stores cannot be restored here now. It deletes nothing. */
+  planRestore(stores: readonly string[]): Promise<RestorePlan>;
+}
+
+export interface BackupPlan {
+  readonly stores: string[];
+  /** What must be stopped so that all stores are copied in one state. */
+  readonly pause: Pause;
+  entriesOf(store: string): AsyncIterable<Entry>;
+  /** Undefined if a writer runs. Otherwise a text, which differs from an earlier one if a writer has run. */
+  stoppedState(): Promise<string | undefined>;
+}
+
+export interface RestorePlan {
+  readonly hasData: boolean;
+  /** Replaces all data with the stores that `read` supplies, and resolves to a line for the user. */
+  replace(read: (reader: StoreReader) => Promise<unknown>): Promise<string>;
+}

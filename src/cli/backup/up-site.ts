@@ -1,0 +1,189 @@
+import { randomUUID } from 'node:crypto';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { notRunningText } from '../commands/not-running.ts';
+import type { Project } from '../commands/project.ts';
+import { limits } from '../limits.ts';
+import { type ControlClient, findRunning } from '../up/driver/control-client.ts';
+import { makeDataFolder, refuseHalfRestored, restoreMarkerOf } from '../up/driver/data-folder.ts';
+import { factsOf } from '../up/driver/processes.ts';
+import { claimFolder, releaseFolder } from '../up/driver/run-file.ts';
+import type { StoreReader } from './archive.ts';
+import { readTree, syncFolder, writeTree } from './files.ts';
+import type { BackupPlan, RestorePlan, Site } from './site.ts';
+
+/** The folders in the data folder that a backup holds. */
+export const upStores = ['data', 'engines'];
+
+/** It is not compiled, so it lies in `src` in the package too. */
+const bin = fileURLToPath(new URL('../../../src/cli/bin.mjs', import.meta.url));
+
+/** Caches are not copied. A restore deletes them, since they would hold newer data than the databases. */
+const isCache = (store: string, name: string): boolean => store === 'engines' && /^redis-\d$/.test(name);
+
+/** The data folder of `holdfast up`. */
+export class UpSite implements Site {
+  readonly kind = 'up';
+  readonly name: string;
+  readonly project: string | null;
+  readonly services: string[];
+  readonly elsewhere: readonly string[];
+  readonly #folder: string;
+  readonly #configFile: string;
+  /** The instances of the platform's servers. Their data, the telemetry, is neither copied nor replaced. */
+  readonly #servers: readonly string[];
+
+  constructor(
+    { topology: { processes }, configFile, dataFolder }: Project,
+    environment: NodeJS.ProcessEnv,
+  ) {
+    const manifest = join(dirname(configFile), 'package.json');
+    const text = existsSync(manifest) ? new TextDecoder().decode(readFileSync(manifest)) : '{}';
+    this.project = JSON.parse(text).name ?? null;
+    this.services = [
+      ...new Set(processes.flatMap((each) => (each.role === 'service' ? each.service : []))),
+    ];
+    this.#servers = processes.flatMap((each) => (each.role === 'service' ? [] : each.instance));
+    this.elsewhere = this.services.filter((name) => {
+      const env = processes.find(({ service }) => service === name)?.env ?? {};
+      if (env.DATABASE_URL === '{postgres}' && existsSync(join(dataFolder, 'engines', 'postgres-1')))
+        return false;
+      const own = env.DATABASE_URL === '{postgres}' ? undefined : (env.DATABASE_URL ?? env.DATABASE_FILE);
+      return own === undefined ? Boolean(environment.DATABASE_URL) : !own.includes('{data}');
+    });
+    this.name = dataFolder;
+    this.#folder = dataFolder;
+    this.#configFile = configFile;
+  }
+
+  async planBackup(): Promise<BackupPlan> {
+    refuseHalfRestored(this.#folder);
+    const stores = upStores.filter((store) => this.#namesIn(store).length > 0);
+    if (stores.length === 0) {
+      throw new HoldfastError('failed_precondition', `There is no data in ${this.#folder} to back up.`);
+    }
+    const client = await this.#findOrClaim();
+    const writers = async () =>
+      ((await client?.list())?.processes ?? []).filter(
+        ({ role, service }) => role === 'service' || (role === 'engine' && service !== 'redis'),
+      );
+    const live = (await writers()).filter(({ state }) => state !== 'stopped');
+    const commands = (action: string, roles: readonly string[]) =>
+      roles
+        .map((role) => live.flatMap((row) => (row.role === role ? row.instance : [])))
+        .filter((names) => names.length > 0)
+        .map((names) => [process.execPath, bin, action, '--data', this.#folder, ...names] as const);
+    return {
+      stores,
+      pause: {
+        folder: dirname(this.#configFile),
+        stop: commands('stop', ['service', 'engine']),
+        start: commands('start', ['engine', 'service']),
+      },
+      entriesOf: (store) => {
+        const names = this.#namesIn(store).filter((name) => !isCache(store, name));
+        return readTree(join(this.#folder, store), names);
+      },
+      stoppedState: async () => {
+        const rows = await writers();
+        return rows.some(({ state }) => state !== 'stopped')
+          ? undefined
+          : rows.map(({ since }) => since).join();
+      },
+    };
+  }
+
+  async planRestore(stores: readonly string[]): Promise<RestorePlan> {
+    const unknown = stores.find((store) => !upStores.includes(store));
+    if (unknown !== undefined) {
+      throw new HoldfastError(
+        'invalid_argument',
+        `The backup has a store ${unknown}, which up does not use.`,
+      );
+    }
+    if ((await this.#findOrClaim()) !== undefined) {
+      throw new HoldfastError(
+        'failed_precondition',
+        'holdfast up is running. Stop it with: npx holdfast down',
+      );
+    }
+    return {
+      hasData: upStores.some((store) => this.#namesIn(store).length > 0),
+      replace: async (read) => {
+        await this.#replace(read);
+        return `Start it with: npx holdfast up${stores.includes('engines') ? ' --engines' : ''}`;
+      },
+    };
+  }
+
+  /** The old data goes only when all of the new data is on the disk. */
+  async #replace(read: (reader: StoreReader) => Promise<unknown>): Promise<void> {
+    const staged = join(this.#folder, 'restored');
+    const remove = (path: string): void => rmSync(path, { recursive: true, force: true });
+    remove(staged);
+    try {
+      mkdirSync(staged, { mode: 0o700 });
+      await read((store, entries) => writeTree(join(staged, store), entries));
+      writeFileSync(restoreMarkerOf(this.#folder), '');
+      await syncFolder(this.#folder);
+      for (const store of upStores) {
+        const [from, to] = [join(staged, store), join(this.#folder, store)];
+        for (const name of this.#namesIn(store)) remove(join(to, name));
+        mkdirSync(to, { recursive: true });
+        for (const name of this.#namesIn(store, staged)) renameSync(join(from, name), join(to, name));
+        await syncFolder(to);
+      }
+      rmSync(restoreMarkerOf(this.#folder));
+      await syncFolder(this.#folder);
+    } finally {
+      remove(staged);
+    }
+  }
+
+  #namesIn(store: string, folder = this.#folder): string[] {
+    const names = existsSync(join(folder, store)) ? readdirSync(join(folder, store)) : [];
+    return names.filter((name) => !this.#servers.includes(name)).sort();
+  }
+
+  /** Returns the running `up`. If there is none, this process takes the folder until it ends, so none starts. */
+  async #findOrClaim(): Promise<ControlClient | undefined> {
+    const found = await findRunning(this.#folder);
+    if (found.kind === 'running') return found.client;
+    if (found.kind === 'locked') {
+      throw new HoldfastError('failed_precondition', notRunningText(found, this.#folder));
+    }
+    makeDataFolder(this.#folder);
+    const { pid } = process;
+    const record = {
+      id: randomUUID(),
+      pid,
+      startTicks: factsOf(pid)?.startTicks,
+      startedAt: new Date().toISOString(),
+      config: this.#configFile,
+    };
+    const claim = await claimFolder(
+      this.#folder,
+      record,
+      async ({ id }) => found.kind !== 'dead' || found.record.id !== id,
+    );
+    if (!claim.ok) {
+      const text = `Another holdfast command (pid ${claim.holder.pid}) is using ${this.#folder}.`;
+      throw new HoldfastError('failed_precondition', `${text} Wait for it, or stop it.`);
+    }
+    process.once('exit', () => releaseFolder(this.#folder, record.id));
+    // The services of a killed `up` may still be writing.
+    if (claim.replaced?.port !== undefined) await setTimeout(limits.orphansWaitMaxMs);
+    return undefined;
+  }
+}

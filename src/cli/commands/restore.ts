@@ -1,0 +1,68 @@
+import { statSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { type Manifest, readArchive, verifyArchive } from '../backup/archive.ts';
+import { openSite } from '../backup/open-site.ts';
+import type { Site } from '../backup/site.ts';
+import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { actCommand } from './act.ts';
+
+/** `holdfast restore <file>` restores a backup. With names, which have no dot or slash, it undoes `eject`. */
+export const run: RunCommand = async (invocation) => {
+  const { args, options, folder, out, err } = invocation;
+  const isBackup = options.compose || options.yes || options.name || args.some((arg) => /[./\\]/.test(arg));
+  if (!isBackup) return actCommand('restore')(invocation);
+  const [name = ''] = args;
+  if (args.length > 1) {
+    err.line(`Restore one archive, not ${args.length}.`);
+    return exitCodes.usage;
+  }
+  let isReplacing = false;
+  try {
+    const file = resolve(folder, name);
+    if (!statSync(file, { throwIfNoEntry: false })?.isFile()) throw refusal(`There is no file ${name}.`);
+    const site = await openSite(invocation);
+    if (site === undefined) return exitCodes.failed;
+    const archive = await open(file);
+    const manifest = await verifyArchive(archive, name);
+    checkFit(name, manifest, site, options.name);
+    const plan = await site.planRestore(manifest.stores);
+    const backup = `the backup of ${manifest.createdAt}`;
+    if (plan.hasData) await confirm(`This replaces all data in ${site.name} with ${backup}.`, invocation);
+    isReplacing = true;
+    const next = await plan.replace((reader) => readArchive(archive, reader));
+    await archive.close();
+    out.line(`Restored ${backup}. ${next}`);
+    return exitCodes.fine;
+  } catch (error) {
+    err.line(describeError(error));
+    err.line(isReplacing ? 'Fix that, and run the restore again.' : 'Nothing was changed.');
+    return exitCodes.failed;
+  }
+};
+
+const refusal = (text: string): HoldfastError => new HoldfastError('failed_precondition', text);
+
+function checkFit(name: string, manifest: Manifest, site: Site, accepted: string | undefined): void {
+  const { kind, project, services } = manifest;
+  if (kind !== site.kind) {
+    const advice = kind === 'up' ? 'holdfast up: leave out --compose' : 'a Compose stack: add --compose';
+    throw refusal(`${name} is a backup of ${advice}.`);
+  }
+  if (project !== null && project !== (accepted ?? site.project)) {
+    throw refusal(`${name} is a backup of another project. If that is intended, add --name ${project}`);
+  }
+  if (!services.some((service) => site.services.includes(service))) {
+    throw refusal(`${name} is a backup of ${services.join(', ')}, and this project has none of them.`);
+  }
+}
+
+async function confirm(warning: string, { options, out }: Invocation): Promise<void> {
+  if (options.yes) return;
+  if (!process.stdin.isTTY) throw refusal(`${warning} Add --yes to confirm that.`);
+  out.write(`${warning}\nType yes to continue: `);
+  const { value } = await createInterface({ input: process.stdin })[Symbol.asyncIterator]().next();
+  if (value?.trim() !== 'yes') throw refusal('The restore was not confirmed.');
+}
