@@ -1,0 +1,71 @@
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+
+/** A stand-in for an image: this machine's `/usr`, with the settings of the real image. */
+export interface Image {
+  /** The owner of `owned`, and the user of a container that names one. */
+  readonly uid: number;
+  readonly user: string;
+  readonly env: readonly string[];
+  readonly workingDir: string;
+  /** The path of its `VOLUME`. */
+  readonly volume: string;
+  /** Folders that exist in the image. An empty volume that is mounted on one takes its owner. */
+  readonly owned: readonly string[];
+  readonly mounts: readonly Mount[];
+}
+
+export interface Mount {
+  readonly source: string;
+  readonly target: string;
+  readonly isWritable?: boolean;
+}
+
+const systemPath = '/usr/sbin:/usr/bin:/sbin:/bin';
+
+export function imageOf(name: string, project: string): Image | undefined {
+  if (name.startsWith('postgres:')) return engineImage('postgres', '/var/lib/postgresql/data');
+  if (name.startsWith('redis:')) return engineImage('redis-server', '/data');
+  return name.startsWith('localhost/') ? projectImage(project) : undefined;
+}
+
+function engineImage(program: string, volume: string): Image {
+  const folders = [
+    ...String(process.env.PATH).split(delimiter),
+    ...fs.globSync('/usr/lib/postgresql/*/bin'),
+  ];
+  const bin = folders.find((folder) => fs.existsSync(join(folder, program)));
+  if (bin === undefined) throw new Error(`${program} is not in PATH.`);
+  const prefix = dirname(fs.realpathSync(bin));
+  return {
+    ...{ uid: 999, user: '0', workingDir: '/', volume, owned: [volume] },
+    env: [`PATH=${bin}:${systemPath}`, 'LANG=C.UTF-8'],
+    mounts: prefix.startsWith('/usr') ? [] : [{ source: prefix, target: prefix }],
+  };
+}
+
+/** What the repository's Dockerfile makes. In place of its warm-up, containers share a compile cache. */
+function projectImage(project: string): Image {
+  const dockerfile = fs.readFileSync(join(project, 'Dockerfile'), 'utf8').replaceAll('\\\n', '');
+  const words = (pattern: RegExp) =>
+    [...dockerfile.matchAll(pattern)].flatMap(([, all = '']) => all.split(/ +/));
+  const modules = fs.realpathSync(join(project, 'node_modules'));
+  const [compiled, bin] = [join(tmpdir(), 'holdfast-bridge-compiled'), join(project, 'bin')];
+  if (!fs.existsSync(bin)) {
+    for (const folder of [bin, compiled, join(project, 'compiled')])
+      fs.mkdirSync(folder, { recursive: true });
+    fs.chownSync(compiled, 1000, 1000);
+    fs.symlinkSync('/app/src/cli/bin.mjs', join(bin, 'holdfast'));
+  }
+  return {
+    ...{ uid: 1000, user: '1000', workingDir: '/app', volume: '/data' },
+    owned: words(/chown 1000:1000 ([^&\n]*[^&\s])/g),
+    env: words(/^ENV (.*)/gm).map((each) => each.replace('$PATH', `/app/bin:${systemPath}`)),
+    mounts: [
+      { source: project, target: '/app' },
+      { source: modules, target: modules },
+      { source: compiled, target: '/app/compiled', isWritable: true },
+    ],
+  };
+}

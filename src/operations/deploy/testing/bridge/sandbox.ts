@@ -1,0 +1,138 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import { constants } from 'node:os';
+import type { Readable } from 'node:stream';
+import type { Mount } from './images.ts';
+import { gateway } from './network.ts';
+
+export interface SandboxSpec {
+  readonly hostname: string;
+  /** An empty folder to mount the root on. */
+  readonly root: string;
+  readonly mounts: readonly Mount[];
+  readonly tmpfs: readonly string[];
+  readonly uid: number;
+  /** The capabilities that root keeps, or undefined for all. */
+  readonly capabilities: readonly string[] | undefined;
+  readonly env: readonly string[];
+  readonly workingDir: string;
+  readonly networkScript: string;
+}
+
+export type Child = ChildProcessWithoutNullStreams;
+
+const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+
+/** Resolves to the exit code as Docker reports it, once all output is read. */
+export async function exitOf(child: Child): Promise<number> {
+  const [code, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals];
+  return code ?? 128 + constants.signals[signal];
+}
+
+/** One run of a container: a command in its own namespaces, on a read-only root. */
+export class Sandbox {
+  readonly #spec: SandboxSpec;
+  readonly child: Child;
+  /** Resolves when the namespaces are set up, or have failed to be. */
+  readonly started: Promise<unknown>;
+
+  constructor(spec: SandboxSpec, command: readonly string[]) {
+    this.#spec = spec;
+    const outer = `ip link set lo up ${spec.networkScript}
+      exec unshare --mount --pid --uts --ipc --fork --kill-child sh -ec "$0" - "$@"`;
+    const args = [
+      '--net',
+      'sh',
+      '-ec',
+      outer,
+      rootScript(spec),
+      ...this.#asUser(['catatonit', '--', ...command]),
+    ];
+    this.child = spawn('unshare', args, { stdio: ['pipe', 'pipe', 'pipe', 'pipe'] }) as Child;
+    this.started = once(this.child.stdio[3] as Readable, 'readable').then(() =>
+      this.child.stdio[3]?.destroy(),
+    );
+  }
+
+  exec(command: readonly string[], env: readonly string[] = []): Child {
+    const namespaces = ['--mount', '--net', '--pid', '--uts', '--ipc', '--root', '--wd'];
+    return spawn('nsenter', [`--target=${this.#first()}`, ...namespaces, ...this.#asUser(command, env)]);
+  }
+
+  /** Signals the first process, or all of them, which stands in for the cgroup freezer. */
+  signal(signal: string, to: 'first' | 'all'): void {
+    const pids = to === 'all' ? this.#processes() : this.#first();
+    // `unshare` would report this death of its child as exit code 1.
+    if (signal === 'SIGKILL') this.child.kill(signal);
+    for (const pid of pids) unlessGone(() => process.kill(pid, signal));
+  }
+
+  #first(): number[] {
+    const { pid } = this.child;
+    const children = unlessGone(() => fs.readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'));
+    return children?.match(/\d+/g)?.map(Number) ?? [];
+  }
+
+  #processes(): number[] {
+    const namespaceOf = (pid: unknown) => unlessGone(() => fs.readlinkSync(`/proc/${pid}/ns/pid`));
+    const own = namespaceOf(this.#first()[0]);
+    return fs
+      .readdirSync('/proc')
+      .map(Number)
+      .filter((pid) => own !== undefined && namespaceOf(pid) === own);
+  }
+
+  #asUser(command: readonly string[], more: readonly string[] = []): string[] {
+    const { uid, capabilities, env, workingDir, hostname } = this.#spec;
+    const bounds = capabilities && ['-all', ...capabilities.map((each) => `+${each.toLowerCase()}`)];
+    return [
+      ...['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups', '--no-new-privs'],
+      ...(bounds ? [`--bounding-set=${bounds}`] : []),
+      ...[
+        'env',
+        '-i',
+        `--chdir=${workingDir}`,
+        `HOSTNAME=${hostname}`,
+        'HOME=/',
+        ...env,
+        ...more,
+        ...command,
+      ],
+    ];
+  }
+}
+
+function rootScript({ root, hostname, mounts, tmpfs }: SandboxSpec): string {
+  const bind = ({ source, target, isWritable }: Mount): string => {
+    const to = quote(`.${target}`);
+    const make = fs.statSync(source).isDirectory() ? `mkdir -p ${to}` : `install -D /dev/null ${to}`;
+    return `[ -e ${to} ] || ${make}; mount --bind -o ${isWritable ? 'rw' : 'ro'} ${quote(source)} ${to}`;
+  };
+  const devices = ['null', 'zero', 'random', 'urandom'].map((name) => `/dev/${name}`);
+  const system = ['/usr', '/etc/alternatives', '/etc/ld.so.cache', ...devices];
+  return `mount -t tmpfs -o mode=755 root ${quote(root)}
+    cd ${quote(root)}
+    mkdir etc proc dev tmp
+    cp -P /bin /sbin /lib* .
+    ln -s /proc/self/fd dev/fd
+    printf '%s:x:%s:%s::/:/bin/sh\\n' root 0 0 engine 999 999 node 1000 1000 > etc/passwd
+    echo '127.0.0.1 localhost' > etc/hosts
+    echo 'hosts: files dns' > etc/nsswitch.conf
+    printf 'nameserver ${gateway}\\noptions ndots:0\\n' > etc/resolv.conf
+    hostname ${hostname}
+    mount -t proc proc proc
+    ${['/dev/shm', ...tmpfs].map((path) => `mount --mkdir -t tmpfs tmp ${quote(`.${path}`)}`).join('\n')}
+    ${[...system.map((path) => ({ source: path, target: path })), ...mounts].map(bind).join('\n')}
+    mount -o remount,bind,ro .
+    exec chroot . sh -c 'echo >&3; exec "$@" 3>&-' - "$@"`;
+}
+
+/** A process may end at any time. */
+function unlessGone<Result>(work: () => Result): Result | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}
